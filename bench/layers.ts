@@ -94,5 +94,5 @@ function worldWith(layout: Layout) {
       }
     }),
   });
-  return world({ home }, { apiLevel: 3, stock: [] });
+  return world({ home }, { stock: [] });
 }

@@ -10,4 +10,4 @@ const archers = feature('regional', {
   ),
 });
 
-export default world({ archers }, { apiLevel: 4, stock: [] });
+export default world({ archers });

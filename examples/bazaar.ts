@@ -23,4 +23,4 @@ const bazaar = feature('linearizable', {
     orders.delete(player);
   });
 
-export default world({ bazaar }, { apiLevel: 4, stock: [], newPlayers: { gold: 100 } });
+export default world({ bazaar }, { newPlayers: { gold: 100 } });

@@ -13,4 +13,4 @@ const camp = feature('regional', {
   },
 });
 
-export default world({ camp }, { apiLevel: 4, topology: 'small', stock: [] });
+export default world({ camp }, { topology: 'small' });

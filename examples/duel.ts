@@ -33,4 +33,4 @@ export const duel = feature('regional', {
   ),
 });
 
-export default world({ duel }, { apiLevel: 4, stock: [] });
+export default world({ duel });

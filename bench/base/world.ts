@@ -34,4 +34,4 @@ const building = feature('regional', { maps, land }).commands({
   }),
 });
 
-export default world({ building }, { apiLevel: 3, stock: [] });
+export default world({ building }, { stock: [] });

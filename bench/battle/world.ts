@@ -170,4 +170,4 @@ function addWolf({ maps, wolves, pack, random, now }: Omit<Fight, 'tellNear'>, h
   pack.add(0, { health });
 }
 
-export default world({ battle }, { apiLevel: 4, stock: [] });
+export default world({ battle }, { stock: [] });

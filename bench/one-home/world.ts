@@ -38,5 +38,5 @@ const board = feature('linearizable', {
 
 export default world(
   { heroes, shop, market, ladder, board, field },
-  { apiLevel: 4, trade: false, stock: [], newPlayers: FIRST_GOODS },
+  { trade: false, stock: [], newPlayers: FIRST_GOODS },
 );

@@ -45,7 +45,7 @@ const hands = feature('regional', {}).commands({
 });
 export const game = world(
   { heroes, shop, market, ladder, field, hands, dungeon: quest.dungeon },
-  { apiLevel: 4, stock: [quest.party], newPlayers: { gold: 60, items: ['dagger', 'flask'] } },
+  { stock: [quest.party], newPlayers: { gold: 60, items: ['dagger', 'flask'] } },
 );
 
 type Steps = Generator<number, void>;

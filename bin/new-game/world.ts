@@ -5,4 +5,4 @@ import { waves } from './waves.ts';
 // To add a ready-made feature, import it from 'bluemarble/stock' and list it: `stock: [chat, mail]`.
 // `newPlayers` is the gold and items that each player starts with.
 // A `small` world starts with three nodes, and can grow while players play.
-export default world({ waves }, { apiLevel: 4, topology: 'small', stock: [], newPlayers: { gold: 0, items: [] } });
+export default world({ waves }, { topology: 'small' });

@@ -77,7 +77,7 @@ export interface World<F extends Features, Stock extends string = string>
  * @example
  * export default world({ waves }, { stock: [chat], newPlayers: { gold: 100 } });
  */
-export function world<F extends Features, Listed extends ListedFeature | MadeStock = ListedFeature>(
+export function world<F extends Features, Listed extends ListedFeature | MadeStock = never>(
   features: F,
   options?: WorldOptions<Listed> | Feature,
   ...others: readonly Feature[]
@@ -104,14 +104,14 @@ function worldFrom(
   { options, hasSetup }: WithoutLevel,
   further: readonly Feature[],
 ): readonly Feature[] {
-  const hasOptions = options !== undefined;
   // An invalid entry of `further` has no name. The check of the whole world file reports it.
   const own = [...Object.keys(features), ...further.map((feature) => feature?.name)];
   const parts = Object.values(features).flatMap((feature) => Object.values(feature?.parts ?? {}));
-  const catalogue = catalogueIn(parts as readonly object[], hasOptions);
+  const catalogue = catalogueIn(parts as readonly object[]);
   const trade = tradeLimitsBy(options, features);
+  const hasOptions = options !== undefined || catalogue !== undefined || trade.guards.length > 0;
   // A list without options may become a part of a longer one. So `presets/exported-features.ts` adds its `$setup`.
-  const setup = hasOptions ? [setupBy(options, own, { catalogue, trade })] : hasSetup ? [bareSetup(trade)] : [];
+  const setup = hasOptions ? [setupBy(options ?? {}, own, { catalogue, trade })] : hasSetup ? [bareSetup(trade)] : [];
   const names = new Names(features);
   refuseAudiences(features);
   const requests = Requests.of(features, names);

@@ -344,6 +344,6 @@ test('below API level 3, the counters change no warning of `shard add`', async (
   });
   for (const { harmless, spending, handing } of modules) {
     const shop = feature('linearizable', { holdings }).commands({ harmless, spending, handing } as never);
-    assert.deepEqual(missingSpends(world({ shop }, { apiLevel: 2, stock: [] })), ['shop.spending', 'shop.handing']);
+    assert.deepEqual(missingSpends(world({ shop }, { stock: [] })), ['shop.spending', 'shop.handing']);
   }
 });

@@ -223,7 +223,7 @@ test('LDtk and .json maps wait for the last machine of 0.3.0, also when they are
       file,
       `import { feature, tilemaps, world } from 'bluemarble'; import Town from './${name}';
 const maps = tilemaps(${maps}, { start: 'Town', spawns: { Town: { x: 0.5, y: 0.5 } } });
-export default world({ land: feature('regional', { maps }) });`,
+export default world({ land: feature('regional', { maps }) }, { newPlayers: { gold: 1000, items: ['lantern', 'compass', 'rope'] }, trade: 'gifts' });`,
     );
     const publish = (common: number) => fileForPublish({ folder, own: undefined }, file, common);
     await assert.rejects(publish(3), refusal);

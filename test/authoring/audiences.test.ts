@@ -17,7 +17,7 @@ const PARIS = { lat: 488_566_000, lon: 23_522_000 };
 /** A zone that reaches 1 km around Paris ends here. */
 const ZONE_EDGE = { ...PARIS, lon: 181 * 2 ** 17 };
 const REGION_EDGE = { ...PARIS, lon: 600_000_000 };
-const LEVEL = { apiLevel: 3, stock: [] } as const;
+const LEVEL = { stock: [] } as const;
 
 const clans = feature('linearizable', {
   members: table({ player: t.player.key, clan: t.text(16), isSpy: t.flag }),
@@ -299,7 +299,7 @@ test('a player whom a stock guild expels stops seeing its members', { skip: unti
     const groups = own ? [`guild:${own.guild}`] : [];
     return { groups, shownTo: groups };
   });
-  const game = await simulate(world({ camp }, { apiLevel: 3, stock: [guilds] }), { walking: true, shards: 2 });
+  const game = await simulate(world({ camp }, { stock: [guilds] }), { walking: true, shards: 2 });
   const [ann, bob] = [await game.player('ann'), await game.player('bob')];
   const { player } = bob.session;
   for (const each of [ann, bob]) await each.position.enter(PARIS).orThrow();

@@ -38,7 +38,7 @@ const camp = plainCamp
   });
 
 test('rules hear once of each ban, deletion, erasure and return, in shards and through a failover', async () => {
-  const options = { apiLevel: 3, stock: [mail], characters: 2, newPlayers: { gold: 10 } };
+  const options = { stock: [mail], characters: 2, newPlayers: { gold: 10 } };
   await simulate(world({ court, ladder }, options), { shards: 2, twin: true }, async (game) => {
     const [ann, bob, cid] = [await game.player('ann'), await game.player('bob'), await game.player('cid')];
     const { characters } = ann.account;
@@ -72,7 +72,7 @@ test('rules hear once of each ban, deletion, erasure and return, in shards and t
 
 test('a region follows names and guilds across a zone, a failover, renames and an erasure', async () => {
   const options = { zones: [{ at: ROME, km: 5 }], twin: true };
-  await simulate(world({ camp }, { apiLevel: 3, stock: [guilds] }), options, async (game) => {
+  await simulate(world({ camp }, { stock: [guilds] }), options, async (game) => {
     const [ann, bob] = [await game.player('ann', 'eu'), await game.player('bob', 'eu')];
     const b = bob.session.player;
     await bob.names.claim({ name: 'Bob' }).orThrow();
@@ -105,7 +105,7 @@ test('a region follows names and guilds across a zone, a failover, renames and a
 });
 
 test('published rules catch up once, hear of dropped rows, and can be removed', { skip: untilNight }, async () => {
-  const options = { apiLevel: 3, stock: [guilds] };
+  const options = { stock: [guilds] };
   const bare = world({ court: feature('linearizable', { holdings }), camp: feature('regional', {}) }, options);
   const first = await simulate(bare, { shards: 2 });
   const plain = world({ court: plainCourt, camp: plainCamp }, options);

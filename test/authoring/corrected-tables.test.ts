@@ -38,7 +38,7 @@ test('add begins the row that t.id numbers next, unless the file names level 3 o
       { id: 1, gold: 4 },
     ],
   );
-  assert.equal(new AuthoredGroup(world({ pot }, { apiLevel: 3 })).player(1)('pot.add'), 'faulty-call');
+  assert.equal(new AuthoredGroup(world({ pot })).player(1)('pot.add'), 'faulty-call');
   const old = new AuthoredGroup(world({ pot }));
   old.machine = unrevisedMachine(old.features);
   assert.equal(old.player(1)('pot.add'), 'faulty-call');

@@ -12,7 +12,7 @@ import { ROUTES } from '../../src/wire/economy/homes.ts';
 import { decodeWith, encodeWith } from '../../src/wire/schema.ts';
 import { LinkedHomes, type Loose } from '../support/linked-homes.ts';
 
-const OPTIONS = { apiLevel: 4, stock: [] };
+const OPTIONS = { stock: [] };
 const [two, three] = [t.decimal(2), t.decimal(3)];
 /** Each has the former column, a value, the next column, and whether that column takes the value. */
 const CHANGES: readonly (readonly [AnyColumn, unknown, AnyColumn, boolean])[] = [

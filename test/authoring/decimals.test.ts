@@ -230,7 +230,7 @@ test('a decimal needs API level 4, and a publish waits for nodes that have it', 
     plain.commands({ it: takes({ price }, () => null) }),
     plain.queries({ it: call({ returns: price }, () => 1) }),
   ])
-    assert.throws(() => world({ shop }, { apiLevel: 3 }), /shop.it has a t.decimal.*apiLevel: 4/);
+    assert.throws(() => world({ shop }), /shop.it has a t.decimal.*apiLevel: 4/);
   const tooNew = new Set<string>();
   const leave = enterApiLevel(2, tooNew);
   t.decimal(2);

@@ -5,7 +5,7 @@ import { feature, holdings, playerStatus, reject, t, table, takes, tilemaps, wor
 import { simulate } from 'bluemarble/test';
 
 const goods = holdings.with({ kinds: [{ kind: 'medal' }], untradeable: ['medal'] });
-const OPTIONS = { apiLevel: 4, stock: [], characters: 2, newPlayers: { gold: 100, items: ['medal'] } } as const;
+const OPTIONS = { stock: [], characters: 2, newPlayers: { gold: 100, items: ['medal'] } } as const;
 const ERASURE = { by: 'mia', days: 0 };
 const yard = { rows: ['....'], objects: [{ type: 'spawn', x: 0.5, y: 0.5 }] };
 const maps = tilemaps({ yard, market: yard, crypt: yard }, { start: 'yard', instanced: ['crypt'] });

@@ -9,6 +9,7 @@ import { reasonOf } from '../support/asked-group.ts';
 import { ChangingLog } from '../support/changing-log.ts';
 import { LinkedShards } from '../support/linked-shards.ts';
 import { unrevisedMachine } from '../support/unrevised-logs.ts';
+import { DEMO_OPTIONS } from '../support/demo-options.ts';
 
 const [ANN, BOB] = [1, 2];
 const stake = { gold: t.int, items: t.items(5) };
@@ -25,7 +26,7 @@ function pawnshop(listed: object = {}) {
 }
 
 /** Returns an economy of release 0.2.0. */
-function stored(file = world({ pawn: pawnshop() })) {
+function stored(file = world({ pawn: pawnshop() }, DEMO_OPTIONS)) {
   const shards = new LinkedShards(file, unrevisedMachine);
   for (const player of [ANN, BOB]) shards.hub.ask(player, 'holdings.open');
   const { hub } = shards;
@@ -35,7 +36,7 @@ function stored(file = world({ pawn: pawnshop() })) {
 
 for (const level of [FIRST_API_LEVEL, 2]) {
   test(`at API level ${level}, a rule frees its own stored locks, and none of a stock feature`, () => {
-    const { hub, ask } = stored(atApiLevel(level, () => world({ pawn: pawnshop() })));
+    const { hub, ask } = stored(atApiLevel(level, () => world({ pawn: pawnshop() }, DEMO_OPTIONS)));
     const lot = hub.ask(BOB, 'auctions.open', { items: [4], gold: 1, forMs: 600_000 }).order;
     const locking = [
       ask('trade.offer', { to: BOB, give: { gold: 10, items: [1] }, want: coins(1) }),
@@ -102,7 +103,7 @@ test("a rule can't free the stacks of an offer, and its error names the owner", 
 test("from API level 3, a feature frees another one's goods only if it lists that feature", () => {
   const file = () => {
     const pawn = pawnshop();
-    return world({ pawn, bank: pawnshop(), clerk: pawnshop({ pawn }) });
+    return world({ pawn, bank: pawnshop(), clerk: pawnshop({ pawn }) }, DEMO_OPTIONS);
   };
   const log = new ChangingLog(atApiLevel(FIRST_API_LEVEL, file));
   log.ask(ANN, 'holdings.open');

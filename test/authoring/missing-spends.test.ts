@@ -124,7 +124,7 @@ test('a rule may read back what it has given, unless its file names API level 3'
     assert.equal(await ann.chest.open().orThrow(), 'lamp');
     await assert.rejects(async () => ann.chest.all(), /chest\.all lacks `spends`/);
   });
-  await simulate(world({ chest }, { ...OPTIONS, apiLevel: 3 }), OLDER_SHARDS, async (game) => {
+  await simulate(world({ chest }, OPTIONS), OLDER_SHARDS, async (game) => {
     await assert.rejects(async () => (await game.player('ann')).chest.open(), /chest\.open lacks `spends`/);
   });
 });
@@ -135,7 +135,7 @@ test('entries of release 0.2.0 keep their refusal', () => {
   assert.equal(reasonOf(shards.hub.ask(1, 'shop.buy')), 'not-enough-gold');
 });
 
-const LEVEL_3 = { ...OPTIONS, apiLevel: 3 } as const;
+const LEVEL_3 = OPTIONS as const;
 const NO_GOODS = { spends: () => ({}) };
 const letting = parts.commands({
   rent: takes({}, (c) => c.houses.insert({ player: c.player, rentAt: c.now + 1_000, taxAt: 0 }), NO_GOODS),

@@ -67,7 +67,7 @@ const shrine = feature('regional', {
     { sees: 10 },
   );
 
-const OPTIONS = { apiLevel: 3, stock: [] } as const;
+const OPTIONS = { stock: [] } as const;
 const regional: readonly Feature[] = world({ shrine }, OPTIONS).filter(({ promise }) => promise === 'regional');
 
 class Region extends AskedGroup {

@@ -123,7 +123,7 @@ test('an older vault gets its player at its next write, and keeps them when the 
 
 test('a publish removes a feature only once its bags are empty', () => {
   const { homes, move, chest } = opened();
-  const without = world({ other: feature('linearizable', { goods }) }, { ...OPTIONS, apiLevel: 4 });
+  const without = world({ other: feature('linearizable', { goods }) }, OPTIONS);
   move(1, chest, { gold: 1 });
   assert.match(homes.publish(without, 'less') ?? '', /lacks "bank", so nobody could reach .* of bank.chests/);
   move(chest, 1, 'all');

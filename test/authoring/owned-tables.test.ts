@@ -7,7 +7,7 @@ import { LinkedHomes, type Loose } from '../support/linked-homes.ts';
 import type { SimulatedGame } from '../../src/sim/simulate/game.ts';
 import { shardsOf } from '../../src/services/topology/homes.ts';
 
-const OPTIONS = { apiLevel: 3, stock: [] };
+const OPTIONS = { stock: [] };
 const pets = table({ player: t.player.key, id: t.id, age: t.int.index })
   .index({ byAge: ['player', 'age'] })
   .ownedBy('player');

@@ -10,6 +10,7 @@ import type { ReadRows } from '../../src/authoring/core/rows.ts';
 import type { PartKind } from '../../src/authoring/core/part-kind.ts';
 import { PART_KINDS } from '../../src/authoring/part-kinds.ts';
 import { AuthoredGroup } from '../support/authored-group.ts';
+import { DEMO_GOODS } from '../support/demo-options.ts';
 
 interface Cooldown {
   readonly kind: 'cooldown';
@@ -43,7 +44,7 @@ const cooldownKind: PartKind<Cooldown> = {
     const names = Object.entries(features).flatMap(([name, { parts }]) =>
       Object.keys(parts).flatMap((part) => (parts[part]?.kind === 'cooldown' ? [`${name}.${part}`] : [])),
     );
-    return world({ cooldowns: feature('linearizable', {}).queries({ names: () => names }) });
+    return world({ cooldowns: feature('linearizable', {}).queries({ names: () => names }) }, DEMO_GOODS);
   },
 };
 
@@ -64,7 +65,7 @@ function spellWorld() {
   const reading = spells.queries({
     waitMs: ({ fireball, player, now }) => Math.max(0, (fireball as Cooldowns).endsAt(player) - now),
   });
-  return world({ spells: reading });
+  return world({ spells: reading }, DEMO_GOODS);
 }
 
 test('commands and queries find what a new kind of part puts on their context', () => {
@@ -93,7 +94,7 @@ test("a rule finds a new kind's row in another zone", async () => {
     .commands({
       castAt: takes({ target: t.player }, ({ fireball }, { target }) => fireball.start(target)),
     });
-  const game = await simulate(world({ spells }, { stock: [], apiLevel: 3 }));
+  const game = await simulate(world({ spells }, { stock: [] }));
   const [ann, bob] = [await game.player('ann'), await game.player('bob')];
   const paris = { lat: 488_566_000, lon: 23_522_000 };
   ann.position.enter(paris);
@@ -122,7 +123,7 @@ test('a new kind refuses a bad part when its feature is defined', () => {
 function worldStoring(guarantee: string, stored: Table): unknown {
   const kinds = [...PART_KINDS, { ...cooldownKind, table: () => stored }];
   const spells = startFeature(kinds, guarantee, { fireball: { kind: 'cooldown', ms: 1 } }) as Spells;
-  return world({ spells }, { stock: [], apiLevel: 3 });
+  return world({ spells }, { stock: [] });
 }
 
 test("world() checks the owner of a new kind's table", () => {

@@ -107,7 +107,7 @@ test('a pose follows its player through a portal into another zone', async () =>
   const ways = feature('regional', { maps, stance: pose({ aim: t.int }) }).commands({
     descend: (call) => call.move(call.player, call.maps.get('cave').placeOf({ x: 1.5, y: 0.5 })),
   });
-  const game = await simulate(world({ ways }, { apiLevel: 4, stock: [] }), { walking: true, zones: [{ map: 'cave' }] });
+  const game = await simulate(world({ ways }, { stock: [] }), { walking: true, zones: [{ map: 'cave' }] });
   const [ann, bob] = [await game.player('ann'), await game.player('bob')];
   for (const me of [ann, bob]) await me.position.enter().orThrow();
   ann.position.setPose({ aim: 9 });
@@ -119,7 +119,7 @@ test('a pose follows its player through a portal into another zone', async () =>
 test('a pose that never changes outlasts a new optional field, and returns once it fits again', async (context) => {
   const errors = context.mock.method(console, 'error', () => {});
   const posing = (columns: object) =>
-    world({ ways: feature('regional', { stance: pose({ aim: t.int, ...columns }) }) }, { apiLevel: 4, stock: [] });
+    world({ ways: feature('regional', { stance: pose({ aim: t.int, ...columns }) }) }, { stock: [] });
   const game = await simulate(posing({}), { walking: true });
   const [ann, bob] = [await game.player('ann'), await game.player('bob')];
   for (const me of [ann, bob]) await me.position.enter(north(0)).orThrow();
@@ -141,6 +141,6 @@ test('a pose is refused outside a region, with free text, if it is large or a se
   assert.throws(() => feature('linearizable', { aim }), /make the feature regional/);
   assert.throws(() => feature('regional', { says: pose({ words: t.list(t.text(8), 2) }) }), /free text/);
   assert.throws(() => feature('regional', { bones: pose({ all: t.list(t.int, 99) }) }), /at most 256 characters/);
-  assert.throws(() => world({ one, two: feature('regional', { aim }) }, { apiLevel: 4 }), /one pose/);
-  assert.throws(() => world({ one }, { apiLevel: 3 }), /needs API level 4/);
+  assert.throws(() => world({ one, two: feature('regional', { aim }) }), /one pose/);
+  assert.throws(() => world({ one }), /needs API level 4/);
 });

@@ -4,6 +4,7 @@ import test from 'node:test';
 import { call, event, feature, holdings, reject, t, table, takes, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
 import { API_LEVEL, atApiLevel, FIRST_API_LEVEL } from '../../src/base/api-level.ts';
+import { DEMO_GOODS } from '../support/demo-options.ts';
 
 function huntingWorld() {
   const hunt = feature('regional', {
@@ -18,7 +19,7 @@ function huntingWorld() {
     .on(hunt, 'paid', ({ holdings: purses }, { player, to }) => void purses.pay(player, to, 50), {
       spends: ({ player }) => ({ player, gold: 50 }),
     });
-  return world({ hunt, spoils });
+  return world({ hunt, spoils }, DEMO_GOODS);
 }
 
 async function withHeldPlayer(level: number) {
@@ -61,7 +62,7 @@ function townWorld() {
     locate: call({ returns: t.int }, ({ standsAt }) => standsAt?.lat ?? 0),
   });
   const bell = feature('regional', { rings: table({ id: t.id }) }).commands({ ring: ({ rings }) => rings.insert({}) });
-  return world({ stall, guide, bell });
+  return world({ stall, guide, bell }, DEMO_GOODS);
 }
 
 test('a feature without a table of places asks where its caller stands', async () => {

@@ -129,7 +129,7 @@ test('a tile has its own numbers, whoever reads it first, and an effect keeps th
     [0, 1, 2],
     [2, 1, 0],
   ].entries()) {
-    const game = await simulate(world({ isle }, { apiLevel: 4, stock: [], topology: 'small' }), {
+    const game = await simulate(world({ isle }, { stock: [], topology: 'small' }), {
       seed,
       effects: { 'isle.peek': { secrets: {} } },
     });
@@ -152,11 +152,11 @@ test('all copies of a hand-written feature get the same values in a command and 
     look();
     return { ...former, paid: Math.floor(Math.random() * 1_000), hours: [Date.now()] };
   };
-  const game = await simulate(world({}, { apiLevel: 4, stock: [] }, tolls));
+  const game = await simulate(world({}, { stock: [] }, tolls));
   await (await game.player<AnyCalls>('ann'))['tolls']?.['try']?.().orThrow();
   game.check();
   assert.equal(seen.size, 1);
-  await game.publish(world({}, { apiLevel: 4, stock: [] }, { ...tolls, version: 2, migrate: { 1: convert } }));
+  await game.publish(world({}, { stock: [] }, { ...tolls, version: 2, migrate: { 1: convert } }));
   game.check();
   assert.ok(seen.size > 1);
   for (const each of seen) assert.match(each, /^\d{13} 0\.\d+ undefined$/);

@@ -11,7 +11,7 @@ import { AskedGroup, reasonOf } from '../support/asked-group.ts';
 import { unrevisedMachine } from '../support/unrevised-machine.ts';
 
 const STALL = { lat: 488_566_000, lon: 23_522_000 };
-const LEVEL_3 = { apiLevel: 3, stock: [] };
+const LEVEL_3 = { stock: [] };
 const bare = feature('regional', {});
 const isAtStall = ({ isNear }: ContextOf<typeof bare>) => isNear(STALL, 5);
 
@@ -87,7 +87,7 @@ test('a hand-written `advance` with a rest parameter runs in an idle log, and ge
 
 test('at level 2, a helper without positions fails with the same advice', () => {
   const stall = bare.commands({ buy: (context) => isAtStall(context) });
-  return simulate(world({ stall }, { apiLevel: 2, stock: [] }), {}, async (game) => {
+  return simulate(world({ stall }, { stock: [] }), {}, async (game) => {
     const ann = await game.player('ann');
     await assert.rejects(async () => ann.stall.buy(), /write feature\('regional', \{ positions \}\)/);
   });

@@ -112,7 +112,7 @@ function openTable(samples: Samples, guarantee: Guarantee, random: Random): Real
   let next: (rows: object) => void = () => {};
   // The compiler knows neither the columns nor the guarantee.
   const it = feature(guarantee as 'regional', { rows: table(columns as { k: typeof t.id }) });
-  const features: readonly Feature[] = world({ it: it.commands({ run: ({ rows }) => next(rows) }) }, { apiLevel: 4 });
+  const features: readonly Feature[] = world({ it: it.commands({ run: ({ rows }) => next(rows) }) });
   const run = isMerged(guarantee) ? onCopies(features, random) : onLog(features, random);
   return (rule) => {
     let outcome: { readonly value: unknown } | { readonly cause: unknown } = { cause: new Error('no rule ran') };

@@ -10,6 +10,7 @@ import { TIME_ENTRY } from '../../src/runtime/applied-state.ts';
 import { simulate } from '../../src/sim/simulate/index.ts';
 import { AuthoredGroup } from '../support/authored-group.ts';
 import { unrevisedMachine } from '../support/unrevised-machine.ts';
+import { DEMO_GOODS } from '../support/demo-options.ts';
 
 const inn = feature('linearizable', { holdings, seen: table({ id: t.id, what: t.text(20) }) })
   .joined(
@@ -23,7 +24,7 @@ class Inn extends AuthoredGroup {
   #reports = 0;
 
   constructor() {
-    super(world({ inn }));
+    super(world({ inn }, DEMO_GOODS));
   }
 
   report(isHere: boolean): void {

@@ -65,7 +65,7 @@ test('a command in a split region must run once, in any of its logs, with the an
 
 test('a world that is not divisible gets neither a shard nor a zone', () => {
   const notes = feature('linearizable', { notes: table({ player: t.player.key }) });
-  const { kinds, leftOut } = planned(world({ notes }, { apiLevel: 3, stock: [], divisible: false }), 1);
+  const { kinds, leftOut } = planned(world({ notes }, { stock: [], divisible: false }), 1);
   assert.ok(!kinds.includes('add-shard') && !kinds.includes('split-zone'), kinds.join());
   assert.equal(leftOut.length, 2);
 });
@@ -74,7 +74,7 @@ test('a world with lists for each realm gets no shard, and the verdict says why'
   const bazaar = feature('linearizable', {
     lots: table({ seller: t.player.key, price: t.int.index }).ownedBy('seller'),
   }).queries({ cheapest: ({ lots }) => lots.range('price', { max: 50 }) }, { perRealm: true });
-  const { kinds, leftOut } = planned(world({ bazaar }, { apiLevel: 4, stock: [] }), 1);
+  const { kinds, leftOut } = planned(world({ bazaar }, { stock: [] }), 1);
   assert.ok(!kinds.includes('add-shard') && !kinds.includes('move'), kinds.join());
   assert.match(leftOut.join(), /^a new shard, because .*bazaar\.cheapest has perRealm/);
 });

@@ -26,7 +26,7 @@ class MailingWorld {
   pause: Promise<void> | undefined;
 
   constructor(send: Mailer['send'] = (mail) => this.mails.push(mail)) {
-    const own = world({}, { apiLevel: 4, stock: [], email: { send } });
+    const own = world({}, { stock: [], email: { send } });
     const verifyPassword: typeof quickSecrets.verifyPassword = async (...words) => {
       const { pause } = this;
       this.pause = undefined;
@@ -289,5 +289,5 @@ test('a world without the option, and a gateway of 0.3.0, refuse with no-email',
     assert.equal(reasonOf(await entrance.sendCode({ email, purpose: 'reset' })), 'no-email');
     assert.equal(await resultOf(entrance.logIn(ANN)), 'no-email');
   }
-  assert.throws(() => world({}, { apiLevel: 3, stock: [], email: { send() {} } }), /needs a newer API level/);
+  assert.throws(() => world({}, { stock: [], email: { send() {} } }), /needs a newer API level/);
 });

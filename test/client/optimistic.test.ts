@@ -44,7 +44,7 @@ const field = feature('regional', { goods, copies: mirror(pack, 'counts') })
     loot: takes(change, (c, { to, more }) => (more === TOO_MUCH ? reject('no') : void c.goods.earn(to, more).alone())),
   })
   .queries({ count: ({ copies, player }) => copies.get(player)?.count ?? 0 });
-const played = world({ belt, pack, field }, { apiLevel: 4, stock: [], newPlayers: { gold: 0, items: [] } });
+const played = world({ belt, pack, field }, { stock: [], newPlayers: { gold: 0, items: [] } });
 const far = { walking: true, pingMs: 150, jitterMs: 30 } as const;
 
 type Sent = Pending<unknown, string>;
@@ -234,7 +234,7 @@ const bell = rope
 const echo = feature('regional', { counts: counts() })
   .on(bell, 'rung', ({ counts }, { to }) => void counts.add(to, { count: 1 }))
   .queries({ count: (c) => countOf(c) });
-const town = world({ vault, stall, till, bell, echo }, { apiLevel: 4, stock: [] });
+const town = world({ vault, stall, till, bell, echo }, { stock: [] });
 
 for (const shards of sampleOf([1, 3])) {
   test(`a guess waits for its request's events, and for events within one log (shards: ${shards})`, async (context) => {

@@ -31,7 +31,7 @@ function worldAt(apiLevel: 3 | 4) {
   const shop = feature('linearizable', { orders: table({ player: t.player.key }) })
     .commands({ order: takes(order, () => 'ordered'), motto: takes(motto, () => 'set') })
     .queries({ find: takes({ text: t.text(4), from: t.int.optional }, () => 'found') });
-  return apiLevel === 3 ? world({ shop }, { apiLevel: 3, stock: [] }) : world({ shop }, { apiLevel: 4, stock: [] });
+  return apiLevel === 3 ? world({ shop }, { stock: [] }) : world({ shop }, { stock: [] });
 }
 
 test('a value that breaks a limit is rejected, with its field and a detail for the player', async () => {

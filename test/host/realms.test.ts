@@ -156,7 +156,7 @@ test('a world of one realm can give the option up after a change of its limit, w
   const limited = changed(plain, { kind: 'set-realm', name: 'eu', playersMax: 9 });
   assert.deepEqual([limited.realms, realmsOf(limited)[0]?.playersMax], [undefined, 9]);
   const land = feature('regional', { maps: tilemaps({ town: { rows: ['.'], objects: [SPAWN] } }, { start: 'town' }) });
-  const without = world({ land }, { apiLevel: 4, topology: 'small', stock: [] });
+  const without = world({ land }, { topology: 'small', stock: [] });
   assert.deepEqual(realmFaults(limited, worldFeatures(without)), []);
   const withNodes = changed(limited, { kind: 'add-realm-nodes', name: 'asia' });
   const grown = changed(withNodes, { kind: 'add-realm', name: 'asia', nodes: [], playersMax: null });

@@ -8,7 +8,7 @@ import { DASH } from '../../examples/duel.ts';
 const arena = feature('regional', {
   heroes: table({ player: t.player.key, weapon: t.word('bow', 'sword').seen, readyAt: t.time.seen }),
 });
-export const game = world({ arena }, { apiLevel: 4, stock: [] });
+export const game = world({ arena }, { stock: [] });
 
 interface Sprite {
   show(...look: [x: number, y: number, facing: Point, isMoving: boolean, weapon: 'bow' | 'sword']): void;

@@ -6,6 +6,7 @@ import test from 'node:test';
 import { event, feature, holdings, t, table, takes, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
 import { editFaultIn } from '../../src/authoring/staff/row-edits.ts';
+import { DEMO_GOODS } from '../support/demo-options.ts';
 
 export const board = feature('linearizable', {
   notes: table({ id: t.id, text: t.visibleText(200) }).foundBy({
@@ -42,7 +43,7 @@ const rankings = feature('linearizable', { ranked: table({ player: t.player.key,
   .queries({ mine: ({ ranked, player }) => ranked.get(player)?.count ?? 0 });
 
 test('a search finds and counts each note that has the word, once', async () => {
-  const game = await simulate(world({ board }));
+  const game = await simulate(world({ board }, DEMO_GOODS));
   const ann = await game.player('ann');
   for (const text of ['Rope for rope', 'a lantern', 'old rope']) await ann.board.pin({ text }).orThrow();
   const { total, first } = await ann.board.search({ word: 'rope' }).orThrow();
@@ -58,7 +59,7 @@ test("staff can correct a bid's title, but can't change its gold or bidder, or d
 });
 
 test('a catch that `trySend` has queued reaches the rankings', async () => {
-  const game = await simulate(world({ fishing, rankings }));
+  const game = await simulate(world({ fishing, rankings }, DEMO_GOODS));
   const ann = await game.player('ann');
   assert.deepEqual(await ann.fishing.fish().orThrow(), { isRanked: true });
   await game.pass('1 s');

@@ -5,7 +5,7 @@ import { feature, holdings, playerStatus, reject, t, table, takes, tilemaps, wor
 import { simulate } from 'bluemarble/test';
 
 const goods = holdings.with({ kinds: [{ kind: 'medal' }], untradeable: ['medal'] });
-const OPTIONS = { apiLevel: 4, stock: [], newPlayers: { gold: 100, items: ['medal'] } } as const;
+const OPTIONS = { stock: [], newPlayers: { gold: 100, items: ['medal'] } } as const;
 const room = { rows: ['....'], objects: [{ type: 'spawn', x: 0.5, y: 0.5 }] };
 
 const bank = feature('linearizable', {

@@ -3,6 +3,7 @@ import { type LogIns, steamLogIn, world } from 'bluemarble';
 import { browserLogIn, connect } from 'bluemarble/client';
 import { auction } from '../../examples/auction.ts';
 import type * as file from './log-ins.ts';
+import { DEMO_OPTIONS } from '../support/demo-options.ts';
 
 declare const ticket: string;
 declare const gateway: string;
@@ -15,7 +16,7 @@ export const logIns = {
   steam: steamLogIn({ appId: 480, key: process.env['STEAM_KEY'], identity: 'my-game' }),
 } satisfies LogIns;
 
-export default world({ auction });
+export default world({ auction }, DEMO_OPTIONS);
 
 /** Called by nobody: the compiler reads it. */
 export async function play(): Promise<readonly unknown[]> {

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, t, table, takes, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
+import { DEMO_GOODS } from '../support/demo-options.ts';
 
 export const notice = feature('linearizable', {
   board: table({ place: t.word('banner').key, text: t.text(200) }),
@@ -15,7 +16,7 @@ export const notice = feature('linearizable', {
   });
 
 test('players see a notice until an operator clears it', async () => {
-  const game = await simulate(world({ notice }));
+  const game = await simulate(world({ notice }, DEMO_GOODS));
   const ann = await game.player('ann');
   const sees = (player: typeof ann, wanted: string) =>
     new Promise<void>((resolve) => player.notice.banner.watch(({ text }) => void (text === wanted && resolve())));

@@ -24,9 +24,7 @@ const bazaar = feature('linearizable', {
   .queries({ cheapest: ({ lots }) => lots.range('price', { max: 50 }) }, { perRealm: true });
 
 test('a world without realms lists all lots, and a buyer gets the item', async () => {
-  const game = await simulate(
-    world({ bazaar }, { apiLevel: 4, stock: [], newPlayers: { gold: 50, items: ['lantern'] } }),
-  );
+  const game = await simulate(world({ bazaar }, { stock: [], newPlayers: { gold: 50, items: ['lantern'] } }));
   const [ann, bob] = [await game.player('ann'), await game.player('bob')];
   const lot = await ann.bazaar.offer({ item: 1, price: 20 }).orThrow();
   assert.deepEqual(await bob.bazaar.cheapest().orThrow(), [lot]);

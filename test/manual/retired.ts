@@ -4,5 +4,5 @@ import { chat, mail } from 'bluemarble/stock';
 
 const shop = feature('linearizable', { wares: table({ ware: t.id }) });
 
-export default world({ shop }, { apiLevel: 4, stock: [chat, mail] });
+export default world({ shop }, { stock: [chat, mail] });
 export const retired = ['auctions'];

@@ -29,7 +29,7 @@ const getSword = saga('getSword', 1, nothing).step('sword', give, ({ player }) =
 
 test('a saga gives a sword by a command for services', async () => {
   const shop = sagaFeature({ name: 'shop', version: 1, sagas: [getSword] });
-  const game = await simulate(world({ swords }, { apiLevel: 4, stock: [] }, shop), { shards: 3 });
+  const game = await simulate(world({ swords }, { stock: [] }, shop), { shards: 3 });
   const ann = await game.player('ann');
   await (ann as unknown as AnyCalls)['shop']?.['getSword']?.().orThrow();
   await game.pass('1 s');

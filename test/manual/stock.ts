@@ -6,4 +6,4 @@ const chat = feature('regional', { said: push({ text: t.text(200) }) }).commands
   say: takes({ text: t.text(200) }, ({ player, tell }, { text }) => tell(player, 'said', { text })),
 });
 
-export default world({ chat }, { apiLevel: 4, stock: [guilds, mail], newPlayers: { gold: 50, items: ['sword'] } });
+export default world({ chat }, { stock: [guilds, mail], newPlayers: { gold: 50, items: ['sword'] } });

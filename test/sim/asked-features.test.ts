@@ -8,7 +8,7 @@ test('the simulator expects calls of a feature with a query, but none of travel 
   const town = { rows: ['.'], objects: [{ type: 'spawn', x: 0.5, y: 0.5 }] };
   const maps = tilemaps({ town }, { start: 'town', realms: true });
   const signs = feature('regional', { maps }).queries({ read: () => 1 });
-  const features = world({ signs, scenery: feature('regional', { maps }) }, { apiLevel: 4, stock: [] });
+  const features = world({ signs, scenery: feature('regional', { maps }) }, { stock: [] });
   assert.ok(features.some(({ name }) => name === '$travel'));
   assert.deepEqual(worldOf(features, () => assert.fail('nobody plays')).asked, ['signs']);
 });

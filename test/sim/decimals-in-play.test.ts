@@ -15,7 +15,7 @@ function fileWith(volume: Column<number>) {
   const options = feature('convergent', { rows: table({ id: t.int.key, volume: volume.index }) })
     .commands({ fill: ({ rows }) => [0.1 + 0.2, 1].forEach((value, id) => rows.put({ id, volume: value })) })
     .queries({ read: ({ rows }) => [...rows.all().map((row) => row.volume), rows.countBy('volume', 0.1 + 0.2)] });
-  return world({ woods, options }, { apiLevel: 4, stock: [] });
+  return world({ woods, options }, { stock: [] });
 }
 
 test('players see decimals as they were stored, and publishes keep those of a convergent table', async () => {

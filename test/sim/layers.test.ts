@@ -30,7 +30,7 @@ function isleWith(treesAt: number) {
       if (cave !== undefined) call.move(call.player, cave.placeOf({ x: 1.5, y: 1.5 }));
     },
   });
-  return world({ home }, { apiLevel: 3, stock: [] });
+  return world({ home }, { stock: [] });
 }
 
 for (const walking of [false, true]) {
@@ -105,7 +105,7 @@ test("a player gets a world's first layer from a publish", { skip: untilNight },
     { isWet: t.flag.seen },
     { generate: ({ x }) => ({ isWet: x === 3 }), blocks: { steps: { isWet: [true] } } },
   );
-  const options = { apiLevel: 3, stock: [] } as const;
+  const options = { stock: [] } as const;
   const game = await simulate(world({ home: feature('regional', { maps }) }, options), { walking: true });
   const ann = await game.player('ann');
   await ann.position.enter().orThrow();

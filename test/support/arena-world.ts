@@ -14,4 +14,4 @@ const arena = feature('regional', {
   time: ({ now }) => now,
 });
 
-export default world({ arena }, { apiLevel: 4, stock: [] });
+export default world({ arena }, { stock: [] });

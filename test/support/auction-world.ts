@@ -2,6 +2,7 @@
 import { world } from 'bluemarble';
 import { auction } from '../../examples/auction.ts';
 import { waves } from '../../examples/waves.ts';
+import { DEMO_OPTIONS } from './demo-options.ts';
 
 export { auction, waves };
-export default world({ waves, auction });
+export default world({ waves, auction }, DEMO_OPTIONS);

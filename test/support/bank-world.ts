@@ -49,5 +49,5 @@ export const bank = feature('linearizable', {
     }),
   });
 
-export const bankOptions = { apiLevel: 3, stock: [mail, auctions], newPlayers: { gold: 100, items: ['sword'] } };
+export const bankOptions = { stock: [mail, auctions], newPlayers: { gold: 100, items: ['sword'] } };
 export default world({ bank }, bankOptions);

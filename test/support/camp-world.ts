@@ -88,6 +88,6 @@ const thief = feature('linearizable', { goods: wares }).commandsBy('operator', {
   rob: takes({ bag: t.text(30) }, ({ goods }, { bag }) => void goods.take(bag as never, 'all')),
 });
 
-export const CAMP_OPTIONS = { apiLevel: 3, stock: [], newPlayers: { gold: 10, items: [] } } as const;
+export const CAMP_OPTIONS = { stock: [], newPlayers: { gold: 10, items: [] } } as const;
 export const campWorldOf = (price?: number) => world({ camp: campOf(price), thief }, CAMP_OPTIONS);
 export const campWorld = campWorldOf();

@@ -13,4 +13,4 @@ const field = feature('regional', {
   mark: ({ maps, marks, player }) => Math.floor(marks.insert({ place: maps.of(player).spawn }).id / 2 ** 40),
 });
 
-export default world({ field }, { apiLevel: 4, topology: 'small', stock: [parties({ max: 2 })] });
+export default world({ field }, { topology: 'small', stock: [parties({ max: 2 })] });

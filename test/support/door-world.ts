@@ -17,7 +17,4 @@ const purse = feature('linearizable', { holdings })
   .commands({ earn: (call) => void call.holdings.earn(call.player, 1) })
   .queries({ gold: (call) => call.holdings.of(call.player)?.gold });
 
-export default world(
-  { field, purse },
-  { apiLevel: 4, topology: 'small', stock: [], characters: 3, newPlayers: { gold: 0 } },
-);
+export default world({ field, purse }, { topology: 'small', stock: [], characters: 3, newPlayers: { gold: 0 } });

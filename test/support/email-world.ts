@@ -3,4 +3,4 @@ import { smtpMailer, world } from 'bluemarble';
 
 const email = smtpMailer({ from: 'Test <accounts@example.com>' });
 
-export default world({}, { apiLevel: 4, stock: [], email, newPlayers: { gold: 10 } });
+export default world({}, { stock: [], email, newPlayers: { gold: 10 } });

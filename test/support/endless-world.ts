@@ -92,5 +92,5 @@ const order = saga('order', 1, integer(0, 99))
   });
 
 export const foundry = world({ furnace }, sagaFeature({ name: 'orders', version: 1, sagas: [order] }));
-export const smithy = world({ smith }, { apiLevel: 3, divisible: false });
-export default world({ smith, mine, depot, notes }, { apiLevel: 3, stock: [], newPlayers: { gold: 0, items: [] } });
+export const smithy = world({ smith }, { divisible: false });
+export default world({ smith, mine, depot, notes }, { stock: [], newPlayers: { gold: 0, items: [] } });

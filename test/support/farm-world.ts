@@ -58,10 +58,7 @@ const lens = feature('regional', { gear: mirror(goods), scores: mirror(farmParts
   })),
 });
 
-export const farmWorld = world(
-  { farm, tally, field, lens },
-  { apiLevel: 3, stock: [], newPlayers: { items: ['hoe'] } },
-);
+export const farmWorld = world({ farm, tally, field, lens }, { stock: [], newPlayers: { items: ['hoe'] } });
 
 export const alone = (player: number, id = 0) => ({ id, player, other: player, isShared: false });
 

@@ -60,4 +60,4 @@ const fort = feature('regional', {
     }),
   });
 
-export default world({ clans, fort }, { apiLevel: 3, stock: [], newPlayers: { items: ['axe'] } });
+export default world({ clans, fort }, { stock: [], newPlayers: { items: ['axe'] } });

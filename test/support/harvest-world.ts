@@ -32,4 +32,4 @@ const bell = feature('linearizable', { ring })
   .commands({ pull: (state) => void state.ring.start({}) })
   .finished('ring', () => {});
 
-export default world({ farm, bell, signs, cards }, { stock: [], apiLevel: 3 });
+export default world({ farm, bell, signs, cards }, { stock: [] });

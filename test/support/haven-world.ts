@@ -65,7 +65,7 @@ const land = feature('regional', { maps: tilemaps({ town }, { start: 'town', rea
   spawn: ({ maps }) => maps.get('town').spawn,
 });
 
-const options = { apiLevel: 4, topology: 'small', stock: [mail], newPlayers: { gold: 100, items: ['axe'] } } as const;
+const options = { topology: 'small', stock: [mail], newPlayers: { gold: 100, items: ['axe'] } } as const;
 export const havenWorld = world({ haven, bank }, options);
 export const havenOnMaps = world({ haven, bank, land }, options);
 export const emptyHaven = world({ bank: feature('linearizable', { goods }) }, options);

@@ -65,7 +65,7 @@ export function layeredWorld(land: Layer = forest, isle: BlankMap = ISLE, option
   const siege = feature('regional', { home }).commands({
     hit: takes({ place: t.place }, (call, { place }) => call.home.land.set(place, { hp: 1 })),
   });
-  return world({ home, siege }, { apiLevel: 3, stock: [] });
+  return world({ home, siege }, { stock: [] });
 }
 
 type File = Parameters<typeof layeredWorld>;

@@ -1,5 +1,6 @@
 // A world that hears of players who come and go, and that an operator closes.
 import { feature, reject, t, table, world } from 'bluemarble';
+import { DEMO_OPTIONS } from './demo-options.ts';
 
 const lobby = feature('linearizable', {
   here: table({ player: t.player.key }),
@@ -15,4 +16,4 @@ const lobby = feature('linearizable', {
   .commandsBy('operator', { close: ({ door }) => void door.insert({ door: 1, isClosed: true }) })
   .queries({ here: ({ here }) => here.count, seen: ({ seen, player }) => seen.get(player)?.times ?? 0 });
 
-export default world({ lobby });
+export default world({ lobby }, DEMO_OPTIONS);

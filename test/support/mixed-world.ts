@@ -2,5 +2,6 @@
 import { world } from 'bluemarble';
 import { auction, waves } from './auction-world.ts';
 import { candle } from './candle-feature.ts';
+import { DEMO_OPTIONS } from './demo-options.ts';
 
-export default world({ waves, auction }, candle('linearizable', true));
+export default world({ waves, auction }, DEMO_OPTIONS, candle('linearizable', true));

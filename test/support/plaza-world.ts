@@ -35,7 +35,7 @@ const plaza = feature('regional', {
     ),
   });
 
-export const plazaWorld = world({ plaza }, { apiLevel: 4, stock: [chat, reports] });
+export const plazaWorld = world({ plaza }, { stock: [chat, reports] });
 
 const EDGE = Math.floor(PARIS.lat / 2 ** 20) * 2 ** 20;
 

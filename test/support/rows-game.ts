@@ -1,6 +1,7 @@
 // A studio's game for the tests of `bluemarble rows`. Its operators write any row, as a faulty rule would.
 import { feature, t, table, takes, world } from 'bluemarble';
 import type { Loose } from './linked-homes.ts';
+import { DEMO_OPTIONS } from './demo-options.ts';
 
 /** Runs steps such as `['crops', 'put', row]`, and returns the last result. */
 export const write = takes({ steps: t.text(20_000) }, (context: Loose, { steps }) => {
@@ -38,4 +39,4 @@ export const fair = feature('linearizable', {
   raids: table({ raid: t.int.key, members: t.list(t.player, 200), points: t.int }),
 }).commandsBy('operator', { write });
 
-export default world({ farm, camp, wall, diary, fair }, { apiLevel: 3 });
+export default world({ farm, camp, wall, diary, fair }, DEMO_OPTIONS);

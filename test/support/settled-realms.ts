@@ -54,4 +54,4 @@ const purse = feature('linearizable', { goods }).queries({
   },
 });
 
-export default world({ camp, purse }, { apiLevel: 4, topology: 'small', stock: [], newPlayers: { gold: 100 } });
+export default world({ camp, purse }, { topology: 'small', stock: [], newPlayers: { gold: 100 } });

@@ -32,5 +32,5 @@ const stored = feature('tunable', { counts: table(columns) }).commands({
 
 export default world(
   { heroes, shop, market, ladder, places, field, vendor, dungeon, grouped, nearby, stored },
-  { apiLevel: 4, stock: [party, chat], newPlayers: { gold: 60, items: ['dagger', 'flask'] } },
+  { stock: [party, chat], newPlayers: { gold: 60, items: ['dagger', 'flask'] } },
 );

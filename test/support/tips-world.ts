@@ -18,7 +18,7 @@ const tips = feature('linearizable', { holdings, given: table({ player: t.player
   })
   .queries({ mine: ({ given, player }) => given.get(player)?.count ?? 0 });
 
-export default world({ tips });
+export default world({ tips }, { newPlayers: { gold: 1000, items: ['lantern', 'compass', 'rope'] }, trade: 'gifts' });
 `;
 
 export const TIPS_CALLS: OwnCalls = {

@@ -93,25 +93,19 @@ export function setupBy(options: unknown, own: readonly string[], { catalogue, t
 }
 
 /** Returns the catalogue among the parts of the studio's features. Throws `InvalidInputError` if they have several. */
-export function catalogueIn(parts: readonly object[], hasOptions: boolean): Catalogue | undefined {
+export function catalogueIn(parts: readonly object[]): Catalogue | undefined {
   const [catalogue, other] = new Set(
     parts.flatMap((part) => ('catalogue' in part ? [part.catalogue as Catalogue] : [])),
   );
   if (other !== undefined) {
     throw new InvalidInputError('a world has one catalogue: call holdings.with() once, and use its result everywhere');
   }
-  if (catalogue === undefined || hasOptions) return catalogue;
-  throw new InvalidInputError('a world with holdings.with() needs options: write world({ … }, { stock: [] })');
+  return catalogue;
 }
 
 /** `options` is `undefined` for a world without any. Throws `InvalidInputError`. */
-export function tradeLimitsBy(
-  options: unknown,
-  features: Readonly<Record<string, SomeFeature>>,
-): TradeLimits {
+export function tradeLimitsBy(options: unknown, features: Readonly<Record<string, SomeFeature>>): TradeLimits {
   const guards = Object.keys(features).filter((name) => features[name]?.['~plan']?.trading !== undefined);
-  if (options === undefined && guards.length > 0)
-    throw new InvalidInputError('a world with .trading() needs options: write world({ … }, { stock: [] })');
   const { trade: allows = 'offers' } = isFields(options) ? options : {};
   if (allows === false || allows === 'offers' || allows === 'gifts') return { allows, guards };
   throw new InvalidInputError(

@@ -18,8 +18,7 @@ export interface RetiringFile {
 
 /** Returns the studio's features, with options that leave the retired stock features out. */
 export function withoutRetiredStock({ features, retired }: RetiringFile): readonly Feature[] {
-  if (retired.length === 0 || setupOf(features) !== undefined)
-    return features;
+  if (retired.length === 0 || setupOf(features) !== undefined) return features;
   const all = listedIn(features);
   const kept = without(all, retired);
   if (kept.length === all.length) return features;

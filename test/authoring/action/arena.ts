@@ -45,7 +45,7 @@ const arena = feature('regional', {
     bats.update(id, { place: walk(place, to, 6), turnsAt: now + 400 });
   });
 
-export const arenaWorld = world({ arena }, { apiLevel: 4, stock: [] });
+export const arenaWorld = world({ arena }, { stock: [] });
 
 type Me = Player<typeof arenaWorld, Position>;
 

@@ -14,7 +14,7 @@ const here = feature('regional', { maps }).commands({
     move(player, maps.get('yard').placeOf({ x: x + 0.5, y: y + 0.5 })),
   ),
 });
-const onMaps = world({ here }, { apiLevel: 4, stock: [] });
+const onMaps = world({ here }, { stock: [] });
 
 for (const zones of [0, 2]) {
   test(`a rule sees a runner exactly where the call left, with ${zones} zones`, async () => {
@@ -74,7 +74,7 @@ test('on the Earth, a rule sees its caller at the call, also from beyond the edg
   // The zone's tile begins at this corner, whatever its size.
   const edge = { lat: 466 * 2 ** 20, lon: 22 * 2 ** 20 + 5_000 };
   const zones = [{ at: { ...edge, lat: edge.lat + 5_000 }, km: 1 }];
-  const game = await simulate(world({ field }, { apiLevel: 4, stock: [] }), { ...SLOW, zones });
+  const game = await simulate(world({ field }, { stock: [] }), { ...SLOW, zones });
   const { position, field: calls } = await game.player('ann');
   let place = { lat: edge.lat - 900, lon: edge.lon };
   await position.enter(place).orThrow();

@@ -13,6 +13,7 @@ import { AuthoredGroup } from '../../support/authored-group.ts';
 import { ChangingLog } from '../../support/changing-log.ts';
 import { Stores } from '../../support/stores.ts';
 import { sanctions } from '../../../src/system/sanctions.ts';
+import { DEMO_GOODS } from '../../support/demo-options.ts';
 
 const WEEK_MS = 604_800_000;
 const plain = table({
@@ -195,7 +196,9 @@ test('a convergent table refuses ranks and offsets with a sentence', () => {
     top: ({ scores }) => scores.top('points'),
     page: ({ scores }) => scores.range('points', { offset: 1 }),
   });
-  const stores = new Stores({ features: world({ apart }) as readonly unknown[] as readonly ConvergentFeature[] });
+  const stores = new Stores({
+    features: world({ apart }, DEMO_GOODS) as readonly unknown[] as readonly ConvergentFeature[],
+  });
   for (const call of ['apart.rank', 'apart.top', 'apart.page']) {
     stores.now([nodeId(8), 1], call, null);
     assert.match(String(stores.faults.pop()?.cause), /copies of scores keep no rows in order/);

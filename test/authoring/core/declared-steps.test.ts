@@ -56,7 +56,7 @@ test('entries that 0.3.0 decided get no spare steps', () => {
 });
 
 test('commands, queries and timers get the steps that they declare, and other rules keep theirs', () => {
-  const group = new AuthoredGroup(world({ league: declaring }, { apiLevel: 4 }));
+  const group = new AuthoredGroup(world({ league: declaring }));
   const ann = group.player(1);
   for (const name of ['league.close', 'league.crown', 'league.survey'])
     assert.deepEqual([ann(name, { millions: 200 }), ann(name, { millions: 201 })], [200, 'faulty-call']);
@@ -68,21 +68,21 @@ test('commands, queries and timers get the steps that they declare, and other ru
 });
 
 test('declared steps allow no more writes, and the error says so', () => {
-  const group = new AuthoredGroup(world({ league: declaring }, { apiLevel: 4 }));
+  const group = new AuthoredGroup(world({ league: declaring }));
   const ann = group.player(1);
   assert.deepEqual([ann('league.fill', { millions: 20 }), ann('league.fill', { millions: 21 })], [20, 'faulty-call']);
   assert.match(group.faults.join(), /no larger budget, because it makes too many objects, texts or writes/);
 });
 
 test('a rule that keeps running out of its declared steps gets the reduced budget', () => {
-  const group = new AuthoredGroup(world({ league: declaring }, { apiLevel: 4 }));
+  const group = new AuthoredGroup(world({ league: declaring }));
   for (const player of [1, 2, 3]) group.player(player)('league.close', { millions: 201 });
   assert.equal(group.player(4)('league.close', { millions: 1 }), 'faulty-call');
 });
 
 test('steps need level 4, and a number within the limits', () => {
   for (const each of [declaring, league.joined(() => {}, { steps }), league.at('seasons.endsAt', () => {}, { steps })])
-    assert.throws(() => world({ each }, { apiLevel: 3 }), /has the option steps: write apiLevel: 4/);
+    assert.throws(() => world({ each }), /has the option steps: write apiLevel: 4/);
   for (const wrong of [5, Infinity, 30_000_000.5, 500_000_001])
     assert.throws(() => league.joined(() => {}, { steps: wrong }), /give a whole number from 20000000 to 500000000/);
 });

@@ -13,7 +13,7 @@ import { untilNight } from '../../support/nightly.ts';
 
 let realRuns = 0;
 const letter = { player: t.player, text: t.visibleText(20) };
-const OPTIONS = { stock: [], apiLevel: 3 } as const;
+const OPTIONS = { stock: [] } as const;
 
 function office(guarantee: 'linearizable' | 'regional', { isBroken = false, more = {} } = {}) {
   const mail = effect({ takes: { ...letter, ...more }, returns: { id: t.int }, refuses: ['full'] }, () => ({

@@ -11,7 +11,6 @@ import { olderShards } from '../../support/older-shards.ts';
 
 const goods = holdings.with({ kinds: [{ kind: 'sword' }, { kind: 'ore', stack: 9 }] });
 const options = {
-  apiLevel: 4,
   topology: 'small',
   stock: [],
   newPlayers: { gold: 100, items: ['sword', 'ore'] },
@@ -58,7 +57,7 @@ for (const shards of [1, 3]) {
 }
 
 test('offers that are open when a publish turns trade off return their goods, and level 3 trades again', async () => {
-  const before = world({ plain }, { ...options, apiLevel: 3 });
+  const before = world({ plain }, options);
   await simulate(before, { shards: 3 }, async (game) => {
     const [ann, bob] = [await game.player('ann'), await game.player('bob')];
     const to = bob.session.player;
@@ -288,8 +287,8 @@ test('a wrong option or rule says what to write', () => {
   const regional: Loose = feature('regional', {});
   const wrong: readonly (readonly [Loose, Loose, RegExp])[] = [
     [plain, { ...options, trade: true }, /trade must be false, 'offers' or 'gifts'/],
-    [plain, { ...options, apiLevel: 3, trade: false }, /option trade .* apiLevel: 4/],
-    [plain.endOffers(() => {}), { ...options, apiLevel: 3 }, /endOffers.* apiLevel: 4/],
+    [plain, { ...options, trade: false }, /option trade .* apiLevel: 4/],
+    [plain.endOffers(() => {}), options, /endOffers.* apiLevel: 4/],
     [plain.trading(false as never), options, /needs a rule/],
     [regional.trading(() => {}), options, /move it to a linearizable feature/],
     [feature('linearizable', {}).trading(() => {}), { apiLevel: 4 }, /needs options/],

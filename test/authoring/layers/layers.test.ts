@@ -224,7 +224,7 @@ test('a renamed layer keeps its edits, and only `removed` deletes them', () => {
   const log = new LayeredLog();
   const publish = (parts: object) => {
     const maps = tilemaps({ isle: ISLE }, { start: 'isle', removed: ['town', 'vault'] });
-    const file = world({ home: feature('regional', { maps, ...parts }) }, { apiLevel: 3 });
+    const file = world({ home: feature('regional', { maps, ...parts }) });
     return log.publish(file.filter(({ promise }) => promise === 'regional'));
   };
   const stops = () => log.plots.register.start.layers?.stopsAt(5, 1);
@@ -268,7 +268,7 @@ test('mistakes in a declaration get a sentence', () => {
   // @ts-expect-error -- a query only reads
   home.queries({ dig: (call) => call.forest.reset(at(1)) });
   assert.throws(() => world({ home }), /needs API level 3/);
-  assert.throws(() => world({ home: feature('regional', { forest }) }, { apiLevel: 3 }), /needs a map/);
+  assert.throws(() => world({ home: feature('regional', { forest }) }), /needs a map/);
   assert.throws(() => tilemaps({ isle: { ...ISLE, width: 16_385 } }, { start: 'isle' }), /1 to 16384/);
   assert.throws(() => tilemaps({ isle: ISLE, run: ISLE }, { start: 'isle', instanced: ['run'] }), /can have 4096/);
 });

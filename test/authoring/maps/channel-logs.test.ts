@@ -15,7 +15,7 @@ const field = feature('regional', { maps: tilemaps({ town }, { start: 'town', ch
 
 function started() {
   const { all, region, settle } = zoned(
-    world({ field }, { apiLevel: 4, stock: [] }).filter(({ promise }) => promise === 'regional'),
+    world({ field }, { stock: [] }).filter(({ promise }) => promise === 'regional'),
   );
   const enter = (player: number) => region.append(reportVisits.name, [{ player, isHere: true }]).kind;
   const split = (): void => {

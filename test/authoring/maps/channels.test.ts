@@ -369,5 +369,5 @@ test("a world refuses channels that can't work, and says what to write", () => {
     assert.throws(() => mapsWith(options), advice);
   assert.throws(() => worldOn(maps, 3), /channels needs API level 4/);
   const farm = feature('regional', { maps, land: layer({ kind: t.word('dust', 'wall').default('dust') }) });
-  assert.throws(() => world({ farm }, { apiLevel: 4, stock: [] }), /take it out of channels/);
+  assert.throws(() => world({ farm }, { stock: [] }), /take it out of channels/);
 });

@@ -53,7 +53,7 @@ const keep = feature('regional', {
     annex: ({ maps }) => void maps.open('upper', { partOf: maps.get('town') }),
   })
   .queries({ areOpen: takes({ ids: t.list(t.int, 4) }, ({ maps }, { ids }) => ids.map((id) => !!maps.object(id))) });
-const file = world({ keep }, { apiLevel: 3, stock: [] });
+const file = world({ keep }, { stock: [] });
 
 const HERE = { number: 1, name: 'eu', otherRegions: [], homeOf: () => undefined };
 const regional = file.filter(({ promise }) => promise === 'regional');

@@ -57,7 +57,7 @@ test('a client reports its step over a ledge at once', () => {
   const field = feature('regional', { maps: tilemaps({ hill }, { start: 'hill', edges: { hill: LEDGE } }) }).commands({
     where: ({ maps, standsAt }) => (standsAt ? maps.get('hill').pointOf(standsAt).x : 0),
   });
-  return simulate(world({ field }, { apiLevel: 4, stock: [] }), { walking: true }, async (game) => {
+  return simulate(world({ field }, { stock: [] }), { walking: true }, async (game) => {
     const ann = await game.player('ann');
     await ann.position.enter();
     for (let x = 0.5; x < 7; x += 0.2) {

@@ -32,7 +32,7 @@ function fileWith(row: string) {
       1,
       ({ counters }, { id }) => void counters.update(id, { wakes: (counters.get(id)?.wakes ?? 0) + 1 }),
     );
-  return world({ hunt }, { apiLevel: 3, stock: [] });
+  return world({ hunt }, { stock: [] });
 }
 
 for (const options of [{}, { zones: 1 }]) {

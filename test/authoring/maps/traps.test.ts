@@ -41,7 +41,7 @@ const ruin = parts
     move(player, maps.get(maps.at(place).name === 'hall' ? 'cave' : 'hall').spawn);
   })
   .queries({ tale: ({ tales, player }) => tales.get(player)?.text ?? '' });
-const LEVEL = { apiLevel: 3, stock: [] } as const;
+const LEVEL = { stock: [] } as const;
 
 for (const options of [{}, { zones: [{ map: 'cave' }], twin: true }]) {
   const isZoned = 'zones' in options;

@@ -4,7 +4,7 @@ import test from 'node:test';
 import { feature, positions, reject, t, table, takes, tilemaps, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
 
-const OPTIONS = { apiLevel: 4, topology: 'small', stock: [] } as const;
+const OPTIONS = { topology: 'small', stock: [] } as const;
 const blank = { width: 64, height: 8, objects: [{ type: 'spawn', x: 0.5, y: 0.5 }] };
 const camp = feature('regional', {
   maps: tilemaps({ isle: blank, moor: blank }, { start: 'isle' }),
@@ -84,7 +84,7 @@ test('a query that lacks the level or the positions says what to write', async (
   const old = feature('regional', { positions }).queries({ look: ({ isNear }) => isNear(place, 3) });
   const bare = feature('regional', {}).queries({ look: ({ isNear }) => isNear(place, 3) });
   for (const [file, advice] of [
-    [world({ shop: old }, { ...OPTIONS, apiLevel: 3 }), /write apiLevel: 4/],
+    [world({ shop: old }, OPTIONS), /write apiLevel: 4/],
     [world({ shop: bare }, OPTIONS), /import positions/],
   ] as const) {
     const played = simulate(file, { seed: 1 }, async (game) => void (await (await game.player('ann')).shop.look()));
@@ -114,7 +114,7 @@ test("on the Earth, a query at any gateway sees the target of its player's move 
 test("below API level 4, a query's standsAt stays undefined, and says once what to write", async ({ mock }) => {
   const printed = mock.method(console, 'log', () => {});
   const shop = feature('regional', { positions }).queries({ isHere: ({ standsAt }) => standsAt !== undefined });
-  await simulate(world({ shop }, { ...OPTIONS, apiLevel: 3 }), { seed: 1 }, async (game) => {
+  await simulate(world({ shop }, OPTIONS), { seed: 1 }, async (game) => {
     const ann = await game.player('ann');
     for (let turn = 0; turn < 2; turn++) assert.equal(await ann.shop.isHere().orThrow(), false);
   });

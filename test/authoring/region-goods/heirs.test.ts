@@ -99,7 +99,7 @@ test('an heir gets what fits, and the rest as they make room. At level 3 again, 
     await ann.life.smelt({ ore }).orThrow();
     await game.pass('6 s');
   }
-  const without = world({ shop: feature('linearizable', { goods }) }, { ...OPTIONS, apiLevel: 4 });
+  const without = world({ shop: feature('linearizable', { goods }) }, OPTIONS);
   await assert.rejects(game.publish(without, { retired: ['life', '$plots'] }), /still wait for their heir/);
   await game.publish(fileOf({ apiLevel: 3, bag: {} }));
   const [{ bag } = { bag: 0 }] = await abandoned();
@@ -162,7 +162,7 @@ test('a bag that could be stranded is refused at level 4, and named in a warning
     (boxes: object, more: object = {}) =>
     () => {
       const maps = tilemaps({ yard, crypt: yard }, { start: 'yard', ...more });
-      return world({ life: feature('regional', { maps, goods, boxes: boxes as never }) }, { ...OPTIONS, apiLevel: 4 });
+      return world({ life: feature('regional', { maps, goods, boxes: boxes as never }) }, OPTIONS);
     };
   const [bag, instanced] = [goods.bag(1), ['crypt']];
   const chests = table({ id: t.id, place: t.place, bag });

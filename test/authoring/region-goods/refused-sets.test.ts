@@ -57,9 +57,7 @@ const cave = parts
 const pawn = feature('linearizable', { goods }).endOffers(() => reject(EXCUSE));
 
 function begin() {
-  const logs = new LinkedHomes(
-    world({ cave, pawn }, { apiLevel: 4, stock: [], newPlayers: { gold: 10, items: ['gem'] } }),
-  );
+  const logs = new LinkedHomes(world({ cave, pawn }, { stock: [], newPlayers: { gold: 10, items: ['gem'] } }));
   const { region } = logs;
   for (const player of [ANN, BOB]) logs.enter(player, logs.shards[player]);
   /** Returns a function that repeats the command, and gives its answer so far. */

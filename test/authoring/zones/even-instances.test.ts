@@ -25,7 +25,7 @@ const tally = feature('linearizable', { logs: table({ log: t.int.key, count: t.c
 
 for (const opener of ['the region', 'a zone']) {
   test(`after three splits, four logs share the instances that ${opener} opens`, async () => {
-    await simulate(world({ keep, tally }, { apiLevel: 4, topology: 'small', stock: [] }), { seed: 1 }, async (game) => {
+    await simulate(world({ keep, tally }, { topology: 'small', stock: [] }), { seed: 1 }, async (game) => {
       for (let splits = 0; splits < 3; splits++) await game.split('eu', { map: 'vault' });
       if (opener === 'a zone') await game.split('eu', { map: 'town' });
       const ann = await game.player('ann');
@@ -42,7 +42,7 @@ test('a log of 0.3.0 still gives a zone instances by its share of the plots', ()
   const sixteenth = tileAt(originOf(PLOT_COUNT - 1), BLOCK_SHIFT);
   const inZone = [1, 2].map((revision) => {
     const all = new ZonedRegion(
-      world({ keep, tally }, { apiLevel: 3, stock: [] }).filter(({ promise }) => promise === 'regional'),
+      world({ keep, tally }, { stock: [] }).filter(({ promise }) => promise === 'regional'),
       revision,
     );
     all.join();

@@ -14,6 +14,7 @@ import { originOf, PLOT_SHIFT } from '../../../src/world/terrain/plot-grid.ts';
 import { placeIn } from '../../sim/steps/zones/zone-game.ts';
 import { EAST, type Said, TailedLog, ZonedRegion } from '../../sim/steps/zones/zoned-region.ts';
 import { SEAL, text, zoned } from '../../support/zoned-logs.ts';
+import { DEMO_OPTIONS } from '../../support/demo-options.ts';
 
 const [IN_ZONE, AT_EDGE, FAR] = [placeIn(0), placeIn(1), { lat: 100_000_000, lon: 0 }];
 const [id, place] = [t.int, t.place];
@@ -74,7 +75,7 @@ function divided(apiLevel: number) {
 }
 
 test('an undivided log answers every rule, and counts those that an edge could break', () => {
-  const features = world({ land }, { apiLevel: 3 });
+  const features = world({ land });
   const { region, settle, all } = zoned(features);
   const ask = (call: string, args: unknown = null) => valueOf(region.append(`land.${call}`, args));
   const [from, to] = [ask('found', { place: FAR }), ask('found', { place: FAR })];
@@ -156,7 +157,7 @@ test('any things of one map are no finding, and a call follows an object to the 
       ),
       slay: takes({ id }, ({ mobs }, args) => mobs.delete(args.id)),
     });
-  const features = world({ den }, { apiLevel: 3 });
+  const features = world({ den }, DEMO_OPTIONS);
   const { region, east, settle } = zoned(features);
   settle();
   const ids = region.rows('den.mobs').map((mob) => mob['id']);
@@ -173,7 +174,7 @@ test('any things of one map are no finding, and a call follows an object to the 
 });
 
 test("any node decides a log of `dev` as `dev` did, because only the world's topology makes findings throw", () => {
-  const features = world({ land }, { apiLevel: 3 });
+  const features = world({ land });
   const outcomes = [DEV_WORLD, 'live'].map((name) => {
     const topology = seedTopology({ world: name });
     const here = surroundingsOf(topology, topology.regions[0]?.number ?? 0);
@@ -193,7 +194,7 @@ test("a test throws a finding at the author's line from level 3, and lists it fo
   await game.call('land.build', { place: FAR }).orThrow();
   assert.match(game.findings().join(), /^land\.build calls land\.stores\.near\(\)/);
   assert.deepEqual(game.zoning().scans, game.findings());
-  await game.publish(world({ land }, { apiLevel: 3, stock: [] }));
+  await game.publish(world({ land }, { stock: [] }));
   await assert.rejects(async () => game.call('land.census'), {
     message: /land\.census reads land\.stores by count.*perZone: true.*divisible: false/,
     stack: /at census .*findings\.test\.ts/,
@@ -201,14 +202,14 @@ test("a test throws a finding at the author's line from level 3, and lists it fo
 });
 
 test('a world with divisible: false has no findings, and gets neither zones nor shards', async () => {
-  const whole = world({ land }, { apiLevel: 3, stock: [], divisible: false });
+  const whole = world({ land }, { stock: [], divisible: false });
   const game = await simulate(whole);
   assert.equal(await game.call('land.census').orThrow(), 1);
   assert.deepEqual(game.findings(), []);
   await assert.rejects(game.split('eu', { at: IN_ZONE }), /divisible: false/);
   await assert.rejects(game.addShard(), /divisible: false/);
   await assert.rejects(simulate(whole, { shards: 2 }), /divisible: false/);
-  await game.publish(world({ land }, { apiLevel: 3, stock: [] }));
+  await game.publish(world({ land }, { stock: [] }));
   await game.addShard();
   await assert.rejects(game.publish(whole), /divisible: false/);
   assert.throws(() => world({ land }, { stock: [], divisible: 'no' as never }), /true or false/);

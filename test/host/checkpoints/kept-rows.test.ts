@@ -106,7 +106,7 @@ test('a tile that was paid for stays, also in an empty half of a split row, and 
       },
     })
     .queries({ dug: ({ land }) => [paid, distant].map((at) => land.get(at)?.isDug ?? null) });
-  const { region, act, read, restoreTo } = begin(context, world({ bag, field }, { apiLevel: 3, stock: [] }));
+  const { region, act, read, restoreTo } = begin(context, world({ bag, field }, { stock: [] }));
   act(BOB, 'dig', { count: 1 });
   const before = region.index;
   act(BOB, 'dig', { count: 1_025 });

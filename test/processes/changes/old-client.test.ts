@@ -26,7 +26,7 @@ import { feature, t, table, takes, world } from 'bluemarble';
 const shop = feature('linearizable', { lots: table({ lot: t.id, gold: t.int${columns} }) })
   .commands({ open: ({ lots }) => lots.insert({ gold: 1 }), ${calls} })
   .queries({ all: ({ lots }) => lots.all()${queries} });
-export default world({ shop });`;
+export default world({ shop }, { newPlayers: { gold: 1000, items: ['lantern', 'compass', 'rope'] }, trade: 'gifts' });`;
 const BEFORE = worldFile(
   '',
   `bid: takes({ lot: t.int, gold: t.int }, ({ lots }, { lot, gold }) => lots.update(lot, { gold })),

@@ -27,7 +27,7 @@ import { feature, t, table, world } from 'bluemarble';
 export const waves = feature('linearizable', { counts: table({ player: t.player.key, secretCount: t.counter }) }).commands({
   wave: ({ counts, player }) => counts.add(player, { secretCount: 1 }),
 });
-export default world({ waves });
+export default world({ waves }, { newPlayers: { gold: 1000, items: ['lantern', 'compass', 'rope'] }, trade: 'gifts' });
 `;
 
 /** The page as a studio would bundle it. */

@@ -143,7 +143,7 @@ test('a component and a plain store show a guess at once, and count it once', as
   const purse = feature('linearizable', { coins: table({ player: t.player.key, count: t.counter }) })
     .commands({ earn: takes({}, ({ coins, player }) => void coins.add(player, { count: 5 })) })
     .queries({ mine: ({ coins, player }) => coins.get(player)?.count ?? 0 });
-  const game = await simulate(world({ purse }, { apiLevel: 4, stock: [] }), { walking: true, pingMs: 150 });
+  const game = await simulate(world({ purse }, { stock: [] }), { walking: true, pingMs: 150 });
   const ann = await game.player('ann');
   const page = await mount(context, () => `${useLive(ann.purse.mine)} ${useLive(ann.holdings.mine)?.goldLocked}`);
   const seen: unknown[] = [];

@@ -77,7 +77,7 @@ const TOWER = `import { feature, t, table, world } from '${import.meta.resolve('
 const tower = feature('regional', { bells: table({ id: t.id, ringsAt: t.time }) })
   .commands({ wind: ({ bells, now }) => bells.insert({ ringsAt: now + 1 }).id })
   .at('bells.ringsAt', () => { throw new Error('cracked'); });
-export default world({ tower });
+export default world({ tower }, { newPlayers: { gold: 1000, items: ['lantern', 'compass', 'rope'] }, trade: 'gifts' });
 `;
 
 test(

@@ -54,7 +54,7 @@ test("tests and servers see the same land, and a package's copies of built-in fu
         talk: ({ now }) => [began, look()[1] - now, look()[2], (1234.5).toLocaleString(), 'ä'.localeCompare('z'),
           new Intl.NumberFormat('zz').format(0.5), new Date(0).toLocaleDateString(), look()[0]],
       });
-      export default world({ inn, isle: feature('regional', { maps, ground }) }, { apiLevel: 4, stock: [], topology: 'small' });`,
+      export default world({ inn, isle: feature('regional', { maps, ground }) }, { stock: [], topology: 'small' });`,
     'land.test.ts': `import assert from 'node:assert/strict';
       import { test } from 'node:test';
       import { simulate } from 'bluemarble/test';

@@ -39,7 +39,7 @@ test('a project called root gets another user, and learns which secrets its effe
   );
   cpSync(new URL('../../../examples/herald.ts', import.meta.url), `${project}/herald.ts`);
   const imports = "import { world } from 'bluemarble'; import { herald } from './herald.ts';";
-  writeFileSync(`${project}/world.ts`, `${imports} export default world({ herald }, { apiLevel: 3, stock: [] });`);
+  writeFileSync(`${project}/world.ts`, `${imports} export default world({ herald }, { stock: [] });`);
   const { stdout, stderr } = deploy(project, 'systemd');
   assert.match(stdout, /Your game needs [A-Z_]+ in/, stderr);
   assert.match(readFileSync(`${project}/deploy/game.service`, 'utf8'), /^User=game$/m);

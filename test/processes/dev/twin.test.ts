@@ -16,7 +16,7 @@ import { allUp, folderOf, until, up } from '../../support/real-world.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 
 const LAND = readFileSync(join(import.meta.dirname, '../../sim/twin/land.ts'), 'utf8');
-const STRICT = LAND.replace('stock: []', "apiLevel: 3, stock: [], topology: 'small'");
+const STRICT = LAND.replace('stock: []', "stock: [], topology: 'small'");
 
 function fileWith(t: TestContext, source: string): string {
   const file = join(studioFolder(t), 'land.ts');

@@ -28,7 +28,7 @@ const waves = feature('linearizable', { counts: table({ player: t.player.key, co
   spin: () => { for (;;); },
   wait: () => void setTimeout(() => {}),
 });
-export default world({ waves }, { apiLevel: 4, stock: [] });
+export default world({ waves }, { stock: [] });
 `;
 const PAGE = `
 import { connect } from 'bluemarble/client';

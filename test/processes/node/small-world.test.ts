@@ -52,7 +52,7 @@ async function run({ folder }: Up, ...words: string[]): Promise<string> {
 
 test('a small world survives the loss of any one node, and status says so', async (t) => {
   const source = hangingWorld("{ if (word !== 'a') throw new Error('Ann is ill'); }");
-  const { world, ann } = await begin(t, source.replace('stock: []', 'apiLevel: 3, stock: []'));
+  const { world, ann } = await begin(t, source);
   assert.match(await run(world, 'status'), /SURVIVES +the loss of any one node, but not of its only machine/);
   assert.equal(await ann('shared.say'), 1);
   for (const [at, node] of NODES.entries()) {

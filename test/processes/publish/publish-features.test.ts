@@ -118,7 +118,7 @@ const camp = feature('regional', { fires: table({ fire: t.id, wood: t.int }) })
 const polls = feature('convergent', { votes: table({ player: t.player.key, choice: t.text(20) }) })
   .commands({ vote: takes({ choice: t.text(20) }, ({ votes, player }, { choice }) => votes.put({ player, choice })) })
   .queries({ mine: ({ votes, player }) => votes.get(player)?.choice ?? '' });
-export default world({ shop, ${lines}, camp, polls });`;
+export default world({ shop, ${lines}, camp, polls }, { newPlayers: { gold: 1000, items: ['lantern', 'compass', 'rope'] }, trade: 'gifts' });`;
 const WITH_NEWS = FORMER.replace('export default world({ shop });', further('news: book'));
 const WITH_LETTERS = FORMER.replace('export default world({ shop });', further("letters: book.was('news')"));
 

@@ -21,7 +21,7 @@ function projectWith(t: TestContext, script: string | undefined): string {
 
 async function published(t: TestContext, apiLevel: 3 | 4, script: string | undefined): Promise<string> {
   const change = { own: { file: join(projectWith(t, script), 'world.ts') } } as ChangeToTry;
-  const features = apiLevel === 3 ? world({}, { apiLevel: 3, stock: [] }) : world({}, { apiLevel: 4, stock: [] });
+  const features = apiLevel === 3 ? world({}, { stock: [] }) : world({}, { stock: [] });
   return (await rehearseChange(change, OPTIONS, { features } as unknown as WorldFile)).join('\n');
 }
 

@@ -12,7 +12,6 @@ for (const file of ['goods', 'market', 'ladder', 'field-parts', 'hero-parts', 'd
 const { goods, market, ladder, dungeon } = quest;
 const WEEK_MS = 7 * 86_400_000;
 const OPTIONS = {
-  apiLevel: 4,
   topology: 'small',
   stock: [quest.party],
   newPlayers: { gold: 60, items: ['dagger'] },

@@ -15,7 +15,7 @@ import { call, feature, t, table, world } from 'bluemarble';
 const heroes = feature('linearizable', { heroes: table({ player: t.player.key, level: t.int(1, 60) }) }).commands({
   train: call({ returns: { level: t.int } }, ({ heroes: all, player }) => all.put({ player, level: (all.get(player)?.level ?? 0) + 1 })),
 });
-export default world({ heroes });
+export default world({ heroes }, { newPlayers: { gold: 1000, items: ['lantern', 'compass', 'rope'] }, trade: 'gifts' });
 `;
 
 test(

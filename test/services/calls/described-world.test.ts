@@ -166,14 +166,14 @@ test('a layer is described with only its seen columns, also in a feature without
   const land = layer(columns, { generate: () => ({ kind: 'grass', depth: 0, ore: false }) });
   const secret = layer({ ore: t.flag }, { generate: () => ({ ore: false }) });
   const isle = feature('regional', { maps, land, secret });
-  const features = featuresOfWorld(world({ isle }, { apiLevel: 4, stock: [] }));
+  const features = featuresOfWorld(world({ isle }, { stock: [] }));
   const seen = { kind: { kind: 'word', words: ['grass', 'wall'] }, depth: { kind: 'integer', min: -5, max: 10 } };
   assert.deepEqual(features.isle.layers, { land: { columns: seen } });
 });
 
 test('a pose is described, also in a feature without calls', () => {
   const archers = feature('regional', { stance: pose({ aim: t.int(0, 359), animation: t.word('idle', 'draw') }) });
-  const features = featuresOfWorld(world({ archers }, { apiLevel: 4, stock: [] }));
+  const features = featuresOfWorld(world({ archers }, { stock: [] }));
   const fields = { aim: { kind: 'integer', min: 0, max: 359 }, animation: { kind: 'word', words: ['idle', 'draw'] } };
   assert.deepEqual(features.archers.pose, { kind: 'object', fields });
 });

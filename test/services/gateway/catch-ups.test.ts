@@ -17,7 +17,7 @@ const bell = feature('linearizable', { rung: event({ to: t.player }) })
 const ear = feature('linearizable', {}).on(bell, 'rung', () => {});
 
 test("a log of 0.3.0 can't confirm events, so the gateway refuses and doesn't call the watch fresh", () => {
-  const tiny = new TinyWorld(undefined, world({ bell, ear }, { apiLevel: 4, stock: [] }));
+  const tiny = new TinyWorld(undefined, world({ bell, ear }, { stock: [] }));
   const calls = groupCalls(tiny.topology, tiny.features);
   const unknown = encodeQuery({ player: 0, call: 'events.unknown', args: new Uint8Array(0) });
   const watcher = { player: 1 } as Watcher;

@@ -9,6 +9,7 @@ import { HomeHolder } from '../../../src/world/homes/home-holder.ts';
 import type { HomeState } from '../../../src/world/homes/home-state.ts';
 import { sampleOf } from '../../support/sample.ts';
 import { olderShards } from '../../support/older-shards.ts';
+import { DEMO_OPTIONS } from '../../support/demo-options.ts';
 
 function valueOf<Value>(outcome: Outcome<Value>): Value {
   assert.ok(outcome.kind === 'done', JSON.stringify(outcome));
@@ -23,7 +24,7 @@ function shopAt(price: number) {
       return goods.of(player)?.gold ?? -1;
     }),
   });
-  return world({ shop });
+  return world({ shop }, DEMO_OPTIONS);
 }
 
 for (const shards of [1, 3]) {
@@ -121,7 +122,7 @@ test('a world with homes refuses a feature that no guard can watch, and one whos
   const bell = feature('linearizable', {})
     .commands({ ring() {} })
     .savedAs(1, {});
-  await assert.rejects(game.publish(world({ bell })), /a repeated call could run twice/);
+  await assert.rejects(game.publish(world({ bell }, DEMO_OPTIONS)), /a repeated call could run twice/);
 });
 
 test('a world with such a feature gets shards of the older protocol, which neither switch nor drain', async () => {
@@ -143,7 +144,7 @@ test('a publish that gives a table an owner sends its rows home without any call
     const darts = feature('linearizable', { rows })
       .commands({ score: (state) => void state.rows.add(state.player, { count: 1 }) })
       .queries({ mine: (state) => state.rows.get(state.player)?.count ?? 0 });
-    return world({ darts }, { apiLevel: 3, stock: [] });
+    return world({ darts }, { stock: [] });
   };
   const states = watchHomes(context);
   const game = await simulate(scoring(scores), { shards: 2 });

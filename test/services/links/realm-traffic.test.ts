@@ -27,7 +27,7 @@ const field = feature('regional', {
 const tower = feature('linearizable', { bells: table({ id: t.id }), rung: push({}) })
   .commands({ ring: ({ bells, tell, player }) => void (bells.insert({}), tell(player, 'rung', {})) })
   .joined(() => {});
-const game = world({ field, tower }, { apiLevel: 4, topology: 'small', stock: [] });
+const game = world({ field, tower }, { topology: 'small', stock: [] });
 
 async function worldOf(count: number) {
   const names = Array.from({ length: count }, (_, place) => `r${place}`);

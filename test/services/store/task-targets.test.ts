@@ -90,7 +90,7 @@ test('an errand to a command with a decimal is refused, since it would read 15 a
   });
   const outcomes = [t.int, t.decimal(2), t.decimal(2).optional, t.list(t.decimal(1), 4)].map((price) => {
     const bank = feature('linearizable', {}).commandsBy('service', { pay: takes({ price }, () => null) });
-    const { win, count } = copyOf(world({ raids: paying, bank }, { apiLevel: 4, stock: [] }) as never);
+    const { win, count } = copyOf(world({ raids: paying, bank }, { stock: [] }) as never);
     const reply = win(1);
     return [reply.kind === 'rejected' && reply.detail?.startsWith('bank.pay takes a t.decimal'), count()];
   });

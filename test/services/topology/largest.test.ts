@@ -25,7 +25,7 @@ import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 
 const town = { rows: ['..'], objects: [{ type: 'spawn', x: 0.5, y: 0.5 }] };
 const field = feature('regional', { maps: tilemaps({ town }, { start: 'town', realms: true }) });
-const own = world({ field }, { apiLevel: 4, stock: [] });
+const own = world({ field }, { stock: [] });
 const seed = seedTopology({ world: 'largest' });
 
 test('the largest topology passes through its log and a file, and a change of it stays small', (t) => {

@@ -21,7 +21,7 @@ const camp = feature('regional', {
 
 for (const pingMs of [0, 150]) {
   test(`a feature with .joined takes commands for both zones in turn, at a ping of ${pingMs} ms`, async () => {
-    await simulate(world({ camp }, { apiLevel: 3, topology: 'small', stock: [] }), { pingMs }, async (game) => {
+    await simulate(world({ camp }, { topology: 'small', stock: [] }), { pingMs }, async (game) => {
       const ann = await game.player('ann');
       await ann.position.enter();
       await game.split('eu', { map: 'isle' });

@@ -93,5 +93,5 @@ export function notedWorld(bounty: number) {
     .commands({ wave: takes(note, ({ waves, player }, { note }) => void waves.add(player, { wave: note })) })
     .queries({ mine: ({ waves, player }) => ({ ...waves.get(player) }) });
 
-  return world({ heroes, field, pals }, { apiLevel: 3, stock: [], newPlayers: { gold: FIRST_GOLD, items: [] } });
+  return world({ heroes, field, pals }, { stock: [], newPlayers: { gold: FIRST_GOLD, items: [] } });
 }

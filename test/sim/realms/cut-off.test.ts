@@ -42,7 +42,7 @@ function worldWith(realms = true) {
     .on(party, 'matched', ({ tell }, { players }) => players.forEach((player) => tell(player, 'began', {})));
   return world(
     { shared, own, gift, field },
-    { apiLevel: 4, topology: 'small', stock: [party, chat, mail], newPlayers: { gold: 0 } },
+    { topology: 'small', stock: [party, chat, mail], newPlayers: { gold: 0 } },
   );
 }
 

@@ -19,7 +19,7 @@ const tower = feature('regional', {
 })
   .on(bell, 'rung', ({ rings }) => void rings.add(1, { count: 1 }))
   .queries({ count: ({ rings }) => rings.get(1)?.count ?? 0 });
-const bells = world({ bell, tower }, { apiLevel: 4, topology: 'small', stock: [] });
+const bells = world({ bell, tower }, { topology: 'small', stock: [] });
 
 for (const [shape, options] of Object.entries({ founded: { realms: ['eu', 'asia'], twin: true }, grown: {} })) {
   test(`events find their realms in a ${shape} world, also after a merge`, async () => {

@@ -9,7 +9,7 @@ const landWith = (realms: boolean) => feature('regional', { maps: tilemaps({ tow
 const ferry = feature('linearizable', { welcome: push({ to: t.text(32) }) }).travelled(({ tell, player }, { to }) =>
   tell(player, 'welcome', { to }),
 );
-const options = { apiLevel: 4, topology: 'small', stock: [] } as const;
+const options = { topology: 'small', stock: [] } as const;
 const withRealms = world({ land: landWith(true), ferry }, options);
 
 test('a player who is online when realms are published learns their realm', async () => {

@@ -15,7 +15,7 @@ import { market } from '../../support/realm-market.ts';
 
 const town = { rows: ['..'], objects: [{ type: 'spawn', x: 0.5, y: 0.5 }] };
 const field = feature('regional', { maps: tilemaps({ town }, { start: 'town', realms: true }) });
-const OPTIONS = { apiLevel: 4, topology: 'small', stock: [], newPlayers: { gold: 100 } } as const;
+const OPTIONS = { topology: 'small', stock: [], newPlayers: { gold: 100 } } as const;
 const game = world({ market, field }, OPTIONS);
 const BAN = { reason: 'Cheating.', note: '', report: null, by: 'mia', forMs: 60_000 };
 

@@ -105,7 +105,7 @@ for (const zones of sampleOf([0, 1])) {
       call.goods.earn(call.player, 1);
     });
     const purse = feature('linearizable', { goods }).queries({ gold: (call) => call.goods.of(call.player)?.gold });
-    const made = world({ camp, purse }, { apiLevel: 4, topology: 'small', stock: [], newPlayers: { gold: 100 } });
+    const made = world({ camp, purse }, { topology: 'small', stock: [], newPlayers: { gold: 100 } });
     const game = await simulate(made, { realms: ['eu', 'asia'], zones, walking: true });
     const bao = await game.player('bao', 'asia');
     await bao.position.enter();
@@ -162,7 +162,7 @@ test('a merge runs .travelled for a deleted character, who may return, but not f
   const port = feature('linearizable', { trips: table({ player: t.player.key }).ownedBy('player') })
     .travelled(({ trips, player }) => void trips.put({ player }))
     .queries({ has: takes({ other: t.player }, ({ trips }, { other }) => trips.get(other) !== undefined) });
-  const made = world({ field, port }, { apiLevel: 4, topology: 'small', stock: [], characters: 2 });
+  const made = world({ field, port }, { topology: 'small', stock: [], characters: 2 });
   const game = await simulate(made, { realms: ['eu', 'asia'] });
   const [bao, chen] = [await game.player('bao', 'asia'), await game.player('chen', 'asia')];
   const [erased, { player: deleted }] = [chen.session.player, await bao.account.characters.create().orThrow()];

@@ -22,7 +22,7 @@ function worldWith({ realms = true, topology = 'small' as 'small' | 'standard' }
   const purse = feature('linearizable', { holdings })
     .on(parts, 'planted', (call, { player }) => void call.holdings.earn(player, 5), { owner: 'player' })
     .queries({ gold: (call) => call.holdings.of(call.player)?.gold });
-  return world({ field, purse }, { apiLevel: 4, topology, stock: [], newPlayers: { gold: 0 } });
+  return world({ field, purse }, { topology, stock: [], newPlayers: { gold: 0 } });
 }
 
 const start = (options: object = {}, made = worldWith()) => simulate(made, { walking: true, pingMs: 150, ...options });

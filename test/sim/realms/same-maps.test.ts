@@ -25,7 +25,7 @@ function worldWith(names: readonly string[], options: object = { realms: true, c
     .queries({
       shrines: ({ maps }) => names.flatMap((name) => maps.get(name).objects()).map(({ id, place }) => ({ id, place })),
     });
-  return world({ herald, land }, { apiLevel: 4, topology: 'small', stock: [] });
+  return world({ herald, land }, { topology: 'small', stock: [] });
 }
 
 test('a realm that is added to an old world has its places, also for the events that come while it opens', async () => {

@@ -9,7 +9,7 @@ import { serviceQuery, serviceValue } from '../../../src/wire/calls/command.ts';
 import { FIND_PERSONAL, findPersonal } from '../../../src/wire/personal.ts';
 import { market } from '../../support/realm-market.ts';
 
-const OPTIONS = { apiLevel: 4, topology: 'small', stock: [], newPlayers: { gold: 100 } } as const;
+const OPTIONS = { topology: 'small', stock: [], newPlayers: { gold: 100 } } as const;
 const REALMS = { realms: ['eu', 'asia'], pingMs: 150 };
 const FIND = { name: FIND_PERSONAL, shape: findPersonal };
 const town = { rows: ['..'], objects: [{ type: 'spawn', x: 0.5, y: 0.5 }] };

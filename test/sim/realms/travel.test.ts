@@ -66,7 +66,7 @@ const customs = feature('linearizable', { wanted: table({ player: t.player.key, 
   });
 const made = world(
   { field, harbour, customs },
-  { apiLevel: 4, topology: 'small', stock: [], characters: 2, newPlayers: { gold: 100 } },
+  { topology: 'small', stock: [], characters: 2, newPlayers: { gold: 100 } },
 );
 
 const REALMS = ['eu', 'asia'];
@@ -254,7 +254,7 @@ test('a test hears of the rows that a traveller leaves behind, unless it accepts
 });
 
 test('a running world gains its travel rules and the option realms by a publish', async () => {
-  const options = { apiLevel: 4, topology: 'small', stock: [] } as const;
+  const options = { topology: 'small', stock: [] } as const;
   const on = (realms: boolean) => feature('regional', { maps: tilemaps({ town }, { start: 'town', realms }) });
   const game = await simulate(world({ field: on(false) }, options));
   const ann = await game.player('ann');
@@ -279,6 +279,6 @@ test('a player can travel to a realm as soon as it has opened', async () => {
 
 test('world() refuses travel rules outside the economy, and below API level 4', () => {
   const regional = feature('regional', {}).travelled((() => {}) as never);
-  assert.throws(() => world({ regional }, { apiLevel: 4 }), /move it to a linearizable feature/);
-  assert.throws(() => world({ customs }, { apiLevel: 3 }), /apiLevel: 4/);
+  assert.throws(() => world({ regional }), /move it to a linearizable feature/);
+  assert.throws(() => world({ customs }), /apiLevel: 4/);
 });

@@ -9,7 +9,7 @@ const field = feature('regional', {
   maps: tilemaps({ town }, { start: 'town', realms: true, channels: { town: 2 } }),
   waves: table({ player: t.player.key, count: t.counter }),
 }).commands({ wave: ({ waves, player }) => waves.add(player, { count: 1 }).count });
-const towns = world({ field }, { apiLevel: 4, topology: 'small', stock: [] });
+const towns = world({ field }, { topology: 'small', stock: [] });
 
 const start = (options: object = {}) => simulate(towns, { pingMs: 150, ...options });
 type Game = Awaited<ReturnType<typeof start>>;

@@ -18,7 +18,7 @@ function innOf(kinds: readonly { kind: string }[] = [ALE, KEY], bonusMax = 9) {
       it.goods.equip(it.player, it.goods.make(it.player, 'key', { bonus: 9 }));
     },
   });
-  return world({ inn }, { apiLevel: 4, stock: [], topology: 'small', newPlayers: { gold: 100 } });
+  return world({ inn }, { stock: [], topology: 'small', newPlayers: { gold: 100 } });
 }
 
 test("a catalogue must fit the goods of the hub's players, and those of another shard's", async () => {
@@ -43,7 +43,7 @@ test('holdings.audit is exact while gold keeps moving between shards', async () 
       (it, { to }) => it.holdings.hold(it.player, GOLD) ?? it.holdings.pass(it.player, to, GOLD),
     ),
   });
-  const options = { apiLevel: 4, stock: [], topology: 'small', newPlayers: { gold: 1_000 } } as const;
+  const options = { stock: [], topology: 'small', newPlayers: { gold: 1_000 } } as const;
   const game = await simulate(world({ bank }, options), { shards: 2 });
   const [ann, bob] = [await game.player('ann'), await game.player('bob')];
   let isCounting = true;

@@ -55,7 +55,7 @@ test('players of every shard give commands in a copied world', async () => {
   const waves = feature('linearizable', {
     counts: table({ player: t.player.key, count: t.counter }).ownedBy('player'),
   }).commands({ wave: ({ counts, player }) => counts.add(player, { count: 1 }).count });
-  const game = await copyOf(world({ waves }, { apiLevel: 4, stock: [] }), { shards: 33 });
+  const game = await copyOf(world({ waves }, { stock: [] }), { shards: 33 });
   for (const name of ['ann', 'ben', 'cem']) {
     const player = (await game.player(name)) as { readonly waves: { wave(): Pending<number, string> } };
     assert.equal(valueOf(await player.waves.wave()), 1);

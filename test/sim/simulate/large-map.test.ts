@@ -35,7 +35,7 @@ const town = feature('regional', {
     if (land.get(place)?.isPaved !== true) throw new Error('the timer sees a part of the map');
     books.update(id, { dustsAt: now + 200 });
   });
-const file = world({ town }, { apiLevel: 3, topology: 'small', stock: [] });
+const file = world({ town }, { topology: 'small', stock: [] });
 
 test('a map of over 4 MB moves to a zone and back under play, though a primary dies each time', async ({ mock }) => {
   const put = mock.method(TableZoning.prototype, 'put');

@@ -4,7 +4,7 @@ import { feature, world } from '../../../src/index.ts';
 import { simulate, type SimulateOptions } from '../../../src/sim/simulate/index.ts';
 
 const clock = feature('linearizable', {}).commands({ read: ({ now }) => ({ now }) });
-const clocks = world({ clock }, { apiLevel: 4, stock: [] });
+const clocks = world({ clock }, { stock: [] });
 
 /** Returns the world's time between calls that follow each other. */
 function roundTrips(options: SimulateOptions): Promise<readonly number[]> {

@@ -5,6 +5,7 @@ import { call, feature, t, table, takes, world } from 'bluemarble';
 import { chat } from 'bluemarble/stock';
 import { simulate } from 'bluemarble/test';
 import type { Outcome } from '../../../src/base/errors.ts';
+import { DEMO_OPTIONS } from '../../support/demo-options.ts';
 
 const inn = feature('linearizable', { lines: table({ line: t.id, text: t.text(30_000) }) })
   .commands({
@@ -13,7 +14,7 @@ const inn = feature('linearizable', { lines: table({ line: t.id, text: t.text(30
     feast: call({ pace: { everyMs: 3_600_000, burst: 1 } }, () => undefined),
   })
   .queries({ count: ({ lines }) => lines.count });
-const inns = world({ inn });
+const inns = world({ inn }, DEMO_OPTIONS);
 const HOUR = { reason: 'spam', by: 'mia', forMs: 3_600_000 };
 
 function endOf(outcome: Outcome<unknown>): string {
@@ -107,7 +108,7 @@ test('a player stays in their region when their session ends, and when their gat
   const wall = feature('regional', { marks: table({ mark: t.id }) })
     .commands({ mark: ({ marks }) => void marks.insert({}) })
     .queries({ count: ({ marks }) => marks.count });
-  await simulate(world({ wall }), {}, async (game) => {
+  await simulate(world({ wall }, DEMO_OPTIONS), {}, async (game) => {
     const ann = await game.player('ann', 'eu');
     let seen = 0;
     ann.wall.count.watch((count) => (seen = count));

@@ -40,7 +40,7 @@ const field = feature('regional', { finds: table({ player: t.player.key, worth: 
 const diary = feature('convergent', { moods: table({ player: t.player.key, mood: t.int }) }).commands({
   muse: ({ random }) => random.int(0, 999),
 });
-const dicing = world({ inn, crier, field, diary }, { apiLevel: 4, stock: [] });
+const dicing = world({ inn, crier, field, diary }, { stock: [] });
 
 const ROLLS = [
   [476, 23],

@@ -4,7 +4,7 @@ import test from 'node:test';
 import { feature, t, table, takes, tilemaps, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
 
-const OPTIONS = { apiLevel: 4, topology: 'small', stock: [] } as const;
+const OPTIONS = { topology: 'small', stock: [] } as const;
 const PAGE = 'a'.repeat(2_000);
 const blank = { width: 8, height: 8, objects: [{ type: 'spawn', x: 1.5, y: 1.5 }] };
 const town = feature('regional', {

@@ -72,7 +72,7 @@ test('a repeated split of a map creates nothing, and names the zone that has the
   const room = { rows: ['####', '#..#', '####'], objects: [{ type: 'spawn', x: 1.5, y: 1.5 }] };
   const rooms = { town: room, cellar: room, crypt: room };
   const maps = tilemaps(rooms, { start: 'town', instanced: ['crypt'], together: [['town', 'cellar']] });
-  const game = await simulate(world({ roads: feature('regional', { maps }) }, { ...OPTIONS, apiLevel: 4 }));
+  const game = await simulate(world({ roads: feature('regional', { maps }) }, OPTIONS));
   const zone = await game.split('eu', { map: 'town' });
   const before = structuredClone(game.topology);
   for (const map of ['town', 'cellar'])

@@ -40,8 +40,8 @@ const forge = feature('linearizable', { goods, safes: table({ player: t.player.k
   upgrade: takes({ item: t.int }, ({ goods: held }, { item }) => unless(held.setProps(item, { bonus: 9 }))),
   spend: ({ goods: held, player }) => unless(held.take(player, { stacks: { gems: 5 } })),
 });
-const FEATURES = worldFeatures(world({ forge }, { apiLevel: 3, stock: [], newPlayers: { gold: 0, items: [] } })).filter(
-  ({ name }) => [SETUP, 'holdings', 'trade', 'undo', 'forge'].includes(name),
+const FEATURES = worldFeatures(world({ forge }, { stock: [], newPlayers: { gold: 0, items: [] } })).filter(({ name }) =>
+  [SETUP, 'holdings', 'trade', 'undo', 'forge'].includes(name),
 );
 const commandOf = commandsOf(FEATURES);
 

@@ -11,7 +11,7 @@ const casino = feature('linearizable', { holdings }).commands({
 });
 const square = { rows: ['..'], objects: [{ type: 'spawn', x: 0.5, y: 0.5 }] };
 const field = feature('regional', { maps: tilemaps({ square }, { start: 'square', realms: true }) });
-const town = world({ casino, field }, { apiLevel: 4, stock: [], newPlayers: { gold: 0 } });
+const town = world({ casino, field }, { stock: [], newPlayers: { gold: 0 } });
 
 test('a call may at once overtake one that has drawn random numbers and needs a shard that is away', () =>
   simulate(town, { twin: true, realms: ['eu', 'asia'] }, async (game) => {

@@ -95,7 +95,7 @@ test('with homes the same calls make no difference, and the report says what kee
 });
 
 test('a twin test gives a newcomer no drained shard', () =>
-  simulate(world({}, { apiLevel: 3, stock: [], newPlayers: { gold: 7 } }), { twin: true }, async (game) => {
+  simulate(world({}, { stock: [], newPlayers: { gold: 7 } }), { twin: true }, async (game) => {
     await game.drainShard('economy-2');
     const ann = await game.player('ann');
     assert.equal((await ann.holdings.mine().orThrow()).gold, 7);
@@ -105,7 +105,7 @@ test('a filled bag is no difference in a twin test with one shard', async () => 
   const bank = feature('linearizable', { goods, vaults: table({ player: t.player.key, bag: goods.bag(4) }) }).commands({
     fill: ({ goods, vaults, player }) => unless(goods.give(vaults.put({ player }).bag, 'crown')),
   });
-  await simulate(world({ bank }, { apiLevel: 3, stock: [] }), { twin: true, shards: 1 }, async (game) => {
+  await simulate(world({ bank }, { stock: [] }), { twin: true, shards: 1 }, async (game) => {
     await (await game.player('ann')).bank.fill().orThrow();
     assert.equal((await game.twin()).difference, null);
   });

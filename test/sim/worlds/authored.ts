@@ -3,6 +3,7 @@ import { event, feature, holdings, reject, t, table, world } from 'bluemarble';
 import type { DrawDeed } from 'bluemarble/feature';
 import { auction, waves } from '../../support/auction-world.ts';
 import { candle } from '../../support/candle-feature.ts';
+import { DEMO_OPTIONS } from '../../support/demo-options.ts';
 
 const hunt = feature('regional', {
   trophies: table({ player: t.player.key, count: t.counter, restsAt: t.time }),
@@ -31,7 +32,7 @@ const pals = feature('convergent', {
   .commands({ befriend: ({ pals: all, player, random }) => all.add(player, { friends: random.int(1, 9), waves: 1 }) })
   .queries({ mine: ({ pals: all, player }) => all.get(player) });
 
-export default world({ waves, auction, hunt, bounty, pals }, candle('linearizable', true));
+export default world({ waves, auction, hunt, bounty, pals }, DEMO_OPTIONS, candle('linearizable', true));
 
 const CALLS = [
   'waves.wave',

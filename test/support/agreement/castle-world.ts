@@ -118,7 +118,4 @@ const diary = feature('convergent', { pages: table({ player: t.player.key, count
   .commands({ write: ({ pages, player }) => void pages.add(player, { count: 1 }) })
   .queries({ mine: ({ pages, player }) => pages.get(player)?.count ?? 0 });
 
-export default world(
-  { shop, castle, prizes, diary },
-  { apiLevel: 3, stock: [party], newPlayers: { gold: 100, items: [] } },
-);
+export default world({ shop, castle, prizes, diary }, { stock: [party], newPlayers: { gold: 100, items: [] } });

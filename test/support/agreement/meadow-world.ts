@@ -20,4 +20,4 @@ const stall = feature('regional', { positions }).commands({
   isAt: takes({ place: t.place }, ({ isNear }, { place }) => isNear(place, 5)),
 });
 
-export default world({ meadow, stall }, { apiLevel: 3, stock: [] });
+export default world({ meadow, stall }, { stock: [] });

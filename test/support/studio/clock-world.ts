@@ -1,5 +1,6 @@
 // A world whose rules use what each copy has another of.
 import { feature, t, table, world } from 'bluemarble';
+import { DEMO_OPTIONS } from '../demo-options.ts';
 
 export const odd = feature('linearizable', { notes: table({ note: t.id, at: t.time }) })
   .commands({
@@ -13,4 +14,4 @@ export const odd = feature('linearizable', { notes: table({ note: t.id, at: t.ti
   })
   .queries({ age: ({ notes }) => Date.now() - (notes.get(1)?.at ?? 0) });
 
-export default world({ odd });
+export default world({ odd }, DEMO_OPTIONS);

@@ -1,5 +1,6 @@
 // every-form.ts: columns of every kind, and calls that return and refuse in every way.
 import { feature, push, reject, t, table, takes, world } from 'bluemarble';
+import { DEMO_OPTIONS } from '../demo-options.ts';
 
 const columns = {
   name: t.visibleText(20).unique,
@@ -22,19 +23,36 @@ export const trees = feature('linearizable', {
   crashed: push({ tree: t.int, at: t.parcel }),
 })
   .commands({
-    plant: takes({ at: t.parcel, name: t.text(20), age: t.int(1, 900).default(1), kind: t.word('oak', 'elm').optional }, ({ trees, player, now }, { at, name, age, kind }) => {
-      if (!at.isLand) return reject('at-sea');
-      if (trees.by('name', name).length > 0) return reject('name-taken');
-      return trees.insert({ name, kind: kind ?? 'oak', age, isOld: age > 99, owner: player, plantedAt: now, fruits: [], place: at, heights: [], soil: null });
-    }),
+    plant: takes(
+      { at: t.parcel, name: t.text(20), age: t.int(1, 900).default(1), kind: t.word('oak', 'elm').optional },
+      ({ trees, player, now }, { at, name, age, kind }) => {
+        if (!at.isLand) return reject('at-sea');
+        if (trees.by('name', name).length > 0) return reject('name-taken');
+        return trees.insert({
+          name,
+          kind: kind ?? 'oak',
+          age,
+          isOld: age > 99,
+          owner: player,
+          plantedAt: now,
+          fruits: [],
+          place: at,
+          heights: [],
+          soil: null,
+        });
+      },
+    ),
     fell: takes({ tree: t.int }, ({ trees }, { tree }) => (trees.delete(tree) ? undefined : reject('no-such-tree'))),
-    shake: ({ trees, random }) => (trees.count === 0 ? { fell: false as const } : { fell: true as const, apples: random.int(1, 9) / 2 }),
+    shake: ({ trees, random }) =>
+      trees.count === 0 ? { fell: false as const } : { fell: true as const, apples: random.int(1, 9) / 2 },
   })
   .queries({
     all: ({ trees }) => trees,
     tree: takes({ tree: t.int }, ({ trees }, { tree }) => trees.get(tree)),
-    counts: ({ trees }): Readonly<Record<string, number>> => ({ oak: [...trees].filter(({ kind }) => kind === 'oak').length }),
+    counts: ({ trees }): Readonly<Record<string, number>> => ({
+      oak: [...trees].filter(({ kind }) => kind === 'oak').length,
+    }),
     anything: ({ trees }): { readonly known: unknown } => ({ known: trees.count }),
   });
 
-export default world({ trees });
+export default world({ trees }, DEMO_OPTIONS);

@@ -1,11 +1,14 @@
 // shop.ts: lots that players open and bid on.
 import { feature, reject, t, table, takes, world } from 'bluemarble';
+import { DEMO_OPTIONS } from '../demo-options.ts';
 
 const shop = feature('linearizable', {
   lots: table({ lot: t.id, title: t.text(40), gold: t.int, seller: t.player }),
 })
   .commands({
-    open: takes({ title: t.text(40) }, ({ lots, player }, { title }) => lots.insert({ title, gold: 0, seller: player })),
+    open: takes({ title: t.text(40) }, ({ lots, player }, { title }) =>
+      lots.insert({ title, gold: 0, seller: player }),
+    ),
     bid: takes({ lot: t.int, gold: t.int }, ({ lots }, { lot, gold }) => {
       const found = lots.get(lot);
       if (found === undefined) return reject('no-such-lot');
@@ -17,4 +20,4 @@ const shop = feature('linearizable', {
     all: ({ lots }) => lots.all(),
   });
 
-export default world({ shop });
+export default world({ shop }, DEMO_OPTIONS);

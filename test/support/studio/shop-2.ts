@@ -1,11 +1,20 @@
 // shop.ts: lots that players open and bid on, each with a least bid, and found by their sellers.
 import { feature, reject, t, table, takes, world } from 'bluemarble';
+import { DEMO_OPTIONS } from '../demo-options.ts';
 
 const shop = feature('linearizable', {
-  lots: table({ lot: t.id, name: t.text(60).was('title'), gold: t.int, least: t.int.default(10), seller: t.player.index }),
+  lots: table({
+    lot: t.id,
+    name: t.text(60).was('title'),
+    gold: t.int,
+    least: t.int.default(10),
+    seller: t.player.index,
+  }),
 })
   .commands({
-    open: takes({ title: t.text(40) }, ({ lots, player }, { title }) => lots.insert({ name: title, gold: 0, seller: player })),
+    open: takes({ title: t.text(40) }, ({ lots, player }, { title }) =>
+      lots.insert({ name: title, gold: 0, seller: player }),
+    ),
     bid: takes({ lot: t.int, gold: t.int }, ({ lots }, { lot, gold }) => {
       const found = lots.get(lot);
       if (found === undefined) return reject('no-such-lot');
@@ -18,4 +27,4 @@ const shop = feature('linearizable', {
     mine: ({ lots, player }) => lots.by('seller', player),
   });
 
-export default world({ shop });
+export default world({ shop }, DEMO_OPTIONS);

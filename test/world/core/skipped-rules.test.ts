@@ -24,6 +24,7 @@ import { LiveFeatures } from '../../../src/services/topology/live-features.ts';
 import { logRules } from '../../../src/services/topology/log-rules.ts';
 import type { Feature } from '../../../src/world/core/feature.ts';
 import { countStep, REDUCED_STEPS_MAX } from '../../../src/base/step-budget.ts';
+import { DEMO_GOODS } from '../../support/demo-options.ts';
 
 const HERE = { number: 2, name: 'economy', otherRegions: [], homeOf: () => undefined };
 const ENTRY = { log: 2, index: 2, term: 1, timeMs: START_MS, sender: 0, number: 0 };
@@ -37,7 +38,7 @@ const smith = feature('linearizable', { bars: table({ player: t.player.key, coun
 
 function groupWith(...skips: Skip[]): AskedGroup {
   return new AskedGroup(
-    world({ smith }).filter(({ name }) => name === 'smith'),
+    world({ smith }, DEMO_GOODS).filter(({ name }) => name === 'smith'),
     HERE,
     (features) => {
       return createVersionedMachine({ ...onlyThese(features), skips: () => skips }, HERE).machine;
@@ -76,7 +77,7 @@ const clock = feature('regional', { bells: table({ id: t.id, ringsAt: t.time.opt
   .commands({ wind: ({ bells, now }) => bells.insert({ ringsAt: now + 1, rung: 0 }).id })
   .queries({ rung: ({ bells }) => bells.get(1)?.rung ?? 0 })
   .at('bells.ringsAt', ({ bells }, { id, rung }) => void bells.update(id, { ringsAt: null, rung: rung + 1 }));
-const clocks = world({ clock }).filter(({ name }) => name === 'clock');
+const clocks = world({ clock }, DEMO_GOODS).filter(({ name }) => name === 'clock');
 const versionsBy = (code: string) => clocks.map((each) => versionOfFeature(each, code));
 const LOST: Skip = { ...RUN, index: 9, rule: 'clock.bells.ringsAt', player: 0, isOff: true, code: 'faulty' };
 
@@ -134,7 +135,7 @@ function restoredAndCorrected() {
   const flags = feature('linearizable', { bars: table({ player: t.player.key, count: t.flag }) }).commands({
     melt: () => null,
   });
-  const [corrected, unfit] = [world({ smith }), world({ smith: flags })].map((all) =>
+  const [corrected, unfit] = [world({ smith }), world({ smith: flags }, DEMO_GOODS)].map((all) =>
     all.filter(({ name }) => name === 'smith'),
   ) as [Feature[], Feature[]];
   const live = new LiveFeatures(corrected, 'corrected');
@@ -299,7 +300,7 @@ test('a log that has refused a publish still serves after a skip in another log'
   const flags = feature('linearizable', { bars: table({ player: t.player.key, count: t.flag }) }).commands({
     melt: () => null,
   });
-  const [former, unfit] = [world({ smith }), world({ smith: flags })].map((all) =>
+  const [former, unfit] = [world({ smith }), world({ smith: flags }, DEMO_GOODS)].map((all) =>
     all.filter(({ name }) => name === 'smith'),
   ) as [Feature[], Feature[]];
   const live = new LiveFeatures(former, 'former');
@@ -365,7 +366,7 @@ function hall() {
   const rules = feature('regional', { words: table({ id: t.id }) })
     .commands({ say: run })
     .onEvent(called, run);
-  const features = world({ hall: rules }).filter(({ name }) => name === 'hall');
+  const features = world({ hall: rules }, DEMO_GOODS).filter(({ name }) => name === 'hall');
   const versions = features.map((each) => versionOfFeature(each, 'faulty'));
   const registry = { ...onlyThese(features), founding: versions, wanted: versions, skips: () => skips };
   const log = new AskedGroup(features, HERE, () => createVersionedMachine(registry, HERE).machine);
@@ -462,7 +463,7 @@ test('a hand-written due has a name for the watchdog, and a budget that shrinks 
     ({ rule } = look());
     for (steps = 0; ; steps++) countStep();
   };
-  const { tables: _, ...plain } = world({ smith }).find(({ name }) => name === 'smith') ?? assert.fail();
+  const { tables: _, ...plain } = world({ smith }, DEMO_GOODS).find(({ name }) => name === 'smith') ?? assert.fail();
   const { machine } = createVersionedMachine(onlyThese([{ ...plain, due }]), HERE);
   for (let round = 0; round < 8; round++) machine.dueMs?.(START_MS);
   assert.deepEqual([rule, steps], ['smith.due', REDUCED_STEPS_MAX]);

@@ -123,7 +123,7 @@ function gatheringsAt(revision: number): readonly string[] {
       give: (it) => void it.holdings.pay(it.player, 2, 1),
     })
     .at('dues.dueAt', (it, { player, to }) => void (it.dues.delete(player), it.holdings.pay(player, to, 1)));
-  const homes = new LinkedHomes(world({ rent }, { apiLevel: 3, stock: [], newPlayers: { gold: 100 } }), 5, {
+  const homes = new LinkedHomes(world({ rent }, { stock: [], newPlayers: { gold: 100 } }), 5, {
     revision,
   });
   for (const player of [1, 2, 3]) homes.enter(player);

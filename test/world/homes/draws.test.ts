@@ -25,7 +25,7 @@ const casino = feature('linearizable', {
   .requests({ ordered: takes(bet, toss) })
   .at('tickets.at', (it, row) => toss({ ...it, player: row.player }, row));
 const field = feature('regional', {}).commands({ toss: takes(bet, ({ ask }, args) => ask(casino, 'ordered', args)) });
-const game = world({ casino, field }, { apiLevel: 3, stock: [], newPlayers: { gold: 1 } });
+const game = world({ casino, field }, { stock: [], newPlayers: { gold: 1 } });
 
 /** Player 1 lives in the second shard, 2 in the third, and 3 in the hub. */
 function without(player: number) {
@@ -65,7 +65,7 @@ for (const [name, call, args] of [
 
 const changed = world(
   { casino: casino.commands({ toss: takes({ witness: t.player, against: t.player }, toss) }), field },
-  { apiLevel: 3, stock: [], newPlayers: { gold: 1 } },
+  { stock: [], newPlayers: { gold: 1 } },
 );
 
 for (const [against, witness] of [

@@ -4,7 +4,7 @@ import { feature, mirror, removed, t, table, takes, world } from '../../../src/i
 import { JOINED } from '../../../src/wire/accounts/visit-calls.ts';
 import { LinkedHomes, type Loose } from '../../support/linked-homes.ts';
 
-const OPTIONS = { apiLevel: 3, stock: [] };
+const OPTIONS = { stock: [] };
 const columns = { player: t.player.key, id: t.id, readAt: t.time, reads: t.counter };
 const shared = table({ ...columns, player: t.player.key.index });
 const owned = table(columns).ownedBy('player');

@@ -7,7 +7,7 @@ import { RELEASE_GOODS, releaseGoods } from '../../../src/wire/economy/held-good
 import { LinkedHomes, type Loose, type WatchedLog } from '../../support/linked-homes.ts';
 import { market } from '../../support/realm-market.ts';
 
-const OPTIONS = { apiLevel: 4, stock: [], newPlayers: { gold: 100 } };
+const OPTIONS = { stock: [], newPlayers: { gold: 100 } };
 const PER_REALM = { perRealm: true };
 
 /** Players 1 and 4 live in Asia, 2 and 5 in America, and 3 and 6 in the hub. Each asks their number as the price. */
@@ -249,7 +249,7 @@ test('records of held goods move into the slots with level 4, and return to the 
       free: ({ goods, player }: Loose) => goods.free(player, { gold: 1, stacks: { ore: 1 } }),
     });
   const owning = { vault: vault(table({ player: t.player.key }).ownedBy('player')) };
-  const homes = new LinkedHomes(world(owning, { ...OPTIONS, apiLevel: 3 }));
+  const homes = new LinkedHomes(world(owning, OPTIONS));
   for (const player of [1, 2]) homes.enter(player);
   for (const player of [1, 2]) homes.play(player, 'vault.open', { price: player });
   assert.equal(homes.publish(world(owning, OPTIONS), 'b'), undefined);

@@ -25,7 +25,7 @@ const field = feature('regional', { goods, corpses: table({ id: t.id, bag: goods
 const arena = feature('linearizable', { goods, urns: table({ id: t.id, bag: goods.bag(2) }) }).commands({
   kill: (it) => void it.goods.move(ANN, it.urns.insert({}).bag, 'all', ALL),
 });
-const file = world({ field, arena }, { apiLevel: 4, stock: [], newPlayers: { gold: 10, items: ['gem', 'badge'] } });
+const file = world({ field, arena }, { stock: [], newPlayers: { gold: 10, items: ['gem', 'badge'] } });
 
 /** Bob ends Ann while her cost is reserved. Returns the gold, items and stacks of both, and the filled bags' gold. */
 function race(costly: string, death: string, shards: number): string {

@@ -1,13 +1,16 @@
 // Another rule: a bid is at least 2 more than the last.
 import { feature, holdings, reject, t, table, takes, world } from 'bluemarble';
 import { camp } from './camp.ts';
+import { DEMO_OPTIONS } from '../../../support/demo-options.ts';
 
 const market = feature('linearizable', {
   holdings,
   lots: table({ lot: t.id, title: t.text(40), seller: t.player, gold: t.int, bidder: t.player.optional }),
 })
   .commands({
-    open: takes({ title: t.text(40) }, ({ lots, player }, { title }) => lots.insert({ title, gold: 0, seller: player })),
+    open: takes({ title: t.text(40) }, ({ lots, player }, { title }) =>
+      lots.insert({ title, gold: 0, seller: player }),
+    ),
 
     /** The highest bid is set aside, and free again when somebody bids more. */
     bid: takes({ lot: t.int, gold: t.int }, ({ lots, holdings, player }, { lot: number, gold }) => {
@@ -24,4 +27,4 @@ const market = feature('linearizable', {
     lots: takes({ after: t.int.default(0) }, ({ lots }, { after }) => lots.all(after, 20)),
   });
 
-export default world({ market, camp: camp(2) });
+export default world({ market, camp: camp(2) }, DEMO_OPTIONS);

@@ -1,13 +1,23 @@
 // An index, a further query that needs it, and a command that ends an auction.
 import { feature, holdings, reject, t, table, takes, world } from 'bluemarble';
 import { camp } from './camp.ts';
+import { DEMO_OPTIONS } from '../../../support/demo-options.ts';
 
 const market = feature('linearizable', {
   holdings,
-  lots: table({ lot: t.id, title: t.text(40), seller: t.player.index, gold: t.int, bidder: t.player.optional, bids: t.int.default(0) }),
+  lots: table({
+    lot: t.id,
+    title: t.text(40),
+    seller: t.player.index,
+    gold: t.int,
+    bidder: t.player.optional,
+    bids: t.int.default(0),
+  }),
 })
   .commands({
-    open: takes({ title: t.text(40) }, ({ lots, player }, { title }) => lots.insert({ title, gold: 0, seller: player })),
+    open: takes({ title: t.text(40) }, ({ lots, player }, { title }) =>
+      lots.insert({ title, gold: 0, seller: player }),
+    ),
 
     /** The highest bid is set aside, and free again when somebody bids more. */
     bid: takes({ lot: t.int, gold: t.int }, ({ lots, holdings, player }, { lot: number, gold }) => {
@@ -34,4 +44,4 @@ const market = feature('linearizable', {
     mine: ({ lots, player }) => lots.by('seller', player).slice(0, 20),
   });
 
-export default world({ market, camp: camp(3) });
+export default world({ market, camp: camp(3) }, DEMO_OPTIONS);
