@@ -64,7 +64,7 @@ Examples:
   bluemarble test --twin --seeds 100
 
 A test file without tests gets a warning, and passes.
-If all tests pass, two processes play your world file. From API level 4, the command fails if they disagree.
+If all tests pass, two processes play your world file. The command fails if they disagree.
 
 Exit codes: 0 all passed; 1 some failed, or the twin test found a difference; 2 wrong usage of --twin.`,
     )
@@ -211,9 +211,8 @@ export function publishCommand(program: Command): void {
     .addHelpText(
       'after',
       `
-The change is first tried on a copy of the world's state. Then your project's \`npm test\` runs. Below API level 4, only
-\`bluemarble test\` does. Last, simulated players use the change while simulated servers fail. If anything fails, nothing is
-published. Players stay connected.
+The change is first tried on a copy of the world's state. Then your project's \`npm test\` runs. Last, simulated
+players use the change while simulated servers fail. If anything fails, nothing is published. Players stay connected.
 To take a change back, publish the former file. If the command is cut off, run it again.
 Nodes that restart load what was published. On one machine, the next \`bluemarble up\` reads the published file again. On
 several machines, run the command once, on any of them or with --data keys/operator.

@@ -2,7 +2,6 @@
 //
 // `run.ts` answers the control socket with it, the CLI's commands ask. Questions come from outside: a
 // malformed one gets a sentence, never an exception.
-import { NEWEST_API_LEVEL } from '../base/api-level.ts';
 import { canPauseProcesses } from '../adapters/node/processes/children.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { InvalidInputError } from '../base/errors.ts';
@@ -12,6 +11,7 @@ import { type LockedName, locks as lockKeeper } from '../stock/locks.ts';
 import { callOf } from '../world/core/named-calls.ts';
 import { findSaga, type NamedSaga, type SagaSources, sagasIn, type ShardView, shardsIn } from './status/audits.ts';
 import type { ChangeableWorld } from './repair/changeable-world.ts';
+import { REPORTED_API_LEVEL } from './machines/machine-questions.ts';
 import type { Machines } from './machines/machines.ts';
 import { beginLogMove } from './repair/move-log.ts';
 import { FAULTS_MAX, type Network } from './faults/network.ts';
@@ -54,7 +54,7 @@ export interface Operated extends SagaSources {
   readonly pageAddress?: string | undefined;
   readonly gameAddress?: string | undefined;
   /** Absent in a world on one machine. */
-  readonly machines?: Pick<Machines, 'notifyAll' | 'apiLevel'> | undefined;
+  readonly machines?: Pick<Machines, 'notifyAll'> | undefined;
   /** Whether the last node has been upgraded to this release. */
   isUpgraded?(): boolean;
   /** Absent where members stay as they are, as in a drill. */
@@ -79,11 +79,11 @@ export const READINGS: ReadonlyMap<string, Answering<Readable>> = new Map(
 
 const ANSWERS: ReadonlyMap<string, Answering<Operated>> = new Map(
   Object.entries<Answering<Operated>>({
-    status: async ({ view, machines, isUpgraded }) => ({
+    status: async ({ view, isUpgraded }) => ({
       kind: 'status',
       view: await view(),
-      // After the upgrade, a machine that is down can't come back with 0.3.0.
-      apiLevel: machines === undefined || isUpgraded?.() === true ? NEWEST_API_LEVEL : machines.apiLevel,
+      apiLevel: REPORTED_API_LEVEL,
+      isUpgraded: isUpgraded?.() ?? true,
     }),
     realms,
     page,

@@ -5,8 +5,7 @@
 // Invariant: whatever happens in between, every child has ended when `toItsEnd` does.
 import { type Child, type ChildListener, startChild } from '../adapters/node/processes/children.ts';
 import { StartError } from '../adapters/node/start-error.ts';
-import { NEWEST_API_LEVEL } from '../base/api-level.ts';
-import { type RevisedBehaviour, revisionHas } from '../world/core/revision.ts';
+import { REVISION } from '../world/core/revision.ts';
 import type { Entropy } from '../runtime/ports.ts';
 import { isDrained } from '../services/changes/unfinished-changes.ts';
 import { isOfRules } from '../services/core/open-rules.ts';
@@ -23,7 +22,7 @@ import { endCrowd, letCrowdIn } from './bots/test-crowd.ts';
 import { formatDuration } from './core/duration.ts';
 import { type FinishableWorld, ReplacementDriver } from './repair/finishing.ts';
 import type { NodeControl } from './supervisor/node-process.ts';
-import { answerMachine, type AskedMachine } from './machines/machine-questions.ts';
+import { answerMachine, type AskedMachine, REPORTED_API_LEVEL } from './machines/machine-questions.ts';
 import { Network } from './faults/network.ts';
 import type { ProcessEvent } from './supervisor/node-process.ts';
 import { answerOperator } from './operator.ts';
@@ -260,7 +259,7 @@ export class Run {
         pageAddress: this.#page?.operatorAddress,
         gameAddress: this.#options.gameAddress,
         machines: this.#apart?.machines,
-        isUpgraded: () => allKnow(watch, 'api-level-4'),
+        isUpgraded: () => isUpgraded(watch),
         changeable: this.#changeable(watch),
       },
       question,
@@ -320,9 +319,7 @@ export class Run {
       membersOf: (group) => watch.membersOf(group),
       nodeControl: (name) => this.#nodeControl(name),
       adopt: (replaced, retired) => {
-        const topology = allKnow(watch, 'revocations')
-          ? withMovedRevoked(this.#world.topology, replaced, retired.name)
-          : replaced;
+        const topology = withMovedRevoked(this.#world.topology, replaced, retired.name);
         this.#local.home.publish(topology);
         return this.#announceReplaced(topology, retired);
       },
@@ -410,9 +407,8 @@ export class Run {
           nodes,
           inHand,
           purpose,
-          relays: true,
           skips: this.#skips.all,
-          apiLevel: NEWEST_API_LEVEL,
+          apiLevel: REPORTED_API_LEVEL,
           topology,
           own,
           stock,
@@ -538,7 +534,7 @@ export class Run {
     for (const { kind, text } of await watch.look(recount, options)) this.#happened(kind, text);
     this.#page?.broadcaster.looked(watch);
     this.#reportChange(watch.view);
-    if (!this.#isMarked && allKnow(watch, 'api-level-4')) this.#isMarked = markUpgraded(this.#world.folder);
+    if (!this.#isMarked && isUpgraded(watch)) this.#isMarked = markUpgraded(this.#world.folder);
     this.#finishing?.goOn();
     this.#local.endIfShutOut(this.#apart?.machines);
     const world = this.#changeable(watch);
@@ -651,7 +647,7 @@ export class Run {
   }
 }
 
-/** Whether any node has heard that all nodes know the behaviour. */
-function allKnow({ statuses }: Watch, behaviour: RevisedBehaviour): boolean {
-  return statuses.values().some(({ engineRevision = 0 }) => revisionHas(engineRevision, behaviour));
+/** Whether any node has heard that all nodes run this release. */
+function isUpgraded({ statuses }: Watch): boolean {
+  return statuses.values().some(({ engineRevision = 0 }) => engineRevision >= REVISION);
 }

@@ -6,7 +6,6 @@
 import { supervisorOf } from '../adapters/node/processes/control.ts';
 import { hasFile } from '../adapters/node/files/process-files.ts';
 import { StartError } from '../adapters/node/start-error.ts';
-import { authoredWith } from '../base/api-level.ts';
 import type { NodeId } from '../base/id.ts';
 import type { Entropy } from '../runtime/ports.ts';
 import { contradictionsOf, withGatewaysOf } from '../services/topology/file-edits.ts';
@@ -314,8 +313,7 @@ export async function planUp(wanted: UpPlanOptions, entropy: Entropy, askOthers:
       : []),
   ];
   refuseFewerShards(world.topology, reported?.others);
-  if (reported !== undefined && addsShards(reported, world))
-    notes.push(...checkUnseenMachines(reported, authoredWith(file?.features ?? [], 'seen-machines')));
+  if (reported !== undefined && addsShards(reported, world)) checkUnseenMachines(reported);
   const { lines, logs } = former === undefined ? { lines: [], logs: [] } : planChange(former, file);
   const code = file === undefined ? undefined : { file: file.file, digest: file.digest };
   const untried = logs.filter((log) => !isLogHere(world, log));

@@ -24,7 +24,7 @@ export interface UsualRows {
   readonly doubt: string | undefined;
   /** No layer has a name that blocks. */
   readonly isUnnamed?: boolean;
-  /** A layer of collisions gives other walls. No API level accepts that. */
+  /** A layer of collisions gives other walls. */
   readonly isContradicted?: boolean;
 }
 

@@ -44,7 +44,7 @@ export function storyOf({ kind, id }: Subject, lines: Iterable<GroupAuditLine>):
     const { shares: _, ...whole } = entry;
     found.set(`${group} ${entry.order} facts`, { group, ...whole, moves: [], facts });
   }
-  // Release 0.1.0 wrote no event names. During an upgrade, its audit log and newer ones hold the same entry.
+  // Release 0.1.0 wrote no event names. Its stored audit log and a newer one may hold the same entry.
   const movesOf = ({ group, order, moves }: GroupAuditLine): string => `${group} ${order} ${JSON.stringify(moves)}`;
   const named = new Set([...found.values()].filter(({ call }) => call !== '').map(movesOf));
   const all = [...found.values()].filter((line) => line.call !== '' || !named.has(movesOf(line)));

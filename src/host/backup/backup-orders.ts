@@ -14,7 +14,6 @@ import { type SetBackup, setBackup } from '../../services/changes/backup-change.
 import type { WorldNode } from '../../services/node.ts';
 import { isOnOneMachine } from '../../services/restore/restored-topology.ts';
 import type { NodePlan, Topology } from '../../services/topology/topology.ts';
-import { revisionHas } from '../../world/core/revision.ts';
 import { askNode } from '../core/ask-node.ts';
 import { type BucketOwner, whyOf } from './bucket-files.ts';
 import { checkEncryption, claimBucket, probeBucket } from './bucket-probe.ts';
@@ -36,7 +35,7 @@ interface BucketOrder {
   readonly keyId?: string | undefined;
 }
 
-/** The world is leaving the bucket `to`. A node of 0.3.0 takes this for a probe, and refuses it. */
+/** The world is leaving the bucket `to`. */
 interface LeaveOrder {
   readonly kind: 'leave';
   readonly to: string;
@@ -124,9 +123,8 @@ async function carryOut(order: BackupOrder, node: OrderedNode, isSupervised: boo
 async function tryBucket(bucket: OpenedBucket, order: BucketOrder, node: OrderedNode): Promise<OrderAnswer> {
   const { kind, to, claim, keyId } = order;
   const isInUse = node.topology().backup?.to === to;
-  const isUpgraded = revisionHas(node.status().engineRevision ?? 0, 'encrypted-backups');
   if (!isInUse && kind === 'claim') valueOf(await bucket.clearUnused());
-  if (!isInUse) await checkEncryption(bucket, { keyId: () => keyId ?? backupKeys()[0]?.id, isUpgraded });
+  if (!isInUse) await checkEncryption(bucket, () => keyId ?? backupKeys()[0]?.id);
   await (kind === 'claim' ? claimBucket(bucket, claim, isInUse) : probeBucket(bucket, claim));
   const [isVersioned, isEncrypted] = [valueOf(await bucket.hasShownVersions()), valueOf(await bucket.keyId()) !== null];
   return { kind: 'done', isChanged: false, isVersioned, isEncrypted };

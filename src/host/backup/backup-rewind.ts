@@ -8,7 +8,6 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import { copiedId } from '../../services/backup/backup-id.ts';
 import { withBackup } from '../../services/topology/backup-plan.ts';
 import { rewindToBackup } from '../../services/topology/rewind.ts';
-import type { Topology } from '../../services/topology/topology.ts';
 import { editedOffline } from '../core/logged-topology.ts';
 import { findWorld, TOPOLOGY_FILE } from '../core/world-folder.ts';
 import { WORLD_FILE } from '../core/world-format.ts';
@@ -26,18 +25,12 @@ export function noteRewind(folder: string, takenAtMs: number, suffix: string): v
   const keepsKeys = (world.stock?.['accounts'] ?? 1) < FIRST_PAUSING_VERSION;
   const { backupId } = world.topology;
   const copy = { ...world.topology, ...(backupId && { backupId: copiedId(backupId, String(takenAtMs)) }) };
-  const { restoredMs, ...rewind } = rewindToBackup(takenAtMs, systemClock.wallMs(), world.topology.rewind);
+  const rewind = rewindToBackup(takenAtMs, systemClock.wallMs(), world.topology.rewind);
   const topology = {
     // This may be a copy for tests. Its moments would hide the real world's in their common bucket.
     ...editedOffline(world.topology, withBackup(copy, undefined)),
-    rewind: { ...rewind, id: rewind.id + suffix, keepsKeys, ...(areAllNodesNew(world.topology) && { restoredMs }) },
+    rewind: { ...rewind, id: rewind.id + suffix, keepsKeys },
   };
   publishJson(folder, TOPOLOGY_FILE, topology);
   publishJson(folder, WORLD_FILE, { ...(file.value as object), topology });
-}
-
-/** A machine with 0.2.0 couldn't read `restoredMs`, and would repeat a saga's step under another key. */
-function areAllNodesNew({ nodes, backupId, network, rewind }: Topology): boolean {
-  const hasNewFields = (backupId ?? network ?? rewind?.restoredMs) !== undefined;
-  return hasNewFields || nodes.every(({ host }) => host === nodes[0]?.host);
 }

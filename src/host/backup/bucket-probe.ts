@@ -8,22 +8,14 @@ import { unusable, valueOf } from '../../services/backup/backup-error.ts';
 import { mayWrite } from '../../services/backup/backup-id.ts';
 import { type BucketOwner, bucketOwner, getJson, KEYS, listNames, OWNER, PROBES, putJson } from './bucket-files.ts';
 
-export const CANT_ENCRYPT =
-  "some nodes may run an older release, which can't encrypt. Finish the upgrade first: `bluemarble status` names them";
-
-export interface WantedEncryption {
-  /** Returns the ID of the operator's key, or else of this node's. Throws `StartError` if that is no key. */
-  keyId(): string | undefined;
-  readonly isUpgraded: boolean;
-}
-
-/** A new backup must use the key that the command and each node have. An existing one stays as it is. */
-export async function checkEncryption(bucket: OpenedBucket, wanted: WantedEncryption): Promise<void> {
+/**
+ * A new backup must use the key that the command and each node have. An existing one stays as it is.
+ * `wantedId` returns the ID of the operator's key, or else of this node's. It throws `StartError` if that is no key.
+ */
+export async function checkEncryption(bucket: OpenedBucket, wantedId: () => string | undefined): Promise<void> {
   if ((await listNames(bucket, KEYS)).length > 0) return;
-  const [found, id] = [valueOf(await bucket.keyId()), wanted.keyId()];
-  if (id === undefined) return;
-  if (!wanted.isUpgraded) throw unusable(CANT_ENCRYPT);
-  if (found === id) return;
+  const [found, id] = [valueOf(await bucket.keyId()), wantedId()];
+  if (id === undefined || found === id) return;
   const fault = found === null ? "the backup wouldn't be encrypted" : `the backup would get the key ${found}`;
   throw unusable(`${fault}. Start all nodes with the key ${id} first in ${BACKUP_KEY}`);
 }

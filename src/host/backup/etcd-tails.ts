@@ -14,6 +14,7 @@ import { embedLogs, ExternalTail } from '../../services/restore/embedded-log.ts'
 import { groupsInEtcd } from '../../services/topology/etcd-logs.ts';
 import { isInLog } from '../../services/topology/topology-mode.ts';
 import type { GroupPlan, Topology } from '../../services/topology/topology.ts';
+import { NOT_IN_LOG } from '../core/logged-topology.ts';
 
 /** Each try asks another member of etcd. */
 const TRIES_MAX = 3;
@@ -28,7 +29,7 @@ export class EtcdTails {
   constructor(topology: Topology) {
     const [groups, address] = [groupsInEtcd(topology), topology.engines?.log];
     if (groups.length === 0) return;
-    if (!isInLog(topology)) throw noBackup("the upgrade isn't finished. `bluemarble status` names the older nodes");
+    if (!isInLog(topology)) throw noBackup(NOT_IN_LOG);
     if (address === undefined)
       throw noBackup("this folder doesn't know the world's etcd. Use a machine that stores data");
     const etcd = (this.#etcd = new Etcd(address));

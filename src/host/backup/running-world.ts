@@ -43,7 +43,7 @@ export async function refuseRunning(bucket: Bucket, { clock, terminal }: Command
   for (let waitedMs = 0; waitedMs < ANSWER_MS_MAX; waitedMs += MOMENT_EVERY_MS) {
     await waitFor(clock, MOMENT_EVERY_MS).over;
     await refuseAnswered();
-    // A world of 0.3.0 answers no knock, but it uploads at every moment.
+    // A full bucket takes no knock, so a new moment also counts as a sign of life.
     if ((await newestMoment(bucket)) > first) throw new StillRunning(STILL_RUNS);
   }
   // A world can't answer a knock either if the bucket refuses removals.

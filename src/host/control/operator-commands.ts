@@ -54,8 +54,7 @@ interface Shown {
 function shownOf(answer: Answer, question: Question, { columns, paint }: Terminal): Shown | undefined {
   switch (answer.kind) {
     case 'status': {
-      // A supervisor that was started by an earlier version knows of no troubles.
-      const view = { ...answer.view, troubles: answer.view.troubles ?? [] };
+      const { view } = answer;
       const realm = question.kind === 'status' ? question.realm : undefined;
       return {
         json: view,
@@ -115,8 +114,7 @@ const DEEDS: Readonly<Record<SagaAction['what'], string>> = {
 export async function showSagas(saga: string | undefined, options: AskOptions, terminal: Terminal): Promise<number> {
   const answer = await ask(options, { kind: 'sagas', saga }, terminal);
   if (answer?.kind !== 'sagas') return refuse(answer, terminal);
-  // A supervisor that was started by an earlier version returns all.
-  const sagas = answer.sagas.filter((each) => saga === undefined || idOf(each) === saga);
+  const { sagas } = answer;
   if (saga !== undefined && sagas.length === 0) {
     terminal.note(`There is no saga ${saga}: \`bluemarble feature sagas\` lists those of the last days.\n`);
     return EXIT_NOT_DONE;

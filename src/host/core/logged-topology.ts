@@ -13,6 +13,9 @@ import { withKeptTopology } from './topology-file.ts';
 /** The log may have committed revisions that no node has kept. An edit without the log must outnumber them all. */
 const OFFLINE_REVISIONS = 1_000;
 
+/** Says why a command can't act on a world whose topology is still only in files. */
+export const NOT_IN_LOG = "the world's log doesn't have its topology yet. Start all nodes once, and try again";
+
 interface PlacedWorld {
   readonly folder: string;
   readonly topology: Topology;

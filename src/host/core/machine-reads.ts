@@ -2,8 +2,6 @@
 //
 // `up`, `dev`, `test` and `publish` ask before a world gets new code. `dev/two-processes.ts` plays what stays in doubt.
 import type { ModuleCode } from '../../adapters/node/code/module-file.ts';
-import { authoredWith } from '../../base/api-level.ts';
-import type { Feature } from '../../world/core/feature.ts';
 
 /** Log-ins and the clients of effects need such variables while their module loads. */
 const SECRET_ENDINGS = 'KEY SECRET TOKEN PASSWORD USER ACCOUNT CLIENT ID ISSUER URL URI DSN WEBHOOK HOST PORT'.split(
@@ -12,33 +10,26 @@ const SECRET_ENDINGS = 'KEY SECRET TOKEN PASSWORD USER ACCOUNT CLIENT ID ISSUER 
 /** No guard answers these while a module loads. */
 const UNGUARDED =
   /\b(?:process(?:\.\w|\[|\?\.|;)|= process\b|crypto\b|globalThis\b|import\.meta|WeakRef|require\()|['"](?:node:\w|(?:os|fs|process)['"])/;
-/** Older code gets the machine's answers, and any code may keep an answer in a module's variable. */
+/** Guards answer these, but code may keep an answer in a module's variable. */
 const GUARDED = /\b(?:Date[.(]|Intl\b|Temporal\b|performance\.|Math\.random|= Math\b(?!\.)|toLocale|localeCompare)/;
 const MODULE_VARIABLE = /^(?:export )?(?:let|var) /m;
 
 interface ReadCode {
   readonly file: string;
-  readonly features: readonly Feature[];
   readonly code?: ModuleCode;
-}
-
-export function isSealedFile({ features }: ReadCode): boolean {
-  return authoredWith(features, 'sealed-code');
 }
 
 /** Whether two processes might disagree about this code. */
 export function mayDiffer(read: ReadCode): boolean {
-  const isSealed = isSealedFile(read);
   return textsOf(read).some(
-    ({ text, isPackage }) =>
-      UNGUARDED.test(text) || GUARDED.test(text) || (isSealed && (isPackage || MODULE_VARIABLE.test(text))),
+    ({ text, isPackage }) => UNGUARDED.test(text) || GUARDED.test(text) || isPackage || MODULE_VARIABLE.test(text),
   );
 }
 
-/** Says why sealed code is refused, if it reads settings. No play would guess the value in `env.MODE === 'hard'`. */
+/** Says why code is refused, if it reads settings. No play would guess the value in `env.MODE === 'hard'`. */
 export function settingsFault(read: ReadCode): string | undefined {
   const asked = read.code?.variables?.filter((name) => !SECRET_ENDINGS.includes(name.split('_').at(-1) ?? '')) ?? [];
-  if (asked.length === 0 || !isSealedFile(read)) return undefined;
+  if (asked.length === 0) return undefined;
   // Node.js and packages read variables of their own when a loading module calls them.
   const own = textsOf(read).flatMap(({ text, isPackage }) => (isPackage ? [] : text));
   const words = new Set(own.flatMap((text) => text.match(/\w{2,}/g) ?? []));

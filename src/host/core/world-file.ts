@@ -87,7 +87,7 @@ export async function readDrawnWorldFile(file: string): Promise<DrawnWorldFile> 
 /** Throws `StartError` unless a kept copy of the file loads, and has the same features on every node. */
 export async function proveKept({ file, features, retired, code }: WorldFile): Promise<void> {
   if (code === undefined) return;
-  const fault = settingsFault({ file, features, code });
+  const fault = settingsFault({ file, code });
   if (fault !== undefined) throw new StartError(fault);
   const cure = 'Import what it needs, or read it with readFileSync while the file loads (docs/build/change.md).';
   const exports = await tryKept(code).catch((cause: unknown) => {

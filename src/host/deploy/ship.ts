@@ -8,7 +8,6 @@ import { makeTempFolder } from '../../adapters/node/files/drill-files.ts';
 import { hasFile, removeFolder } from '../../adapters/node/files/process-files.ts';
 import { askServer, buildPage, faultOfUrl, isResolving, sendToServer } from '../../adapters/node/processes/shipping.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
-import { authoredWith } from '../../base/api-level.ts';
 import { type CommandPorts, EXIT_NOT_DONE } from '../core/commands.ts';
 import { formatDuration } from '../core/duration.ts';
 import { printResult } from '../core/lines.ts';
@@ -84,14 +83,13 @@ async function secretNamesOn(server: string, name: string): Promise<readonly str
 }
 
 async function testAndBuild(
-  { features, hasBuild }: Project,
+  { hasBuild }: Project,
   { worldFile, domain, page }: ServerPlan,
   { folder, hasTests }: ShipOptions,
   { terminal }: CommandPorts,
 ): Promise<void> {
-  const runsOwnScript = authoredWith(features, 'own-test-script');
   const begins = (): void => terminal.note("Running your project's tests …\n");
-  const tests = hasTests ? await testProject(`${folder}/${worldFile}`, { runsOwnScript, begins }) : undefined;
+  const tests = hasTests ? await testProject(`${folder}/${worldFile}`, { runsOwnScript: true, begins }) : undefined;
   if (tests?.kind === 'failed')
     throw new StartError(`Nothing was shipped, because the tests of your project fail.\n${tests.text}`);
   if (tests?.kind === 'none') terminal.note(`No tests ran, because ${tests.why}.\n`);

@@ -13,7 +13,6 @@ import { DEFAULT_KEEP_MS, planOf } from '../../services/topology/backup-plan.ts'
 import type { NodePlan, Topology } from '../../services/topology/topology.ts';
 import type { NodeStatus } from '../../wire/status/status.ts';
 import type { BackupView } from '../../wire/status/world-view.ts';
-import { revisionHas } from '../../world/core/revision.ts';
 import { readJsonOf } from '../core/ask-node.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, noWorld } from '../core/commands.ts';
 import { formatLongSpan } from '../core/duration.ts';
@@ -26,16 +25,12 @@ import { readPlaces } from '../core/topology-file.ts';
 import { waitFor } from '../core/waits.ts';
 import { KEY_FILE, TOPOLOGY_FILE } from '../core/world-folder.ts';
 import { type OrderKey, sendOrder } from '../backup/backup-orders.ts';
-import { CANT_ENCRYPT } from '../backup/bucket-probe.ts';
 import { VERSIONED } from '../backup/versioned-bucket.ts';
 
 const AGAIN_MS = 500;
 const STATUS_MS_MAX = 3_000;
 const ID_BYTES = 12;
-const NO_NODE =
-  'No node answers, so nothing was changed. The world must run this release: `bluemarble status` shows whether it does.';
-const OLDER_NODES =
-  'Nothing was changed, because some nodes may run an older release, which lacks --max-loss. `bluemarble status` names them.';
+const NO_NODE = 'No node answers, so nothing was changed. `bluemarble status` shows whether the world runs.';
 const ENCRYPTED = "It's encrypted. Nobody can restore it without its key, so keep a copy away from your servers.";
 const PLAIN = `It isn't encrypted. To change that, follow "Encrypt it" in docs/operate/backup.md.`;
 
@@ -82,7 +77,6 @@ async function changeBackup(request: BackupRequest, ports: CommandPorts): Promis
   const world = await lookAtWorld(request.folder);
   if (typeof world === 'string') return refused(world);
   const change = changeFor(request, world.topology);
-  if (change.backup?.lossMs !== undefined && !(await canChooseLoss(world.topology))) return refused(OLDER_NODES);
   const tried = setBackup.edit(world.topology, change, { running: [] });
   const fault =
     typeof tried === 'string' ? tried : request.to && (await probe(world, request.to, change.id ?? '', ports));
@@ -140,12 +134,6 @@ function changeFor(request: BackupRequest, { backup, backupId = newId() }: Topol
   return { kind: 'set-backup', backup: planOf({ to, keepMs, lossMs }), id: backupId };
 }
 
-/** A node of 0.3.0 can't read a topology with a loss. */
-async function canChooseLoss(topology: Topology): Promise<boolean> {
-  if (topology.backup?.lossMs !== undefined) return true;
-  return (await statusesOf(topology)).some(({ engineRevision = 0 }) => revisionHas(engineRevision, 'paced-backups'));
-}
-
 /** Returns a sentence if a node can't use the bucket. Nodes take turns, because each removes all probes that it finds. */
 async function probe(
   { node: first, topology, key }: SeenWorld,
@@ -159,8 +147,6 @@ async function probe(
   for (const [kind, node] of steps) {
     const answer = await sendOrder(node, { kind, to, claim, keyId }, key);
     if (answer?.kind === 'refused') return `Nothing was changed, because ${node.name} can't use ${to}: ${answer.why}.`;
-    if (keyId !== undefined && answer?.kind === 'done' && answer.isEncrypted === undefined)
-      return `Nothing was changed, because ${CANT_ENCRYPT}.`;
     if (kind === 'probe' && node.id === first.id && answer?.kind === 'done' && answer.isVersioned === true)
       terminal.note(`${VERSIONED}\n`);
     if (answer !== undefined) continue;

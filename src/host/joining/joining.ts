@@ -113,12 +113,9 @@ export function refuseFewerShards(topology: Topology, others: readonly SharedWor
   );
 }
 
-/** Call it before a start adds shards. If a machine may still run without them, it warns or throws `StartError`. */
-export function checkUnseenMachines({ outOfReach: [host] = [] }: KnownWorld, isStrict: boolean): readonly string[] {
-  if (host === undefined) return [];
-  // A machine that is switched off looks the same, so only worlds that have opted in refuse.
-  if (!isStrict)
-    return [`Warning: ${host} can't be reached. If it still runs, stop it now, because it lacks the new shards.`];
+/** Call it before a start adds shards. Throws `StartError` if a machine may still run without them. */
+export function checkUnseenMachines({ outOfReach: [host] = [] }: KnownWorld): void {
+  if (host === undefined) return;
   throw new StartError(
     `No shard was added, because ${host} can't be reached and may still run. ` +
       'Start without --shards, and use `bluemarble shard add`.',

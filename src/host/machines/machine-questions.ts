@@ -43,6 +43,9 @@ import { askNodesToWrite, type WriteQuestion } from '../audit/write-request.ts';
 import type { NodeWriting } from '../../wire/staff/written-lines.ts';
 import type { Skip } from '../../wire/status/hangs.ts';
 
+/** Machines of 0.4.0 run their newest code only beside machines that report this. It can go in the next release. */
+export const REPORTED_API_LEVEL = 4;
+
 export type TakeOverStep = 'fetch' | 'keep' | 'take';
 
 export type MachineQuestion =
@@ -147,7 +150,7 @@ export interface SharedWorld {
   readonly published?: PublishedCode | undefined;
   /** A new machine takes this limit over. It's absent if the machine keeps all. */
   readonly regionHistoryBytes?: number | undefined;
-  /** The highest API level that the machine can run; absent before 0.2.0. */
+  /** It's `REPORTED_API_LEVEL`. A machine with a lower one, or with none, is too old to run beside this release. */
   readonly apiLevel?: number | undefined;
 }
 
@@ -166,8 +169,6 @@ export interface MachineReport extends SharedWorld {
   readonly inHand?: string | undefined;
   /** The purpose of that operation. */
   readonly purpose?: WorkPurpose | undefined;
-  /** The commands of 0.2.0 send the requests in `relayed-questions.ts` only to a machine that says this. */
-  readonly relays?: boolean | undefined;
   /** The hanging rules that operators have skipped. */
   readonly skips?: readonly Skip[] | undefined;
   /** Says why the asker's certificate gets only a part of the report. */

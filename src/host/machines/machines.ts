@@ -17,7 +17,6 @@ import { atHost } from '../../base/host.ts';
 import { lineageOf } from '../../services/topology/lineage.ts';
 import { ageOf, OPERATOR_PORT, type Topology } from '../../services/topology/topology.ts';
 import { isReportTooOld, TOO_OLD } from '../../wire/peers/oldest-release.ts';
-import { commonLevel } from '../code/code-levels.ts';
 import { isLater, type PublishedCode } from '../core/kept-code.ts';
 import { MachineCertificate } from './machine-certificate.ts';
 import type { MachineAck, MachineQuestion, MachineReport } from './machine-questions.ts';
@@ -57,7 +56,7 @@ export class Machines {
   #reports: ReadonlyMap<string, MachineReport> = new Map();
   #silences: ReadonlyMap<string, Silence> = new Map();
   readonly #misses = new Map<string, number>();
-  /** The hosts whose latest answer came from a release before 0.3.0. They have no report. */
+  /** The hosts whose latest answer came from a release that is too old. They have no report. */
   readonly #tooOld = new Set<string>();
 
   constructor(options: MachinesOptions) {
@@ -112,11 +111,6 @@ export class Machines {
       if (report === undefined) return published.isFenced === true ? [] : `no supervisor answers at ${host}`;
       return isLater(published, report.published) ? `${host} has not got the file yet` : [];
     });
-  }
-
-  /** The highest API level that all machines can run, according to the latest poll. */
-  get apiLevel(): number {
-    return commonLevel(this.#others().map(({ host }) => this.#reports.get(host)));
   }
 
   /** Throws `StartError` if the latest poll found a machine that can't run beside this release. */

@@ -50,14 +50,7 @@ export interface RelayedCallerKey {
   readonly name: string;
 }
 
-/** Code that is about to be published. The supervisor keeps it, and nothing runs it yet. */
-export interface RelayedCode {
-  readonly kind: 'relay-code';
-  readonly digest: string;
-  readonly files: readonly { readonly name: string; readonly base64: string }[];
-}
-
-/** Lists such code by its hashes. The answer names the pieces that the supervisor lacks. */
+/** Lists code that is about to be published, by its hashes. The answer names the pieces that the supervisor lacks. */
 export interface RelayedCodeOffer extends CodeOffer {
   readonly kind: 'relay-code-offer';
 }
@@ -69,7 +62,6 @@ export interface RelayedCodePieces {
 }
 
 export type RelayedQuestion =
-  | RelayedCode
   | RelayedCodeOffer
   | RelayedCodePieces
   | RelayedCall
@@ -116,10 +108,4 @@ export const relayedCodeOffer: Schema<RelayedCodeOffer> = object({
 export const relayedCodePieces: Schema<RelayedCodePieces> = object({
   kind: oneOf(['relay-code-pieces']),
   pieces: list(text(0, TEXT_MAX), FILES_MAX),
-});
-
-export const relayedCode: Schema<RelayedCode> = object({
-  kind: oneOf(['relay-code']),
-  digest: name,
-  files: list(object({ name, base64: text(0, TEXT_MAX) }), FILES_MAX),
 });

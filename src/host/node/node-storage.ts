@@ -49,12 +49,8 @@ export function foldersOf(
     history,
     openStorage: () => openStorage({ folder, world, logger }, plan),
     openCopy: (region) => openCopy({ folder, world, logger }, region),
-    openBooks: (group, hasChecksums) =>
-      history.open(
-        group,
-        (cause) => logger.log('error', 'books-not-written', { group, cause: String(cause) }),
-        hasChecksums,
-      ),
+    openBooks: (group) =>
+      history.open(group, (cause) => logger.log('error', 'books-not-written', { group, cause: String(cause) })),
     openOutcomes: () => openFolder(pathIn(folder, OUTCOMES_FOLDER), (sentence) => endBroken(logger, sentence)),
     keepFailedCall: openFailedCalls(folder, (cause) => logger.log('warn', 'call-not-kept', { cause: String(cause) })),
     followUps: overdueFile(folder, logger),

@@ -7,15 +7,14 @@ import { neededNodes } from '../../services/topology/needed-nodes.ts';
 import { witnessesOf, worldGroupOf } from '../../services/topology/sites.ts';
 import { nodeName, type Topology } from '../../services/topology/topology.ts';
 import type { PublishedCode } from '../core/kept-code.ts';
-import { type ChangeableWorld, isUpgradedTo } from '../repair/changeable-world.ts';
+import type { ChangeableWorld } from '../repair/changeable-world.ts';
 import type { WorldView } from '../status/view.ts';
 
 type Nodes = readonly Pick<WorldView['nodes'][number], 'name' | 'condition'>[];
 
-/** Nodes of 0.3.0 have no fence. On one machine, every node starts with the published code anyway. */
+/** On one machine, every node starts with the published code anyway. */
 export function mayFence(world: ChangeableWorld): boolean {
-  const isUpgraded = isUpgradedTo(world, 'fenced-publishes');
-  return world.home?.world().published?.isFenced === true || (world.machines !== undefined && isUpgraded);
+  return world.home?.world().published?.isFenced === true || world.machines !== undefined;
 }
 
 /** A machine may have recorded a publish just before it died. The time as a number makes this later publish win. */

@@ -8,7 +8,6 @@ import type { Operation } from '../../services/calls/operation.ts';
 import type { TopologyChange } from '../../services/changes/changes.ts';
 import type { EditResult } from '../../services/core/topology-edits.ts';
 import type { NodePlan, Topology } from '../../services/topology/topology.ts';
-import { type RevisedBehaviour, revisionHas } from '../../world/core/revision.ts';
 import type { Statuses } from '../status/awaited-members.ts';
 import type { WorkPurpose } from '../machines/machine-questions.ts';
 import type { Machines } from '../machines/machines.ts';
@@ -106,12 +105,6 @@ export async function pollUntil(
     return isHeld || world.isEnding();
   });
   return isHeld;
-}
-
-/** Whether any node has heard that all nodes know the behaviour. */
-export function isUpgradedTo(world: Pick<ChangeableWorld, 'latest'>, behaviour: RevisedBehaviour): boolean {
-  const statuses = [...(world.latest?.().statuses.values() ?? [])];
-  return statuses.some(({ engineRevision = 0 }) => revisionHas(engineRevision, behaviour));
 }
 
 export async function leaderOf(world: ChangeableWorld, group: string): Promise<string | undefined> {

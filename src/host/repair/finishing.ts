@@ -2,8 +2,7 @@
 //
 // Each supervisor has one, and calls `goOn` after every poll. Running nodes receive the new topology, and each group's
 // leader then exchanges the member. Every message may be sent twice, and by several supervisors.
-import type { NodeId } from '../../base/id.ts';
-import { exchangesIn, type Statuses, takeOversIn, nodesWithOldTopology } from '../status/awaited-members.ts';
+import { type Statuses, takeOversIn, nodesWithOldTopology } from '../status/awaited-members.ts';
 import { type ChangeableWorld, notify } from './changeable-world.ts';
 import type { WorldView } from '../status/view.ts';
 
@@ -30,20 +29,5 @@ export class ReplacementDriver {
       world.nodeControl(name)?.notify({ kind: 'topology', topology, ...(published && { publish: published.number }) });
     for (const { group, node, lost } of takeOversIn(topology, statuses))
       notify(world, node, { kind: 'take-over', group, nodes: lost });
-    const running = [...statuses.values()].map(({ node }) => node);
-    const exchanges = exchangesIn(topology, {
-      membersOf: (group) => world.membersOf(group),
-      isUp: (node) => running.includes(node),
-    });
-    // Only leaders whose topology is still in files obey this. All others exchange their members by themselves.
-    for (const { group, next } of exchanges) if (next !== undefined) this.#exchange(group, next);
-  }
-
-  #exchange(group: string, next: readonly NodeId[]): void {
-    const [leader] =
-      [...this.#world.latest().statuses].find(([, { groups }]) =>
-        groups.some((each) => each.group === group && each.role === 'leader'),
-      ) ?? [];
-    if (leader !== undefined) notify(this.#world, leader, { kind: 'reconfigure', group, nodes: next });
   }
 }

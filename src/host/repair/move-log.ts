@@ -11,8 +11,8 @@ import { unfinishedChanges } from '../../services/changes/unfinished-changes.ts'
 import { suffixFor, withPlacement } from '../../services/topology/etcd-logs.ts';
 import { isInLog } from '../../services/topology/topology-mode.ts';
 import { type GroupPlan, nodePlan } from '../../services/topology/topology.ts';
-import { editedOffline, withKeptTopologies } from '../core/logged-topology.ts';
-import { type ChangeableWorld, isUpgradedTo, leaderOf, type WorldHome } from './changeable-world.ts';
+import { editedOffline, NOT_IN_LOG, withKeptTopologies } from '../core/logged-topology.ts';
+import { type ChangeableWorld, leaderOf, type WorldHome } from './changeable-world.ts';
 import type { ChangeResult } from '../supervisor/questions.ts';
 import { absenceOf, askUntilClear, busyWith, hinderedBy } from './hindrances.ts';
 import { formatDuration } from '../core/duration.ts';
@@ -22,7 +22,6 @@ import { pauseUntil } from '../core/waits.ts';
 /** After this long, the result says that there is no leader yet. The members keep trying. */
 const LED_MS_MAX = 60_000;
 const SUFFIX_BYTES = 6;
-const NOT_UPGRADED = "The upgrade isn't finished";
 
 export async function beginLogMove(world: ChangeableWorld, name: string, to: LogHome): Promise<ChangeResult> {
   const { refusal } = await askUntilClear(world, (view) => {
@@ -35,16 +34,14 @@ export async function beginLogMove(world: ChangeableWorld, name: string, to: Log
   if (group === undefined) return { done: false, text: `There is no group ${name}.` };
   if (home === undefined) return { done: false, text: "The logs of this world can't be moved." };
   if ((group.log ?? 'embedded') === to) return { done: false, text: `The log of ${name} is ${placeOf(to)} already.` };
-  const [unfinished] = isInLog(topology) ? unfinishedChanges(topology) : [NOT_UPGRADED];
-  if (unfinished !== undefined) return hinderedBy({ ...busyWith(unfinished), endsByItself: isInLog(topology) });
+  if (!isInLog(topology)) return { done: false, text: `Nothing was changed, because ${NOT_IN_LOG}.` };
+  const [unfinished] = unfinishedChanges(topology);
+  if (unfinished !== undefined) return hinderedBy(busyWith(unfinished));
   if (topology.zonesByLoad === true)
     return { done: false, text: 'No zone may change while a log moves. Run `bluemarble region zone auto off` first.' };
   if (group.site !== undefined)
     return { done: false, text: `${name} must work while its site is cut off, so its log can't be in etcd.` };
   const suffix = to === 'etcd' ? suffixFor(topology, randomName(systemEntropy, SUFFIX_BYTES)) : undefined;
-  // Nodes of 0.3.0 can read neither a suffix nor a backup's markers in etcd.
-  if (to === 'etcd' && (suffix ?? topology.backup) !== undefined && !isUpgradedTo(world, 'equal-etcd-logs'))
-    return hinderedBy({ ...busyWith(NOT_UPGRADED), endsByItself: false });
   if (topology.engines?.log === undefined) {
     return {
       done: false,

@@ -2,7 +2,7 @@
 //
 // `operator.ts` calls it. The new node gets a new identity, an empty folder and its predecessor's role. The old folder
 // is kept beside the new one. The topology records the replacement. All supervisors and running nodes then adopt it, so
-// no other node restarts. `finishing.ts` does the rest as soon as it can, and this file waits to report the progress.
+// no other node restarts. Each group's leader then exchanges the member, and this file reports the progress.
 // Invariant: only one replacement starts at a time, because each derives its topology from the previous one.
 import type { NodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';
@@ -10,6 +10,7 @@ import { isInLog } from '../../services/topology/topology-mode.ts';
 import { replaceNode } from '../../services/topology/replacement.ts';
 import type { GroupPlan, NodePlan, Topology } from '../../services/topology/topology.ts';
 import { placement } from '../../system/placement.ts';
+import { NOT_IN_LOG } from '../core/logged-topology.ts';
 import { exchangesIn } from '../status/awaited-members.ts';
 import { type ChangeableWorld, pollUntil } from './changeable-world.ts';
 import {
@@ -54,7 +55,7 @@ export async function beginReplacement(
   try {
     begun =
       (await replacementHindrance(world, name, untilMs - clock.monotonicMs())) ??
-      (await (isInLog(world.topology()) ? requestSuccessor : adoptSuccessor)(world, name, host, by));
+      (await requestSuccessor(world, name, host, by));
   } catch (cause) {
     inHand.release();
     throw cause;
@@ -178,7 +179,8 @@ export async function replacementHindrance(
     otherWork(world, plan) ??
     signOfLife(world, plan) ??
     groupHindrance(world, view, plan) ??
-    view.regions.map((region) => copyHindrance(view, region, name)).find(Boolean);
+    view.regions.map((region) => copyHindrance(view, region, name)).find(Boolean) ??
+    (isInLog(world.topology()) ? undefined : passing(`Can't replace this node, because ${NOT_IN_LOG}.`));
   return (await askUntilClear(world, judge, waitMs)).refusal;
 }
 

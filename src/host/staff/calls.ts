@@ -159,7 +159,7 @@ export function callWorld<Name extends CallName, IsPreview extends boolean = fal
   isHopeless?: () => Promise<boolean>,
 ): Promise<StaffAnswer<Returned<Name, IsPreview>>> {
   const answer = callAsOperator(world, { ...request, args: JSON.stringify(request.args) }, clock, isHopeless);
-  // A check against the schema would refuse the answers of older gateways.
+  // A check against the schema would refuse the answers of the previous release, during an upgrade.
   return answer as Promise<StaffAnswer<Returned<Name, IsPreview>>>;
 }
 

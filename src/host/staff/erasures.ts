@@ -188,7 +188,7 @@ async function currentProgress(world: World, recorded: Progress, { clock }: Comm
   const region = world.topology.regions.find(({ number }) => number === recorded.log)?.name;
   if (region === undefined) return recorded;
   const found = await callWorld(world, { call: 'erased.upTo', args: {}, region }, clock);
-  // An older gateway refuses the question. A silent region may have gone back.
+  // A refusal says nothing about the region. A silent region may have gone back.
   if (found.kind !== 'done') return found.kind === 'rejected' ? recorded : { ...recorded, upTo: 0 };
   return { ...recorded, upTo: Math.min(recorded.upTo, found.value.upTo) };
 }

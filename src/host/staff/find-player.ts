@@ -35,7 +35,7 @@ export async function findPlayers(
     const outcome = await callUnlessStopped(world, { call, args }, clock);
     if (outcome.kind === 'done') return outcome.value;
     if (outcome.kind !== 'rejected') return undefined;
-    // The text isn't a valid name, or the world is still being upgraded.
+    // The text isn't a valid name, or the world lacks the feature.
     if (NOBODY.includes(outcome.reason)) return [];
     refused?.(sentenceOf('The look-up', '', outcome));
     return undefined;

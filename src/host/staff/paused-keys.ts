@@ -32,9 +32,7 @@ export async function callersIn(
 
 async function pausedIn(world: Operated, { clock }: CommandPorts): Promise<readonly string[] | undefined> {
   const answer = await callWorld(world, { call: 'staff.paused', args: {} }, clock);
-  if (answer.kind === 'done') return answer.value;
-  // Releases before 0.2.0 pause no keys.
-  return answer.kind === 'rejected' && answer.reason === 'unknown-call' ? [] : undefined;
+  return answer.kind === 'done' ? answer.value : undefined;
 }
 
 export interface KeepRequest {

@@ -3,7 +3,6 @@
 // `run.ts` passes each question here. Only the holder of a certificate of the world, or the owner of its folder, can
 // ask. The supervisor contacts only nodes of its own topology.
 import { takeOffer, takePieces } from '../../adapters/node/code/code-pieces.ts';
-import { unpackKept } from '../../adapters/node/code/kept-module.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Clock } from '../../runtime/ports.ts';
@@ -16,7 +15,6 @@ import {
   type RelayedAnswer,
   relayedCall,
   relayedCallerKey,
-  relayedCode,
   relayedCodeOffer,
   relayedCodePieces,
   relayedPage,
@@ -39,14 +37,6 @@ const ANSWERS: ReadonlyMap<unknown, Answering> = new Map(
     async 'relay-service-key'(world, question) {
       const { name, endsAtMs, calls } = relayedServiceKey.parse(question, 'question');
       return serviceKeyOf(world, { name, endsAtMs, calls: calls ?? undefined });
-    },
-    async 'relay-code'({ folder }, question) {
-      const { digest, files } = relayedCode.parse(question, 'question');
-      unpackKept(codeFolder(folder), {
-        digest,
-        files: Object.fromEntries(files.map(({ name, base64 }) => [name, base64])),
-      });
-      return null;
     },
     'relay-code-offer': async ({ folder }, question) =>
       takeOffer(codeFolder(folder), relayedCodeOffer.parse(question, 'question')),

@@ -11,10 +11,6 @@ import type { AnswerOf, ArgsOf, CallName } from './operator-calls.ts';
 import { wholeWorldIn } from './erasures.ts';
 import { printResult } from '../core/lines.ts';
 
-const BRING_BACK = 'idle-guests.bringBack';
-const AFTER_UPGRADE =
-  'Some removed guests have goods or a row. Finish the upgrade, then run this command again to list them.';
-
 export interface GuestRemoval {
   /** The minimum number of days since a guest's only visit. */
   readonly days: number;
@@ -52,10 +48,7 @@ export async function removeGuests(
   if (world === undefined) return EXIT_NOT_DONE;
   const { groups, regions } = world.topology;
   const count = await sweepGuests(removal, {
-    ask: (call, args, more) =>
-      callOrReport(world, { call, args, ...more }, ports, (reason) =>
-        call === BRING_BACK && reason === 'unknown-call' ? AFTER_UPGRADE : undefined,
-      ),
+    ask: (call, args, more) => callOrReport(world, { call, args, ...more }, ports),
     logs: [...[...groups, ...regions].map(({ name }) => name), STORE_AS_LOG],
     overtaken: (guests) =>
       ports.terminal.note(
@@ -132,7 +125,7 @@ async function finishRemovals(
   world: SweptWorld,
 ): Promise<readonly number[] | undefined> {
   const change = async (
-    call: 'idle-holdings.close' | typeof BRING_BACK,
+    call: 'idle-holdings.close' | 'idle-guests.bringBack',
     guests: readonly number[],
   ): Promise<readonly number[] | undefined> =>
     guests.length === 0 ? [] : (await world.ask(call, { guests }, { why }))?.value;
@@ -142,7 +135,7 @@ async function finishRemovals(
   const closed = await change('idle-holdings.close', closing);
   if (closed === undefined) return undefined;
   const overtaken = removed.filter((guest) => !(holders.includes(guest) ? closed : withoutRows).includes(guest));
-  const back = await change(BRING_BACK, overtaken);
+  const back = await change('idle-guests.bringBack', overtaken);
   if (back !== undefined && back.length < overtaken.length)
     world.overtaken?.(overtaken.filter((guest) => !back.includes(guest)));
   return back;

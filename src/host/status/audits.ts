@@ -51,7 +51,7 @@ export function mostAdvancedCopies(
   return [...best.values()];
 }
 
-/** Returns the age of the oldest count. Nodes before 0.2.0 don't report an age. */
+/** Returns the age of the oldest count. */
 function ageOf(copies: readonly GroupAudit[]): number | undefined {
   const ages = copies.flatMap(({ ageMs }) => ageMs ?? []);
   return ages.length === 0 ? undefined : Math.max(...ages);

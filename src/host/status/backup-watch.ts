@@ -13,7 +13,6 @@ import { STORE_NAME, storeCopies } from '../../services/topology/store-plan.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { NodeStatus } from '../../wire/status/status.ts';
 import type { BackupView, TroubleView } from '../../wire/status/world-view.ts';
-import { revisionHas } from '../../world/core/revision.ts';
 import { formatDuration, formatLongSpan } from '../core/duration.ts';
 import { type Line, piece } from '../core/lines.ts';
 import { listed } from '../../base/listed.ts';
@@ -22,7 +21,7 @@ import { listed } from '../../base/listed.ts';
 const MARGIN_MS = 20_000;
 const LOGS_NAMED_MAX = 5;
 
-type Report = Pick<NodeStatus, 'node' | 'backup' | 'isBackupEncrypted' | 'engineRevision'> & {
+type Report = Pick<NodeStatus, 'node' | 'backup' | 'isBackupEncrypted'> & {
   readonly store?: unknown;
 };
 
@@ -66,8 +65,7 @@ export class BackupWatch {
     const behindMs = lossMs + MARGIN_MS;
     const copies = this.#hasStore ? storeCopies(topology).length : 0;
     const nodes = shippingNodes(topology).length;
-    const mayShare = statuses.some(({ engineRevision = 0 }) => revisionHas(engineRevision, 'shared-uploads'));
-    const carriers = mayShare ? uploadGroups(topology).length : nodes;
+    const carriers = uploadGroups(topology).length;
     const size = { nodes, carriers, logs: groups.length + regions.length, storeCopies: copies };
     const [isEncrypted] = reports.flatMap(({ isBackupEncrypted }) => isBackupEncrypted ?? []);
     return {

@@ -40,8 +40,14 @@ export type Question =
   | { readonly kind: 'skip-undo'; readonly saga: string; readonly why: string };
 
 export type Answer =
-  /** `apiLevel`: the highest that all nodes can run; absent before 0.2.0. */
-  | { readonly kind: 'status'; readonly view: WorldView; readonly apiLevel?: number }
+  | {
+      readonly kind: 'status';
+      readonly view: WorldView;
+      /** Only `publish` of 0.4.0 reads it. */
+      readonly apiLevel?: number;
+      /** Whether the last node has been upgraded to the supervisor's release. A supervisor of 0.4.0 doesn't say. */
+      readonly isUpgraded?: boolean;
+    }
   /** With the operator's key in it. */
   | { readonly kind: 'page'; readonly address: string }
   | { readonly kind: 'sagas'; readonly sagas: readonly NamedSaga[] }

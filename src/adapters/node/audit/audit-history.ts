@@ -56,10 +56,10 @@ export class AuditHistoryFiles implements AuditHistory {
   }
 
   /** Opens a log for its own node's lines. */
-  open(log: string, failed: (cause: unknown) => void, hasChecksums?: () => boolean): AuditLogWriter {
+  open(log: string, failed: (cause: unknown) => void): AuditLogWriter {
     this.#reporters.set(log, failed);
     const opened = (): OpenAuditLog => {
-      const writer = this.#writers.get(log) ?? openAuditLog(this.#folder, log, failed, hasChecksums);
+      const writer = this.#writers.get(log) ?? openAuditLog(this.#folder, log, failed);
       this.#writers.set(log, writer);
       return writer;
     };

@@ -24,15 +24,13 @@ export class AuditLogAppender {
   #synced: Promise<void> = Promise.resolve();
   /** The system may drop the lines of a failed sync, so a later sync proves nothing. */
   #hasSyncFailed = false;
-  /** No line is written while this is set. */
-  #held: Promise<void> | undefined;
   readonly #gathered = new ByteWriter();
   /** Runs only while lines wait. */
   #timer: NodeJS.Timeout | undefined;
   readonly #write = (): void => {
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    if (this.#gathered.length === 0 || this.#held !== undefined) return;
+    if (this.#gathered.length === 0) return;
     this.#drained ??= Promise.withResolvers();
     // The write takes a copy, because the next lines overwrite these.
     this.#out.write(Buffer.from(this.#gathered.view()) as never);
@@ -55,21 +53,10 @@ export class AuditLogAppender {
     this.#out.on('drain', () => drained(false)).on('error', () => drained(true));
   }
 
-  /** Keeps all lines in memory until `work` is done. Its failure is an unhandled rejection, which ends the node. */
-  holdUntil(work: Promise<void>): void {
-    const { promise, resolve } = Promise.withResolvers<void>();
-    this.#held = promise;
-    void work.then(() => {
-      this.#held = undefined;
-      this.#write();
-      resolve();
-    });
-  }
-
   /** Returns the size of the line in bytes. */
-  append(line: AuditLine, hasChecksum: boolean): number {
+  append(line: AuditLine): number {
     const before = this.#gathered.length;
-    writeLine(this.#gathered, line, hasChecksum);
+    writeLine(this.#gathered, line, true);
     const after = this.#gathered.length;
     if (after >= WRITTEN_AT_ONCE) this.#write();
     else this.#timer ??= setTimeout(this.#write, LINE_DELAY_MS_MAX).unref();
@@ -79,7 +66,6 @@ export class AuditLogAppender {
   /** Begins at once to write the lines that wait. Resolves to whether the file has them. */
   async written(): Promise<boolean> {
     this.#write();
-    if (this.#held !== undefined) await this.#held;
     await this.#drained?.promise;
     return this.#hasAllLines();
   }

@@ -72,36 +72,24 @@ export function auditFilesOf(folder: string, log: string): readonly Pick<FullAud
 }
 
 /** Writes lines in the order of the log; one that is there already is left out. `failed`: some may be missing. */
-export function openAuditLog(
-  folder: string,
-  group: string,
-  failed: (cause: unknown) => void,
-  hasChecksums: () => boolean = () => true,
-): OpenAuditLog {
+export function openAuditLog(folder: string, group: string, failed: (cause: unknown) => void): OpenAuditLog {
   let { last, file, bytes, endsAtMs } = recoverDespiteDamage(folder, group, failed);
   let out: AuditLogAppender | undefined;
   /** Resolves to whether the closed files have all their lines. */
   let closed = Promise.resolve(true);
   const areAllWritten = async (isOpenFileWritten?: Promise<boolean>): Promise<boolean> =>
     !(await Promise.all([closed, isOpenFileWritten])).includes(false);
-  /** Resolves to whether the file that closed last has all its lines. */
-  let previous: Promise<boolean> | undefined;
   /** Makes the next line begin a new file, so that it can't hide a lost end of this one. */
   const close = (): void => {
-    previous = out?.end() ?? previous;
-    closed = areAllWritten(previous);
+    closed = areAllWritten(out?.end());
     [out, file] = [undefined, undefined];
   };
-  const markGap = (line: AuditLine): void => publishMark(auditFileOf(folder, group, line.order), line, hasChecksums());
   /** Opens the file for this line, which follows the position `before`. */
   const open = ({ order, atMs }: AuditLine, before: number): AuditLogAppender => {
     if (file !== undefined) return new AuditLogAppender(file, failed);
     [file, bytes, endsAtMs] = [auditFileOf(folder, group, order), 0, Infinity];
     const next = new AuditLogAppender(file, failed);
-    if (before > 0 && hasChecksums()) bytes = next.append(followingMark(before, atMs), true);
-    // Release 0.2.0 doesn't know that first mark, so a lost end becomes a gap before any later line is written.
-    else if (previous !== undefined)
-      next.holdUntil(previous.then((isWhole) => (isWhole ? undefined : markGap(markOf(RESUMED, before, atMs)))));
+    if (before > 0) bytes = next.append(followingMark(before, atMs));
     return next;
   };
   const write = (line: AuditLine): void => {
@@ -112,13 +100,11 @@ export function openAuditLog(
     last = line.order;
     if (line.call === RESUMED) {
       close();
-      // This gap includes whatever that file has lost.
-      previous = undefined;
-      return markGap(written);
+      return publishMark(auditFileOf(folder, group, written.order), written);
     }
     if (bytes > FILE_BYTES_MAX || line.atMs >= endsAtMs) close();
     out ??= open(line, before);
-    bytes += out.append(written, hasChecksums());
+    bytes += out.append(written);
     // A checkpoint begins, and after it no replay brings these lines back.
     if (line.call === COVERED) out.sync();
     if (endsAtMs === Infinity && line.facts?.some(isErasure) === true) endsAtMs = line.atMs + ERASED_MS;
@@ -131,9 +117,9 @@ export function openAuditLog(
 }
 
 /** Without this mark, later lines would hide the gap. So a failure here ends the node. */
-function publishMark(file: string, line: AuditLine, hasChecksum: boolean): void {
+function publishMark(file: string, line: AuditLine): void {
   const mark = new ByteWriter();
-  writeLine(mark, line, hasChecksum);
+  writeLine(mark, line, true);
   publishFile(file, [mark.finish()]);
 }
 

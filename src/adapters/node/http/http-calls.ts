@@ -55,7 +55,7 @@ export async function answerCall(requested: HttpExchange, ask: OutsideCallHandle
   try {
     const read = path.startsWith(CALLS_PATH)
       ? await readCall(requested, path.slice(CALLS_PATH.length))
-      : await readOldCall(request, path.slice(CALL_PATH.length));
+      : await readServiceCall(request, path.slice(CALL_PATH.length));
     // What is left of the body is not read.
     if ('error' in read)
       return notify(response, read.code, { error: read.error }, request.complete ? {} : { Connection: 'close' });
@@ -123,8 +123,8 @@ const WRONG_ID: Unreadable = {
   error: `the header Idempotency-Key must have 1 to ${ID_LENGTH_MAX} characters`,
 };
 
-/** Programs for the first builds of 0.1.0 put only the arguments in the body, and the rest in the query. */
-async function readOldCall(request: IncomingMessage, call: string): Promise<OutsideCall | Unreadable> {
+/** Reads a call with a service key, or an operator's. Its body has only the arguments, and its query has the rest. */
+async function readServiceCall(request: IncomingMessage, call: string): Promise<OutsideCall | Unreadable> {
   const id = idOf(request);
   if (id === null) return WRONG_ID;
   const key = keyIn(request);

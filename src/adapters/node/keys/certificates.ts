@@ -58,7 +58,7 @@ export interface CertificateHolder {
   readonly generation: number;
 }
 
-/** Returns a certificate's common name. Releases before 0.3.0 don't read it, and issued only generation 0. */
+/** Returns a certificate's common name. Releases before 0.3.0 issued only generation 0. */
 export function certifiedTitle({ name, generation }: CertificateHolder, world: string): string {
   return `${name} of ${world}${generation === 0 ? '' : ` (generation ${generation})`}`;
 }

@@ -160,7 +160,6 @@ export async function declineCall(
 
 function whyNotDeclined(staffCall: number, reason: string): string | undefined {
   if (reason === 'no-such-call') return noSuchCall(staffCall);
-  if (reason === 'unknown-call') return 'You can decline calls once every node of the world is upgraded.';
   return reason === 'not-waiting' ? `It's too late to decline staff call ${staffCall}. ${SEEN}` : undefined;
 }
 

@@ -12,7 +12,7 @@ import { NAMED_MAX, playersIn } from '../../../wire/player-sets.ts';
 import type { PlayerRange } from '../../../system/account-numbers.ts';
 import { NAME_BYTES_MAX } from '../../../world/names/world-name.ts';
 import type { CommandPorts } from '../../core/commands.ts';
-import { callOrReport, callWorld } from '../calls.ts';
+import { callOrReport } from '../calls.ts';
 import type { AnswerOf } from '../operator-calls.ts';
 import { plainText } from '../../core/lines.ts';
 import { noteGaps } from '../../archive/command.ts';
@@ -66,16 +66,7 @@ export async function receiversOf(
 type AllPlayers = readonly PlayerRange[];
 
 async function allPlayers(world: World, ports: CommandPorts): Promise<AllPlayers | undefined> {
-  const asked = { call: 'accounts.ranges', args: { from: 1 } } as const;
-  const first = await callWorld(world, asked, ports.clock);
-  if (first.kind !== 'rejected' || first.reason !== 'unknown-call') {
-    return (first.kind === 'done' ? first : await callOrReport(world, asked, ports))?.value;
-  }
-  // Releases before 0.2.0 know no ranges. They number players from 1, and remove none.
-  const counted = await callOrReport(world, { call: 'accounts.count', args: null }, ports);
-  if (counted === undefined) return undefined;
-  const { players: count } = counted.value;
-  return count === 0 ? [] : [{ first: 1, count }];
+  return (await callOrReport(world, { call: 'accounts.ranges', args: { from: 1 } }, ports))?.value;
 }
 
 function isAmong(all: AllPlayers, player: number): boolean {

@@ -77,7 +77,7 @@ export async function correctRow(
     if (reason === NOT_CORRECTABLE || reason === CHANGED_SINCE)
       return plainText(`Nothing was changed: ${detail ?? reason}`);
     if (reason !== 'unknown-call') return undefined;
-    return `Rows of ${table} can't be corrected. Use a stock feature's own calls, or wait until an upgrade has ended.`;
+    return `Rows of ${table} can't be corrected. Use a stock feature's own calls.`;
   });
   if (made === undefined) return EXIT_NOT_DONE;
   const { staffCall = null } = made;

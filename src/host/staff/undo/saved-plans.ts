@@ -128,7 +128,6 @@ export class SavedPlans {
 }
 
 const SENTENCES: Readonly<Record<string, string>> = {
-  'unknown-call': "This world doesn't know plans yet: they come once all its nodes run this release.",
   'too-many-players': `All plans together can name ${LOSSES_MAX} players. Name a shorter time with --from and --to, and undo one part after the other.`,
   'too-many-plans': `There are ${PLANS_MAX} plans that were approved. Each is forgotten a year after that.`,
   'not-complete':
