@@ -33,7 +33,6 @@ const RETIRED: readonly RetiredWord[] = [
   {
     word: /\bdoors|Doors/,
     files: /^src\/(adapters\/node|chaos|cli|dev|host|runtime|sim\/machine|services(?!\/space))\//,
-    allowed: /SettingWithDoors|['`]doors['`]|options\.doors|readonly doors: NodePorts/g,
     instead: 'ports',
   },
   {

@@ -19,7 +19,7 @@ import type { GlobalProbe } from './groups/global-probe.ts';
 export interface NodeProbe {
   /** Makes the node trust its own clock. A test that moves all clocks at once needs that. */
   readonly trustsOwnClock?: boolean;
-  /** Keeps the topology out of the log, as if nodes of 0.2.0 still ran. Plans that the simulator stored then need it. */
+  /** Keeps the topology out of the log. The simulator's plans without growth replay only this way. */
   readonly keepsTopologyFile?: boolean;
   /** Sees each message from another node before the node handles it. */
   received?(from: NodeId, message: PeerMessage): void;

@@ -2,7 +2,6 @@
 //
 // `host/run-node.ts` opens the ports and calls `startWorldNode`; tests hand in ports of their own. What is
 // peculiar to a kind of node is in its role; links, readiness, status and the end are here.
-import { authoredWith } from '../base/api-level.ts';
 import { CorruptionError } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
 import type { PlayerListener } from '../runtime/ports.ts';
@@ -28,9 +27,9 @@ import { listenToPeers } from './peer-listener.ts';
 import { PlayerRoom } from './core/player-room.ts';
 import { Preparations } from './core/preparations.ts';
 import { networkOf } from './topology/network.ts';
-import { isWorldRevised, Releases, type ReleasesOptions, worldRevision } from './core/releases.ts';
+import { Releases, type ReleasesOptions, worldRevision } from './core/releases.ts';
 import type { NodeProbe } from './node-probe.ts';
-import type { GivenSetting, NodeRole, NodeSetting, SettingWithDoors } from './core/node-role.ts';
+import type { GivenSetting, NodeRole, NodeSetting } from './core/node-role.ts';
 import { NodeLinks, type NodeLinksOptions, type LinkedSetting } from './links/node-links.ts';
 import { watchUse } from './links/node-use.ts';
 import { RecentMax } from '../base/recent-max.ts';
@@ -51,7 +50,6 @@ import { canHoldGroups } from '../wire/topology/node-kinds.ts';
 import { combineRoles } from './combined-node.ts';
 import { alertsOf, orderAlertsIn } from '../world/findings/order-alerts.ts';
 import { undrainedShards } from './topology/homes.ts';
-import { formerLimitFaults } from './topology/former-limits.ts';
 import { type MergedNames, type RealmSurvey, surveyMerge } from './changes/realm-survey.ts';
 
 const READY_POLL_MS = 10;
@@ -99,8 +97,6 @@ export interface WorldNode {
   changeTopology(edit: TopologyEdit, author?: ChangeAuthor): Promise<EditResult>;
   /** Counts what the merge of one realm into another would move and leave behind. */
   surveyMerge(names: MergedNames): Promise<RealmSurvey | undefined>;
-  /** The older name of `changeTopology`. */
-  changeMap(edit: TopologyEdit, author?: ChangeAuthor): Promise<EditResult>;
   /** Announces that the whole world is stopping, so that nodes which leave don't count as failed. Call `stop` next. */
   worldEnds(): void;
   /** Hands the logs that this node leads to other nodes, and goes on running. Resolves to whether none is left. */
@@ -142,15 +138,7 @@ export interface WorldNode {
  * Starts one node of a world inside your own program. Check the topology with `validateTopology` first, because it must
  * have no faults. `version` is the release that the node reports. Only BlueMarble's simulator passes `probe`.
  */
-export function startWorldNode(
-  options: GivenSetting | SettingWithDoors,
-  version: string,
-  probe: NodeProbe = {},
-): WorldNode {
-  return startNode('doors' in options ? { ...options, ports: options.doors } : options, version, probe);
-}
-
-function startNode(given: GivenSetting, version: string, probe: NodeProbe): WorldNode {
+export function startWorldNode(given: GivenSetting, version: string, probe: NodeProbe = {}): WorldNode {
   const parts: SharedParts = sharedParts(given, version, probe, {
     route: () => role.route,
     groups: () => role.groups(),
@@ -283,7 +271,7 @@ function sharedParts(
   const { node } = given;
   const own = given.ports.clock;
   const live = given.studio?.live;
-  // Nodes that start together are all new. Revision 0 means that the log decides, but hasn't answered yet.
+  // Revision 0 of a topology means that the log decides, but hasn't answered yet.
   const first = given.isApart || keepsTopologyFile ? given.topology : { revision: 0, ...given.topology };
   const known = new KnownTopology(first, node, live);
   // Before all else that follows it: they read the topology.
@@ -314,18 +302,15 @@ function sharedParts(
     route: () => later.route(),
     topology: () => known.now,
     adopt: (topology) => later.adopt(topology) !== undefined,
-    faultsOf: (topology) => [
-      ...validateTopology(topology, featuresNow(given)),
-      ...(isWorldRevised({ releases }, 'large-topologies') ? [] : formerLimitFaults(topology)),
-    ],
+    faultsOf: (topology) => validateTopology(topology, featuresNow(given)),
     file: given.topologyFile ?? given.topology,
-    mayFound: () => (isWorldRevised({ releases }, 'logged-topology') && !keepsTopologyFile) || isSparse(known.now),
+    mayFound: () => keepsTopologyFile !== true || isSparse(known.now),
     leads: () => later.groups().some(({ group, role }) => role === 'leader' && group === worldGroupOf(known.now)?.name),
   });
   const reconciler = new Reconciler({ ...ports, troubles, isActive: () => isInLog(known.now) });
   topologyLog.watch(() => reconciler.wake());
   const forBackup = { clock: ports.clock, moment, troubles, topologyLog, limits, requests };
-  const backup = backupFor(given, forBackup, known, releases);
+  const backup = backupFor(given, forBackup, known);
   const parts = { topologyLog, reconciler, links, moment, backup, preparations, outcomeChecks, playerRoom };
   const setting = settingOf({ ...given, ...parts, ports, troubles, releases, threw, printed }, known);
   countOrdersAfresh(setting);
@@ -336,13 +321,10 @@ function backupFor(
   given: GivenSetting,
   parts: Pick<NodeBackupOptions, 'clock' | 'moment' | 'troubles' | 'topologyLog' | 'limits' | 'requests'>,
   known: KnownTopology,
-  releases: Releases | undefined,
 ): NodeBackup | undefined {
   const { openBucket } = given.ports;
   const world = { self: given.node, topology: () => known.now, hasStore: runsStore(given) };
-  const mayRest = (): boolean => isWorldRevised({ releases }, 'paced-backups');
-  const mayShare = (): boolean => isWorldRevised({ releases }, 'shared-uploads');
-  return openBucket && new NodeBackup({ ...given.ports, ...parts, ...world, openBucket, mayRest, mayShare });
+  return openBucket && new NodeBackup({ ...given.ports, ...parts, ...world, openBucket });
 }
 
 /** Code that is published a second time is still loaded, and has its old counts. */
@@ -400,7 +382,7 @@ function statusOf(
     ...links.status(),
     replaced: ageOf(now),
     revision: now.revision,
-    isRevised: isWorldRevised(setting, 'logged-topology'),
+    isRevised: true,
     engineRevision: worldRevision(setting),
     staleLogIns: role.staleLogIns?.() ?? 0,
     groups: role.groups(),
@@ -414,7 +396,7 @@ function statusOf(
     outcomes: role.outcomes(),
     seesMajority: role.seesMajority(),
     placement: role.placement(),
-    troubles: [...troublesOf(setting), ...troubles.list(authoredWith(featuresNow(setting), 'private-messages'))],
+    troubles: [...troublesOf(setting), ...troubles.list(true)],
   };
 }
 
@@ -580,7 +562,7 @@ function watchArchive({ ports, troubles }: NodeSetting, role: NodeRole): Archive
 function topologyChanges(
   { topologyLog, known }: SharedParts,
   { route }: NodeRole,
-): Pick<WorldNode, 'changeTopology' | 'changeMap' | 'surveyMerge'> {
+): Pick<WorldNode, 'changeTopology' | 'surveyMerge'> {
   const changeTopology: WorldNode['changeTopology'] = (edit, author) => topologyLog.change(edit, author);
-  return { changeTopology, changeMap: changeTopology, surveyMerge: (names) => surveyMerge(route, known.now, names) };
+  return { changeTopology, surveyMerge: (names) => surveyMerge(route, known.now, names) };
 }

@@ -2,7 +2,6 @@
 //
 // `node.ts` starts it. It keeps the copies on disk and nothing of its players. Players whose region node is gone
 // resume at another one with their token, and repeat calls without an answer under the same command ids.
-import { authoredWith } from '../base/api-level.ts';
 import type { NodeId, PlayerId } from '../base/id.ts';
 import type { Cache } from '../runtime/ports.ts';
 import { PLACEMENT_PUSH } from '../wire/topology/placement.ts';
@@ -62,7 +61,6 @@ import { withForwardedCalls } from './outside/forwarded-calls.ts';
 import { isSealed } from './topology/rewind.ts';
 import { logInSecrets } from './topology/salts.ts';
 import { IssuedKeys } from './outside/issued-keys.ts';
-import { isWorldRevised } from './core/releases.ts';
 import type { LinkedSetting } from './links/node-links.ts';
 import { gatewaysBeside, realmOfNode, regionsServedBy } from './topology/realms.ts';
 import { Residence } from './gateway/residence.ts';
@@ -402,7 +400,6 @@ function openLiveQueries(
   releases?.watch(() => live.codeChanged());
   const world = {
     topology: () => setting.topology,
-    isUpgraded: () => isWorldRevised(setting, 'api-level-4'),
     realm: () => realmOfNode(setting.topology, setting.node),
     reaches: (node: NodeId) => setting.ports.peers.connected(node),
   };
@@ -411,7 +408,7 @@ function openLiveQueries(
 
 function openAccounts(
   setting: NodeSetting,
-  parts: Omit<AccountsOptions, 'clock' | 'secrets' | 'rewind' | 'room' | 'shortensSessions'>,
+  parts: Omit<AccountsOptions, 'clock' | 'secrets' | 'rewind' | 'room'>,
 ): Accounts {
   const { clock, entropy, logger, effects, showMail } = setting.ports;
   const secrets = logInSecrets(setting.ports.secrets, () => setting.topology.salts);
@@ -425,10 +422,6 @@ function openAccounts(
     rewind: () => setting.topology.rewind,
     room: setting.playerRoom,
     leavesUnplaced: () => placesPlayers(setting.topology),
-    knowsLogOuts: () => isWorldRevised(setting, 'log-outs'),
-    refusesOvertaken: () => isWorldRevised(setting, 'overtaken-log-ins'),
-    shortensSessions: () =>
-      isWorldRevised(setting, 'joint-sessions') && authoredWith(featuresNow(setting), 'joint-sessions'),
     // Clients send regional calls there until their player has entered. A publish may bring maps.
     get region() {
       return (

@@ -3,7 +3,6 @@
 // A column is a type, its check and its bytes at once (`schema.ts`), and a Standard Schema, so that web forms can use
 // it. Its traits, such as `key`, stand in its type: `authoring` derives tables from them, `offer.ts` what clients say.
 // Source: the interface of https://standardschema.dev, version 1.
-import { FIRST_LEVELS, needApiLevel } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Place } from './calls/calls.ts';
 import { type Parcel, surveyedParcel } from './calls/land-calls.ts';
@@ -276,7 +275,6 @@ function whole(min: number, max: number = min < 0 ? SIGNED_MAX : MAX): Column<nu
 }
 
 function decimal(places: number, ...bounds: readonly number[]): Column<number> {
-  needApiLevel(FIRST_LEVELS.decimals, 't.decimal');
   const form = decimalForm(places, bounds);
   return column(exactSchema(form), { kept: roundingSchema(form) });
 }
@@ -360,7 +358,7 @@ export const t = {
     column(schemaOf(fields), { kept: keptSchema(fields), personal: markOfFields(personalMarks(fields)), fields }),
   /**
    * A number with 1 to 9 decimal places, stored exactly. `t.decimal(2)` allows 0 or more, and `t.decimal(2, 0, 1)` sets
-   * bounds. A rule's value is rounded to these places, and a player's must fit them. It needs API level 4.
+   * bounds. A rule's value is rounded to these places, and a player's must fit them.
    */
   decimal: decimal as DecimalColumn,
 };

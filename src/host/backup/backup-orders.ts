@@ -131,8 +131,7 @@ async function tryBucket(bucket: OpenedBucket, order: BucketOrder, node: Ordered
 }
 
 async function change(order: Extract<BackupOrder, { kind: 'set' }>, node: OrderedNode): Promise<OrderAnswer> {
-  const { isRevised, engineRevision } = node.status();
-  const facts = { running: [], isRevised, engineRevision };
+  const facts = { running: [] };
   const edit = (now: Topology): Topology | string => {
     const next = setBackup.edit(now, order.change, facts);
     return next === now || now.revision === order.revision ? next : 'The topology has just changed. Try again.';

@@ -51,8 +51,7 @@ async function changeTopology(
 ): Promise<void> {
   const { wish: change, running, online, mayReturn, renewal, by = 'operator' } = asked;
   const survey = change.kind === 'merge-realm' ? await node.surveyMerge(change) : undefined;
-  const { isRevised, engineRevision } = node.status();
-  const facts = { running, online, survey, code, mayReturn, renewal, isRevised, engineRevision };
+  const facts = { running, online, survey, code, mayReturn, renewal };
   const result = await node.changeTopology((now) => withChange(now, change, facts), {
     by: String(by),
     change: change.kind,

@@ -52,10 +52,6 @@ export interface NodeBackupOptions extends LayoutSource, Pick<RivalWatchOptions,
   readonly topologyLog: Pick<TopologyLog, 'change'>;
   readonly limits?: Partial<ShippingLimits> | undefined;
   readonly requests: ShelfRequests;
-  /** Returns `false` while an older node may lead `world`, since that one ends no rest. */
-  mayRest(): boolean;
-  /** Returns `false` while the world may go back to a release that reads no parcels. */
-  mayShare(): boolean;
   openBucket(address: string, superseded: (owner: string) => void): Bucket;
   readonly backupReceipt?: ReceiptFile | undefined;
   readonly prepareUpload?: (() => Promise<boolean>) | undefined;
@@ -246,7 +242,7 @@ export class NodeBackup implements LogBackup {
     this.#rivals.tick();
     const isSettled = this.#target?.shipment.isSettled ?? tails.length === 0;
     const needsMarker = tails.some(({ log, isUnmarked }) => isUnmarked && log.leads());
-    if (isSettled && !needsMarker && this.#o.mayRest()) this.#o.moment.rest?.();
+    if (isSettled && !needsMarker) this.#o.moment.rest?.();
     else this.#o.moment.wake?.();
     if (this.#target?.guard.isTrusted === true) this.#lead(this.#target, backup);
     if (this.#target !== undefined) this.#relay.tick();

@@ -51,8 +51,6 @@ export interface SharedUploadsOptions {
   readonly peers: Pick<Peers, 'connected'>;
   readonly requests: ShelfRequests;
   topology(): Topology;
-  /** Returns `false` while the world may go back to a release that reads no parcels. */
-  mayShare(): boolean;
   /** It must end the call sooner or later. */
   called(call: Call): void;
   /** A rider has something to ship. */
@@ -124,8 +122,7 @@ export class SharedUploads {
   }
 
   get #group(): readonly NodeId[] {
-    const [{ self, mayShare }, topology] = [this.#o, this.#o.topology()];
-    if (!mayShare()) return [];
+    const [{ self }, topology] = [this.#o, this.#o.topology()];
     if (this.#known?.topology !== topology)
       this.#known = { topology, group: uploadGroups(topology).find((group) => group.includes(self)) ?? [] };
     return this.#known.group;

@@ -46,7 +46,7 @@ export function serveOutlived(requests: ShelfRequests, hasOutlived: (owner: stri
 
 /**
  * Asks whether the world was playing when `owner` took its bucket. One member's proof is enough, because that member saw
- * most others. Returns `undefined` while too few members answer. A node of 0.3.0 never does, and decides by itself.
+ * most others. Returns `undefined` while too few members answer.
  */
 export async function hasWorldOutlived(
   requests: ShelfRequests,

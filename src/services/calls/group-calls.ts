@@ -2,7 +2,6 @@
 //
 // The gateway and the log-in ask through it. Built once out of the topology and the world's features,
 // so that no service knows a feature by name.
-import { authoredWith } from '../../base/api-level.ts';
 import { crc32c } from '../../base/crc32c.ts';
 import { type Decision, done, InvalidInputError, invariant, type Outcome, rejected } from '../../base/errors.ts';
 import type { Logger } from '../../runtime/ports.ts';
@@ -81,7 +80,7 @@ function formerCalls(features: readonly Feature[]): readonly NamedCall[] {
 }
 
 /** Those that players may make, as clients have to know them. */
-export function describedCalls(calls: ReadonlyMap<string, GroupCall>, hasLimitOutcomes = false): DescribedCalls {
+export function describedCalls(calls: ReadonlyMap<string, GroupCall>): DescribedCalls {
   const played = [...calls].filter(([, call]) => refusedToPlayers(call) === undefined);
   const features = describedFeatures(
     new Map(
@@ -90,8 +89,8 @@ export function describedCalls(calls: ReadonlyMap<string, GroupCall>, hasLimitOu
   );
   const playerTables = [...new Set([...calls.values()].flatMap(({ feature }) => feature.playerTables ?? []))];
   const version = crc32c(new TextEncoder().encode(JSON.stringify(features) + playerTables.join())).toString(16);
-  const described = { version, features, ...(playerTables.length > 0 && { playerTables }) };
-  return hasLimitOutcomes ? { ...described, version: `${version}l`, limitOutcomes: true } : described;
+  // Clients of 0.4.0 take a broken limit for an outcome only with this flag.
+  return { version: `${version}l`, features, ...(playerTables.length > 0 && { playerTables }), limitOutcomes: true };
 }
 
 /** Why players may not make a call; `undefined` where they may. What our own services ask of each other they don't hear of. */
@@ -167,7 +166,6 @@ export interface CallAsk<Value> {
 export class GroupCalls {
   readonly #o: GroupCallsOptions;
   #calls: ReadonlyMap<string, GroupCall>;
-  #features: readonly Feature[];
   #described: DescribedCalls | undefined;
   /** By name. */
   #held: ReadonlySet<string> = new Set();
@@ -179,7 +177,6 @@ export class GroupCalls {
   constructor(options: GroupCallsOptions) {
     this.#o = options;
     this.#calls = groupCalls(options.topology, options.features);
-    this.#features = options.features;
   }
 
   /**
@@ -200,7 +197,6 @@ export class GroupCalls {
     this.#held = new Set();
     this.#answered();
     this.#calls = groupCalls(topology, features);
-    this.#features = features;
     this.#described = undefined;
   }
 
@@ -208,24 +204,15 @@ export class GroupCalls {
     return this.#calls.get(name);
   }
 
-  /**
-   * Whether the log has this call of a stock feature by now: while a world is upgraded node by node, it still has its old rules. A studio
-   * may have a feature of the same name.
-   */
-  isInForce(name: string): boolean {
+  /** Whether a stock feature of this world has the call. A studio's feature with the same name doesn't count. */
+  hasStock(name: string): boolean {
     const call = this.#calls.get(name);
-    if (call?.group === undefined || isOwnFeature(call.feature)) return false;
-    return this.#o.releases?.isMisread(name, call.group) !== true;
-  }
-
-  /** Whether players get a broken limit as an outcome. */
-  get hasLimitOutcomes(): boolean {
-    return authoredWith(this.#features, 'limit-outcomes');
+    return call?.group !== undefined && !isOwnFeature(call.feature);
   }
 
   /** What players may call. */
   get described(): DescribedCalls {
-    this.#described ??= describedCalls(this.#calls, this.hasLimitOutcomes);
+    this.#described ??= describedCalls(this.#calls);
     return this.#described;
   }
 

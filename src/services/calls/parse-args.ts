@@ -14,12 +14,9 @@ export function argsRefusal(cause: InvalidInputError): 'bad-arguments' | 'faulty
   return cause instanceof SkippedCallError ? 'faulty-call' : 'bad-arguments';
 }
 
-/** Returns a player's answer for an error of `parseArgs`. It names a broken limit only if the world has opted in. */
-export function playerArgsRefusal(
-  cause: InvalidInputError,
-  { hasLimitOutcomes }: { readonly hasLimitOutcomes: boolean },
-): Extract<Outcome<never>, { readonly kind: 'rejected' }> {
-  if (!hasLimitOutcomes || !(cause instanceof LimitError)) return rejected(argsRefusal(cause), cause.message);
+/** Returns a player's answer for an error of `parseArgs`. It names the field that has broken a limit. */
+export function playerArgsRefusal(cause: InvalidInputError): Extract<Outcome<never>, { readonly kind: 'rejected' }> {
+  if (!(cause instanceof LimitError)) return rejected(argsRefusal(cause), cause.message);
   return { ...rejected(argsRefusal(cause), cause.detail), field: cause.field };
 }
 

@@ -65,9 +65,7 @@ export const addNodes: ChangeKind<AddNodes> = {
     joins: plainNames,
     ...settings,
   }),
-  edit(now, change, { isRevised }) {
-    if (change.role === 'combined' && isRevised === false)
-      return "Nothing was changed, because older nodes don't know combined nodes. Finish the upgrade first: see `bluemarble status`.";
+  edit(now, change) {
     let next: Topology | string = now;
     for (const name of change.nodes) if (typeof next !== 'string') next = withNode(next, name, change);
     for (const log of change.joins) if (typeof next !== 'string') next = withJoined(next, log, change.nodes);

@@ -8,15 +8,12 @@ import { featuresNow } from '../topology/log-rules.ts';
 import { shardsOf, withShardAdded } from '../topology/shards.ts';
 import { goalOf, membersFault, plainName, plainNames } from './log-members.ts';
 import { changeOf, namesOf, noSuchNode } from './unfinished-changes.ts';
-import { awaitsUpgrade, type ChangeKind } from './change-kind.ts';
+import type { ChangeKind } from './change-kind.ts';
 import { featuresAgainstHomes, wantsHomes } from '../topology/homes.ts';
 import type { Topology } from '../topology/topology.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import { unguardedAdvice } from '../../world/homes/home-features.ts';
 import { groupOfSite } from '../topology/sites.ts';
-
-const OLDER_NODES =
-  "No shard was added, because some nodes may run an older release, which can't open one in etcd. `bluemarble status` names them.";
 
 export interface AddShard {
   readonly kind: 'add-shard';
@@ -38,7 +35,7 @@ export const addShard: ChangeKind<AddShard> = {
     acceptsMissingSpends: nullable(boolean()),
   }),
   edit(now, { shard, nodes, site, acceptsMissingSpends }, facts) {
-    const { code, running, isRevised } = facts;
+    const { code, running } = facts;
     const unknown = nodes?.find((name) => now.nodes.every((node) => node.name !== name));
     if (unknown !== undefined) return noSuchNode(now, unknown);
     const ofSite = site ? groupOfSite(now, site) : undefined;
@@ -65,12 +62,11 @@ export const addShard: ChangeKind<AddShard> = {
     const against = featuresAgainstHomes(now, features);
     if (against.length > 0 && features.some(({ bags }) => bags !== undefined))
       return `No shard was added, because bags need shards with homes. ${unguardedAdvice(against)}.`;
-    const isOlder = isRevised === false || against.length > 0;
+    const isOlder = against.length > 0;
     const next = withShardAdded(now, { count: shards.length + 1, members, code, isOlder });
     const added = typeof next === 'string' ? undefined : shardsOf(next).at(-1);
     if (typeof next === 'string' || added === undefined) return next;
     if (added.name !== shard) return `The next shard is called ${added.name}. Use that name.`;
-    if (added.log === 'etcd' && awaitsUpgrade(facts, 'equal-etcd-logs')) return OLDER_NODES;
     // A shard can't be removed, and it only opens with its first members.
     const down = now.nodes.find(({ id, name }) => added.members.includes(id) && !running.includes(name));
     const late = down && `${down.name} doesn't run. Start it first, or name other nodes with --members.`;
@@ -86,9 +82,9 @@ export const addShard: ChangeKind<AddShard> = {
 export function olderShardWarnings(topology: Topology, features: readonly Feature[]): readonly string[] {
   if (wantsHomes(topology)) return [];
   const against = featuresAgainstHomes(topology, features);
-  const first = against.length > 0 ? `${unguardedAdvice(against)}. Then` : 'Once all nodes run this release,';
+  const first = against.length > 0 ? `${unguardedAdvice(against)}. Then run` : 'Run';
   return [
-    `These shards use the older protocol, so your rules run in the hub and need \`spends\`. ${first} run \`bluemarble shard switch\`.`,
+    `These shards use the older protocol, so your rules run in the hub and need \`spends\`. ${first} \`bluemarble shard switch\`.`,
     ...uncheckedRuleWarnings(features),
   ];
 }

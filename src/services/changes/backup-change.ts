@@ -3,10 +3,8 @@
 // The nodes begin or end their uploads as soon as they adopt it. The command itself waits for the first moment.
 import { nullable, object, oneOf, type Schema, text } from '../../wire/schema.ts';
 import { type BackupPlan, backupPlan, isSameBackup, withBackup } from '../topology/backup-plan.ts';
-import { groupsInEtcd } from '../topology/etcd-logs.ts';
 import { isSealed } from '../topology/rewind.ts';
-import type { Topology } from '../topology/topology.ts';
-import { awaitsUpgrade, type ChangeFacts, type ChangeKind } from './change-kind.ts';
+import type { ChangeKind } from './change-kind.ts';
 
 export interface SetBackup {
   readonly kind: 'set-backup';
@@ -20,10 +18,9 @@ const schema = object({ kind: oneOf(['set-backup']), backup: nullable(backupPlan
 
 export const setBackup: ChangeKind<SetBackup> = {
   schema: schema as Schema<SetBackup>,
-  edit(now, { backup, id }, facts) {
+  edit(now, { backup, id }) {
     if (backup === null) return now.backup === undefined ? now : withBackup(now, undefined);
-    const refusal = refusalOf(now, facts);
-    if (refusal !== undefined) return refusal;
+    if (isSealed(now)) return 'This world is a trial copy, so it writes no backup. Run the command for the real world.';
     const backupId = now.backupId ?? id ?? undefined;
     if (backupId !== (id ?? backupId)) return 'Another command has just started the backup. Run this one again.';
     if (isSameBackup(now.backup, backup) && backupId === now.backupId) return now;
@@ -34,10 +31,3 @@ export const setBackup: ChangeKind<SetBackup> = {
   awaited: (now, { backup }) =>
     isSameBackup(now.backup, backup ?? undefined) ? [] : 'A later command has changed the backup again.',
 };
-
-function refusalOf(now: Topology, facts: ChangeFacts): string | undefined {
-  if (isSealed(now)) return 'This world is a trial copy, so it writes no backup. Run the command for the real world.';
-  const lacksMarkers = groupsInEtcd(now).length > 0 && awaitsUpgrade(facts, 'equal-etcd-logs');
-  if (now.backup !== undefined || (facts.isRevised !== false && !lacksMarkers)) return undefined;
-  return "Some nodes may run an older release, so the backup wasn't started. `bluemarble status` names them.";
-}

@@ -2,7 +2,6 @@
 //
 // `changes.ts` lists the kinds. All functions of a kind are pure.
 import type { Schema } from '../../wire/schema.ts';
-import { type RevisedBehaviour, REVISION, revisionHas } from '../../world/core/revision.ts';
 import type { WorldCode } from '../topology/log-rules.ts';
 import type { Topology } from '../topology/topology.ts';
 import type { RealmSurvey } from './realm-survey.ts';
@@ -13,10 +12,6 @@ export interface ChangeFacts {
   readonly running: readonly string[];
   /** The code that the node runs, with which a new log begins. `awaited` doesn't get it. */
   readonly code?: WorldCode;
-  /** Whether all nodes run 0.3.0 or later, and so can read what that release adds to a topology. */
-  readonly isRevised?: boolean | undefined;
-  /** The highest revision of the engine that all nodes know. */
-  readonly engineRevision?: number | undefined;
   /** Whether a gateway drains itself. It keeps its certificate for its next start. */
   readonly mayReturn?: boolean | undefined;
   /** Lets a drain end tokens and keys. `isKeyShared` means that gateways have the whole `world.key`. */
@@ -25,11 +20,6 @@ export interface ChangeFacts {
   readonly online?: Readonly<Record<string, number>> | undefined;
   /** Holds the logs' answers about the merge that the operator wants. */
   readonly survey?: RealmSurvey | undefined;
-}
-
-/** Whether some node may still lack the behaviour. */
-export function awaitsUpgrade({ engineRevision = REVISION }: ChangeFacts, behaviour: RevisedBehaviour): boolean {
-  return !revisionHas(engineRevision, behaviour);
 }
 
 export interface ChangeKind<Change> {

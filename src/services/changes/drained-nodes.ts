@@ -52,14 +52,11 @@ export const drainNodes: ChangeKind<DrainNodes> = {
     const isKnown = (name: string): boolean => now.nodes.some((node) => node.name === name);
     const unknown = nodes.find((name) => !isKnown(name) && now.drained?.includes(name) !== true);
     if (unknown !== undefined) return noSuchNode(now, unknown);
-    const early = now.nodes.find((node) => nodes.includes(node.name) && wouldKeepHistory(node, facts));
-    if (early !== undefined)
-      return `Nothing was changed, because ${early.name} can't hand over its audit history during an upgrade. Finish the upgrade first: see \`bluemarble status\`.`;
-    const revokes = facts.isRevised === true && facts.mayReturn !== true;
+    const revokes = facts.mayReturn !== true;
     const marks = { isDraining: true, ...(revokes && { losesCertificate: true }) };
     const marked = now.nodes.map((node) =>
       nodes.includes(node.name)
-        ? { ...withHandOver(now, revokes ? withEndedKeys(now, node, facts) : node, facts), ...marks }
+        ? { ...withHandOver(now, revokes ? withEndedKeys(now, node, facts) : node), ...marks }
         : node,
     );
     // A gateway that has drained itself still has its certificate.
@@ -138,14 +135,9 @@ export function drainWarnings(now: Topology, names: readonly string[], isApart: 
   ].filter((warning) => warning !== false);
 }
 
-/** A dead node may be drained all the same, because an upgrade can't finish with it. */
-function wouldKeepHistory({ name, isGateway, isDraining }: NodePlan, { isRevised, running }: ChangeFacts): boolean {
-  return isRevised === false && isGateway !== true && isDraining !== true && running.includes(name);
-}
-
 /** `history-keeper.ts` removes this mark once other nodes have the node's audit history. */
-function withHandOver(now: Topology, node: NodePlan, { isRevised }: ChangeFacts): NodePlan {
-  if (isRevised !== true || node.isDraining === true || node.isGateway === true) return node;
+function withHandOver(now: Topology, node: NodePlan): NodePlan {
+  if (node.isDraining === true || node.isGateway === true) return node;
   const held = logsOf(now).filter((log) => confirmedOf(log).includes(node.id));
   return { ...node, handsOver: held.map(({ number }) => number) };
 }

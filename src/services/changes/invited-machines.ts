@@ -19,11 +19,10 @@ import {
   trustedMachines,
   unixMs,
 } from '../topology/network.ts';
-import { groupsInEtcd } from '../topology/etcd-logs.ts';
 import { replaceNode } from '../topology/replacement.ts';
 import { withRevoked } from '../topology/revocations.ts';
 import type { Topology } from '../topology/topology.ts';
-import { awaitsUpgrade, type ChangeFacts, type ChangeKind } from './change-kind.ts';
+import { type ChangeFacts, type ChangeKind } from './change-kind.ts';
 import { withShareAt, withSharesMoved } from './machine-shares.ts';
 
 export interface InviteMachines {
@@ -55,8 +54,8 @@ const LOCAL_SERVER = /[/@,](?:localhost|127\.[\d.]+|\[::1\])(?:[:/?,&]|$)/;
 
 export const inviteMachines: ChangeKind<InviteMachines> = {
   schema: object({ kind: oneOf(['invite-machines']), opening: nullable(networkSchema), invitations: invitationList }),
-  edit(before, { opening, invitations: wanted }, facts) {
-    const now = networkOf(before) === undefined ? opened(before, opening, facts) : before;
+  edit(before, { opening, invitations: wanted }) {
+    const now = networkOf(before) === undefined ? opened(before, opening) : before;
     if (typeof now === 'string' || now.network === undefined) return now;
     const waiting = now.network.invitations.filter(({ isAccepted }) => !isAccepted).map(({ host }) => host);
     const isCancelled = ({ host, endsAtMs }: Invitation): boolean => endsAtMs === 0 && waiting.includes(host);
@@ -119,7 +118,6 @@ export const settleMachines: ChangeKind<SettleMachines> = {
     const isDue =
       joined.length > 0 &&
       storingHosts(now).size >= MACHINES_MIN &&
-      facts.isRevised !== false &&
       awaited.every(({ name }) => facts.running.includes(name));
     if (!isDue) return JSON.stringify(network) === JSON.stringify(before) ? now : { ...now, network };
     const next = withSharesMoved(now, network, facts);
@@ -143,12 +141,10 @@ function isLive(now: Topology, { host, inviter, replaces, endsAtMs, isAccepted }
   return nowMs < endsAtMs && isFree && hasNodesAt(now, inviter) && (replaces === null || hasNodesAt(now, replaces));
 }
 
-function opened(now: Topology, network: Network | null, facts: ChangeFacts): Topology | string {
+function opened(now: Topology, network: Network | null): Topology | string {
   const host = network?.machines[0]?.host;
   if (now.nodes.some((node) => !isLoopback(node.host))) return HAS_OWN_CERTIFICATES;
   if (network === null || host === undefined) return NO_HOST;
-  if (groupsInEtcd(now).length > 0 && awaitsUpgrade(facts, 'equal-etcd-logs'))
-    return "A log in etcd can't change its members during an upgrade. Finish that first: see `bluemarble status`.";
   const [slot] = Object.entries(now.engines ?? {}).find(([, address]) => LOCAL_SERVER.test(address)) ?? [];
   if (slot !== undefined)
     return `Other machines can't reach this world's ${slot} at a loopback address. First change it with \`bluemarble up --engine ${slot}=ADDRESS\`.`;

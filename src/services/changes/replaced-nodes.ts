@@ -17,11 +17,11 @@ export interface ReplaceNode {
 
 export const replaceInTopology: ChangeKind<ReplaceNode> = {
   schema: object({ kind: oneOf(['replace-node']), id: integer(1, 65_535), host: nullable(text(1, 255)) }),
-  edit(now, { id, host }, { isRevised }) {
+  edit(now, { id, host }) {
     const old = now.nodes.find((node) => node.id === id);
     if (old === undefined) return now.retired?.includes(nodeId(id)) === true ? now : 'That node has left the world.';
     const { topology } = replaceNode(now, old.id, host ?? undefined);
-    return isRevised === true ? withMovedRevoked(now, topology, old.name) : topology;
+    return withMovedRevoked(now, topology, old.name);
   },
   awaited: () => [],
 };

@@ -22,10 +22,8 @@ export interface DrainShard {
 
 export const switchShards: ChangeKind<SwitchShards> = {
   schema: object({ kind: oneOf(['switch-shards']) }),
-  edit(now, _change, { code, isRevised }) {
+  edit(now, _change, { code }) {
     if (!hasOlderShards(now)) return now;
-    if (isRevised === false)
-      return 'Some nodes may run an older release, so nothing was switched. `bluemarble status` names them.';
     const opening = shardsOf(now).find(({ isOpening }) => isOpening === true);
     if (opening !== undefined) return `${opening.name} is opening. Wait with \`bluemarble shard add ${opening.name}\`.`;
     const against = code === undefined ? [] : featuresAgainstHomes(now, featuresNow(code));

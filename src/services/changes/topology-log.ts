@@ -1,7 +1,7 @@
 // Keeps a node's topology in step with the log of the group `world`, and changes it there.
 //
 // `node.ts` has one. Any part of a node may change the topology, for an operator or to record that a step is finished.
-// 1. The leader of `world` writes the first revision, as soon as no node of 0.2.0 is left.
+// 1. The leader of `world` writes the first revision. Until then, the topology is in files.
 // 2. A change is made from the latest revision, or not at all. The log refuses it if another change came first.
 // 3. A node adopts only what the log has committed, and the edits of its own file, which it then records.
 // 4. If the log has lost revisions, the node writes its own topology back.
@@ -43,8 +43,7 @@ const ATTEMPTS_MAX = 8;
 const CHANGES_WAITING_MAX = 256;
 
 const FILE_AUTHOR: ChangeAuthor = { by: 'operator', change: 'topology-file' };
-const NOT_UPGRADED =
-  "The topology can't change until all nodes have run this release together. `bluemarble status` names the others.";
+const KEPT_IN_FILES = 'This simulated world keeps its topology in files.';
 const TOO_LARGE = 'This change is too large for one step. Make it in smaller steps.';
 const NOT_RECORDED = "The log rejects the edits of this node's topology file. Make the change with a command.";
 export const WRITE = { name: `${TOPOLOGY_FEATURE}.write`, shape: writeTopology };
@@ -65,7 +64,7 @@ export interface TopologyLogOptions {
   adopt(later: Topology): boolean;
   /** Returns one sentence for each promise that a topology can't keep. */
   faultsOf(topology: Topology): readonly string[];
-  /** Whether all nodes can follow a topology in the log. */
+  /** Returns `false` only in a simulated world that keeps its topology in files. */
   mayFound(): boolean;
   /** Whether this node leads the group `world`. */
   leads(): boolean;
@@ -159,7 +158,7 @@ export class TopologyLog implements TopologyEditor {
       const from = await this.#catchUp();
       if (from === undefined) break;
       const now = this.#o.topology();
-      if (!this.#hasRevision && !this.#o.mayFound()) return { kind: 'refused', sentence: NOT_UPGRADED };
+      if (!this.#hasRevision && !this.#o.mayFound()) return { kind: 'refused', sentence: KEPT_IN_FILES };
       if (from === 0 || from < (now.revision ?? 0)) {
         await this.#writeWhole(from, now);
         continue;

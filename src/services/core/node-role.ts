@@ -139,7 +139,7 @@ export interface NodePorts {
   /** Moves a damaged or closed copy's folder aside, where an operator can find it. The next `openCopy` returns an empty one. */
   setCopyAside(region: string): void;
   /** Opens the audit log of a group or region. Without this method, the node keeps no audit log. */
-  openBooks?(log: string, hasChecksums: () => boolean): AuditLogWriter;
+  openBooks?(log: string): AuditLogWriter;
   /** Reads and fills the audit logs. Without it, their history doesn't move between nodes. */
   readonly history?: AuditHistory;
   /** Opens the folder for the checksums of outcomes. Without it, replays aren't checked. */
@@ -218,12 +218,6 @@ export interface GivenSetting extends WorldCode {
    * Says that `bluemarble world invite` may open this world to other machines. Its nodes count as apart from then on.
    */
   readonly mayOpen?: boolean;
-}
-
-/** The same as `WorldNodeOptions`, with the older name `doors` for `ports`. */
-export interface SettingWithDoors extends Omit<GivenSetting, 'ports'> {
-  /** The ports through which the node reaches its machine. */
-  readonly doors: NodePorts;
 }
 
 /** The settings and shared parts that every part of a node gets. */

@@ -193,7 +193,7 @@ export class ErasureOutbox implements LogOutbox<Erasing, Through> {
     return command === undefined || (await ask('command', command)) !== undefined;
   }
 
-  /** A ban must stay with the identities, which a deleted row wouldn't do. So this waits while the log has older rules. */
+  /** A ban must stay with the identities, which a deleted row wouldn't do. */
   async #forgetIdentities(player: number, ask: AskLog): Promise<boolean> {
     const known = await ask('query', serviceQuery(PROOFS, { player }));
     if (known === undefined) return false;

@@ -7,7 +7,6 @@ import type { ReplicaSet } from '../../runtime/replica-set.ts';
 import { DOUBTFUL_REQUESTS, regionRestored, REPLIES } from '../../wire/events/requests.ts';
 import type { PlacedRegion } from '../../wire/topology/placement.ts';
 import type { VersionedMachine } from '../../world/group-machine.ts';
-import { revisionHas } from '../../world/core/revision.ts';
 import { settlingCalls } from '../../world/rewinds/settling-calls.ts';
 import type { AnyRow } from '../../world/tables/row-form.ts';
 import type { NodeSetting } from '../core/node-role.ts';
@@ -55,8 +54,6 @@ export class LostAnswers {
       while (((yield* this.#steps.commit(call, null))?.unasked ?? 0) > 0) yield;
     }
     if (!this.#machine.features().some(({ name }) => name === REPLIES)) return;
-    // Before its revision, a log would also strand the replies that are following their players to other zones.
-    while (!revisionHas(this.#machine.revision(), 'rewinds')) yield;
     yield* this.#steps.commit(regionRestored, null);
     for (let waitedMs = 0; waitedMs < REPLY_MS_MAX; waitedMs += LOOK_MS) yield;
     this.#nameRequests();

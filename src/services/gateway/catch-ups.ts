@@ -17,7 +17,7 @@ import type { RealmPlan } from '../../wire/topology/realms.ts';
 import type { AskingRoute, GroupCall, GroupCalls } from '../calls/group-calls.ts';
 import { shardsOf } from '../topology/homes.ts';
 import type { Topology } from '../topology/topology.ts';
-import { EventProbes, NO_EVENTS } from './event-probes.ts';
+import { EventProbes } from './event-probes.ts';
 import { type Answers, followEvents, type LogFamily, type Trail } from './event-trail.ts';
 import type { LiveQueries } from './live-queries.ts';
 import type { Watch } from './live-query.ts';
@@ -28,8 +28,6 @@ import { type BucketLimits, TokenBucket } from './token-bucket.ts';
 const WAIT_MS_MAX = 2_500;
 /** Each watch costs a token. So one link takes at most a twentieth of a gateway's runs, and the rest stay behind. */
 const LIMITS: BucketLimits = { perSecond: 120, burst: 256, debtMax: 0 };
-/** A gateway of 0.3.0 gives the same answer, so clients know what to do. */
-const NOT_UPGRADED = rejected<CommonRefusal>('unknown-call', "a log can't confirm events before its node is upgraded");
 
 export interface CatchUpsOptions {
   readonly clock: Clock;
@@ -40,8 +38,6 @@ export interface CatchUpsOptions {
   /** Returns the gateway's realm, if the world has several. */
   realm?(): Pick<RealmPlan, 'shard'> | undefined;
   reaches?(node: NodeId): boolean;
-  /** Whether no node runs 0.3.0. Such a node can't say how far its events have come. */
-  isUpgraded(): boolean;
   regionFor(player: PlayerId, name: string | null): number | undefined;
 }
 
@@ -111,7 +107,6 @@ export class CatchUps {
     let left = step.value.length;
     for (const log of step.value) {
       this.#probes.ask(log, (progress) => {
-        if (progress === NO_EVENTS && !this.#o.isUpgraded()) return open.end(NOT_UPGRADED);
         if (progress !== undefined) next.set(log, progress);
         if (--left === 0) this.#follow(trail, open, then, next);
       });

@@ -13,7 +13,7 @@ export const TOGETHER_MS = 10_000;
 
 export interface DailyPlayersOptions {
   readonly clock: Clock;
-  readonly calls: Pick<GroupCalls, 'isInForce' | 'serve'>;
+  readonly calls: Pick<GroupCalls, 'hasStock' | 'serve'>;
   /** Those who have a link now. */
   here(): Iterable<number>;
 }
@@ -52,7 +52,7 @@ export class DailyPlayers {
   }
 
   get #isAsked(): boolean {
-    return this.#o.calls.isInForce(REPORT_PLAYERS);
+    return this.#o.calls.hasStock(REPORT_PLAYERS);
   }
 
   /** Another day: players who stay past midnight are there on both. */

@@ -54,7 +54,7 @@ export class EventProbes {
       deadlineMs: ASK_DEADLINE_MS,
       answer(answer) {
         const outcome = outcomeOf(answer, eventProgress.value);
-        // A log without events refuses the query, and so does a node of 0.3.0.
+        // A log without events refuses the query.
         const progress = outcome.kind === 'done' ? outcome.value : outcome.kind === 'rejected' ? NO_EVENTS : undefined;
         for (const then of askers) then(progress);
       },

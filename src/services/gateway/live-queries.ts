@@ -60,7 +60,7 @@ const BAD_ARGUMENTS: CommonRefusal = 'bad-arguments';
 
 export interface LiveQueriesOptions extends LiveRequestsOptions {
   readonly clock: Clock;
-  readonly calls: Pick<GroupCalls, 'find' | 'ask' | 'hasLimitOutcomes'>;
+  readonly calls: Pick<GroupCalls, 'find' | 'ask'>;
   readonly zones?: Gathering;
 }
 

@@ -74,7 +74,7 @@ export interface Detour {
 }
 
 export interface LiveRequestsOptions {
-  readonly calls: Pick<GroupCalls, 'find' | 'hasLimitOutcomes'>;
+  readonly calls: Pick<GroupCalls, 'find'>;
   /** The region of that name, or the one that the player is in; `undefined` if there is none. */
   regionFor(player: PlayerId, name: string | null): number | undefined;
   /** Returns the log that a query goes to first, if the region has zones and the query's feature is zoned. */
@@ -108,7 +108,7 @@ export class LiveRequests {
       args = encodeWith(call.args, parseArgs(call.args, given, call.name, player));
     } catch (cause) {
       if (!(cause instanceof InvalidInputError)) throw cause;
-      const outcome = playerArgsRefusal(cause, calls);
+      const outcome = playerArgsRefusal(cause);
       return { ...refusedRequest(outcome.reason, outcome.detail ?? null), outcome };
     }
     const find = (query: string): GroupCall | undefined => calls.find(`${call.feature.name}.${query}`);

@@ -572,7 +572,7 @@ export class PlayerSession implements Viewer {
       return begin({ nonce, device, address: this.#link.address, caller: { isThere: () => !this.#isEnded, slip } });
     } catch (cause) {
       if (!(cause instanceof InvalidInputError)) throw cause;
-      this.#answer(frame.id, playerArgsRefusal(cause, this.#gateway.parts.calls));
+      this.#answer(frame.id, playerArgsRefusal(cause));
       return undefined;
     }
   }
@@ -633,7 +633,7 @@ export class PlayerSession implements Viewer {
       return { value: parseArgs(schema, survey === undefined ? args : survey(args, schema), call, this.player) };
     } catch (cause) {
       if (!(cause instanceof InvalidInputError)) throw cause;
-      this.#answer(id, playerArgsRefusal(cause, this.#gateway.parts.calls));
+      this.#answer(id, playerArgsRefusal(cause));
       return undefined;
     }
   }

@@ -99,7 +99,7 @@ export class Profiles {
 
   /** Asks the log, and keeps its answers. */
   async #readNames(players: readonly number[]): Promise<ReadonlyMap<number, string | undefined>> {
-    if (players.length > 0 && this.#o.calls.isInForce('names.find')) return this.#lookUpAll(players);
+    if (players.length > 0 && this.#o.calls.hasStock('names.find')) return this.#lookUpAll(players);
     const some = firstWithin(players, LOOK_UPS_MAX, 'name-lookups');
     return new Map(await Promise.all(some.map(async (player) => [player, await this.#lookUp(player)] as const)));
   }
@@ -147,7 +147,7 @@ export class Profiles {
 
   #keepNames(names: readonly KnownName[]): void {
     this.#keep(names.map(({ player, name, place }) => named(player, name, place)));
-    if (this.#o.calls.isInForce('names.find')) this.#o.realmNames?.keep(names);
+    if (this.#o.calls.hasStock('names.find')) this.#o.realmNames?.keep(names);
   }
 
   /** Whether it is kept changes nothing here. */

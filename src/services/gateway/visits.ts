@@ -22,7 +22,7 @@ const AGAIN_MS = 250;
 export interface VisitsOptions {
   readonly clock: Clock;
   readonly node: number;
-  readonly calls: Pick<GroupCalls, 'find' | 'isInForce' | 'serve'>;
+  readonly calls: Pick<GroupCalls, 'find' | 'hasStock' | 'serve'>;
   /** Returns the way to the log that gets the reports. The default is `calls`. */
   home?(): Pick<GroupCalls, 'serve'>;
 }

@@ -16,7 +16,6 @@ import { openRules } from '../core/open-rules.ts';
 import { Opening } from '../core/opening.ts';
 import { surroundingsOf } from '../topology/surroundings.ts';
 import type { GroupPlan } from '../topology/topology.ts';
-import { isWorldRevised } from '../core/releases.ts';
 
 export interface GroupOpenerOptions {
   readonly groupLoop: GroupLoop;
@@ -82,7 +81,7 @@ export class GroupOpener {
   #hold(plan: GroupPlan): Held {
     const opening = new Opening();
     const rules = openRules(this.#setting, plan, opening);
-    const write = this.#setting.ports.openBooks?.(plan.name, () => isWorldRevised(this.#setting, 'audit-checksums'));
+    const write = this.#setting.ports.openBooks?.(plan.name);
     opening.atClose(() => write?.close?.());
     this.#held.set(plan.number, { rules, write, opening });
     return { rules, write, opening };

@@ -13,7 +13,6 @@ import type { CopyStatus } from '../../wire/status/status.ts';
 import type { NodeRequests } from '../links/node-requests.ts';
 import { confirmedOf, type LogPlan, logsOf } from '../changes/unfinished-changes.ts';
 import type { NodeRole, NodeSetting } from '../core/node-role.ts';
-import { isWorldRevised } from '../core/releases.ts';
 import { holdersOf } from '../topology/growth.ts';
 import { worldGroupOf } from '../topology/sites.ts';
 import { findNode, lostIn, type NodePlan, type Topology } from '../topology/topology.ts';
@@ -82,23 +81,21 @@ export class HistoryKeeper {
     this.#cancel();
     if (this.#isStopped) return;
     this.#cancel = ports.clock.wakeAt(ports.clock.monotonicMs() + this.#pauseMs, () => void this.#work());
-    const isAwaited =
-      !isWorldRevised(this.#setting, 'history-exchange') ||
-      topology.nodes.some(({ handsOver }) => handsOver !== undefined);
+    const isAwaited = topology.nodes.some(({ handsOver }) => handsOver !== undefined);
     this.#pauseMs = Math.min(2 * this.#pauseMs, isAwaited ? AWAITED_MS_MAX : PAUSE_MS_MAX);
   }
 
   async #work(): Promise<void> {
     [this.#isWorking, this.#isWoken] = [true, false];
     const problems: string[] = [];
-    let isDone = isWorldRevised(this.#setting, 'history-exchange');
+    let isDone = true;
     const steps = [
       () => this.#recordLosses(),
       () => this.#fillGaps(),
       () => this.#handOver(),
       () => this.#releaseSilent(problems),
     ];
-    for (const step of isDone ? steps : []) {
+    for (const step of steps) {
       const failed = (cause: unknown): void =>
         void problems.push(`can't copy the audit history, and tries again: ${String(cause)}`);
       if ((await step().catch(failed)) !== true) isDone = false;

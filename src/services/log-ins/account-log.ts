@@ -1,7 +1,6 @@
 // The way to the log that has the accounts: asks it, and makes tokens for the sessions that it opens.
 //
 // `accounts.ts` and `own-account.ts` ask through it. The only services that know calls of a feature: those that no player may make.
-import { isEqual } from '../../base/bytes.ts';
 import { type Outcome, rejected } from '../../base/errors.ts';
 import type { Secrets } from '../../runtime/ports.ts';
 import { EMAILS } from '../../wire/accounts/email.ts';
@@ -11,35 +10,18 @@ import { type GroupRefusal, isBoundSession } from '../../wire/calls/command.ts';
 import type { CommonRefusal } from '../../wire/clients/player.ts';
 import { NOTE_SESSION, noteSession } from '../../wire/economy/restriction-calls.ts';
 import { openSession } from '../../system/accounts.ts';
-import {
-  endDevice,
-  openByPassword,
-  openInSession,
-  openWithDevice,
-  proofsOf,
-  readAccount,
-} from '../../system/proofs.ts';
+import { openByPassword, openInSession } from '../../system/proofs.ts';
 import type { KnownShards } from '../calls/shard-calls.ts';
 import { RewindGuard, type RewindGuardOptions } from './rewind-guard.ts';
 import { issueToken, readTokenSince, signingAfter, type TokenFacts } from './token.ts';
 
-/** Machines are upgraded within minutes. */
-const UPGRADING_RETRY_MS = 1_000;
 const UNKNOWN: GroupRefusal & CommonRefusal = 'unknown-call';
-/** No device has this number. */
-const NO_DEVICE: number = Number.MAX_SAFE_INTEGER;
-/** Each try waits for the log, so these outlast a failover. */
-const ENDING_TRIES_MAX = 3;
 
 export interface AccountLogOptions extends RewindGuardOptions {
   readonly secrets: Secrets;
   /** The gateway's own. */
   readonly region: string;
   readonly shards?: Pick<KnownShards, 'calls'> | undefined;
-  /** API level 3 opts into this. Gateways of 0.2.0 can't read the token of a shortened session. */
-  shortensSessions?(): boolean;
-  /** Nodes of 0.3.0 would drop the commands that refuse an overtaken log-in. */
-  refusesOvertaken?(): boolean;
   /** With realms, `realm-door.ts` finds each session's home. */
   leavesUnplaced?(): boolean;
 }
@@ -60,16 +42,8 @@ export interface Credential {
   readonly credential: Uint8Array;
 }
 
-/** A session as the log opened it. Earlier rules say nothing of guests. */
+/** A session as the log opened it. Only `proofs` says whether the player is a guest. */
 export type Opened = OpenedSession & { readonly isGuest?: boolean };
-
-/** The proof for a new session. A new password may overtake it. */
-interface OpeningProof {
-  /** Checks the proof and opens the session in one entry. */
-  readonly open: () => Promise<Outcome<Opened>>;
-  /** Returns `undefined` if the proof still holds. */
-  readonly check: () => Promise<Outcome<never> | undefined>;
-}
 
 export class AccountLog {
   readonly guard: RewindGuard;
@@ -80,17 +54,14 @@ export class AccountLog {
     this.guard = new RewindGuard(options);
   }
 
-  /** Worlds from before 0.2.0 may have only accounts, until all their nodes have started again. */
+  /** A world with its own `accounts` may lack the stock feature `proofs`. */
   get hasProofs(): boolean {
-    return this.#o.calls.isInForce('proofs.open');
+    return this.#o.calls.hasStock('proofs.open');
   }
 
   /** What a log-in comes to that needs proofs, where there are none. */
   get withoutProofs(): Outcome<never> {
-    const isComing = this.#o.calls.find('proofs.open') !== undefined;
-    return isComing
-      ? { kind: 'unavailable', retryAfterMs: UPGRADING_RETRY_MS }
-      : rejected(UNKNOWN, 'players of this world log in by name and password');
+    return rejected(UNKNOWN, 'players of this world log in by name and password');
   }
 
   /** Whether the world has the option `email`. */
@@ -104,15 +75,9 @@ export class AccountLog {
 
   /** Logs a player in whose password fits this hash. Rejects as `wrong-credentials` if the hash has changed since. */
   openByPassword({ player, credential }: Credential, device: NewDevice | null): Promise<Outcome<LoggedIn>> {
-    return this.#open(player, device, {
-      open: () =>
-        this.ask('proofs.openByPassword', openByPassword, { player, credential, device: this.hashed(device) }),
-      check: async () => {
-        const known = await this.ask('proofs.account', readAccount, { player });
-        if (known.kind !== 'done') return known;
-        return isEqual(known.value.credential, credential) ? undefined : rejected('wrong-credentials');
-      },
-    });
+    return this.#open(player, device, () =>
+      this.ask('proofs.openByPassword', openByPassword, { player, credential, device: this.hashed(device) }),
+    );
   }
 
   /** Gives a player their next session. Rejects as `session-ended` if this one has ended. */
@@ -120,55 +85,19 @@ export class AccountLog {
     { player, session }: Pick<OpenedSession, 'player' | 'session'>,
     device: NewDevice | null,
   ): Promise<Outcome<LoggedIn>> {
-    return this.#open(player, device, {
-      open: () => this.ask('proofs.openInSession', openInSession, { player, session, device: this.hashed(device) }),
-      // No query says whether a session has ended. This command checks that first, and changes nothing.
-      check: async () => {
-        const tried = await this.ask('proofs.endDevice', endDevice, { player, session, number: NO_DEVICE });
-        return tried.kind === 'done' || (tried.kind === 'rejected' && tried.reason === 'no-such-device')
-          ? undefined
-          : tried;
-      },
-    });
+    return this.#open(player, device, () =>
+      this.ask('proofs.openInSession', openInSession, { player, session, device: this.hashed(device) }),
+    );
   }
 
-  /** Makes the newest call that the log knows. It gets its new rules some moments after the last node. */
-  async #open(player: number, device: NewDevice | null, proof: OpeningProof): Promise<Outcome<LoggedIn>> {
-    const inSteps = () => this.#openInSteps(player, device, proof);
-    const known = this.#o.refusesOvertaken?.() === false ? [inSteps] : [proof.open, inSteps];
-    for (const open of this.hasProofs ? known : []) {
-      const opened = await open();
-      if (opened.kind !== 'rejected' || opened.reason !== UNKNOWN) return this.withToken(opened, device !== null);
-    }
+  /** `byProof` checks the proof and opens the session in one entry, so no new password can come in between. */
+  async #open(
+    player: number,
+    device: NewDevice | null,
+    byProof: () => Promise<Outcome<Opened>>,
+  ): Promise<Outcome<LoggedIn>> {
+    if (this.hasProofs) return this.withToken(await byProof(), device !== null);
     return this.withToken(await this.ask('accounts.openSession', openSession, { player }));
-  }
-
-  /**
-   * A log of 0.3.0 opens a session without a check, so the gateway checks the proof afterwards. A session without a
-   * token is useless, but its device has a key that the caller knows. So an overtaken call's device is signed out.
-   */
-  async #openInSteps(player: number, device: NewDevice | null, { check }: OpeningProof): Promise<Outcome<Opened>> {
-    const hashed = this.hashed(device);
-    // The slow hash has left time for a change. This check keeps most such devices from ever being stored.
-    const early = hashed === null ? undefined : await check();
-    if (early !== undefined) return early;
-    const opened = await this.ask('proofs.open', openWithDevice, { player, device: hashed });
-    if (opened.kind !== 'done') return opened;
-    const refusal = await check();
-    if (refusal !== undefined && hashed !== null) await this.#endDevice(opened.value, hashed.device);
-    return refusal ?? opened;
-  }
-
-  /** Also ends the sessions that the device has opened meanwhile. */
-  async #endDevice({ player, session }: OpenedSession, device: string): Promise<void> {
-    for (let tries = 0; tries < ENDING_TRIES_MAX; tries++) {
-      const known = await this.ask('proofs.of', proofsOf, { player });
-      if (known.kind !== 'done') continue;
-      const number = known.value.devices.find((each) => each.device === device)?.number;
-      if (number === undefined) return;
-      const { kind } = await this.ask('proofs.endDevice', endDevice, { player, session, number });
-      if (kind === 'done' || kind === 'rejected') return;
-    }
   }
 
   /** The session ends at `latestEndMs`, if that comes before its usual end. */
@@ -179,7 +108,7 @@ export class AccountLog {
   ): Promise<Outcome<LoggedIn>> {
     if (opened.kind !== 'done') return opened;
     const { player, session, expiresAtMs: usualEndMs, isGuest = false } = opened.value;
-    const expiresAtMs = this.#o.shortensSessions?.() === false ? usualEndMs : Math.min(usualEndMs, latestEndMs);
+    const expiresAtMs = Math.min(usualEndMs, latestEndMs);
     if (isBoundSession(session)) this.tellEconomy(opened);
     // The world may accept a loss while the shard is looked up.
     const secrets = signingAfter(this.#o.secrets, this.guard.rewind?.id);
@@ -205,7 +134,7 @@ export class AccountLog {
    */
   tellEconomy<Session extends Opened>(opened: Outcome<Session>): Outcome<Session> {
     const { calls } = this.#o;
-    if (opened.kind !== 'done' || !calls.isInForce(NOTE_SESSION)) return opened;
+    if (opened.kind !== 'done' || !calls.hasStock(NOTE_SESSION)) return opened;
     const { player, session, isGuest: mayBeGuest = false } = opened.value;
     calls.serve(NOTE_SESSION, noteSession, { player, session, mayBeGuest }, () => {});
     return opened;

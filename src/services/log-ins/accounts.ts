@@ -40,7 +40,7 @@ import { Characters } from './characters.ts';
 import { EmailLogIns, type EmailLogInsOptions } from './email-log-ins.ts';
 import { type Caller, LogInLine, type Turn } from './log-in-line.ts';
 import { Newcomers } from './newcomers.ts';
-import { OwnAccount, type OwnAccountOptions } from './own-account.ts';
+import { OwnAccount } from './own-account.ts';
 import { ProvenTickets } from './proven-tickets.ts';
 import type { RewindGuard } from './rewind-guard.ts';
 import { toBase64Url, withHome } from './token.ts';
@@ -61,8 +61,7 @@ const NONCE_LENGTH_MIN = 16;
 /** Returns the players whom any issuer calls so. */
 const FIND = callOf<{ readonly subject: string }, readonly number[]>(proofs as Feature, 'find');
 
-export interface AccountsOptions
-  extends AccountLogOptions, Pick<OwnAccountOptions, 'knowsLogOuts'>, Pick<EmailLogInsOptions, 'mailing'> {
+export interface AccountsOptions extends AccountLogOptions, Pick<EmailLogInsOptions, 'mailing'> {
   readonly cache: Cache;
   /** Says when the world has no room for new players. */
   readonly room?: Pick<PlayerRoom, 'isClosed'> | undefined;
@@ -235,10 +234,10 @@ export class Accounts {
       const hashed = this.#log.hashed(device);
       const refusal = await this.#refusalOfNew(address);
       if (refusal !== undefined) {
-        // The first attempt may have made the guest. A log from before 0.2.0 refuses the question.
+        // The first attempt may have made the guest.
         const known = await this.#log.ask('proofs.knowsDevice', knowsDevice, { device: hashed.device });
-        if (known.kind !== 'done' && known.kind !== 'rejected') return known;
-        if (known.kind === 'rejected' || !known.value.isKnown) return refusal;
+        if (known.kind !== 'done') return known;
+        if (!known.value.isKnown) return refusal;
       }
       const early = await this.#o.cache.charge('guests', GUESTS);
       // Without an answer of the cache the gateway's line is the limit.

@@ -31,7 +31,6 @@ import type { ProvenTickets } from './proven-tickets.ts';
 
 /** Of each kind: a change costs two slow hashes, or another service a question. */
 const CHANGES: Pace = { everyMs: 10_000, burst: 10 };
-const NOT_UPGRADED = rejected('not-upgraded', "the world can't end a session before all its nodes are upgraded");
 const NEEDS_PASSWORD = rejected<CommonRefusal>(
   'bad-arguments',
   'a player needs their password to remove their address: call account.unlinkEmail',
@@ -46,8 +45,6 @@ export interface OwnAccountOptions {
   readonly tickets: ProvenTickets;
   readonly characters: Characters;
   readonly emails: EmailLogIns;
-  /** Nodes of 0.3.0 would drop the command. */
-  knowsLogOuts?(): boolean;
 }
 
 /** Who asks, and in which session. */
@@ -184,12 +181,10 @@ export class OwnAccount {
 
   async #logOut(device: string | null, { player, session }: Owner): Promise<Outcome<unknown>> {
     const { log, secrets } = this.#o;
-    if (this.#o.knowsLogOuts?.() === false) return NOT_UPGRADED;
     // Every log and gateway keeps an ended session for a day.
     const early = await this.#tooEarly(`log-out/${player}`);
     if (early !== undefined) return early;
-    const ended = await log.ask('proofs.logOut', logOut, { player, session, device: device && secrets.digest(device) });
-    return ended.kind === 'rejected' && ended.reason === 'unknown-call' ? NOT_UPGRADED : ended;
+    return log.ask('proofs.logOut', logOut, { player, session, device: device && secrets.digest(device) });
   }
 
   async #proofs(player: number, own: string | null): Promise<Outcome<unknown>> {

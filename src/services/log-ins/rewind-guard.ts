@@ -27,14 +27,14 @@ const MAKING_PLAYERS: readonly string[] = [
 ];
 
 export interface RewindGuardOptions {
-  readonly calls: Pick<GroupCalls, 'find' | 'isInForce' | 'serve'>;
+  readonly calls: Pick<GroupCalls, 'find' | 'hasStock' | 'serve'>;
   readonly clock: Clock;
   /** Returns the latest rewind that this node knows. */
   readonly rewind?: (() => Rewind | undefined) | undefined;
 }
 
-/** `old-rules`: the log can't jump before every node runs this release. */
-type Jumped = 'done' | 'old-rules' | 'unanswered';
+/** `refused`: the log has no room for another jump. */
+type Jumped = 'done' | 'refused' | 'unanswered';
 
 export class RewindGuard {
   readonly #o: RewindGuardOptions;
@@ -45,7 +45,7 @@ export class RewindGuard {
   readonly #waiting = new Map<string, ((jumped: Jumped) => void)[]>();
   /** How many calls wait for their answers, by the rewind under which they began. */
   readonly #underWay = new Map<string | undefined, number>();
-  #hasOldRules = false;
+  #isRefused = false;
 
   constructor(options: RewindGuardOptions) {
     this.#o = options;
@@ -60,17 +60,9 @@ export class RewindGuard {
     return [...this.#underWay].reduce((sum, [id, count]) => (id === this.rewind?.id ? sum : sum + count), 0);
   }
 
-  /** Whether keys must be paused, and the log can't do that before every node runs this release. */
-  get awaitsNewRules(): boolean {
-    return this.#awaited() !== undefined && this.rewind?.keepsKeys !== true && !this.#o.calls.isInForce(JUMP_NUMBERS);
-  }
-
   trouble(): string | undefined {
-    if (!this.#hasOldRules) return undefined;
-    return (
-      'new players, keys of staff and programs, and log-ins by other services wait, because the restored world still has the rules of an ' +
-      'earlier release. Start or replace each missing node: `bluemarble status` lists them'
-    );
+    if (!this.#isRefused) return undefined;
+    return 'nobody can sign up, because the world was restored too often to give new players safe numbers. Restore an earlier backup';
   }
 
   /** Asks for the jump until the log has it. That also covers a gateway which hasn't learned of the rewind yet. */
@@ -103,7 +95,7 @@ export class RewindGuard {
     const awaited = this.#awaited();
     if (awaited === undefined) return ask();
     this.#jump(awaited, (jumped) => {
-      const mayGoOn = jumped === 'done' || (jumped === 'old-rules' && !MAKING_PLAYERS.includes(name));
+      const mayGoOn = jumped === 'done' || (jumped === 'refused' && !MAKING_PLAYERS.includes(name));
       if (mayGoOn && id === this.rewind?.id) ask();
       else settle({ kind: 'unavailable', retryAfterMs: RETRY_MS });
     });
@@ -112,7 +104,7 @@ export class RewindGuard {
   #awaited(): string | undefined {
     const { rewind } = this;
     // A studio's own `accounts` has no such call.
-    return rewind === this.#jumpedFor || this.#o.calls.find(JUMP_NUMBERS) === undefined ? undefined : rewind?.id;
+    return rewind === this.#jumpedFor || !this.#o.calls.hasStock(JUMP_NUMBERS) ? undefined : rewind?.id;
   }
 
   /** All log-ins that wait share one call. */
@@ -123,14 +115,13 @@ export class RewindGuard {
     const answered = (jumped: Jumped): void => {
       this.#waiting.delete(id);
       if (jumped === 'done' && id === this.rewind?.id) this.#jumpedFor = this.rewind;
-      this.#hasOldRules = jumped === 'old-rules';
+      this.#isRefused = jumped === 'refused';
       for (const each of waiting) each(jumped);
     };
-    if (!this.#o.calls.isInForce(JUMP_NUMBERS)) return answered('old-rules');
     this.#waiting.set(id, waiting);
     const keepsKeys = this.rewind?.keepsKeys === true;
     this.#o.calls.serve(JUMP_NUMBERS, jumpNumbers, { rewind: id, keepsKeys }, ({ kind }) => {
-      answered(kind === 'done' ? kind : kind === 'rejected' ? 'old-rules' : 'unanswered');
+      answered(kind === 'done' ? kind : kind === 'rejected' ? 'refused' : 'unanswered');
     });
   }
 

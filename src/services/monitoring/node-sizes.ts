@@ -7,7 +7,6 @@ import { Ledger } from '../../world/ledger/ledger.ts';
 import { callOf } from '../../world/core/named-calls.ts';
 import type { NodeRole, NodeSetting } from '../core/node-role.ts';
 import type { NodeSizes } from '../core/player-room.ts';
-import { isWorldRevised } from '../core/releases.ts';
 import { hasHomes, lastEntryOf, shardsOf } from '../topology/homes.ts';
 
 const { name: call, shape } = callOf<null, { readonly players: number }>(accounts as Feature, 'count');
@@ -24,7 +23,7 @@ export function nodeSizes(setting: NodeSetting, role: NodeRole): NodeSizes {
     heap: ports.machine.heap?.(),
     states: groups.map(({ group, stateBytes = 0 }) => ({ name: group, bytes: stateBytes })),
     players: count === undefined ? undefined : { count, max: ACCOUNTS_MAX },
-    homes: hasHomes(topology) && isWorldRevised(setting, 'full-shards') ? shardsOf(topology) : [],
+    homes: hasHomes(topology) ? shardsOf(topology) : [],
     entries: groups.flatMap(({ group: name, applied }) => {
       const max = lastEntryOf(topology, topology.groups.find((plan) => plan.name === name)?.number ?? 0);
       return max === undefined ? [] : { name, count: applied, max };

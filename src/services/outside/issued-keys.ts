@@ -8,7 +8,6 @@ import { joinRules, RULES_JOIN } from '../../world/core/feature-versions.ts';
 import type { AskingRoute } from '../calls/group-calls.ts';
 import { askWorldGroup } from '../changes/topology-log.ts';
 import type { NodeSetting } from '../core/node-role.ts';
-import { isWorldRevised } from '../core/releases.ts';
 import { refused } from './refusals.ts';
 import { claimOfKey, type ServiceKey } from './service-key.ts';
 
@@ -29,8 +28,6 @@ export class IssuedKeys {
   }
 
   async note(args: unknown): Promise<Outcome<unknown>> {
-    if (!isWorldRevised(this.#setting, 'issued-keys'))
-      return refused('not-allowed', 'a node has yet to start, or to be upgraded');
     try {
       const key = noteKey.args.parse(args, 'args');
       const joined = await askWorldGroup(this.#way, 'command', JOIN, ISSUED_KEYS);

@@ -18,19 +18,19 @@ export interface Look {
 }
 
 export class Looks {
-  readonly #o: { readonly calls: Pick<GroupCalls, 'isInForce' | 'serve'>; readonly clock: Clock };
+  readonly #o: { readonly calls: Pick<GroupCalls, 'hasStock' | 'serve'>; readonly clock: Clock };
   /** When each was written down, or began to be. */
   readonly #known = new Map<string, { readonly atMs: number; readonly isNoted: Promise<boolean> }>();
 
-  constructor(options: { readonly calls: Pick<GroupCalls, 'isInForce' | 'serve'>; readonly clock: Clock }) {
+  constructor(options: { readonly calls: Pick<GroupCalls, 'hasStock' | 'serve'>; readonly clock: Clock }) {
     this.#o = options;
   }
 
   /** False if nobody could write it down: then nothing may be shown. */
   note(look: Look): Promise<boolean> {
     const { calls, clock } = this.#o;
-    // Worlds from before 0.2.0 may lack this log until all their nodes have started again.
-    if (!calls.isInForce(NOTE)) return Promise.resolve(true);
+    // A world whose own feature has the name `staff` keeps no record of looks.
+    if (!calls.hasStock(NOTE)) return Promise.resolve(true);
     const nowMs = clock.monotonicMs();
     const key = JSON.stringify([look.player, look.by, look.why]);
     const known = this.#known.get(key);

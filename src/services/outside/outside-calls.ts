@@ -23,7 +23,6 @@ import { ADD_CALLER, PLAYERS_MAX, STAFF_BYTES_MAX } from '../../wire/staff/staff
 import { isInRanges, type PlayerRange } from '../../system/account-numbers.ts';
 import { isOwnFeature, traitsOf } from '../../world/core/stock-mark.ts';
 import type { GatewayParts } from '../gateway/player-session.ts';
-import type { RewindGuard } from '../log-ins/rewind-guard.ts';
 import { askZones, type Gathering } from '../calls/zone-calls.ts';
 import { isZone, namedRegions } from '../topology/growth.ts';
 import type { RegionPlan } from '../topology/topology.ts';
@@ -75,8 +74,8 @@ const ERASED_SOON_MS = 60_000;
 const CALLER_PACE: Pace = { everyMs: 10, burst: 500 };
 
 export interface OutsideCallsOptions {
-  readonly guard: StaffCallsOptions['guard'] & Pick<RewindGuard, 'awaitsNewRules'>;
-  readonly calls: Pick<GroupCalls, 'find' | 'isInForce' | 'ask' | 'serve'>;
+  readonly guard: StaffCallsOptions['guard'];
+  readonly calls: Pick<GroupCalls, 'find' | 'hasStock' | 'ask' | 'serve'>;
   readonly regions: readonly RegionPlan[];
   readonly zones?: Gathering | undefined;
   readonly secrets: Secrets;
@@ -166,13 +165,7 @@ export class OutsideCalls {
   /** The key of a person or a program. The log of staff calls decides what it opens. */
   async #askedByOwnKey({ name, number: keyNumber }: CallerKey, asked: OutsideCall): Promise<StaffAnswer> {
     if (!this.#staff.isThere)
-      return {
-        kind: 'unavailable',
-        retryAfterMs: FULL_RETRY_MS,
-        detail: 'this world is being upgraded, and takes such keys once all its nodes are',
-      };
-    // The rules of a release before 0.2.0 can't pause a key whose revocation is lost.
-    if (this.#o.guard.awaitsNewRules) return { kind: 'unavailable', retryAfterMs: FULL_RETRY_MS };
+      return refused('not-allowed', 'this world lacks the stock feature `staff`, which has the keys');
     return (
       this.#paces.tooFast(name, CALLER_PACE, this.#o.clock.wallMs()) ??
       this.#askedByStaff(asked, { by: name, scope: name, keyNumber })
@@ -184,7 +177,7 @@ export class OutsideCalls {
     if (asked.confirms !== undefined) return this.#confirm(asked.confirms, caller, asked);
     if (asked.call === WHEREABOUTS) return (await this.#barred(caller, asked)) ?? this.#whereabouts(asked);
     if (asked.call === FIND_ROWS && this.#o.rows !== undefined) return this.#search(this.#o.rows, asked, caller);
-    // Calls on rows need the feature `staff`, which a world from before 0.2.0 may still lack.
+    // Calls on rows need the feature `staff`.
     const found =
       this.#o.calls.find(asked.call) ??
       (this.#staff.isThere ? this.#o.rows?.find(asked.call, asked.region) : undefined);
@@ -332,7 +325,7 @@ export class OutsideCalls {
   async #erased(call: GroupCall, [player]: readonly number[]): Promise<StaffAnswer | undefined> {
     const mine = this.#o.calls.find(ERASURE);
     if (rightOf(call)?.refusesErased !== true || player === undefined) return undefined;
-    if (mine?.group === undefined || !this.#o.calls.isInForce(ERASURE)) return undefined;
+    if (mine?.group === undefined || !this.#o.calls.hasStock(ERASURE)) return undefined;
     const found = await this.#send(mine, mine.group, encodeQuery({ player, call: ERASURE, args: new Uint8Array(0) }));
     if (found.kind !== 'done') return { kind: 'unavailable', retryAfterMs: AGAIN_MS };
     const { dueAtMs = Infinity } = (found.value ?? {}) as { readonly dueAtMs?: number };

@@ -36,7 +36,7 @@ const LOOK_MS_MAX = 250;
 const DECIDED_MS_MAX = 8_000;
 
 export interface StaffCallsOptions {
-  readonly calls: Pick<GroupCalls, 'find' | 'isInForce' | 'ask'>;
+  readonly calls: Pick<GroupCalls, 'find' | 'hasStock' | 'ask'>;
   readonly regions: readonly RegionPlan[];
   readonly clock: Clock;
   /** Keeps calls back until the log knows of a restore or a loss. */
@@ -50,14 +50,9 @@ export class StaffCalls {
     this.#o = options;
   }
 
-  /** Worlds from before 0.2.0 may lack this log until all their nodes have started again. */
+  /** A world whose own feature has the name `staff` lacks the stock one. */
   get isThere(): boolean {
-    return this.#o.calls.isInForce(`${STAFF}.record`);
-  }
-
-  /** The log returns the arguments of waiting calls once the world's last node is upgraded. */
-  get hasWholeArgs(): boolean {
-    return this.#o.calls.isInForce(`${STAFF}.held`);
+    return this.#o.calls.hasStock(`${STAFF}.record`);
   }
 
   /** Returns the name and the state of a recorded call. */
@@ -92,7 +87,7 @@ export class StaffCalls {
     return this.#ask('mayAsk', mayAsk, question);
   }
 
-  /** Returns those of the players that belong to somebody of the staff. A log with older rules names none. */
+  /** Returns those of the players that belong to somebody of the staff. A world without `staff` has none. */
   async ownedAmong(players: readonly number[]): Promise<Outcome<ReadonlySet<number>>> {
     const owned = new Set<number>();
     for (let first = 0; first < players.length; first += PLAYERS_MAX) {
@@ -109,9 +104,9 @@ export class StaffCalls {
     return this.#outcomeOf(() => this.#ask('confirm', confirmCall, { staffCall, by, keyNumber }));
   }
 
-  /** Adds `args` to each call of the list that `staff.waiting` returned, unless the log can't return them. */
+  /** Adds `args` to each call of the list that `staff.waiting` returned. */
   async withWholeArgs(list: unknown): Promise<StaffAnswer> {
-    if (!this.hasWholeArgs) return done(list);
+    if (!this.isThere) return done(list);
     const whole = (list as readonly Pick<StaffOutcome, 'staffCall' | 'call'>[]).map(async (each) => {
       const held = await this.heldArgs(each);
       const args = held.kind === 'done' ? held.value : undefined;

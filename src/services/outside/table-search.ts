@@ -150,7 +150,7 @@ export function awaitsRows({ number, traffic }: LogTraffic, senders: readonly Lo
 
 function whyAbsent(outcome: Outcome<unknown>): string {
   if (outcome.kind !== 'rejected') return "it doesn't answer";
-  if (outcome.reason === 'unknown-call') return 'it still runs an older release, or other code';
+  if (outcome.reason === 'unknown-call') return 'it still runs other code';
   return `it has refused the search: ${outcome.detail ?? outcome.reason}`;
 }
 

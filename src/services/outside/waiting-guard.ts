@@ -40,7 +40,7 @@ export class WaitingGuard {
 
   /** Refuses a call that would change the receivers of a waiting gift. `args` fit the call's schema. */
   async refusalOfCall(call: string, args: unknown): Promise<StaffAnswer | undefined> {
-    if (call !== 'gifts.address' || !this.#staff.hasWholeArgs) return undefined;
+    if (call !== 'gifts.address' || !this.#staff.isThere) return undefined;
     const sending = await this.#openCalls<{ readonly gift: number }>(OPEN_GIFT);
     if (sending === undefined) return UNANSWERED;
     if (sending.length === 0) return undefined;
@@ -66,7 +66,7 @@ export class WaitingGuard {
 
   /** Refuses the approval of a plan that overlaps another one. The call then still waits. */
   async refusalOfConfirming(staffCall: number): Promise<StaffAnswer | undefined> {
-    if (!this.#staff.hasWholeArgs) return undefined;
+    if (!this.#staff.isThere) return undefined;
     const found = await this.#staff.find(staffCall);
     if (found.kind !== 'done') return unlessRefused(found);
     if (found.value.call !== APPROVE || found.value.state !== 'waiting') return undefined;

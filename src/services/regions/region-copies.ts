@@ -19,7 +19,6 @@ import type { PlacedRegion } from '../../wire/topology/placement.ts';
 import type { CopyStatus } from '../../wire/status/status.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../world/group-machine.ts';
-import { revisionHas } from '../../world/core/revision.ts';
 import { spawns } from '../../system/spawns.ts';
 import { callOf } from '../../world/core/named-calls.ts';
 import { shownNotice } from '../../world/hooks/shown-rows.ts';
@@ -58,7 +57,6 @@ import { surroundingsOf } from '../topology/surroundings.ts';
 import { type RegionPlan, regionNodesOf, type Topology } from '../topology/topology.ts';
 import { RewindNotes } from '../events/rewind-notes.ts';
 import { RouteLessons } from '../events/route-lessons.ts';
-import { isWorldRevised } from '../core/releases.ts';
 import { needsPlace } from '../../world/space/query-place.ts';
 import { placedQuery } from '../space/placed-query.ts';
 import type { LinkedSetting } from '../links/node-links.ts';
@@ -357,8 +355,7 @@ export class RegionCopies {
     const opening = this.#openings.get(number) ?? new Opening();
     this.#openings.set(number, opening);
     const rules = Object.assign(openRules(setting, plan, opening), { forcedEpoch: (): number => notes.forcedEpoch });
-    const write =
-      this.#auditLogs.get(name) ?? ports.openBooks?.(name, () => isWorldRevised(setting, 'audit-checksums'));
+    const write = this.#auditLogs.get(name) ?? ports.openBooks?.(name);
     this.#auditLogs.set(name, write);
     const storage = ports.openCopy(name);
     const held = write && new HeldLines(write, storage.disk);
@@ -432,9 +429,7 @@ export class RegionCopies {
     this.#moves.set(log, moves);
     this.#moveArrivals.set(log, arrivals);
     return {
-      // A log of revision 0 keeps no moves, so it has none to stamp.
-      onEntry: (entry, notices, isPrimary) =>
-        revisionHas(machine.revision(), 'kept-moves') ? moves.applied(entry, notices, isPrimary) : notices,
+      onEntry: (entry, notices, isPrimary) => moves.applied(entry, notices, isPrimary),
       onNotices: (notices) => this.#asked.notify(this.#space?.ofLog(log, notices) ?? notices),
       shown: () => this.#shownIn(machine),
       onInstall(mark, shared) {

@@ -26,7 +26,6 @@ import { fitting } from '../calls/group-request-server.ts';
 import { NewsSender } from '../calls/news-sender.ts';
 import type { NodeSetting } from '../core/node-role.ts';
 import { Opening, openWhole } from '../core/opening.ts';
-import { isWorldRevised } from '../core/releases.ts';
 import { featuresNow } from '../topology/log-rules.ts';
 import { homeIn } from '../topology/surroundings.ts';
 import { namedRegions, wasChanged } from '../topology/growth.ts';
@@ -337,7 +336,6 @@ function openFolder(
     life: 1 + new ByteReader(entropy.bytes(4)).u32(),
     drawReplica: () => self * REPLICAS_PER_NODE + (randomNumber(entropy.bytes(6)) % REPLICAS_PER_NODE),
     limits: tuning.limits,
-    sharesAnswers: () => isWorldRevised(setting, 'shared-answers'),
     onChanged,
     onNotices: (notices) => notifyPlayers(notices, sender, regionNodesOf(setting.topology)),
     fail: (cause) => ports.fail(cause),

@@ -1,7 +1,7 @@
 // Answers what a node may do while its world's topology is still in files. Nothing else depends on a world's mode.
 //
 // 0.2.0 kept a topology in files until a command changed it. Such a world linked all nodes, sent pushes to all gateways,
-// and had all global nodes as witnesses. Its supervisors replaced nodes. A world behaves so at revision 0.
+// and had all global nodes as witnesses. A node behaves so until it has the log's first revision of the topology.
 import { FOUNDED_REGIONS_MAX } from '../../wire/topology/placement.ts';
 import type { Topology } from './topology.ts';
 

@@ -39,7 +39,6 @@ import type { TopologyEdit } from '../core/topology-edits.ts';
 import type { Task, TaskSource } from '../core/reconciler.ts';
 import { completeSanctions } from '../groups/shard-sanctions.ts';
 import type { NodeSetting } from '../core/node-role.ts';
-import { isWorldRevised } from '../core/releases.ts';
 import { tileOwnersOf, zonesOf } from '../topology/growth.ts';
 import { featuresNow } from '../topology/log-rules.ts';
 import type { RegionPlan } from '../topology/topology.ts';
@@ -178,7 +177,6 @@ export class TileMover implements TaskSource {
     const waiting = isWhole ? await this.#seal(turn, { shift, x, y }, to) : TOO_LARGE;
     if (waiting !== TOO_LARGE) return waiting;
     if (this.#canDivide(move)) return this.#change((now) => withMoveDivided(now, move, quartersOf(move)));
-    if (!isWorldRevised(this.#setting, 'undone-splits')) return tooManyRows(move);
     return this.#change((now) => withSplitUndone(now, move));
   }
 

@@ -73,7 +73,7 @@ export class Operator {
   get facts(): ChangeFacts {
     const { topology, features, studio } = this.#cluster.world;
     const running = topology.nodes.filter(({ id }) => this.#cluster.life(id) !== undefined).map(({ name }) => name);
-    return { running, code: { features, studio }, isRevised: true };
+    return { running, code: { features, studio } };
   }
 
   /** Asks for these voters: through the topology if it's in the log, or else at the group's leader. */

@@ -12,7 +12,7 @@ import { list, type Schema, text } from '../schema.ts';
 /** The value of a column from `goods.bag()`. Pass it to `goods.move`, `of`, `give`, `take` or `fits`. */
 export type Bag = string & { readonly brand: 'Bag' };
 
-/** The options of `goods.bag()`. They need API level 4. `owner` and `heir` name `t.player` columns of the same table. */
+/** The options of `goods.bag()`. `owner` and `heir` name `t.player` columns of the same table. */
 export interface BagOptions {
   /** The bag belongs to this player. It takes their untradeable goods, and they're its heir by default. */
   readonly owner?: string;

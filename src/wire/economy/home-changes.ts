@@ -1,13 +1,12 @@
 // Describes the calls and events by which older shards switch to homes, and by which a shard is drained.
 import { shape } from '../calls/call-shape.ts';
 import type { EventShape } from '../events/events.ts';
-import { boolean, type Infer, integer, nothing, object, oneOf } from '../schema.ts';
+import { boolean, type Infer, integer, list, nothing, object, oneOf } from '../schema.ts';
 import { HOMES } from './homes.ts';
-import { FIRST_SHARDS_MAX, SHARDS_MAX } from './journeys.ts';
-import { widenedList } from '../widened.ts';
+import { SHARDS_MAX } from './journeys.ts';
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
-const logs = widenedList(count, FIRST_SHARDS_MAX, SHARDS_MAX);
+const logs = list(count, SHARDS_MAX);
 
 /** Has the hub try to switch itself and these further shards. Nothing happens during an attempt, or soon after one. */
 export const SWITCH_SHARDS = { name: `${HOMES}.switch`, shape: shape(logs, nothing, []) };
@@ -23,6 +22,6 @@ export type SwitchReport = Infer<typeof report>;
 export const switchReport: EventShape<SwitchReport> = { name: `${HOMES}.switchReport`, args: report };
 
 /** Lists all drained shards, each with the shards that get its players. */
-export const drains = widenedList(object({ log: count, among: logs }), FIRST_SHARDS_MAX, SHARDS_MAX);
+export const drains = list(object({ log: count, among: logs }), SHARDS_MAX);
 export type Drains = Infer<typeof drains>;
 export const DRAIN_SHARDS = { name: `${HOMES}.drain`, shape: shape(drains, nothing, []) };

@@ -5,8 +5,7 @@ import { ByteReader, ByteWriter, startsWith } from '../../base/bytes.ts';
 import { shape } from '../calls/call-shape.ts';
 import { EVENT_BYTES_MAX, EVENT_NAME_MAX, type EventShape } from '../events/events.ts';
 import { boolean, type Infer, integer, list, nothing, nullable, object, octets, text } from '../schema.ts';
-import { FIRST_SHARDS_MAX, SHARDS_MAX } from './journeys.ts';
-import { widenedList } from '../widened.ts';
+import { SHARDS_MAX } from './journeys.ts';
 
 export const HOMES = '$homes';
 /** This feature tells a region or zone where its players live. */
@@ -22,7 +21,7 @@ const count = integer(0, MANY);
 /** Turns homes on in a log that has nothing of the older protocol under way. */
 export const BEGIN_HOMES = { name: `${HOMES}.begin`, shape: shape(nothing, nothing, []) };
 /** Names the shards in which new players of the log's site get their homes. The log guesses unknown homes from them. */
-export const learnShards = shape(widenedList(count, FIRST_SHARDS_MAX, SHARDS_MAX), nothing, []);
+export const learnShards = shape(list(count, SHARDS_MAX), nothing, []);
 /** Has the hub borrow these players' slots for a query, and keep them for `forMs`. */
 export const gatherSlots = shape(
   object({ players: list(count, GATHERED_MAX), forMs: integer(0, 60_000) }),
@@ -30,7 +29,7 @@ export const gatherSlots = shape(
   [],
 );
 
-const loss = object({ atMs: count, shards: widenedList(count, FIRST_SHARDS_MAX, SHARDS_MAX) });
+const loss = object({ atMs: count, shards: list(count, SHARDS_MAX) });
 /** An operator has last accepted a loss at this time, and the world has these shards. */
 export type AcceptedLoss = Infer<typeof loss>;
 /** Has a shard compare its deals with those of all others. */

@@ -1,6 +1,6 @@
 // Describes the calls of `shards`, for services, operators and players.
 import { shape } from '../calls/call-shape.ts';
-import { CARRIED_ITEMS_MAX, FIRST_SHARDS_MAX, SHARDS_MAX } from './journeys.ts';
+import { CARRIED_ITEMS_MAX, SHARDS_MAX } from './journeys.ts';
 import {
   boolean,
   type Form,
@@ -14,7 +14,6 @@ import {
   text,
 } from '../schema.ts';
 import { LOG_NUMBER_MAX } from '../topology/topology-calls.ts';
-import { FORMER_LOGS_MAX, widenedInteger, widenedList } from '../widened.ts';
 
 /** In one entry. */
 export const MOVED_AT_ONCE = 256;
@@ -23,7 +22,7 @@ const UNDER_WAY_MAX = 1_024;
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 const player = integer(1, Number.MAX_SAFE_INTEGER);
-const log = widenedInteger(1, FORMER_LOGS_MAX, LOG_NUMBER_MAX);
+const log = integer(1, LOG_NUMBER_MAX);
 
 const shardsAudit = object({
   residents: count,
@@ -79,11 +78,7 @@ const carriedAway = object({
 });
 
 /** Says where a player lives, and gives a new one a home. */
-export const settlePlayer = shape(
-  object({ player, among: widenedList(log, FIRST_SHARDS_MAX, SHARDS_MAX) }),
-  object({ log }),
-  [],
-);
+export const settlePlayer = shape(object({ player, among: list(log, SHARDS_MAX) }), object({ log }), []);
 /** `log` is 0 for who lives in the log that is asked, or nowhere yet. */
 export const whereLives = shape(object({ player }), object({ log: count, isKnown: boolean() }), []);
 /** Players of these numbers, of whom there are some. They go on playing meanwhile. */

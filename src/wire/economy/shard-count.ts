@@ -1,4 +1,4 @@
-// A query that reads a shard's goods and its traffic at one moment. Each log answers it by itself, except on 0.3.0.
+// A query that reads a shard's goods and its traffic at one moment. Each log answers it by itself.
 //
 // `services/outside/shard-totals.ts` asks it, because separate queries of a busy shard never fit together.
 import { done, type Outcome } from '../../base/errors.ts';

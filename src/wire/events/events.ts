@@ -8,8 +8,6 @@ import { COMMAND_BYTES_MAX } from '../calls/command.ts';
 import { encodeExactly, type Infer, integer, list, nothing, object, octets, type Schema, text } from '../schema.ts';
 import { LOG_NUMBER_MAX } from '../topology/topology-calls.ts';
 import type { PersonalMarks } from '../personal-marks.ts';
-import { widenedInteger, widenedList } from '../widened.ts';
-import { STORE } from '../calls/levels.ts';
 
 /** One event with its name: chat messages are the longest. */
 export const EVENT_BYTES_MAX = 2_048;
@@ -46,7 +44,7 @@ export interface CommandId {
   readonly number: number;
 }
 
-const log = widenedInteger(1, STORE, LOG_NUMBER_MAX);
+const log = integer(1, LOG_NUMBER_MAX);
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 /** `number` rises within an origin and destination, with gaps. */
 const numbered = object({ number: count, body: octets(EVENT_BYTES_MAX) });
@@ -66,7 +64,7 @@ const wanted = object({
   /** Destinations that have a batch under way. */
   busy: list(log, LOG_NUMBER_MAX),
   /** Up to where destinations have taken them, though that is not written down yet. */
-  taken: widenedList(taken, STORE, LOG_NUMBER_MAX),
+  taken: list(taken, LOG_NUMBER_MAX),
 });
 export type EventsRequest = Infer<typeof wanted>;
 
@@ -83,7 +81,7 @@ export const pendingEvents = shape(wanted, list(batch, LOG_NUMBER_MAX), []);
 export const WAITING_NAMED_MAX = 256;
 const progress = object({
   /** Lists the logs that have lately got events, each with the last one that it hasn't acknowledged, or 0. */
-  sent: widenedList(taken, STORE, LOG_NUMBER_MAX),
+  sent: list(taken, LOG_NUMBER_MAX),
   taken: list(object({ origin: log, upTo: count }), LOG_NUMBER_MAX),
   /** A divided log has taken these events, and runs them when their rows arrive. */
   waiting: list(count, WAITING_NAMED_MAX),

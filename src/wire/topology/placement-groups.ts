@@ -14,7 +14,6 @@ import {
 } from './placement.ts';
 import { boolean, type Infer, integer, list, nothing, nullable, object } from '../schema.ts';
 import { LOGS_MAX, NODES_MAX } from './topology-calls.ts';
-import { FORMER_NODES_MAX, widenedList } from '../widened.ts';
 
 /** While a group has so many former panels, its witnesses don't change again. */
 export const FORMER_PANELS_MAX = 16;
@@ -37,7 +36,7 @@ const enlistment = object({
   witness: nodeId,
   version: count,
   wanted: witnessList,
-  living: widenedList(nodeId, FORMER_NODES_MAX, NODES_MAX),
+  living: list(nodeId, NODES_MAX),
 });
 export type Enlistment = Infer<typeof enlistment>;
 

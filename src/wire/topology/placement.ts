@@ -17,7 +17,6 @@ import {
   type Schema,
 } from '../schema.ts';
 import { LOG_NUMBER_MAX, LOGS_MAX, NODES_MAX } from './topology-calls.ts';
-import { FORMER_LOGS_MAX, FORMER_NODES_MAX, widenedInteger, widenedList } from '../widened.ts';
 
 /** The name of the push that sends changed appointments to every region node. */
 export const PLACEMENT_PUSH = 'placement';
@@ -39,9 +38,9 @@ const RELEASED = { witnessesMax: 64, regionsMax: FOUNDED_REGIONS_MAX, nodesMax: 
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 const node = integer(1, 65_535) as Schema<NodeId>;
-const number = widenedInteger(1, FORMER_LOGS_MAX, LOG_NUMBER_MAX);
+const number = integer(1, LOG_NUMBER_MAX);
 const nodes = (max: number): Schema<readonly NodeId[]> => distinct(list(node, max));
-export const witnessList = distinct(widenedList(node, FORMER_NODES_MAX, WITNESSES_MAX));
+export const witnessList = distinct(list(node, WITNESSES_MAX));
 export { node as nodeId, number as regionNumber };
 
 /** A place in a region's log. */
@@ -65,13 +64,9 @@ const followedPage = object({
   version: count,
   above: count,
   upTo: count,
-  regions: widenedList(foundedRegion, FORMER_LOGS_MAX, PLACED_REGIONS_MAX),
-  kept: widenedList(number, FORMER_LOGS_MAX, PLACED_REGIONS_MAX),
-  replaced: widenedList(
-    object({ from: node, to: node }),
-    FORMER_NODES_MAX * REPLACED_IDS_MAX,
-    NODES_MAX * REPLACED_IDS_MAX,
-  ),
+  regions: list(foundedRegion, PLACED_REGIONS_MAX),
+  kept: list(number, PLACED_REGIONS_MAX),
+  replaced: list(object({ from: node, to: node }), NODES_MAX * REPLACED_IDS_MAX),
 });
 export type FollowedPage = Infer<typeof followedPage>;
 

@@ -5,7 +5,6 @@ import { TILE_SHIFT_MAX, TILE_SHIFT_MIN } from '../../base/zone-tiles.ts';
 import { shape } from '../calls/call-shape.ts';
 import { boolean, type Infer, integer, list, nothing, object, text } from '../schema.ts';
 import { LOG_NUMBER_MAX } from '../topology/topology-calls.ts';
-import { FORMER_LOGS_MAX, widenedInteger } from '../widened.ts';
 
 export const ZONES = '$zones';
 
@@ -27,7 +26,7 @@ export const PLAYERS_PER_CALL_MAX = 4_096;
 export const SENTENCES_MAX = 16;
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
-const log = widenedInteger(1, FORMER_LOGS_MAX, LOG_NUMBER_MAX);
+const log = integer(1, LOG_NUMBER_MAX);
 const coordinate = integer(-(2 ** 20), 2 ** 20);
 const tile = { shift: integer(TILE_SHIFT_MIN, TILE_SHIFT_MAX), x: coordinate, y: coordinate };
 const players = list(count, PLAYERS_PER_CALL_MAX);

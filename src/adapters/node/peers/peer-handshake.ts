@@ -6,7 +6,8 @@
 // The handshake neither encrypts nor signs later frames. Without TLS, links between machines need a trusted network.
 // Layout: hello = "BMPL", u16 version, u32 from, u32 to, 32 bytes SHA-256 of the world's name, 16 bytes incarnation of
 // the sender's data folder, u8 whether it is settled, 32 bytes nonce; proof = 32 bytes. Little-endian.
-// Since 0.3.0, a nonce begins with `RELEASE_MARK`.
+// A nonce begins with `RELEASE_MARK`. Releases 0.3.0 and 0.4.0 send only its first half, so `release-check.ts` tells
+// them apart.
 import { createHash, createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 
 import { ByteReader, ByteWriter } from '../../../base/bytes.ts';
@@ -43,8 +44,9 @@ const UNPROVED: Readonly<Record<string, string>> = {
 };
 const MAGIC: Uint8Array = new TextEncoder().encode('BMPL');
 const VERSION = 3;
-/** Releases before 0.3.0 have the same `VERSION`, but lack this mark. */
-const RELEASE_MARK: Uint8Array = new TextEncoder().encode('BM-0.3.0');
+/** All releases have the same `VERSION`. Release 0.4.0 refuses a nonce without this start. */
+const FORMER_MARK: Uint8Array = new TextEncoder().encode('BM-0.3.0');
+const RELEASE_MARK: Uint8Array = new TextEncoder().encode('BM-0.3.0BM-0.5.0');
 const DIGEST_BYTES = 32;
 const CLAIM_AT: number = 4 + 2 + 4 + 4 + DIGEST_BYTES;
 const HELLO_BYTES: number = CLAIM_AT + INCARNATION_BYTES + 1 + DIGEST_BYTES;
@@ -54,7 +56,7 @@ const PROOF_DOMAIN = 'bluemarble peer 1\0';
 /**
  * - `garbage`: not this protocol.
  * - `other-version`, `other-world`: one of us, yet not one we can speak with.
- * - `too-old`: a release before 0.3.0.
+ * - `too-old`: a release before 0.4.0.
  * - `wrong-node`: an id the topology does not hold, our own, or not the one that was called.
  * - `wrong-key`: the proof does not fit the world's key.
  */
@@ -106,6 +108,11 @@ export class Handshake {
     return this.#otherHello && sender(this.#otherHello);
   }
 
+  /** Whether the other node's hello shows that it runs this release or a later one. */
+  get hasReleaseMark(): boolean {
+    return this.#otherHello !== undefined && hasMark(this.#otherHello, RELEASE_MARK);
+  }
+
   /** The dialler's first words. */
   hello(): Uint8Array {
     const { dialled } = this.#options;
@@ -153,7 +160,7 @@ export class Handshake {
     if (!timingSafeEqual(reader.raw(DIGEST_BYTES), this.#world)) return 'other-world';
     if (from === self || to !== self || !knows(from)) return 'wrong-node';
     if (dialled !== undefined && dialled !== from) return 'wrong-node';
-    return hasReleaseMark(hello) ? undefined : 'too-old';
+    return hasMark(hello, FORMER_MARK) ? undefined : 'too-old';
   }
 
   #helloTo(node: NodeId): Uint8Array {
@@ -197,8 +204,8 @@ function startsLikeHello(bytes: Uint8Array): boolean {
   return MAGIC.every((byte, i) => i >= bytes.length || bytes[i] === byte);
 }
 
-function hasReleaseMark(hello: Uint8Array): boolean {
-  return RELEASE_MARK.every((byte, at) => hello[HELLO_BYTES - DIGEST_BYTES + at] === byte);
+function hasMark(hello: Uint8Array, mark: Uint8Array): boolean {
+  return mark.every((byte, at) => hello[HELLO_BYTES - DIGEST_BYTES + at] === byte);
 }
 
 function sender(hello: Uint8Array): NodeId {

@@ -4,6 +4,7 @@
 import type { Socket } from 'node:net';
 
 import type { Handshake, HandshakeRefusal, HandshakeStep } from './peer-handshake.ts';
+import { checkRelease } from './release-check.ts';
 
 /** From connecting to proved: a stranger that says nothing is not kept longer. */
 const HANDSHAKE_MS_MAX = 2_000;
@@ -44,8 +45,10 @@ export function introduce(
   ended: (introduction: Introduction) => void,
   greeted: (answer: () => void) => void = (answer) => answer(),
 ): void {
+  let stopCheck = (): void => {};
   const end = (introduction: Introduction): void => {
     clearTimeout(deadline);
+    stopCheck();
     socket.off('data', read);
     socket.off('close', closed);
     if (introduction.kind === 'refused') dismiss(socket, introduction.reply);
@@ -60,7 +63,17 @@ export function introduce(
     const { reply } = step;
     if (step.kind === 'pending' && reply !== undefined) return greeted(() => socket.write(reply));
     if (reply !== undefined) socket.write(reply);
-    if (step.kind === 'proved') end(step);
+    if (step.kind !== 'proved') return;
+    if (handshake.hasReleaseMark) return end(step);
+    socket.off('data', read);
+    deadline.refresh();
+    stopCheck = checkRelease(socket, step.rest, (verdict) =>
+      end(
+        verdict.kind === 'passed'
+          ? { ...step, rest: verdict.held }
+          : { kind: 'refused', cause: 'too-old', reply: undefined },
+      ),
+    );
   };
   const giveUp = (cause: 'closed' | 'too-slow'): void => end({ kind: 'refused', cause, reply: undefined });
   const closed = (): void => giveUp('closed');

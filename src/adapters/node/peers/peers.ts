@@ -370,7 +370,11 @@ class TcpPeers implements Peers {
       const ended = (introduction: Introduction): void => {
         this.#unproved.delete(socket);
         if (introduction.kind === 'proved') return this.#join(spoken, introduction, false, wire);
-        this.#refuse(introduction.cause, from);
+        const { cause } = introduction;
+        this.#refuse(cause, from);
+        // Only a proved node gets this far with a claimed ID. This node may never dial it, and must still report it.
+        const peer = cause === 'too-old' && handshake.claimed ? this.#peers.get(handshake.claimed) : undefined;
+        if (peer !== undefined) this.#missed(peer, obstacleTo(peer, { cause, errors: [], isConnected: true }));
       };
       introduce(spoken, handshake, ended, (answer) => this.#answer(spoken, handshake, answer));
     };
