@@ -1,7 +1,7 @@
 // What the linter finds: faults, not taste, and who may import what. `npm test` and editors read it.
 //
-// The table of rooms is the one of ARCHITECTURE.md: to change the architecture, change both and write a
-// decision record. Imports that carry types only count like all others.
+// The table of rooms is the one of ARCHITECTURE.md: to change the architecture, change both.
+// Imports that carry types only count like all others.
 import { posix } from 'node:path';
 import type { OxlintConfig, OxlintOverride } from 'oxlint';
 

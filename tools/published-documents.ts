@@ -1,4 +1,4 @@
-// Keeps the package's pages free of dead links, although it has neither our sources nor our decisions.
+// Keeps the package's pages free of dead links, although it lacks our sources.
 //
 // `pack.ts` calls it for the archive, and `build.ts` in the clone from which npm installs.
 import { writeFileSync } from 'node:fs';

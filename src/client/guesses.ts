@@ -1,6 +1,6 @@
 // Shows a game's guesses on top of its watches, and waits until watches include a command.
 //
-// `watches.ts` owns one, and `facing.ts` hands in each `optimistic` and `synced`. Decision 236 has the reasons.
+// `watches.ts` owns one, and `facing.ts` hands in each `optimistic` and `synced`. See `docs/internals/gateways.md`.
 // 1. A watch with guesses is held. It shows them on its base: a result that came before their commands left.
 // 2. A newer result replaces the base only after the gateway's `catchUp`, if no further guessed command has left since.
 //    That result includes all those commands, so their guesses end in the same step.

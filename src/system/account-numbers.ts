@@ -3,7 +3,7 @@
 // `accounts.ts` calls it. After a restore, the log doesn't know which numbers it gave out since the backup. Tokens,
 // other logs, a web shop and lists of erasures still have them. So the next numbers come from the log's time, which no
 // restore turns back. A second restore of the same backup happens later, and so gets higher numbers than the first.
-// Source: `docs/decisions/0071`.
+// Source: `docs/internals/operations.md`.
 import { type ContextOf, feature, t, table } from '../authoring/index.ts';
 import { MOTION_PLAYER_MAX } from '../wire/space/motion.ts';
 

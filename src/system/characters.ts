@@ -6,7 +6,7 @@
 // 2. A character stays with its account forever, even when it's deleted. So deleting one escapes no sanction.
 // 3. A new character gets the account's mute and hold in the entry that creates it.
 // 4. No session opens another session of its own player, so no token can prolong itself.
-// Source: `docs/decisions/0093`.
+// Source: `docs/internals/gateways.md`.
 import {
   call,
   type ContextOf,

@@ -8,7 +8,7 @@
 // 3. A code's first digits select its row, and wrong guesses count only there. A new code ends no earlier one. So a
 //    stranger can't use up the codes in somebody's mailbox.
 // 4. Mails are counted alike for known and unknown addresses.
-// Source: `docs/decisions/0235`.
+// Source: `docs/internals/gateways.md`.
 import type { Capability } from '../authoring/core/capability.ts';
 import type { Call } from '../authoring/core/entry.ts';
 import type { FeatureState } from '../authoring/core/feature-state.ts';

@@ -9,9 +9,8 @@ import { readTree } from '../../tools/tree.ts';
 import { wordsOf } from '../support/advised-commands.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
-/** In the records of decisions commands are those of then. */
 const MANUAL =
-  /^(?:README|CHANGELOG|CONTRIBUTING|ARCHITECTURE)\.md$|^docs\/(?!decisions\/).*\.md$|^bin\/new-game\/.*\.md$|^llms\.txt$/;
+  /^(?:README|CHANGELOG|CONTRIBUTING|ARCHITECTURE)\.md$|^docs\/.*\.md$|^bin\/new-game\/.*\.md$|^llms\.txt$/;
 /** What a shell runs as one of our commands, up to whatever ends it there. */
 const IN_SHELL =
   /(?:^|[|;&] *|\$\()(?:sudo )?(?:(?:npx |npm run (?:-s )?)?bluemarble(?: --)?|npm start --|npm run (?=sim))((?: (?:[^ '"#|;&>)\n]+|'[^']*'|"[^"]*"))*)/gm;

@@ -58,7 +58,3 @@ test('one page lists limits, and one defines terms', () => {
 test('no page calls the topology a map, a cell a tile, or a partition a slot', () => {
   assert.deepEqual(linesWith(MIXED_WORDS, PAGES), []);
 });
-
-test('no page links to a decision, because the package has none', () => {
-  assert.deepEqual(linesWith(/\]\([^)]*decisions\//, PAGES), []);
-});

@@ -10,7 +10,7 @@ export const readPage = (path: string): string => readFileSync(join(ROOT, path),
 export const PAGES: readonly string[] = [
   'README.md',
   ...readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' })
-    .filter((name) => name.endsWith('.md') && !/^(?:decisions|internals|dependencies)\b/.test(name))
+    .filter((name) => name.endsWith('.md') && !/^(?:internals|dependencies)\b/.test(name))
     .map((name) => `docs/${name.replaceAll('\\', '/')}`),
 ];
 

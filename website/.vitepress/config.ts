@@ -7,8 +7,8 @@ import { miniSearch } from './search.ts';
 
 const PAGES = join(import.meta.dirname, '../dist/pages');
 const INDEX = 'docs/index.md';
-/** Decisions explain the past, and the index would answer every question with a link. */
-const UNSEARCHED = /^docs\/(?:decisions\/|index\.md$)/;
+/** The index would answer every question with a link. */
+const UNSEARCHED = /^docs\/index\.md$/;
 
 const indexText = readFileSync(join(PAGES, INDEX), 'utf8');
 

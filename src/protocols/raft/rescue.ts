@@ -6,7 +6,7 @@
 // 1. Term, vote and the new membership are one write: after a crash all of it has happened, or nothing.
 // 2. The new term lies above all terms that the old members can reach, so their news never beats the new leader's.
 // 3. The log names the lost members until each has been replaced. They are answered only that they must stop.
-// Source: `docs/decisions/0030`, which compares it with other ways.
+// Source: `docs/internals/raft.md`.
 import type { NodeId } from '../../base/id.ts';
 import { hasQuorum } from '../../base/quorum.ts';
 import { encodeMembership } from './entry-codec.ts';

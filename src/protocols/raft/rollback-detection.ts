@@ -7,7 +7,7 @@
 // leader begins behind the end of the disk, that leader is asked again, because it knows what it has counted.
 // A leader's records end with its process, so each answer also describes the peer's own log. The member never votes for a
 // log that ends before a peer's commit index. For a while, it also votes for no log that is less complete than a peer's.
-// Limit: forgotten entries can be lost if no member that holds them answers: `docs/decisions/0117`.
+// Limit: forgotten entries can be lost if no member that holds them answers: `docs/internals/raft.md`.
 import type { NodeId } from '../../base/id.ts';
 import { hasQuorum } from '../../base/quorum.ts';
 import { isBehind, type LogEnd } from './log.ts';

@@ -1,7 +1,7 @@
 // Describes a world that `bluemarble world invite` has opened to the network: its machines, and who may still join.
 //
 // Each machine has an authority of its own, whose key never leaves it. The topology lists the public certificates, so
-// a machine that leaves the topology loses all trust. See docs/decisions/0186-machines-join-by-invitation.md.
+// a machine that leaves the topology loses all trust. See docs/internals/operations.md.
 import { isLoopback } from '../../base/host.ts';
 import { boolean, integer, list, nullable, object, type Schema, text } from '../../wire/schema.ts';
 import { NODES_MAX } from '../../wire/topology/topology-calls.ts';

@@ -1,6 +1,6 @@
 // Tests of a studio's world in its own runner: the face `bluemarble/test` of the package.
 //
-// Nobody inside imports it. `game.ts` is what they play in, and decision 37 says why it is so.
+// Nobody inside imports it. `game.ts` is what they play in.
 import { InvalidInputError } from '../../base/errors.ts';
 import { pingOf } from '../../base/ping.ts';
 import type { CallOptions } from '../../client/calls.ts';

@@ -1,7 +1,7 @@
 // Judges the record of a divided world: a whole world must do the same when it runs the same rules in the same order.
 //
 // `simulate/game.ts` calls it at the end of a twin test. Two free runs would differ in IDs, random numbers and timing.
-// So the whole world takes those from the divided one, and the three lines check the order apart. See decision 158.
+// So the whole world takes those from the divided one, and the three lines check the order apart.
 import { InvalidInputError } from '../../base/errors.ts';
 import { playerId } from '../../base/id.ts';
 import { decodeCommand, decodeReply } from '../../wire/calls/command.ts';

@@ -2,7 +2,7 @@
 //
 // The ledger, the audit log and staff know a bag by its number. Rules get a text with that number, the bag's size
 // and its player, if it has one. So no number from a client is ever a bag, even if a rule passes it on unchecked.
-// Source: `docs/decisions/0172`.
+// Source: `docs/internals/goods.md`.
 import { InvalidInputError } from '../../base/errors.ts';
 import { shape } from '../calls/call-shape.ts';
 import { HELD_ITEMS_MAX } from '../calls/calls.ts';

@@ -3,7 +3,7 @@
 // A bag's number names the log that made it, so a shard needs one row for each such log, and none for a bag.
 // 1. A log's keeper never changes. The hub has the bags of all logs without one.
 // 2. Leaders teach their shard from the topology. A node's topology may lag, so a shard also learns from each order.
-// Source: `docs/decisions/0250`.
+// Source: `docs/internals/homes.md`.
 import { isBagNumber, logOfBag } from '../../wire/economy/bags.ts';
 import type { Work } from '../../wire/economy/home-letters.ts';
 import { type Keeper, KEEPERS_AT_ONCE, LEARN_KEEPERS } from '../../wire/economy/realm-bags.ts';

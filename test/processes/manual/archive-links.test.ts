@@ -1,4 +1,4 @@
-// A studio reads the manual in node_modules, where our sources and decisions are missing.
+// A studio reads the manual in node_modules, where our sources are missing.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import test from 'node:test';

@@ -91,7 +91,6 @@ test(
       const hits = await search(page, question);
       const best = hits.slice(0, 3);
       if (!best.some((hit) => hit.startsWith(`/docs/${answer}.html`))) missed.push(`${question} ${best.join(' ')}`);
-      assert.doesNotMatch(hits.join(), /\/decisions\//);
     }
     assert.deepEqual([missed, errors], [[], []]);
   },

@@ -267,10 +267,6 @@ test('the files of the recipes are checked strictly', () => {
   checkTypes(names, '--allowImportingTsExtensions', '--verbatimModuleSyntax');
 });
 
-test('the package leaves the records of decisions out', () => {
-  assert.equal(existsSync(join(installed, 'docs/decisions')), false);
-});
-
 test('the package declares all that its exports need, and nothing else', () => {
   const { exports } = JSON.parse(readFileSync(join(installed, 'package.json'), 'utf8'));
   const entries = Object.values<{ readonly types?: string }>(exports).flatMap(({ types }) =>
