@@ -1,13 +1,14 @@
-// Divides the test files into the quick set of `npm test` and the long set of `npm test -- --long`. CI runs both.
+// Divides the test files into the quick set, the long set, and the files that run only for their subject.
 //
 // `npm test -- --unit --times` measures the pure files, and lists the slow ones in `slow-files.txt`.
 // The quick set may need only Node.js, because CI installs Debian's packages while it runs.
-import { existsSync, readFileSync } from 'node:fs';
-import { join, posix } from 'node:path';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 
-export type TestSet = 'quick' | 'long';
+export type TestSet = 'quick' | 'long' | 'subject';
 
+export const ROOT: string = join(import.meta.dirname, '..');
 export const PROCESSES = 'test/processes/';
 
 /** The checks of the whole tree. Each has a process of its own. */
@@ -19,9 +20,40 @@ export const ALWAYS_QUICK: readonly string[] = [
   'examples/auction.test.ts',
 ];
 
-/** The long set has each other file whose path begins with one of these. */
+/** The long set has these files with real processes. They cover what every world needs. */
+export const LONG_PROCESSES: readonly string[] = [
+  'accounts/accounts',
+  'client/browser-bundle',
+  'client/client',
+  'client/live-typescript',
+  'client/vectors-typescript',
+  'code/kept-reads',
+  'code/rule-guard',
+  'engines/log-etcd',
+  'features/mistakes',
+  'gateway/http',
+  'gateway/http-calls',
+  'gateway/players',
+  'manual/traces',
+  'node/built-threads',
+  'node/children',
+  'node/control',
+  'node/data-folder',
+  'node/disk',
+  'node/node',
+  'node/small-world',
+  'node/up',
+  'peers/peers',
+  'restore/restore',
+  'sim/planted',
+  'upgrade/cli',
+  'upgrade/released',
+  'upgrade/world-life',
+].map((name) => `${PROCESSES}${name}.test.ts`);
+
+/** The long set has the slow pure files, and each other file whose path begins with one of these. */
 export const ALWAYS_LONG: readonly string[] = [
-  PROCESSES,
+  ...LONG_PROCESSES,
   'test/page-types.test.ts',
   'examples/homestead/',
   // It needs Mono.
@@ -32,69 +64,51 @@ export const ALWAYS_LONG: readonly string[] = [
   'test/sim/failed-plans.test.ts',
 ];
 
+/** These pure files would make the long set too slow, so they run only for their subject. */
+export const TOO_SLOW: readonly string[] = [
+  'test/authoring/action/impulses.test.ts',
+  'test/authoring/maps/channels.test.ts',
+  'test/authoring/region-goods/drawn-orders.test.ts',
+  'test/services/gateway/home-calls.test.ts',
+  'test/sim/agreement.test.ts',
+  'test/sim/play/chosen-stock.test.ts',
+  'test/sim/realms/',
+  'test/sim/simulate/large-map.test.ts',
+  'test/sim/steps/',
+  'test/sim/twin/',
+];
+
 export const SLOW_LIST: string = join(import.meta.dirname, 'slow-files.txt');
 export const SLOW_FILES: ReadonlySet<string> = new Set(readFileSync(SLOW_LIST, 'utf8').match(/\S+/g));
 
-/** Each of these takes up to three minutes on a slow machine. So the long set runs only one of them for a commit. */
-export const SAMPLED_FILES: readonly string[] = [
-  'test/processes/sanctions/bans.test.ts',
-  'test/processes/sanctions/erasing.test.ts',
-  'test/processes/machines/gateway-folder.test.ts',
-  'test/processes/code/hanging-rules.test.ts',
-  'test/processes/machines/machines.test.ts',
-  'test/processes/history/newest-lines.test.ts',
-  'test/processes/upgrade/old-history.test.ts',
-  'test/processes/staff/outside-calls.test.ts',
-  'test/processes/realms/realm-life.test.ts',
-  'test/processes/sim/sim.test.ts',
-  'test/processes/dev/twin.test.ts',
-  'test/processes/undo/undo.test.ts',
-];
-
-/** These take over half a minute of a slow core, and each pair about the same. A commit runs one file of each pair. */
-export const PAIRED_FILES: readonly (readonly string[])[] = [
-  ['test/processes/manual/learning-path.test.ts', 'test/processes/templates/pack.test.ts'],
-  ['test/processes/features/agreement.test.ts', 'test/sim/agreement.test.ts'],
-  ['test/processes/upgrade/released.test.ts', 'test/processes/csharp/csharp.test.ts'],
-  ['test/processes/repair/advice.test.ts', 'test/sim/play/chosen-stock.test.ts'],
-  ['test/processes/realms/channels.test.ts', 'test/authoring/maps/channels.test.ts'],
-  ['test/processes/growth/sharded-examples.test.ts', 'test/services/gateway/home-calls.test.ts'],
-  ['test/processes/code/sealed-code.test.ts', 'test/processes/dev/dev.test.ts'],
-  ['test/processes/quest/quest-cut-off.test.ts', 'test/sim/realms/cut-off.test.ts'],
-  ['test/processes/publish/publish-absent.test.ts', 'test/processes/zones/zoned-rollback.test.ts'],
-  ['test/processes/csharp/csharp-engines.test.ts', 'test/processes/csharp/vectors-csharp.test.ts'],
-  ['test/processes/quest/quest-town.test.ts', 'test/sim/simulate/large-map.test.ts'],
-  ['test/sim/realms/door.test.ts', 'test/sim/realms/travel.test.ts'],
-  ['test/authoring/region-goods/drawn-orders.test.ts', 'test/authoring/action/impulses.test.ts'],
-];
-
-/** Returns the files that the long set skips. `sample` is a commit's hash, or `all`. */
-export function skippedFiles(sample: string): readonly string[] {
-  if (sample === 'all') return [];
-  return [SAMPLED_FILES, ...PAIRED_FILES].flatMap((files) => files.toSpliced(crc32(sample) % files.length, 1));
+/** Returns the files of a folder and its subfolders. Like all paths here, they begin at `ROOT` and have slashes. */
+export function filesIn(folder: string): readonly string[] {
+  if (!existsSync(join(ROOT, folder))) return [];
+  return readdirSync(join(ROOT, folder), { withFileTypes: true }).flatMap((entry) => {
+    if (entry.name === 'node_modules') return [];
+    return entry.isDirectory() ? filesIn(`${folder}/${entry.name}`) : [`${folder}/${entry.name}`];
+  });
 }
 
-/** `path` begins at the project's root, and has slashes. */
+export const TEST_FILES: readonly string[] = ['test', 'examples']
+  .flatMap(filesIn)
+  .filter((path) => path.endsWith('.test.ts'))
+  .sort();
+
+export function isPure(path: string): boolean {
+  return !CHECKS.includes(path) && !path.startsWith(PROCESSES);
+}
+
 export function setOf(path: string): TestSet {
+  const isIn = (starts: readonly string[]): boolean => starts.some((start) => path.startsWith(start));
   if (ALWAYS_QUICK.includes(path)) return 'quick';
-  return SLOW_FILES.has(path) || ALWAYS_LONG.some((start) => path.startsWith(start)) ? 'long' : 'quick';
+  if (isIn(ALWAYS_LONG)) return 'long';
+  if (SLOW_FILES.has(path)) return isIn(TOO_SLOW) ? 'subject' : 'long';
+  return path.startsWith(PROCESSES) ? 'subject' : 'quick';
 }
 
-/** Returns the test file or the folder of tests that `--changed` adds for a changed file. */
-export function testsOf(changed: string): string {
-  if (changed.endsWith('.test.ts')) return changed;
-  if (changed.startsWith('docs/')) return 'test/manual/';
-  const folders = posix.dirname(changed).split('/');
-  if (folders[0] === 'examples') return `${folders.slice(0, 2).join('/')}/`;
-  if (folders[0] !== 'src' || folders.length === 1) return changed;
-  // Not every subfolder has a folder of tests.
-  while (folders.length > 2 && !existsSync(join(import.meta.dirname, ...folders.slice(1)))) folders.pop();
-  return `test/${folders.slice(1).join('/')}/`;
-}
-
-/** Whether a run has this file. `chosen` has names of sets, and results of `testsOf`. */
-export function isChosen(path: string, chosen: readonly string[]): boolean {
-  return chosen.some((each) => each === setOf(path) || path.startsWith(each));
+export function filesOf(set: TestSet): readonly string[] {
+  return TEST_FILES.filter((path) => setOf(path) === set);
 }
 
 /** `--part` divides the chosen files further. Parts count from 1. */

@@ -1,4 +1,4 @@
-// Asks git which files have changed, for the formatter and for `npm test -- --changed`.
+// Asks git which files have changed, for the formatter and for the choice of tests.
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 

@@ -1,43 +1,47 @@
 // What `npm test` does once the tree is set up: one run of Node's own test runner over a set of files.
 //
-// `launch.cjs` starts it. The checks of the whole tree, all pure tests in two processes, and each file that
-// starts processes of its own; some files side by side, since worlds of processes mostly wait. The closing
-// lines are the runner's. Exit code 0 only when tests ran and all passed.
-import { existsSync, readdirSync, rmSync } from 'node:fs';
+// `launch.cjs` starts it. The checks of the whole tree, the pure tests in one process for each core, and each file
+// that starts processes of its own; some files side by side, since worlds of processes mostly wait. The closing
+// lines are the runner's. Exit code 0 only when tests ran and all passed, or when a change leaves nothing to run.
+import { rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { join } from 'node:path';
+import { availableParallelism, totalmem } from 'node:os';
+import { join, relative, resolve } from 'node:path';
 import { run } from 'node:test';
 import { spec } from 'node:test/reporters';
 import { parseArgs } from 'node:util';
-import { CHECKS, isChosen, isInPart, type Part, partOf, PROCESSES, skippedFiles, testsOf } from '../test/sets.ts';
-import { changedSince } from './changed-files.ts';
+import { CHECKS, filesOf, isInPart, isPure, type Part, partOf, PROCESSES, ROOT, TEST_FILES } from '../test/sets.ts';
 import { commitHash } from './commit-hash.ts';
 import { endLeft, markStarted } from './end-left.ts';
 import { hideNightTests } from './hide-night-tests.ts';
-import { notedTimes, saveSlowFiles } from './test-times.ts';
+import { changeOf, type Choice, chooseForChange, chooseForCi, chooseRest, recordedBase } from './test-choice.ts';
+import { inEqualGroups, longestFirst, notedTimes, RESULTS, saveResult, saveTimes } from './test-times.ts';
+import { FILES_PER_CORE, type FileTime, RECORDED_TIMES, secondsOf, secondsOfRun } from './test-times.ts';
 
 const USAGE = `npm test                      the quick set: the checks, the fast pure tests, and a real world through a kill
-npm test -- --changed         the quick set, and the slow tests of the folders with unpushed changes
-npm test -- --long            the long set, which CI runs next; test/sets.ts divides the files
-npm test -- --nightly         the whole suite: both sets, whole samples, and the tests marked untilNight
-npm test -- PATTERN           the files of both sets whose path has PATTERN in it, such as peers or raft/election
+npm test -- --changed         the quick set, and the tests of the subjects with unpushed changes
+npm test -- --long            the long set; test/sets.ts divides the files
+npm test -- --ci              what CI runs after the quick set, for the changes since test/base-commit.txt
+npm test -- --rest            the files of --changed that are in neither set
+npm test -- --nightly         the whole suite: all files, whole samples, and the tests marked untilNight
+npm test -- PATTERN           all files whose path has PATTERN in it, such as peers or raft/election
 npm test -- --checks          types, layers and tidiness of the tree
-npm test -- --unit            the tests of both sets that need no processes of their own
-npm test -- --processes       the tests of both sets that start processes
+npm test -- --unit            all tests that need no processes of their own
+npm test -- --processes       all tests that start processes
+npm test -- --list            runs nothing, but lists the chosen files and their estimated time
 npm test -- --sample HASH     picks samples as that run did; "all" takes every case
 npm test -- --part 2/12       the second of twelve parts of the chosen files
-npm test -- --times           prints the processor time of each file, and updates test/slow-files.txt
-npm test -- -t WORDS          the tests of both sets whose name matches WORDS`;
+npm test -- --times           writes each file's result and time to ${RESULTS}, and records the times
+npm test -- -t WORDS          all tests whose name matches WORDS
+TEST_BASE=COMMIT              makes --changed, --ci and --rest compare with that commit`;
 
-const UNIT: readonly string[] = ['test/together/simulator.ts', 'test/together/others.ts'];
-/** The longest, which begin early so that none of them is left alone at the end. */
-const LONGEST: readonly string[] = ['upgrade/world-life', 'sim/sim', 'machines/machines', 'chaos/chaos'].map(
-  (name) => `${PROCESSES}${name}.test.ts`,
-);
-/** A world is up to nine processes of 120 MB each. */
-const FILES_AT_ONCE = 4;
+const CORES = availableParallelism();
+/** A world is up to nine processes of 120 MB each, beside its test. */
+const WORLDS_MAX = Math.max(1, Math.floor(totalmem() / 1.5e9));
 /** The nightly tests have busier worlds. */
-const FILES_AT_NIGHT = 3;
+const FILES_PER_CORE_AT_NIGHT = 1.5;
+/** The tests of quest register import hooks, which would stay in a shared process. `test/processes` runs them. */
+const QUEST = 'examples/quest/';
 /** The nightly worlds of these files fill two cores. Beside others, they crawl and miss the client's deadlines. */
 const ALONE_AT_NIGHT: readonly string[] = ['chaos/chaos', 'machines/invited-machines'].map(
   (name) => `${PROCESSES}${name}.test.ts`,
@@ -47,83 +51,76 @@ const FILE_MS_MAX: number = 85 * 60_000;
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 interface Wanted {
-  /** See `isChosen`. */
-  readonly sets: readonly string[];
+  readonly choice: Choice;
   readonly sample: string | undefined;
-  readonly samplesFiles: boolean;
   readonly checks: boolean;
   readonly unit: boolean;
   readonly processes: boolean;
   readonly nightly: boolean;
+  readonly list: boolean;
   readonly times: boolean;
   readonly part: Part;
   readonly patterns: readonly string[];
   readonly name: string | undefined;
 }
 
+interface Outcome {
+  readonly passed: number;
+  readonly failed: number;
+  readonly failedFiles: ReadonlySet<string>;
+}
+
 async function main(): Promise<number> {
   const wanted = readOptions();
   if (wanted === undefined) return 2;
-  process.chdir(join(import.meta.dirname, '..'));
-  if (wanted.nightly) process.env['NIGHTLY'] = 'yes';
-  if (wanted.times) process.env['TEST_TIMES'] = 'yes';
-  const sample = wanted.sample ?? process.env['TEST_SAMPLE'] ?? commitHash('.');
-  process.env['TEST_SAMPLE'] = sample;
-  process.env['TEST_SETS'] = wanted.sets.join();
-  process.env['TEST_PART'] = wanted.part.join('/');
-  const skipped = wanted.samplesFiles ? skippedFiles(sample) : [];
-  process.env['TEST_SKIPPED'] = skipped.join();
-  const chosen = chooseFiles(wanted).filter((file) => !skipped.includes(file));
-  // The files of `UNIT` run in each part, and divide the pure tests themselves.
-  const files = chosen.filter((file) => UNIT.includes(file) || isInPart(file, wanted.part));
+  process.chdir(ROOT);
+  const chosen = narrowed(wanted);
   const vain = wanted.patterns.find((pattern) => !chosen.some((file) => file.includes(pattern)));
   if (vain !== undefined) {
     console.error(`npm test: none of these test files has ${vain} in its path\n${USAGE}`);
     return 2;
   }
-  const launcher = createRequire(import.meta.url)('./launch.cjs') as { buildProgram(): boolean };
-  if (files.some((file) => file.startsWith(PROCESSES)) && !launcher.buildProgram()) {
-    console.error('npm test: the program could not be built, so no test can start it');
-    return 2;
-  }
-  const set = wanted.sets.length === 1 ? `the ${wanted.sets.join()} set: ` : '';
-  console.log(`npm test: ${set}${describe(files)} (Node.js ${process.versions.node}, --sample ${sample})\n`);
-  if (skipped.length > 0) console.log(`npm test: skipping ${skipped.join(', ')}. --sample all runs them.\n`);
-  const { passed, failed } = await runTests(files, wanted);
-  if (failed > 0) console.log(`\nnpm test: FAILED, see above. To pick the same cases again, add --sample ${sample}`);
-  else if (passed > 0) console.log('\nnpm test: all is well');
-  else console.log('\nnpm test: no test ran, so nothing is shown: look at the name given with -t');
-  return failed === 0 && passed > 0 ? 0 : 1;
+  const files = chosen.filter((file) => isInPart(file, wanted.part));
+  const { title, advice } = wanted.choice;
+  const sample = wanted.sample ?? process.env['TEST_SAMPLE'] ?? commitHash('.');
+  console.log(`npm test: ${title}${describe(files)} (Node.js ${process.versions.node}, --sample ${sample})\n`);
+  if (wanted.list) list(files);
+  const code = wanted.list || wanted.choice.files.length === 0 ? 0 : await runAndReport(files, wanted, sample);
+  if (advice !== undefined) console.log(`\nnpm test: ${advice}`);
+  return code;
 }
 
 function readOptions(): Wanted | undefined {
   try {
+    const flag = { type: 'boolean', default: false } as const;
     const { values, positionals } = parseArgs({
       allowPositionals: true,
       options: {
-        checks: { type: 'boolean', default: false },
-        unit: { type: 'boolean', default: false },
-        processes: { type: 'boolean', default: false },
-        long: { type: 'boolean', default: false },
-        changed: { type: 'boolean', default: false },
+        checks: flag,
+        unit: flag,
+        processes: flag,
+        long: flag,
+        changed: flag,
+        ci: flag,
+        rest: flag,
+        nightly: flag,
+        list: flag,
+        times: flag,
         sample: { type: 'string' },
-        nightly: { type: 'boolean', default: false },
-        times: { type: 'boolean', default: false },
         part: { type: 'string', default: '1/1' },
         name: { type: 'string', short: 't' },
       },
     });
     const all = !values.checks && !values.unit && !values.processes;
-    const isOneSet = all && !values.nightly && positionals.length === 0 && values.name === undefined;
-    const sets = values.long ? ['long'] : isOneSet ? ['quick'] : ['quick', 'long'];
+    const isQuick = all && !values.nightly && positionals.length === 0 && values.name === undefined;
     return {
-      sets: values.changed ? ['quick', ...changedTests()] : sets,
+      choice: choose(values, isQuick),
       sample: values.sample,
-      samplesFiles: isOneSet && values.long,
       checks: all || values.checks,
       unit: all || values.unit,
       processes: all || values.processes,
       nightly: values.nightly,
+      list: values.list,
       times: values.times,
       part: partOf(values.part),
       patterns: positionals,
@@ -135,48 +132,74 @@ function readOptions(): Wanted | undefined {
   }
 }
 
-function changedTests(): ReadonlySet<string> {
-  const changed = changedSince('@{upstream}') ?? changedSince('main');
-  if (changed === undefined)
-    throw new Error('--changed needs a clone with an upstream branch, or with the branch main');
-  return new Set(changed.map(testsOf));
+function choose(flags: Readonly<Record<'ci' | 'changed' | 'rest' | 'long', boolean>>, isQuick: boolean): Choice {
+  const base = process.env['TEST_BASE'];
+  if (flags.ci) return chooseForCi(changeOf(base || recordedBase()));
+  if (flags.changed || flags.rest) {
+    const change = base ? changeOf(base) : (changeOf('@{upstream}') ?? changeOf('main'));
+    if (!flags.rest) return chooseForChange(change);
+    if (change === undefined) throw new Error('--rest needs a base commit that git knows: set TEST_BASE');
+    return chooseRest(change);
+  }
+  if (flags.long) return { title: 'the long set: ', files: filesOf('long') };
+  return isQuick ? { title: 'the quick set: ', files: filesOf('quick') } : { title: '', files: TEST_FILES };
 }
 
-/** In the order in which they begin. */
-function chooseFiles({ sets, checks, unit, processes, patterns }: Wanted): readonly string[] {
-  const all = ['test', 'examples']
-    .filter((folder) => existsSync(folder))
-    .flatMap((folder) => readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) => `${folder}/${name}`))
-    .map((path) => path.replaceAll('\\', '/'))
-    .filter((path) => path.endsWith('.test.ts') && isChosen(path, sets))
-    .filter((path) => patterns.length === 0 || patterns.some((pattern) => path.includes(pattern)))
-    .sort();
-  const isPure = (path: string): boolean => !CHECKS.includes(path) && !path.startsWith(PROCESSES);
-  const pure = all.filter(isPure);
-  return [
-    // These two take longer than any other file.
-    ...(unit ? (patterns.length === 0 ? UNIT : pure) : []),
-    ...(processes ? all.filter((path) => LONGEST.includes(path)) : []),
-    ...(checks ? CHECKS.filter((path) => all.includes(path)) : []),
-    ...(processes ? all.filter((path) => path.startsWith(PROCESSES) && !LONGEST.includes(path)) : []),
-  ];
+function narrowed({ choice, checks, unit, processes, patterns }: Wanted): readonly string[] {
+  return choice.files
+    .filter((path) => (isPure(path) ? unit : CHECKS.includes(path) ? checks : processes))
+    .filter((path) => (patterns.length === 0 ? !path.startsWith(QUEST) : patterns.some((each) => path.includes(each))));
 }
 
 function describe(files: readonly string[]): string {
   const withProcesses = files.filter((file) => file.startsWith(PROCESSES)).length;
-  const pure = files.filter((file) => ![...CHECKS, ...UNIT].includes(file)).length - withProcesses;
-  return [
+  const pure = files.filter(isPure).length;
+  const kinds = [
     ...(files.some((file) => CHECKS.includes(file)) ? ['checks of the tree'] : []),
-    ...(files.some((file) => UNIT.includes(file)) ? ['pure tests'] : []),
     ...(pure > 0 ? [`files of pure tests: ${pure}`] : []),
     ...(withProcesses > 0 ? [`files with real processes: ${withProcesses}`] : []),
-  ].join('; ');
+  ];
+  return kinds.join('; ') || 'no files';
 }
 
-async function runTests(
-  files: readonly string[],
-  { name, times, nightly }: Wanted,
-): Promise<{ readonly passed: number; readonly failed: number }> {
+function list(files: readonly string[]): void {
+  for (const path of files) {
+    console.log(`${secondsOf(path).toFixed(1).padStart(7)} s${RECORDED_TIMES.has(path) ? ' ' : '?'} ${path}`);
+  }
+  const minutes = (secondsOfRun(files, CORES) / 60).toFixed(1);
+  console.log(`\nnpm test: about ${minutes} minutes on ${CORES} cores, without night tests. A ? marks a guess.`);
+}
+
+async function runAndReport(files: readonly string[], wanted: Wanted, sample: string): Promise<number> {
+  if (wanted.nightly) process.env['NIGHTLY'] = 'yes';
+  process.env['TEST_SAMPLE'] = sample;
+  const launcher = createRequire(import.meta.url)('./launch.cjs') as { buildProgram(): boolean };
+  if (files.some((file) => file.startsWith(PROCESSES)) && !launcher.buildProgram()) {
+    console.error('npm test: the program could not be built, so no test can start it');
+    return 2;
+  }
+  const { passed, failed, failedFiles } = await runTests(files, wanted);
+  if (failedFiles.size > 0) console.log(`\nnpm test: these files failed:\n${[...failedFiles].sort().join('\n')}`);
+  if (failed > 0) console.log(`\nnpm test: FAILED, see above. To pick the same cases again, add --sample ${sample}`);
+  else if (passed > 0) console.log('\nnpm test: all is well');
+  else console.log('\nnpm test: no test ran, so nothing is shown: look at the name given with -t');
+  return failed === 0 && passed > 0 ? 0 : 1;
+}
+
+/** Returns the files that get a process each, in the order in which they begin. Writes those that join pure files. */
+function entryFiles(files: readonly string[], { patterns, times }: Wanted, home: string): readonly string[] {
+  if (patterns.length > 0) return longestFirst(files);
+  const shared = inEqualGroups(files.filter(isPure), CORES).map((group, at) => {
+    const entry = join(home, `pure-tests-${at + 1}.mjs`);
+    const importer = JSON.stringify(import.meta.resolve('../test/together/import-tests.ts'));
+    writeFileSync(entry, `await (await import(${importer})).importTests(${JSON.stringify(group)}, ${times});\n`);
+    return entry;
+  });
+  return [...shared, ...longestFirst(files.filter((path) => !isPure(path)))];
+}
+
+async function runTests(files: readonly string[], wanted: Wanted): Promise<Outcome> {
+  const { name, times, nightly } = wanted;
   const home = markStarted('bm-test-');
   const interrupted = new AbortController();
   let ended = Promise.resolve();
@@ -188,19 +211,33 @@ async function runTests(
   }
   let passed = 0;
   let failed = 0;
-  const preloaded = ['../test/support/property-seed.ts', ...(times ? ['./processor-time.ts'] : [])];
+  const failedFiles = new Set<string>();
+  const ownTimes: FileTime[] = [];
   const isAlone = (file: string): boolean => nightly && ALONE_AT_NIGHT.includes(file);
-  for (const turn of Map.groupBy(files, (file) => isAlone(file) && file).values()) {
+  for (const turn of Map.groupBy(entryFiles(files, wanted, home), (file) => isAlone(file) && file).values()) {
     if (interrupted.signal.aborted) break;
     const events = run({
-      files: turn.map((file) => join(process.cwd(), file)),
-      concurrency: nightly ? FILES_AT_NIGHT : FILES_AT_ONCE,
+      files: turn.map((file) => resolve(file)),
+      concurrency: Math.min(WORLDS_MAX, Math.ceil(CORES * (nightly ? FILES_PER_CORE_AT_NIGHT : FILES_PER_CORE))),
       timeout: FILE_MS_MAX,
       signal: interrupted.signal,
-      execArgv: preloaded.map((path) => `--import=${import.meta.resolve(path)}`),
+      execArgv: [`--import=${import.meta.resolve('../test/support/property-seed.ts')}`],
       ...(name === undefined ? {} : { testNamePatterns: name }),
     });
-    events.on('test:fail', () => (failed += 1));
+    events.on('test:fail', ({ file = '', name: title }) => {
+      failed += 1;
+      // `importTests` reports a file that can't be loaded under a title that begins with its path.
+      const path = files.find((each) => title.startsWith(each)) ?? pathOf(file);
+      if (files.includes(path)) failedFiles.add(path);
+    });
+    events.on('test:complete', ({ file = '', name: title, details }) => {
+      const path = pathOf(file);
+      if (resolve(title) !== file || !files.includes(path)) return;
+      if (!details.passed) failedFiles.add(path);
+      const time = { path, seconds: details.duration_ms / 1_000, isShared: false };
+      ownTimes.push(time);
+      if (times) saveResult(time, details.passed);
+    });
     events.on('test:pass', ({ details, skip, file, name: title }) => {
       // The runner counts a file without tests as a passed test under the file's name.
       const isFile = file !== undefined && file.endsWith(title);
@@ -209,17 +246,25 @@ async function runTests(
     for await (const text of events.compose(hideNightTests).compose(spec)) process.stdout.write(String(text));
   }
   await ended;
-  if (times) reportTimes(home, name === undefined && !nightly);
+  if (times) reportTimes(ownTimes, notedTimes(home), failedFiles, name === undefined && !nightly);
   rmSync(home, { recursive: true, force: true });
-  return { passed, failed };
+  return { passed, failed, failedFiles };
+}
+
+function pathOf(file: string): string {
+  return relative(ROOT, file).replaceAll('\\', '/');
 }
 
 /** `isUsual` says that each file ran the tests that it runs in CI. */
-function reportTimes(home: string, isUsual: boolean): void {
-  const times = notedTimes(home);
-  const lines = times.map(({ seconds, path }) => `${seconds.toFixed(2).padStart(8)} s  ${path}`);
-  console.log(`\nprocessor time of each file, with what it started:\n${lines.join('\n')}`);
-  if (isUsual) saveSlowFiles(times);
+function reportTimes(
+  own: readonly FileTime[],
+  shared: readonly FileTime[],
+  failed: ReadonlySet<string>,
+  isUsual: boolean,
+): void {
+  for (const time of shared) saveResult(time, !failed.has(time.path));
+  if (isUsual) saveTimes([...own, ...shared].filter(({ path }) => !failed.has(path)));
+  console.log(`\nnpm test: each file's result and time is at the end of ${RESULTS}`);
 }
 
 process.exitCode = await main();

@@ -8,19 +8,8 @@ import test from 'node:test';
 import fc from 'fast-check';
 import { commitHash } from '../../tools/commit-hash.ts';
 import { hideNightTests } from '../../tools/hide-night-tests.ts';
-import { slowFilesAfter } from '../../tools/test-times.ts';
-import {
-  ALWAYS_LONG,
-  ALWAYS_QUICK,
-  CHECKS,
-  isChosen,
-  PAIRED_FILES,
-  SAMPLED_FILES,
-  setOf,
-  skippedFiles,
-  SLOW_FILES,
-  testsOf,
-} from '../sets.ts';
+import { inEqualGroups, secondsOfRun, slowFilesAfter } from '../../tools/test-times.ts';
+import { ALWAYS_LONG, ALWAYS_QUICK, CHECKS, filesOf, setOf, SLOW_FILES, TOO_SLOW } from '../sets.ts';
 import { ONLY_AT_NIGHT } from '../support/nightly.ts';
 import { sampleOf } from '../support/sample.ts';
 
@@ -32,18 +21,6 @@ function sampleBy(name: string): string {
 
 test('the hash alone picks a sample, and `all` takes every case', () => {
   assert.deepEqual(['a7ee562', '418a08b', 'all'].map(sampleBy), ['d', 'c', 'abcdefg']);
-});
-
-test('each commit runs one slow file of each list, each file gets its turn, and `all` skips none', () => {
-  for (const list of [SAMPLED_FILES, ...PAIRED_FILES]) {
-    const picked = Array.from({ length: 100 }, (_, commit) =>
-      list.filter((file) => !skippedFiles(String(commit)).includes(file)),
-    );
-    assert.ok(picked.every((files) => files.length === 1));
-    assert.deepEqual(new Set(picked.flat()), new Set(list));
-    assert.ok(list.every((file) => setOf(file) === 'long'));
-  }
-  assert.deepEqual(skippedFiles('all'), []);
 });
 
 test('an empty sample fails', () => {
@@ -58,26 +35,23 @@ test("property tests don't take their seed from the clock", () => {
   assert.deepEqual(fc.sample(fc.integer()), fc.sample(fc.integer()));
 });
 
-test('the sets name only files that exist, and a new file with real processes is in the long set', () => {
-  for (const path of [
-    ...ALWAYS_QUICK,
-    ...ALWAYS_LONG,
-    ...CHECKS,
-    ...SLOW_FILES,
-    ...SAMPLED_FILES,
-    ...PAIRED_FILES.flat(),
-  ])
+test('the sets name only files that exist, and a new file with real processes runs for its subject', () => {
+  for (const path of [...ALWAYS_QUICK, ...ALWAYS_LONG, ...TOO_SLOW, ...CHECKS, ...SLOW_FILES])
     assert.ok(existsSync(join(import.meta.dirname, '../..', path)), path);
-  assert.deepEqual(['test/processes/a.test.ts', 'test/world/a.test.ts'].map(setOf), ['long', 'quick']);
+  assert.deepEqual(['test/processes/node/a.test.ts', 'test/world/a.test.ts'].map(setOf), ['subject', 'quick']);
 });
 
-test('a change adds the slow tests of its folder, and no others', () => {
-  const chosen = ['quick', ...['src/sim/backup/new/a.ts', 'test/processes/a.test.ts', 'src/index.ts'].map(testsOf)];
-  const files = ['sim/backup/b', 'processes/a', 'processes/b', 'sim/every-part/b'];
-  assert.deepEqual(
-    files.map((name) => isChosen(`test/${name}.test.ts`, chosen)),
-    [true, true, false, false],
-  );
+test('the long set takes at most 16 minutes on two cores, by the recorded times', () => {
+  const minutes = secondsOfRun(filesOf('long'), 2) / 60;
+  assert.ok(minutes <= 16, `It takes ${minutes.toFixed(1)}. Shorten LONG_PROCESSES, or add a file to TOO_SLOW.`);
+});
+
+test('the cores share the pure files evenly, and each file runs once', () => {
+  const files = [...SLOW_FILES];
+  const groups = inEqualGroups(files, 3);
+  assert.deepEqual(groups.flat().sort(), files.toSorted());
+  for (const group of groups) assert.ok(secondsOfRun(group, 1) < secondsOfRun(files, 1) / 2);
+  assert.deepEqual(inEqualGroups(['a'], 3), [['a']]);
 });
 
 test('a measurement moves only the files that are clearly slow or clearly fast', () => {

@@ -27,11 +27,7 @@ export function stepsFrom(seed: number, scale: number): readonly Step[] {
     npm('tests-checks', 'test -- --nightly --checks'),
     // New seeds fail most often, and a fix makes other steps run again. So they come early.
     ...seedSteps(seed, scale),
-    ...numbered(PURE_PARTS, (at) => ({
-      ...npm('tests-pure', `test -- --nightly --unit --part ${at + 1}/${PURE_PARTS}`),
-      // One of its two processes usually ends long before the other.
-      usesOneCore: true,
-    })),
+    ...numbered(PURE_PARTS, (at) => npm('tests-pure', `test -- --nightly --unit --part ${at + 1}/${PURE_PARTS}`)),
     ...numbered(TEST_PARTS, (at) => npm('tests', `test -- --nightly --processes --part ${at + 1}/${TEST_PARTS}`)),
     ...inGroups(names, PLANTED_IN_STEP, (some) => npm('planted', `run sim -- --planted ${some.join(' ')}`)),
     ...drillSteps(seed / SEEDS_IN_RANGE, scale),

@@ -284,11 +284,17 @@ writeFileSync('draft', JSON.stringify({ home, pid }));
 renameSync('draft', 'started');
 `,
   });
-  const tools = ['test', 'end-left', 'commit-hash', 'changed-files', 'hide-night-tests', 'test-times'].map(
-    (name) => `tools/${name}.ts`,
-  );
-  for (const path of [...tools, 'test/sets.ts', 'test/slow-files.txt', 'test/support/nightly.ts'])
-    cpSync(join(root, path), join(folder, path));
+  const tools = [
+    'test',
+    'end-left',
+    'commit-hash',
+    'changed-files',
+    'hide-night-tests',
+    'test-choice',
+    'test-times',
+  ].map((name) => `tools/${name}.ts`);
+  const lists = ['test/sets.ts', 'test/subjects.ts', 'test/slow-files.txt', 'test/times.txt'];
+  for (const path of [...tools, ...lists, 'test/support/nightly.ts']) cpSync(join(root, path), join(folder, path));
   const launcher = spawn(process.execPath, [join(folder, 'tools/launch.cjs'), 'test', 'world'], {
     // Or the runner would take itself for a file of this one's.
     env: { ...environment(folder), NODE_TEST_CONTEXT: undefined },
