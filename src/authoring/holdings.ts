@@ -20,7 +20,7 @@ export interface HoldingsWith<P, Slot extends string, Kept extends string = neve
   readonly catalogue: Catalogue;
   /** A regional feature gets this part instead. Your rules don't use the field. */
   readonly '~regional': Capability<RegionGoods<P, Slot>, 'regional'>;
-  /** Returns a column that gives each row its own bag with this many places. It needs API level 3. */
+  /** Returns a column that gives each row its own bag with this many places. */
   bag(size: number, options?: BagOptions): Column<Bag, 'bag'>;
 }
 

@@ -1,7 +1,6 @@
 // Turns the functions that an author wrote into the commands, queries and event handlers of a feature in a log.
 //
 // `logged-feature.ts` gives them to the feature. Each runs as one rule of an entry: see `entry.ts`.
-import { supports } from '../base/api-level.ts';
 import { type Decision, InvalidInputError, rejected } from '../base/errors.ts';
 import { withinBudget } from '../base/step-budget.ts';
 import { noteCall, noted } from '../base/rule-call.ts';
@@ -34,7 +33,7 @@ import { outsideTest, withNotHere } from './visits/visits.ts';
 import { ownerIn } from './homes/owned-events.ts';
 import { NOT_HERE } from '../wire/accounts/region-visits.ts';
 import { orderRefusals } from './region-goods/cost-types.ts';
-import { awaitingOrders, runCostly, withCost } from './region-goods/costs.ts';
+import { awaitingOrders, withCost, withoutAsk } from './region-goods/costs.ts';
 import { bagRefusalsOf, catalogueListedBy } from './region-goods/region-part.ts';
 import { withoutBags } from '../wire/economy/bags.ts';
 import { querySight } from './queries/query-sight.ts';
@@ -55,7 +54,7 @@ export interface Assembled extends Described {
 function withGoods(o: Described, run: Run, options: RuleOptions, bare: Command<FeatureState>): Command<FeatureState> {
   const index = catalogueListedBy(o.plan);
   if (index === undefined) return bare;
-  const listsRefusals = run.answered !== undefined && supports(o.plan, 'joined-orders');
+  const listsRefusals = run.answered !== undefined;
   const made = listsRefusals ? { ...bare, refusals: [...new Set([...bare.refusals, ...orderRefusals])] } : bare;
   if (run.costs === undefined) return { ...made, apply: awaitingOrders(made.apply, options) };
   const isOutside = outsideTest(o.name, o.plan);
@@ -63,7 +62,7 @@ function withGoods(o: Described, run: Run, options: RuleOptions, bare: Command<F
     // The player may have left while the economy reserved the cost.
     if (isOutside?.(state, context.player) === true) return rejected(NOT_HERE);
     noteCall(options.at, context.player, args, made.args);
-    return runRule(state, context, options, (given) => runCostly(state, run, given, args));
+    return runRule(state, context, options, (given) => run(withoutAsk(given), args));
   };
   return withCost(made, { costs: run.costs, options, apply, index });
 }
@@ -82,7 +81,7 @@ export function commandOf(o: Assembled, call: string, run: Run): Command<Feature
   const bare = command(by, shapeFor(o, by, run), asking ?? apply);
   const ofBags = run.answered === undefined ? [] : bagRefusalsOf(plan);
   const made = ofBags.length === 0 ? bare : { ...bare, refusals: [...new Set([...bare.refusals, ...ofBags])] };
-  const plainCommand = lookingCommand(options.at, plan, run, withGoods(o, run, options, made));
+  const plainCommand = lookingCommand(options.at, run, withGoods(o, run, options, made));
   const { spends } = run;
   const brought =
     spends === undefined ? plainCommand : travelling((args) => withinBudget(options.at, spends, args), plainCommand);
@@ -111,7 +110,7 @@ export function queryOf(o: Assembled, call: string, run: Run): Query<FeatureStat
     // Only stock features get `here`, for `partsOf`.
     const context =
       plan.isStock === true ? { here, ...reading, player, now: nowMs } : { ...reading, player, now: nowMs };
-    const standIn = plan.isStock === true ? undefined : readingStandIn(name, plan, context);
+    const standIn = plan.isStock === true ? undefined : readingStandIn(name, context);
     beginQuery(checked, state, asked);
     const work = (): unknown => (isOutside?.(state, player) ? runForOutsider(run, context, args) : run(context, args));
     const seeing = sight === undefined ? work : () => sight(state, asked, context, work);
@@ -136,13 +135,14 @@ export function takerOf(
   const valueShape = described ?? shape?.args ?? shapeOfPart((from as SomeFeature).parts[name]);
   const plain = taker(event, (state: FeatureState, value, context) => {
     noted.shape = valueShape;
-    const travel = supports(o.plan, 'spending-events') && spends !== undefined ? (spends(value) ?? {}) : undefined;
-    const needsGoods = travel !== undefined && (Object.keys(travel).length > 0 || !supports(o.plan, 'empty-spends'));
+    const travel = spends?.(value) ?? undefined;
+    const needsGoods = travel !== undefined && Object.keys(travel).length > 0;
     if (needsGoods && waitsForSpending({ taker: o.name, event, value }, travel, context)) return;
     if (by !== undefined) bookedAs(context, by, value as Parameters<typeof bookedAs>[2]);
     runRule(state, context, options, (given) => run(given, value));
     // Nobody repeats an event as a player repeats a call. The log keeps an event that throws.
-    if (state.call.isCrowded && supports(o.plan, 'kept-events'))
+    // A stock handler must not throw, because that reports a fault of the engine.
+    if (state.call.isCrowded && !options.isStock)
       throw new InvalidInputError('the event that it sends found no room, because too many wait for another log');
   });
   return owner === undefined ? plain : { ...plain, ownerOf: (value) => ownerIn(value, owner) };

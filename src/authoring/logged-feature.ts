@@ -1,5 +1,4 @@
 // Assembles a `linearizable` or `regional` feature from its plan and all subjects, as the `Feature` that logs run.
-import { supports } from '../base/api-level.ts';
 import type { Fact } from '../wire/staff/audit-log.ts';
 import type { Correctable } from '../world/rows/corrections.ts';
 import type { Feature, NeededStates } from '../world/core/feature.ts';
@@ -60,8 +59,6 @@ const NONE: readonly Fact[] = [];
 
 /** The simulator reads these facts. */
 interface Authored {
-  /** With the name `apiLevel`, `world()` would take the feature for its options. */
-  readonly authoredLevel: number;
   /** No call or event names these rules. */
   readonly uncalledRules: readonly string[];
 }
@@ -81,7 +78,6 @@ export function loggedFeature(o: Assembled): Feature<FeatureState> & Correctable
     ...(plan.formerly === undefined ? {} : { formerly: plan.formerly }),
     promise: guarantee,
     uncalledRules: uncalledRules(o),
-    authoredLevel: plan.apiLevel,
     version: tables.version,
     drawsChance: true,
     ...placesSeen(plan),
@@ -246,7 +242,7 @@ function followingBags<Hooks extends Pick<Feature<FeatureState>, 'after'>>(
   plan: Described['plan'],
   hooks: Hooks,
 ): Hooks {
-  const mayBeLate = supports(plan, 'bag-heirs') && hasBags(plan) && mapsCanEnd(plan);
+  const mayBeLate = hasBags(plan) && mapsCanEnd(plan);
   const after: Feature<FeatureState>['after'] = (state, context) => {
     forgetDeleted(state, plan.parts);
     if (mayBeLate) endLateRows(state, context);

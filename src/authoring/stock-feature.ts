@@ -1,7 +1,6 @@
 // A feature of the stock world out of one that is written as a studio's.
 //
 // `system`, `stock` and `demo` make their features with it, and `presets/registry.ts` lists them.
-import { FIRST_API_LEVEL } from '../base/api-level.ts';
 import type { Offering } from '../wire/calls/offer.ts';
 import type { ConvergentFeature } from '../world/convergent/feature.ts';
 import type { Feature } from '../world/core/feature.ts';
@@ -46,9 +45,7 @@ export function without<F extends SomeFeature>(feature: F, later: readonly strin
 }
 
 function made(name: string, feature: SomeFeature, methods: Assembled['methods']): unknown {
-  const { guarantee } = feature;
-  // No digest names the code of a stock feature, so its level can't rise without a new version.
-  const plan = { ...feature['~plan'], apiLevel: FIRST_API_LEVEL };
+  const { guarantee, '~plan': plan } = feature;
   if (guarantee === 'convergent' || guarantee === 'tunable')
     return { ...mergingFeature(name, guarantee, plan), stockName: name };
   // A log of stock features alone has no secret to draw chance from.

@@ -6,12 +6,12 @@ import type { Listing, Offering } from '../wire/calls/offer.ts';
 import type { Feature } from '../world/core/feature.ts';
 import type { WorldMaps } from '../world/maps/plots.ts';
 import { bareSetup, type ListedFeature } from '../world/core/world-setup.ts';
-import { refuseSteps } from './core/declared-steps.ts';
 import { asIndivisible, takeDivisible, withFindings } from './options/divisible.ts';
 import { type Taker, routeTo } from './events/event-routes.ts';
 import type { OfferedBy } from './builder/feature.ts';
 import { optionsOf } from './core/described.ts';
 import { loggedFeature } from './logged-feature.ts';
+import { withFormerPositions } from './places/former-positions.ts';
 import { refuseLooks } from './places/looks.ts';
 import { takeMadeStock, type WithMadeStock } from './options/made-stock.ts';
 import { plotsFeature } from './maps/plots-feature.ts';
@@ -89,7 +89,7 @@ export function world<F extends Features, Listed extends ListedFeature | MadeSto
   const hasOptions = isOptions(last);
   const further = hasOptions || last === undefined ? others : [last as Feature, ...others];
   refuseMisplaced([...Object.values(all), ...further]);
-  const sealed = withSealedPlans(all);
+  const sealed = withSealedPlans(withFormerPositions(all, options));
   const built = worldFrom(
     isDivisible ? withFindings(sealed) : sealed,
     { options: hasOptions ? last : undefined, hasSetup },
@@ -175,7 +175,6 @@ function featureOf(name: string, feature: SomeFeature, o: WholeWorld): Feature {
   if (guarantee === 'ephemeral') {
     throw new InvalidInputError(`"${name}" is ephemeral, but only positions are so far: make it regional`);
   }
-  refuseSteps(name, plan);
   refuseHearing(name, plan);
   refuseLooks(name, plan);
   refuseTradeRules(name, plan);

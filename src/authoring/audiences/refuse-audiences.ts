@@ -1,7 +1,6 @@
 // Refuses a use of `.shownTo` or `.sight` that couldn't keep its secret.
 //
 // `world()` asks once for all its features.
-import { FIRST_LEVELS, supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { AnyColumn, Trait } from '../../wire/columns.ts';
 import { namesPlayers } from '../../wire/personal-marks.ts';
@@ -29,9 +28,7 @@ function refuse(subject: string, fault: string | undefined): void {
 }
 
 function featureFault(plan: FeaturePlan): string | undefined {
-  if (plan.guarantee !== 'regional') return `but the feature is ${plan.guarantee}: make it regional`;
-  if (supports(plan, 'audiences')) return undefined;
-  return `which needs a newer API level: write { apiLevel: ${FIRST_LEVELS.audiences} } in world()`;
+  return plan.guarantee === 'regional' ? undefined : `but the feature is ${plan.guarantee}: make it regional`;
 }
 
 function tableFault({ columns }: Table, audience: string): string | undefined {

@@ -1,7 +1,6 @@
 // Answers the engine's questions about the bags of one feature: for publishes, exports and warnings.
 //
 // `logged-feature.ts` gives these hooks to each feature with a bag column. A region answers from its copies.
-import { FIRST_LEVELS } from '../../base/api-level.ts';
 import { type Bag, bagNumber } from '../../wire/economy/bags.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import type { ItemLedger } from '../../world/ledger/item-ledger.ts';
@@ -22,9 +21,7 @@ export function isFilled({ ledger, orders }: State, bag: Bag): boolean {
 
 export function bagHooks(feature: string, plan: FeaturePlan): NonNullable<Feature<State>['bags']> {
   return {
-    warnings: strandingRisks(feature, plan).map(
-      (risk) => `${risk}. Also write { apiLevel: ${FIRST_LEVELS['bag-heirs']} } in world().`,
-    ),
+    warnings: strandingRisks(feature, plan).map((risk) => `${risk}.`),
     lastCount: ({ hidden }) => hidden?.reached.get(BAG_COUNT)?.count ?? 0,
     isEmpty: ({ ledger }, bag) => ledger?.isFilled(bagNumber(bag)) === false,
     isFilled,

@@ -1,8 +1,8 @@
 // Hands the goods of a bag whose row has ended to its heir, or destroys them.
 //
-// `$goods` has this table and its timer from API level 4 on. Regions name heirs in `copied-bags.ts`.
+// `$goods` has this table and its timer. Regions name heirs in `copied-bags.ts`.
 // 1. Goods that don't fit stay in the bag, and the timer tries again. So do goods that staff hold.
-// 2. A bag is listed as abandoned while its heir waits. So staff can reach it, also after a return to API level 3.
+// 2. A bag is listed as abandoned while its heir waits. So staff can reach it.
 // 3. A bag leaves that list when its row comes back. Its heir then gets nothing more.
 // 4. A deleted or erased heir gets nothing, as with gifts. Staff hear of the bag, and a restored character gets it.
 import { noteLimit } from '../../base/reached-limits.ts';
@@ -14,7 +14,7 @@ import { type ContextOf, helperFeature } from '../builder/feature.ts';
 import { itemHoldings } from '../goods/goods-parts.ts';
 import type { ItemHoldings } from '../goods/item-holdings.ts';
 import type { FeaturePlan } from '../core/plan.ts';
-import { removed, table } from '../core/table.ts';
+import { table } from '../core/table.ts';
 import { type bequeathed, type Carried, GOODS } from '../../wire/economy/orders.ts';
 
 // Logs replay by these figures, so they must stay.
@@ -37,9 +37,8 @@ type Bequest = Carried<typeof bequeathed>;
 
 const rules = parts.at('heirs.triesAt', tryHeir);
 
-/** Adds the table and its timer to the plan of `$goods`. Older code keeps its saved bytes, and drops the table. */
-export function withHeirs(plan: FeaturePlan, hasHeirs: boolean): FeaturePlan {
-  if (!hasHeirs) return { ...plan, parts: { ...plan.parts, heirs: removed } };
+/** Adds the table and its timer to the plan of `$goods`. */
+export function withHeirs(plan: FeaturePlan): FeaturePlan {
   return {
     ...plan,
     parts: { ...plan.parts, heirs: parts.parts.heirs },
@@ -50,11 +49,9 @@ export function withHeirs(plan: FeaturePlan, hasHeirs: boolean): FeaturePlan {
 
 /** Takes the context of a rule of `$goods`. Only the timer needs the heir's shard, so no later event waits for that. */
 export function noteHeir(context: object, bequest: Bequest): void {
-  const { goods, abandoned, heirs, here, now } = context as Omit<Context, 'heirs'> & Partial<Context>;
+  const { abandoned, heirs, now } = context as Context;
   abandoned.put({ bag: bequest.bag, reportedAt: now });
-  if (heirs !== undefined) heirs.put({ ...bequest, triesAt: now + 1 });
-  // During a publish, the hub may have older code than the region. It then tries only once.
-  else if (handOver({ goods, here }, bequest)) abandoned.delete(bequest.bag);
+  heirs.put({ ...bequest, triesAt: now + 1 });
 }
 
 function tryHeir({ goods, abandoned, heirs, here, now }: Context, bequest: Bequest): void {

@@ -1,8 +1,8 @@
 // Refuses a bag column that couldn't keep its goods safe.
 //
 // `world()` asks for each feature.
-import { FIRST_LEVELS, supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
+import { refuseNewCode } from '../../base/former-code.ts';
 import type { FeaturePlan } from '../core/plan.ts';
 import { type Table, isTable } from '../core/table.ts';
 import { bagColumnsOf, hasHeir } from '../goods/row-bags.ts';
@@ -17,8 +17,8 @@ export function refuseBags(feature: string, plan: FeaturePlan): void {
       if (fault !== undefined) throw new InvalidInputError(`${feature}.${name}.${column} is a bag, ${fault}`);
     }
   }
-  const [risk] = supports(plan, 'bag-heirs') ? strandingRisks(feature, plan) : [];
-  if (risk !== undefined) throw new InvalidInputError(risk);
+  const [risk] = strandingRisks(feature, plan);
+  if (risk !== undefined) refuseNewCode(risk);
 }
 
 function faultOf(plan: FeaturePlan, { columns, owner }: Table, column: string): string | undefined {
@@ -26,8 +26,6 @@ function faultOf(plan: FeaturePlan, { columns, owner }: Table, column: string): 
   const { guarantee, parts, saved } = plan;
   if (guarantee !== 'linearizable' && guarantee !== 'regional')
     return `but its feature is ${guarantee}: make the feature linearizable or regional`;
-  if (!supports(plan, 'bags'))
-    return `which needs a newer API level: write { apiLevel: ${FIRST_LEVELS.bags} } in world()`;
   if (saved !== undefined) return 'but its feature has .savedAs: move the table to another feature';
   if (owner !== undefined) return "whose goods stay in the economy's first shard: remove .ownedBy";
   if (traits.includes('key') || traits.includes('default')) return 'which the world fills: remove .key and .default';
@@ -38,8 +36,6 @@ function faultOf(plan: FeaturePlan, { columns, owner }: Table, column: string): 
 function optionFault(plan: FeaturePlan, { columns }: Table, column: string): string | undefined {
   const facts = columns[column]?.['~column'];
   if (facts === undefined || !hasHeir(facts)) return undefined;
-  if (!supports(plan, 'bag-heirs'))
-    return `whose options need a newer API level: write { apiLevel: ${FIRST_LEVELS['bag-heirs']} } in world()`;
   const { bagOwner: owner, bagHeir: heir } = facts;
   const isPlayer = (name: string): boolean => columns[name]?.['~column']?.personal?.kind === 'player';
   if (owner !== undefined && (!isPlayer(owner) || columns[owner]?.['~column'].traits.includes('optional') === true))

@@ -1,6 +1,6 @@
 // Finds the bag columns whose rows or owners can end without a rule, and whose goods would then wait for staff.
 //
-// From API level 4 on, `refuse-bags.ts` refuses such a column. Older code gets the same sentence as a warning.
+// `refuse-bags.ts` refuses such a column in a new file. Code that a world has kept gets the sentence as a warning.
 import type { ColumnFacts } from '../../wire/columns.ts';
 import type { FeaturePlan } from '../core/plan.ts';
 import { playerStatus } from '../players/player-status.ts';

@@ -172,7 +172,7 @@ interface InRegion<P> {
   }>;
   /**
    * Sends a push to the players within `metres` of a place, or of a player. If that player or the caller is hidden, only
-   * players who see them get it. It needs API level 4.
+   * players who see them get it.
    */
   readonly tellNear: TellNear<{
     [Name in keyof P as P[Name] extends { readonly kind: 'push' } ? Name : never]: ToldValue<P[Name]>;
@@ -216,7 +216,7 @@ export type CommandContext<K, P> = Shown<
 export type OutsideQueryContext<P> = Shown<ReadParts<P> & { readonly now: number }>;
 /** The first argument of a player's query: the feature's parts for reading, `player` and `now`. */
 export type QueryContext<P> = Shown<ReadParts<P> & { readonly player: number; readonly now: number }>;
-/** From API level 4, a regional feature's query also has `isNear` and `standsAt`. */
+/** A regional feature's query also has `isNear` and `standsAt`. */
 export type QueryContextIn<K, P> = K extends 'regional'
   ? Shown<QueryContext<P> & Omit<Pick<OwnSight, 'isNear' | 'standsAt'>, keyof P>>
   : QueryContext<P>;

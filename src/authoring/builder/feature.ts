@@ -2,7 +2,6 @@
 //
 // Each step returns a new feature. The compiler infers arguments, results, refusals, rows, pushes and events, so an
 // author writes no types. `world.ts` runs features.
-import { loadingApiLevel } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { EventShape } from '../../wire/events/events.ts';
 import type { Call, FeatureOffer, Rejection } from '../../wire/calls/offer.ts';
@@ -275,7 +274,7 @@ export interface Feature<
   ): Feature<K, P, C, Q, O>;
   /**
    * Says which groups a player belongs to, and which groups see the player. It reads only that player's rows and mirrors,
-   * and runs again when they change. Players' calls wait as for `joined`. A world has one such rule, from API level 3.
+   * and runs again when they change. Players' calls wait as for `joined`. A world has one such rule.
    */
   sight(
     run: K extends 'regional'
@@ -284,7 +283,7 @@ export interface Feature<
   ): Feature<K, P, C & { readonly '~joined': true }, Q, O>;
   /**
    * Adds a rule that judges each stock call that passes goods between players. If it rejects, the player gets
-   * `call-closed`, with your reason as its `detail`. It changes nothing, and needs API level 4.
+   * `call-closed`, with your reason as its `detail`. It changes nothing.
    */
   trading(
     run: K extends 'linearizable'
@@ -294,7 +293,6 @@ export interface Feature<
   /**
    * Adds a rule that runs just before `endOffers: 'all'` takes the goods of `player`. Free what this feature holds for
    * them, and delete those rows. A refused move undoes this rule, and a rejection here rejects the rule that moves.
-   * It needs API level 4.
    */
   endOffers(
     run: K extends 'linearizable'
@@ -303,14 +301,14 @@ export interface Feature<
   ): Feature<K, P, C, Q, O>;
   /**
    * Adds a rule that runs as a part of a player's travel to another realm, and may charge for it. If it rejects, nothing
-   * changes, and the player gets `travel-refused`, with your reason as its `detail`. It needs API level 4.
+   * changes, and the player gets `travel-refused`, with your reason as its `detail`.
    */
   departing(
     run: K extends 'linearizable'
       ? (context: CommandContext<K, P>, trip: Trip) => Rejection<string> | undefined | void
       : 'travel runs in the economy: make the feature linearizable',
   ): Feature<K, P, C, Q, O>;
-  /** Adds a rule that runs once after `player` has changed realms, also by a merge. It needs API level 4. */
+  /** Adds a rule that runs once after `player` has changed realms, also by a merge. */
   travelled(
     run: K extends 'linearizable'
       ? (context: CommandContext<K, P>, trip: Trip) => Answer
@@ -346,7 +344,6 @@ export interface Feature<
    * Adds a rule that runs when a player comes within `metres` of a row that had nobody near it. It may run again after
    * a server has failed. The rule sees `metres` far, unless `options.sees` is larger.
    * From 0.5 up to 15 metres, it runs for each player who comes that close, however fast.
-   * Such distances, unseen rows and the rule's `player` need `apiLevel: 3`.
    */
   met<Column extends keyof Standing<P>>(
     column: K extends 'regional' ? Column : 'players stand in regions: make the feature regional',
@@ -364,7 +361,7 @@ export interface Feature<
     options?: PerZone & {
       /**
        * Names the event's `t.player` column. With shards, the handler then runs in that player's home, and events keep
-       * their order only for each player. It needs API level 3.
+       * their order only for each player.
        */
       readonly owner?: K extends 'linearizable'
         ? NumberColumn<ToldIn<Theirs['parts'], 'event'>[Name]>
@@ -399,7 +396,6 @@ export function startFeature(kinds: readonly PartKind[], guarantee: string, give
     left: [],
     due: [],
     taken: [],
-    apiLevel: loadingApiLevel(),
     guarantee: guarantee as Guarantee,
     // A copy tells features apart that are made of the same parts.
     parts: guarantee === 'regional' ? inRegion(parts) : { ...parts },
@@ -510,11 +506,11 @@ function built(plan: FeaturePlan): Steps {
     was: (formerly) => built({ ...plan, formerly }),
     savedAs: (version, tables, duePerEntry) => built({ ...plan, saved: { version, tables, duePerEntry } }),
     at: (at, run, options = {}) =>
-      built({ ...plan, due: [...due, { at, run: withPerZone(run, options), ...dueLooks(plan, options) }] }),
+      built({ ...plan, due: [...due, { at, run: withPerZone(run, options), ...dueLooks(options) }] }),
     met: (at, metres, run, { sees = metres, ...options } = {}) =>
       built({
         ...plan,
-        due: [...due, { at, run: withPerZone(run, options), metres, ...dueLooks(plan, { ...options, sees }) }],
+        due: [...due, { at, run: withPerZone(run, options), metres, ...dueLooks({ ...options, sees }) }],
       }),
     on: (from, event, run, options) =>
       built({

@@ -63,9 +63,9 @@ export const featureKind: PartKind<SomeFeature> = {
   needs: (other, { name, names }) => names.of(other, name),
   open(part, name, { feature, needed, call, watched }) {
     const other = needed.get(feature.names.of(part, feature.name)) as FeatureState;
-    if (other.lent !== undefined) call.borrowsFrom(other.call);
+    call.borrowsFrom(other.call);
     watched.set(name, { undoLog: other.undoLog, readsTables: true });
-    return { written: other.lent ?? other.beside, read: other.beside };
+    return { written: other.lent, read: other.beside };
   },
   staysInLog: true,
 };

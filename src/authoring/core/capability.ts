@@ -35,7 +35,6 @@ export interface RuleAuthor {
   readonly feature: string;
   /** The rule's name, for messages. */
   readonly rule: string;
-  readonly apiLevel: number;
 }
 
 /** The running call, as a capability sees it. */

@@ -2,7 +2,6 @@
 //
 // `table.ts` checks each declaration here, and uses these types for `range` and `rank`. `ranking.ts` reads the rows.
 // The compiler knows an index as the pair `[name, columns]` among a table's `Found`.
-import { FIRST_LEVELS, supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Columns } from '../../wire/columns.ts';
 import { formOf } from '../../wire/schema.ts';
@@ -62,16 +61,12 @@ function faultOf(name: string, list: unknown, columns: Columns): string | undefi
 export function mustAllowIndexes(
   path: string,
   { compound, found }: { readonly compound: CompoundIndexes; readonly found: object },
-  { guarantee, apiLevel }: { readonly guarantee: string; readonly apiLevel: number },
+  guarantee: string,
 ): void {
   for (const name of Object.keys(compound)) {
     const says = (fault: string): Error => new InvalidInputError(`${path} has the index "${name}", ${fault}`);
     if (guarantee === 'convergent' || guarantee === 'tunable')
       throw says(`but a ${guarantee} feature keeps no rows in order: make the feature linearizable or regional`);
-    if (!supports({ apiLevel }, 'compound-indexes'))
-      throw says(
-        `which needs API level ${FIRST_LEVELS['compound-indexes']}: upgrade every node, then run \`bluemarble publish FILE\``,
-      );
     if (Object.hasOwn(found, name)) throw says('and .foundBy uses that name too: rename one of them');
   }
 }

@@ -1,5 +1,4 @@
 // Implements `{ steps: 100_000_000 }`, by which a rule gets a larger budget.
-import { supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { DECLARED_STEPS_MAX, raiseBudget, STEPS_MAX } from '../../base/step-budget.ts';
 
@@ -7,7 +6,6 @@ import { DECLARED_STEPS_MAX, raiseBudget, STEPS_MAX } from '../../base/step-budg
 export interface DeclaredSteps {
   /**
    * The rule's budget, from the usual 20,000,000 steps up to 500,000,000. Its log decides nothing else meanwhile.
-   * It needs API level 4.
    */
   readonly steps?: number | undefined;
 }
@@ -40,13 +38,4 @@ export function rulesIn(plan: object): readonly Rule[] {
     .flatMap((all: unknown) => (all instanceof Map ? [...all.values()] : Object.values(Object(all))))
     .map((each) => each?.run ?? each)
     .filter((rule) => typeof rule === 'function');
-}
-
-/** Throws `InvalidInputError` if a rule of the feature's plan has the option below its API level. */
-export function refuseSteps(name: string, plan: { readonly apiLevel: number }): void {
-  if (supports(plan, 'declared-steps')) return;
-  if (rulesIn(plan).some((rule) => rule.steps !== undefined))
-    throw new InvalidInputError(
-      `a rule of "${name}" has the option steps: write apiLevel: 4 in the options of world()`,
-    );
 }

@@ -1,7 +1,6 @@
 // Describes a feature within its world, and gives its rules their options.
 //
 // `world.ts` and `stock-feature.ts` describe each feature that lives in a log.
-import { supports } from '../../base/api-level.ts';
 import type { RuleOptions } from './entry.ts';
 import type { Names } from './names.ts';
 import type { FeaturePlan } from './plan.ts';
@@ -36,7 +35,8 @@ export function optionsOf({ name, plan, names, routeOf }: Described, at: string)
     findings: plan.findings,
     reports:
       plan.reported && new Map(plan.reported.map((rule) => [rule.name, readerOf(rule.values, rule.name, 'computed')])),
-    author: isStock ? undefined : { feature: name, rule: at, apiLevel: plan.apiLevel },
-    heedsOwners: supports(plan, 'restricted-owners'),
+    author: isStock ? undefined : { feature: name, rule: at },
+    // The log judges a player's stock command as a whole. Other stock rules must return or take held goods.
+    heedsOwners: !isStock,
   };
 }

@@ -12,9 +12,9 @@ import type { Row } from './rows.ts';
 
 /** A column that a rule waits for. */
 export interface DueColumn {
-  /** `table.column`, and what it was called before. */
-  readonly names: readonly string[];
-  /** Has the names from `.was` at any API level. A timer may wait for a shard under one of them. */
+  /** Names the column as `table.column`. */
+  readonly at: string;
+  /** Has the names from `.was`. A timer may wait for a shard under one of them. */
   readonly formerNames?: readonly string[];
   readonly table: Table<Row>;
   readonly column: string;
@@ -112,13 +112,13 @@ export class DueRows implements DueWork, MovingTimers {
   done(): void {}
 
   resume({ at, key, forMs }: Omit<DueRow, 'row'>): DueRow | undefined {
-    const renamed = (): string => this.#columns.find(({ formerNames }) => formerNames?.includes(at))?.names[0] ?? at;
+    const renamed = (): string => this.#columns.find(({ formerNames }) => formerNames?.includes(at))?.at ?? at;
     const again = this.#postponed(at, JSON.stringify(key)) ?? this.#postponed(renamed(), JSON.stringify(key));
     return again?.forMs === forMs ? this.#takeAgain(again) : undefined;
   }
 
   tableOf(at: string): Table<Row> {
-    return (this.#columns.find(({ names }) => names[0] === at) as DueColumn).table;
+    return (this.#columns.find((each) => each.at === at) as DueColumn).table;
   }
 
   /** To be called after a row was written. */
@@ -127,48 +127,47 @@ export class DueRows implements DueWork, MovingTimers {
     key: Value,
     { former, row }: { readonly former: Row | undefined; readonly row: Row },
   ): void {
-    for (const { names, table: own, column } of this.#columns) {
+    for (const { at, table: own, column } of this.#columns) {
       const forMs = row[column] as number | null;
       if (own !== table || forMs === null || forMs === former?.[column]) continue;
-      const [at = ''] = names;
-      if (this.#reached.isPast(names, forMs, key)) this.postpone({ at, key, row, forMs }, forMs);
+      if (this.#reached.isPast(at, forMs, key)) this.postpone({ at, key, row, forMs }, forMs);
     }
   }
 
   leave(table: Table<Row>, row: Row): CarriedTimers | undefined {
     const key = table.keyOf(row);
-    const timers = this.#columns.flatMap(({ names, table: own, column }) => {
+    const timers = this.#columns.flatMap(({ at, table: own, column }) => {
       if (own !== table) return [];
       const forMs = row[column] as number | null;
-      const keys = names.map((at) => this.#again.keyOf({ at, key: JSON.stringify(key), atMs: 0, forMs: 0 }));
-      const again = keys.map((each) => this.#again.get(each)).find((each) => each?.forMs === forMs);
-      for (const each of keys) this.#again.delete(each);
-      return forMs !== null && this.#reached.isPast(names, forMs, key) ? [[column, again?.atMs ?? null] as const] : [];
+      const again = this.#postponed(at, JSON.stringify(key));
+      if (again !== undefined) this.#again.delete(this.#again.keyOf(again));
+      const atMs = again?.forMs === forMs ? again.atMs : null;
+      return forMs !== null && this.#reached.isPast(at, forMs, key) ? [[column, atMs] as const] : [];
     });
     return timers.length === 0 ? undefined : Object.fromEntries(timers);
   }
 
   arrive(table: Table<Row>, row: Row, timers: CarriedTimers): void {
     const key = table.keyOf(row);
-    for (const [place, { names, table: own, column, isPerRealm }] of this.#columns.entries()) {
+    for (const [place, { at, table: own, column, isPerRealm }] of this.#columns.entries()) {
       const forMs = row[column] as number | null;
       if (own !== table || forMs === null) continue;
       const atMs = timers[column];
       // The other log has come past this row. This log must do so too, or the rule would run twice for one time.
-      while (atMs !== undefined && !this.#reached.isPast(names, forMs, key)) {
+      while (atMs !== undefined && !this.#reached.isPast(at, forMs, key)) {
         const passed = this.#takeFirst(place);
         if (passed.key !== key) this.postpone(passed, passed.forMs);
       }
-      if (atMs !== null && this.#reached.isPast(names, forMs, key))
-        this.postpone({ at: names[0] as string, key, row, forMs }, isPerRealm ? forMs : (atMs ?? forMs));
+      if (atMs !== null && this.#reached.isPast(at, forMs, key))
+        this.postpone({ at, key, row, forMs }, isPerRealm ? forMs : (atMs ?? forMs));
     }
   }
 
   /** This log has become the row's home, so its timers with `perRealm` rest no longer. */
   wake(table: Table<Row>, row: Row): void {
-    for (const { names, table: own, isPerRealm } of this.#columns) {
+    for (const { at, table: own, isPerRealm } of this.#columns) {
       if (own !== table || isPerRealm !== true) continue;
-      const again = this.#postponed(names[0] as string, JSON.stringify(table.keyOf(row)));
+      const again = this.#postponed(at, JSON.stringify(table.keyOf(row)));
       if (again !== undefined) this.#again.put({ ...again, atMs: again.forMs });
     }
   }
@@ -186,8 +185,8 @@ export class DueRows implements DueWork, MovingTimers {
     return first;
   }
 
-  #nextRow({ names, table, column }: DueColumn): Row | undefined {
-    const reached = this.#reached.of(names);
+  #nextRow({ at, table, column }: DueColumn): Row | undefined {
+    const reached = this.#reached.of(at);
     const [row] = table.inOrder(
       column,
       reached === undefined ? { max: 1 } : { from: reached.count, afterKey: reached.key, max: 1 },
@@ -198,7 +197,7 @@ export class DueRows implements DueWork, MovingTimers {
   #takeFirst(place: number): DueRow {
     const each = this.#columns[place] as DueColumn;
     const row = this.#nextRow(each) as Row;
-    const [at = ''] = each.names;
+    const { at } = each;
     const due = { at, key: each.table.keyOf(row), row, forMs: row[each.column] as number };
     this.#reached.set(at, { count: due.forMs, key: due.key });
     return due;
@@ -211,11 +210,11 @@ export class DueRows implements DueWork, MovingTimers {
   }
 
   #dueOf({ at, key: text, forMs }: AgainRow): DueRow | undefined {
-    const column = this.#columns.find(({ names }) => names.includes(at));
+    const column = this.#columns.find((each) => each.at === at);
     const key = JSON.parse(text) as Value;
     const row = column?.table.get(key);
     if (column === undefined || row === undefined || row[column.column] !== forMs) return undefined;
-    return { at: column.names[0] as string, key, row, forMs };
+    return { at, key, row, forMs };
   }
 }
 
@@ -242,13 +241,9 @@ export class Reached {
     this.#table = table;
   }
 
-  /** By its name, or by one that it had before. */
-  of(names: readonly string[]): Reach | undefined {
-    for (const name of names) {
-      const row = this.#table.get(name);
-      if (row !== undefined) return { count: row.count, key: JSON.parse(row.key) as Value };
-    }
-    return undefined;
+  of(name: string): Reach | undefined {
+    const row = this.#table.get(name);
+    return row && { count: row.count, key: JSON.parse(row.key) as Value };
   }
 
   set(name: string, { count, key }: Reach): void {
@@ -256,8 +251,8 @@ export class Reached {
   }
 
   /** Whether rows with this time and key have been seen to. */
-  isPast(names: readonly string[], atMs: number, key: Value): boolean {
-    const reached = this.of(names);
+  isPast(name: string, atMs: number, key: Value): boolean {
+    const reached = this.of(name);
     if (reached === undefined || atMs > reached.count) return false;
     return atMs < reached.count || (key as number) <= (reached.key as number);
   }
@@ -287,11 +282,7 @@ export class TimedRows implements DueWork {
   /** Rows whose time has come, one column after another. Each gives at most `max`, so none starves the next. */
   all(nowMs: number, max: number): readonly DueRow[] {
     const due: DueRow[] = [];
-    for (const {
-      names: [at = ''],
-      table,
-      column,
-    } of this.#columns) {
+    for (const { at, table, column } of this.#columns) {
       for (const row of table.inOrder(column, { below: nowMs + 1, max })) {
         due.push({ at, key: table.keyOf(row), row, forMs: row[column] as number });
       }
@@ -314,7 +305,7 @@ export class TimedRows implements DueWork {
 
   resume({ at, key, forMs }: Omit<DueRow, 'row'>): DueRow | undefined {
     // A publish may have removed the rule meanwhile.
-    return this.#columns.some(({ names }) => names[0] === at) ? this.find(at, key, forMs) : undefined;
+    return this.#columns.some((each) => each.at === at) ? this.find(at, key, forMs) : undefined;
   }
 
   tableOf(at: string): Table<Row> {
@@ -336,11 +327,7 @@ export class TimedRows implements DueWork {
 
   #first(): DueRow | undefined {
     let first: DueRow | undefined;
-    for (const {
-      names: [at = ''],
-      table,
-      column,
-    } of this.#columns) {
+    for (const { at, table, column } of this.#columns) {
       const row = table.first(column);
       const forMs = row?.[column] as number | undefined;
       if (row !== undefined && forMs !== undefined && forMs < (first?.forMs ?? Infinity))
@@ -350,6 +337,6 @@ export class TimedRows implements DueWork {
   }
 
   #columnOf(at: string): DueColumn {
-    return this.#columns.find(({ names }) => names[0] === at) as DueColumn;
+    return this.#columns.find((each) => each.at === at) as DueColumn;
   }
 }

@@ -24,7 +24,6 @@ import { EntryStandIn } from './rule-stand-ins.ts';
 import { type Reach, type Seen, sightWithin, withCheckedPlaces, type CheckPlace } from './sight.ts';
 import { divisionIn } from '../../world/core/event-division.ts';
 import type { Place } from '../../wire/calls/calls.ts';
-import { isRevised } from '../../world/core/revision.ts';
 import { movesOf } from '../../world/core/entry-moves.ts';
 import { NEAR_PUSH } from '../../wire/space/nearby.ts';
 import { checkedNearPush, type TellNearOptions } from './tell-near.ts';
@@ -165,7 +164,7 @@ function decideRule(
 ): Decision<unknown> {
   let result: unknown;
   try {
-    result = decide(o.at, work, context, o.author && new EntryStandIn(o.at, o.author, call.entry));
+    result = decide(o.at, work, context, o.author && new EntryStandIn(o.at, call.entry));
   } finally {
     call.isRunning = false;
     // Missing goods also explain an exception of the rule, so their fault replaces it.
@@ -364,7 +363,7 @@ export class Call implements CallUnderWay {
 
   /** Lets later rules see the player at this place. In a divided region, that news travels with the player's rows. */
   moved(player: number, place: Place, isOnMap: boolean = false): void {
-    if (!isRevised(this.here, 'kept-moves') || !Number.isSafeInteger(player) || player < 1) return;
+    if (!Number.isSafeInteger(player) || player < 1) return;
     this.guard?.touches(player);
     (this.#movedTo ??= new Map()).set(player, place);
     movesOf(this)?.note(player, place, isOnMap);
@@ -432,7 +431,7 @@ export class Call implements CallUnderWay {
     addSteps(STEPS_OF.message);
     if (typeof around === 'object') this.checkPlace?.('tellNear()', around);
     const call = { around, movedTo: this.#movedTo?.get(around), metres, push: name, value: valueOf(value), options };
-    this.#now().tellRegion(NEAR_PUSH, checkedNearPush(call, this.#now(), this.author));
+    this.#now().tellRegion(NEAR_PUSH, checkedNearPush(call, this.#now()));
   };
 
   readonly send = (event: string, value: unknown, aim?: unknown): void => {
@@ -452,8 +451,7 @@ export class Call implements CallUnderWay {
     // All logs get the event, or none does. Other routes than those of `event-routes.ts` must replay as they were decided.
     const takeBack =
       (isAimed && logs.length > 1) || emitIn !== undefined ? nestedContextOf(this.#now()).mark() : undefined;
-    // A studio's event reaches only rules of the same file, so they have the sender's API level.
-    const heedsOwners = this.#rule().heedsOwners && !this.#rule().isStock && columns !== undefined;
+    const heedsOwners = this.#rule().heedsOwners && columns !== undefined;
     let isSent = true;
     for (const each of logs)
       isSent = each !== undefined && emit(shape, args, { to: each, keep, heedsOwners }) && isSent;

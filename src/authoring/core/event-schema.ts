@@ -2,8 +2,7 @@
 //
 // `names.ts` makes one schema for each event. Two logs never change their rules at the same moment, so an event may reach
 // older or newer rules. The taker ignores a column that it doesn't know, and gives a missing one its default.
-// Code of the first API level sends values by position, and all code reads both forms.
-import { supports } from '../../base/api-level.ts';
+// The reader also takes values by position. Large events have that form, and so have those that 0.1.0's code has sent.
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { noteLimit } from '../../base/reached-limits.ts';
@@ -16,14 +15,12 @@ import { decodeWith, formOf, type Schema } from '../../wire/schema.ts';
 /** Values by position never begin with these bytes: no number, length, flag or place does. */
 const BY_NAME: Uint8Array = new Uint8Array(12).fill(0xff);
 
-/** `apiLevel`: of the feature that sends the event. */
-export function eventSchema(columns: Columns, apiLevel: number): Schema<unknown> {
+export function eventSchema(columns: Columns): Schema<unknown> {
   const byPosition = keptSchema(columns) as Schema<unknown>;
   const parse = storedParser(byPosition);
   return {
     ...byPosition,
     encode(writer, value) {
-      if (!supports({ apiLevel }, 'named-event-fields')) return byPosition.encode(writer, value);
       const named = writtenByName(value);
       if (writer.length + named.length <= EVENT_BYTES_MAX) return void writer.raw(named);
       // An event near the limit has no room for names.

@@ -2,10 +2,8 @@
 //
 // Commands get `parts`, and queries get `reading`. Other features of the log read `beside`, and their commands write
 // `lent`. Subjects plug in at two points: a `PartKind` opens one part, and a `StateExtension` sees the whole state.
-import { supports } from '../../base/api-level.ts';
 import { invariant } from '../../base/errors.ts';
 import type { Fact } from '../../wire/staff/audit-log.ts';
-import { isRevised } from '../../world/core/revision.ts';
 import { RowChanges } from '../../world/tables/row-changes.ts';
 import type { NeededStates } from '../../world/core/feature.ts';
 import { createHeldTable, type HeldTable } from '../../world/goods/held-rows.ts';
@@ -26,14 +24,14 @@ import {
   TimedRows,
 } from './due-rows.ts';
 import { Call } from './entry.ts';
-import type { HiddenTables } from './hidden-names.ts';
+import { aliasesOf, formerColumnNames, type HiddenTables } from './hidden-names.ts';
 import { type FeaturePlan, isPerRealm, type SavedTable, type SavedState } from './plan.ts';
 import { type Following, ReadRows, type Row, WrittenRows } from './rows.ts';
 import { lostNumbers } from '../../world/rewinds/lost-numbers.ts';
 import type { Described } from './described.ts';
 import { kindOf, type PartRows } from './part-kind.ts';
 import type { Reach } from './sight.ts';
-import type { PlannedTable, TablePlans } from './table-plans.ts';
+import type { TablePlans } from './table-plans.ts';
 import type { OwnTable, NewState, StateExtension } from './state-extension.ts';
 
 type Context = Readonly<Record<string, unknown>>;
@@ -49,8 +47,8 @@ export interface FeatureState extends TablesState {
   readonly parts: Context;
   readonly reading: Context;
   readonly beside: Context;
-  /** The tables that commands of other features change. Stock features and code of the first API level lend none. */
-  readonly lent: Context | undefined;
+  /** The tables that commands of other features change. */
+  readonly lent: Context;
   /** Tells live queries how each part of `reading` changes. */
   readonly watched: ReadonlyMap<string, WatchedPart>;
   /** Collects the values that the archive keeps of deleted rows. */
@@ -84,7 +82,7 @@ export function createState(feature: Described, needed: NeededStates, o: StateOp
   const columns = dueColumns(plan, created, false);
   const { due, hidden, followingOf } =
     plan.saved === undefined
-      ? withHiddenTables(plan, columns, { ...o, undoLog, call })
+      ? withHiddenTables(columns, { ...o, undoLog, call })
       : withoutHiddenTables(plan.saved, columns, { call, last });
   const tables = created.map((each) => ({ ...each, views: addRows(feature, each, followingOf(each), contexts) }));
   const state: NewState = { feature, needed, undoLog, call, held, tables, watched, members: {} };
@@ -106,9 +104,7 @@ export function createState(feature: Described, needed: NeededStates, o: StateOp
     parts,
     reading,
     beside,
-    lent: supports(plan, 'lent-parts')
-      ? Object.freeze(Object.fromEntries(created.map(({ part }) => [part, parts[part]])))
-      : undefined,
+    lent: Object.freeze(Object.fromEntries(created.map(({ part }) => [part, parts[part]]))),
     watched,
     last,
     hidden,
@@ -125,24 +121,21 @@ export function tableNamed({ tables }: FeatureState, of: string): Stored | undef
 
 type Contexts = Readonly<Record<'parts' | 'reading' | 'beside', Record<string, unknown>>>;
 
-/**
- * A part named `__proto__` needs its field beforehand, or it would become the prototype. Rules of earlier API levels never
- * got such a part, and their entries must replay as they were decided.
- */
+/** A part named `__proto__` needs its field beforehand, or it would become the prototype. */
 function emptyContext(plan: FeaturePlan): Record<string, unknown> {
-  return supports(plan, 'any-part-name') && Object.hasOwn(plan.parts, '__proto__') ? { ['__proto__']: undefined } : {};
+  return Object.hasOwn(plan.parts, '__proto__') ? { ['__proto__']: undefined } : {};
 }
 
 /** Gives each context the rows of a table, and returns these views. */
 function addRows(
-  { name, plan: { apiLevel } }: Described,
+  { name }: Described,
   { part, table, stored }: OwnTable,
   following: Following,
   { parts, reading, beside }: Contexts,
 ): readonly ReadRows[] {
-  parts[part] = new WrittenRows(stored, table.columns, following, apiLevel);
-  reading[part] = new ReadRows(stored, 'a query only reads, so make it a command', apiLevel);
-  beside[part] = new ReadRows(stored, `only calls of "${name}" change its tables`, apiLevel);
+  parts[part] = new WrittenRows(stored, table.columns, following);
+  reading[part] = new ReadRows(stored, 'a query only reads, so make it a command');
+  beside[part] = new ReadRows(stored, `only calls of "${name}" change its tables`);
   return Object.hasOwn(parts, part) ? ([parts[part], reading[part], beside[part]] as ReadRows[]) : [];
 }
 
@@ -188,33 +181,29 @@ function withoutHiddenTables(
 }
 
 function withHiddenTables(
-  plan: FeaturePlan,
   columns: readonly DueColumn[],
   { plans, extensions, undoLog, call }: StateOptions & Pick<FeatureState, 'undoLog' | 'call'>,
 ): Bookkeeping {
   const hidden = {
     reached: createTable(plans.reached, undoLog) as unknown as Stored<ReachedRow>,
     again: createTable(plans.again, undoLog) as unknown as Stored<AgainRow>,
-    aliases: aliasesOf(plan, plans.planned),
+    aliases: aliasesOf(plans.planned),
   };
   const reached = new Reached(hidden.reached);
   const due = new DueRows(columns, reached, hidden.again);
   const followingOf = (own: OwnTable): Following => {
-    const { part, table, stored } = own;
-    const names = namesOf(plan, part, table.formerly);
+    const { part, stored } = own;
     const isTimed = columns.some((column) => column.table === stored);
     return {
       filler: extensions.map((each) => each.fillerOf?.(own, call, reached)).find((filler) => filler !== undefined),
       nextId() {
-        const count = (reached.of(names)?.count ?? 0) + 1;
+        const count = (reached.of(part)?.count ?? 0) + 1;
         reached.set(part, { count, key: null });
         const id = idIn(call.here, count);
         return call.tap?.id(id) ?? id;
       },
-      // Release 0.2.0 refused every number.
-      isNextId: (id) => isRevised(call.here, 'next-ids') && id === idIn(call.here, (reached.of(names)?.count ?? 0) + 1),
       skipIds(count) {
-        if (count > (reached.of(names)?.count ?? 0)) reached.set(part, { count, key: null });
+        if (count > (reached.of(part)?.count ?? 0)) reached.set(part, { count, key: null });
       },
       nowMs: () => call.nowMs,
       needsWholeKey: true,
@@ -225,38 +214,15 @@ function withHiddenTables(
   return { due, hidden, followingOf };
 }
 
-/** Code of the first API level may find its hidden state under a former name. Newer code always finds it moved. */
-function namesOf(plan: FeaturePlan, name: string, formerly: string | undefined): readonly string[] {
-  return formerly === undefined || supports(plan, 'renames') ? [name] : [name, formerly];
-}
-
-function columnNames(plan: FeaturePlan, { part, table }: Omit<OwnTable, 'stored'>, column: string): readonly string[] {
-  const ofColumn = namesOf(plan, column, table.columns[column]?.['~column'].formerly);
-  return namesOf(plan, part, table.formerly).flatMap((name) => ofColumn.map((each) => `${name}.${each}`));
-}
-
-function aliasesOf(plan: FeaturePlan, tables: readonly PlannedTable[]): HiddenTables['aliases'] {
-  const all = tables.flatMap((each) => [
-    namesOf(plan, each.part, each.table.formerly),
-    ...Object.keys(each.table.columns).map((column) => columnNames(plan, each, column)),
-  ]);
-  const inUse = new Set(all.map(([name]) => name));
-  return new Map(
-    all.flatMap(([name = '', ...former]) => former.filter((each) => !inUse.has(each)).map((each) => [each, name])),
-  );
-}
-
 /** Returns the columns of the timers that look around, or of those that don't. */
 function dueColumns(plan: FeaturePlan, tables: readonly OwnTable[], isSeeing: boolean): readonly DueColumn[] {
   const timed = plan.due.filter(({ sees, metres }) => metres === undefined && (sees !== undefined) === isSeeing);
   return timed.map(({ at, run }) => {
     const [part = '', column = ''] = at.split('.');
     const { table, stored } = tables.find((each) => each.part === part) as OwnTable;
-    const [tableWas = part, columnWas = column] = [table.formerly, table.columns[column]?.['~column'].formerly];
-    const formerNames = [`${tableWas}.${columnWas}`, `${tableWas}.${column}`, `${part}.${columnWas}`];
     return {
-      names: columnNames(plan, { part, table }, column),
-      formerNames,
+      at,
+      formerNames: formerColumnNames(part, table, column),
       table: stored,
       column,
       isPerRealm: isPerRealm(run),

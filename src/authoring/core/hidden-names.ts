@@ -8,6 +8,7 @@ import { END_OF_PASS, type HeldTable } from '../../world/goods/held-rows.ts';
 import type { MovedNames, Renaming } from '../../world/tables/renaming.ts';
 import type { Table } from '../../world/tables/table.ts';
 import type { AgainRow, ReachedRow } from './due-rows.ts';
+import type { Table as TablePart } from './table.ts';
 
 /** Longer names than authors give. */
 export const NAME_MAX = 256;
@@ -19,13 +20,32 @@ export const MOVED_RETRIES_MAX = 50_000;
 export interface HiddenTables {
   readonly reached: Table<ReachedRow>;
   readonly again: Table<AgainRow>;
-  /** Former names under which code of the first API level may have left rows, each with today's name. */
+  /** Maps each name from `.was` to today's name. A feature that 0.1.0 has retired may still have rows under it. */
   readonly aliases: ReadonlyMap<string, string>;
 }
 
 interface WithHidden {
   readonly hidden: HiddenTables | undefined;
   readonly held: HeldTable | undefined;
+}
+
+/** Lists the names that `table.column` may have had before its renames. */
+export function formerColumnNames(part: string, table: TablePart, column: string): readonly string[] {
+  const [tableWas = part, columnWas = column] = [table.formerly, table.columns[column]?.['~column'].formerly];
+  return [`${tableWas}.${columnWas}`, `${tableWas}.${column}`, `${part}.${columnWas}`];
+}
+
+export function aliasesOf(
+  tables: readonly { readonly part: string; readonly table: TablePart }[],
+): HiddenTables['aliases'] {
+  const all = tables.flatMap(({ part, table }) => [
+    [part, table.formerly ?? part],
+    ...Object.keys(table.columns).map((column) => [`${part}.${column}`, ...formerColumnNames(part, table, column)]),
+  ]);
+  const inUse = new Set(all.map(([name]) => name));
+  return new Map(
+    all.flatMap(([name = '', ...former]) => former.filter((each) => !inUse.has(each)).map((each) => [each, name])),
+  );
 }
 
 export function renamingOf(): Renaming<WithHidden> {

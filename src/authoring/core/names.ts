@@ -1,5 +1,4 @@
 // Finds the name that `world({ … })` gives a feature, because a feature doesn't know its own.
-import { supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { EventShape } from '../../wire/events/events.ts';
 import { eventSchema, personalEvent } from './event-schema.ts';
@@ -43,11 +42,8 @@ export class Names {
     const name = `${sender}.${event}`;
     const known = this.#events.get(name);
     if (known !== undefined) return known;
-    const { apiLevel } = (this.#features[sender] as SomeFeature)['~plan'];
     const columns = partNamed(from.parts, event, 'event');
-    // Releases before 0.2.0 end at a log in which two features take one event.
-    const isShared = supports({ apiLevel }, 'event-routes');
-    const shape = { name, args: eventSchema(columns, apiLevel), personal: personalEvent(columns), isShared };
+    const shape = { name, args: eventSchema(columns), personal: personalEvent(columns), isShared: true };
     this.#events.set(name, shape);
     return shape;
   }
@@ -59,7 +55,7 @@ export interface MadeStock<Name extends string = string> extends SomeFeature {
   readonly name: Name;
   /** Throws `InvalidInputError` if the feature can't work beside the studio's features. Your rules don't use it. */
   readonly '~stock': (own: readonly SomeFeature[]) => void;
-  /** Returns the plan for a world whose API level knows realms. Your rules don't use it. */
+  /** Returns the plan for a world with or without realms. Your rules don't use it. */
   readonly '~planFor'?: (world: { readonly hasRealms: boolean }) => SomeFeature['~plan'];
 }
 

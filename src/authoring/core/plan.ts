@@ -129,8 +129,6 @@ export type Storage = Pick<Plan<Fields>, 'isPacked' | 'ordered' | 'owner' | 'tol
 export interface FeaturePlan {
   /** By table. Only BlueMarble's own features have it. */
   readonly storage?: Readonly<Record<string, Storage>>;
-  /** Says which corrections apply to the feature: see `base/api-level.ts`. */
-  readonly apiLevel: number;
   readonly guarantee: Guarantee;
   readonly parts: SomeParts;
   /** Has the kind of each part. Read it with `kindsOf`: a `PartKind` takes plans, so this file can't name that type. */
@@ -154,6 +152,8 @@ export interface FeaturePlan {
   readonly maps?: WorldMaps | undefined;
   /** `world()` sets it for a studio's features, unless the world has `divisible: false`. */
   readonly findings?: Findings | undefined;
+  /** `world()` sets it for kept code that uses positions without declaring them. */
+  readonly needsPositions?: true;
   /** Says who may make each call. */
   readonly callers: Readonly<Record<string, 'player' | OutsideCaller>>;
   /** These rules run when a player comes or goes. */

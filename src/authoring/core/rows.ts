@@ -2,7 +2,6 @@
 //
 // `table.ts` has their types. Every copy lists rows in the same order. `range` sorts by the column and then by key, and
 // `by` keeps the order of insertion.
-import { API_LEVEL, supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { addReadSteps, addSteps, STEPS_OF } from '../../base/step-budget.ts';
 import type { Columns, Trait } from '../../wire/columns.ts';
@@ -59,13 +58,9 @@ export class ReadRows {
   protected readonly keys: readonly string[];
   /** Explains to an author why a write fails. */
   readonly #refusal: string;
-  /** Code of the first API level has no `rank`, and its `range` ignores the newer options. Its entries replay that way. */
-  readonly #canRank: boolean;
   readonly #hasDecimals: boolean;
 
-  constructor(table: Table<Row>, refusal: string, apiLevel: number = API_LEVEL) {
-    this.#canRank = supports({ apiLevel }, 'ranks');
-    if (!this.#canRank) Object.defineProperties(this, { rank: { value: undefined }, top: { value: undefined } });
+  constructor(table: Table<Row>, refusal: string) {
     this.table = table;
     this.keys = keysOf(table.plan);
     this.#refusal = refusal;
@@ -118,7 +113,7 @@ export class ReadRows {
   range(column: string, options: RangeOptions = {}): readonly Row[] {
     const { from, below, max, descending } = this.#hasDecimals ? this.#soughtRange(column, options) : options;
     const rows = this.watch?.searches(column, options.where) ?? this.table;
-    if (this.#canRank && (this.table.plan.compound?.has(column) === true || needsRanking(options))) {
+    if (this.table.plan.compound?.has(column) === true || needsRanking(options)) {
       const ranking = new Ranking(rows, column);
       return this.read(rows, ranking.index, ranking.bounds(options));
     }
@@ -241,8 +236,6 @@ export interface RowFiller {
 export interface Following {
   /** The next number of `t.id`. */
   nextId(): number;
-  /** Whether the next new row gets this number, so that `add` may begin it. */
-  isNextId?(id: unknown): boolean;
   /** Makes `t.id` count on from there at least. Missing where entries give rows their numbers. */
   skipIds?(count: number): void;
   /** The world's time in the call under way. */
@@ -262,17 +255,13 @@ export class WrittenRows extends ReadRows {
   readonly #id: string | undefined;
   readonly #place: string | undefined;
   readonly #following: Following;
-  readonly #isCorrected: boolean;
-  readonly #isStrict: boolean;
   /** Columns in which a written `null` stays, though they have a default. */
   readonly #nullable: ReadonlySet<string>;
   /** Further columns that count up, which get the same number as `#id`. */
   readonly #moreIds: readonly string[];
 
-  constructor(table: Table<Row>, columns: Columns, following: Following, apiLevel: number) {
-    super(table, '', apiLevel);
-    this.#isCorrected = supports({ apiLevel }, 'corrected-tables');
-    this.#isStrict = supports({ apiLevel }, 'strict-tables');
+  constructor(table: Table<Row>, columns: Columns, following: Following) {
+    super(table, '');
     const facts = Object.entries(columns).map(([name, { '~column': column }]) => ({ name, ...column }));
     const having = (trait: Trait): ReadonlySet<string> =>
       new Set(facts.flatMap(({ name, traits }) => (traits.includes(trait) ? [name] : [])));
@@ -280,8 +269,8 @@ export class WrittenRows extends ReadRows {
     this.#sets = having('set');
     this.#defaults = facts.flatMap(({ name, initial }) => (initial === undefined ? [] : [[name, initial] as const]));
     this.#id = facts.find(({ traits }) => traits.includes('auto'))?.name;
-    this.#nullable = this.#isCorrected ? having('optional') : new Set();
-    this.#moreIds = this.#isCorrected ? [...having('auto')].slice(1) : [];
+    this.#nullable = having('optional');
+    this.#moreIds = [...having('auto')].slice(1);
     this.#place = facts.find(({ traits }) => traits.includes('place'))?.name;
     this.#following = following;
   }
@@ -356,7 +345,7 @@ export class WrittenRows extends ReadRows {
     const begun = former ?? this.#begun(key);
     const changes: Record<string, unknown> = {};
     for (const name of Object.keys(more)) {
-      if (!this.#isCorrected || more[name] !== undefined) changes[name] = this.#sum(name, begun[name], more[name]);
+      if (more[name] !== undefined) changes[name] = this.#sum(name, begun[name], more[name]);
     }
     return former === undefined ? this.insert({ ...begun, ...changes }) : this.#update(found, changes);
   }
@@ -382,9 +371,8 @@ export class WrittenRows extends ReadRows {
   /** The row that `add` begins with where the key has none. */
   #begun(key: Key): Row {
     const given = typeof key === 'object' && key !== null ? key : { [this.keys[0] as string]: key };
-    if (!this.#isCorrected) return given;
     const id = [this.#id, ...this.#moreIds].find((name) => name !== undefined && this.keys.includes(name));
-    if (id !== undefined && (this.#isStrict || this.#following.isNextId?.(given[id]) !== true)) {
+    if (id !== undefined) {
       throw new InvalidInputError(
         `${this.table.name} has no row ${String(given[id])} to add to: the world numbers new rows, so insert one first`,
       );
@@ -402,8 +390,7 @@ export class WrittenRows extends ReadRows {
     }
     if (id !== undefined) whole[id] = this.#following.nextId();
     if (id !== undefined) for (const name of this.#moreIds) whole[name] = whole[id];
-    if (this.#isCorrected && this.keys.length === 1 && whole[this.keys[0] as string] === null)
-      throw nullKeyError(this.table.name);
+    if (this.keys.length === 1 && whole[this.keys[0] as string] === null) throw nullKeyError(this.table.name);
     return whole;
   }
 

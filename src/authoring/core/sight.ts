@@ -7,8 +7,7 @@ import { playerId } from '../../base/id.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { placeAt, type Spot, spot } from '../../wire/spot.ts';
 import type { NearPlayer, SeenPast } from '../../wire/space/turns.ts';
-import type { Surroundings, Tell } from '../../world/core/feature.ts';
-import { isRevised } from '../../world/core/revision.ts';
+import type { Tell } from '../../world/core/feature.ts';
 import { MOVED_PUSH } from '../../world/hooks/shown-rows.ts';
 import type { EntryMoves } from '../../world/core/entry-moves.ts';
 import { mustBeSpeed, straightWalk } from '../../world/space/straight-walk.ts';
@@ -61,7 +60,6 @@ export interface OwnSight extends Sight {
 export interface Seen {
   readonly nowMs: number;
   readonly tell: Tell;
-  readonly here?: Surroundings;
   /** Where the caller stood. */
   readonly at?: Place;
   readonly player?: number;
@@ -115,13 +113,10 @@ const withoutPlaces = (): never => {
     'no table of this feature has a place: add a column t.place, and its rules can ask who is near',
   );
 };
-const withoutCaller = ({ here }: Seen): never => {
-  // Entries before the revision keep their replies.
-  const advice = isRevised(here, 'positions-advice')
-    ? ". For a helper, import positions, and write feature('regional', { positions })"
-    : '';
+const withoutRegion = (): never => {
   throw new InvalidInputError(
-    `no table of this feature has a place, and no command names isNear: write ({ isNear }) => … in the command itself${advice}`,
+    'no table of this feature has a place, and no command names isNear: write ({ isNear }) => … in the command itself. ' +
+      "For a helper, import positions, and write feature('regional', { positions })",
   );
 };
 /** A feature without positions gets these methods. */
@@ -132,8 +127,8 @@ const NO_SIGHT: Omit<OwnSight, 'isNear' | 'standsAt' | 'placeOf'> = {
 };
 
 /**
- * A feature's rules can ask about all places, only about the caller's, or about none. From API level 3, `undeclared`
- * replaces `none`: reading `standsAt` then throws too.
+ * A feature's rules can ask about all places, only about the caller's, or about none. A regional feature without
+ * positions has `undeclared`: reading `standsAt` then throws too.
  */
 export type Reach = 'all' | 'caller' | 'none' | 'undeclared';
 
@@ -144,7 +139,7 @@ type Moved = (player: number, place: Place) => void;
 export function sightWithin(reach: Reach, entry: () => Seen, moved: Moved): Omit<OwnSight, 'standsAt'> {
   const placeOf: Sight['placeOf'] = (player) => placeIn(entry(), player, reach);
   if (reach === 'undeclared') return { ...NO_SIGHT, isNear: () => lacksPositions('isNear'), placeOf };
-  if (reach === 'none') return { ...NO_SIGHT, isNear: () => withoutCaller(entry()), placeOf };
+  if (reach === 'none') return { ...NO_SIGHT, isNear: withoutRegion, placeOf };
   const sight = sightOf(entry, moved);
   if (reach === 'all') return { ...sight, placeOf };
   return {

@@ -1,7 +1,6 @@
 // Plans the tables of a feature in a log: one for each stored part, and the hidden ones.
 //
 // The plans decide the feature's version and its saved bytes. `feature-state.ts` creates the tables from them.
-import { supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { type AnyColumn, type Columns, personalMarks, type Trait } from '../../wire/columns.ts';
 import { markOfFields } from '../../wire/personal-marks.ts';
@@ -63,7 +62,7 @@ export class TablePlans {
       };
       return { part, table, plan: savedAs(usual, plan.saved?.tables[part]) };
     });
-    for (const { part, table } of this.planned) mustAllowIndexes(`${name}.${part}`, table, plan);
+    for (const { part, table } of this.planned) mustAllowIndexes(`${name}.${part}`, table, plan.guarantee);
     for (const { at, metres } of plan.due) if (metres === undefined) this.#mustBeTime(at);
     const own = (part: string) => ({ name: `${name}.${part}`, ...former(part), told: [], isFrozen: false }) as const;
     const key = text(0, KEY_MAX);
@@ -86,15 +85,16 @@ export class TablePlans {
 
   /** Says whether the feature's first table records what its capabilities have set aside. */
   get recordsGoods(): boolean {
-    const { apiLevel, saved, parts } = this.#plan;
+    const { isStock, saved, parts } = this.#plan;
     const setsAside = Object.values(parts).some((part) => isCapability(part) && part.setsAside === true);
-    return supports({ apiLevel }, 'held-goods') && saved === undefined && setsAside;
+    // Stock features name their locks in their own rows.
+    return isStock !== true && saved === undefined && setsAside;
   }
 
   /** Says whether that record lies in the players' slots, so that their homes can set goods aside. */
   get recordsInSlots(): boolean {
     const hasOwners = this.planned.some(({ table }) => table.owner !== undefined);
-    return hasOwners && this.recordsGoods && supports(this.#plan, 'realm-lists');
+    return hasOwners && this.recordsGoods;
   }
 
   /** Lists the plans of the author's tables. */
@@ -152,13 +152,10 @@ export function tablePlan(name: string, { columns, found, compound, owner }: Tab
   };
 }
 
-/** Copies build an index at different moments, so at every level it must not see the rule that happens to run. */
+/** Copies build an index at different moments, so it must not see the rule that happens to run. */
 function withTimelessIndexes(table: Table, plan: FeaturePlan): Table {
   if (plan.isStock === true) return table;
-  const found = Object.entries(table.found).map(([name, valuesOf]) => [
-    name,
-    timeless(`the index ${name}`, plan, valuesOf),
-  ]);
+  const found = Object.entries(table.found).map(([name, valuesOf]) => [name, timeless(`the index ${name}`, valuesOf)]);
   return { ...table, found: Object.fromEntries(found) };
 }
 

@@ -77,13 +77,13 @@ export interface Table<Row = unknown, Key = unknown, Free = unknown, Found = unk
   zonedBy(column: Extract<keyof Row, string>, options?: { readonly of: string }): Table<Row, Key, Free, Found, Marks>;
   /**
    * Shows each row only to the audience in this column: a `t.player`, a group's name, or a list of either. `null` means
-   * everybody, and `[]` nobody. A feature's `.sight` says which groups a player belongs to. It needs API level 3.
+   * everybody, and `[]` nobody. A feature's `.sight` says which groups a player belongs to.
    */
   shownTo(column: Extract<keyof Row, string>): Table<Row, Key, Free, Found, Marks>;
   /**
    * Gives each row to the player in a `t.player.key` column. With shards, the rows then live in that player's home.
    * Every read must name the owner: by the key, with `by('player', player)`, or in `where`. A player can own 1,000 rows
-   * of the table. It needs a linearizable feature and API level 3.
+   * of the table. It needs a linearizable feature.
    */
   ownedBy<Owner extends Key & NumberColumn<Row> & string>(
     column: Owner,

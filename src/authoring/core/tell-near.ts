@@ -1,12 +1,10 @@
 // Checks the words of a rule's `tellNear`, and makes the notice that leaves the log.
 //
 // `entry.ts` calls it. The rule learns nothing of who is near, so the entry needs no look at the players.
-import { supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { NEAR_METRES_MAX, NEAR_VALUE_LENGTH_MAX, type NearPush, nearPushOf } from '../../wire/space/nearby.ts';
 import { placeAt, spot } from '../../wire/spot.ts';
-import type { RuleAuthor } from './capability.ts';
 
 /** The last argument of `tellNear`. */
 export interface TellNearOptions {
@@ -28,10 +26,7 @@ export interface NearCall {
 export function checkedNearPush(
   { around: given, movedTo, metres, push, value, options }: NearCall,
   { player = 0, nowMs }: { readonly player?: number; readonly nowMs: number },
-  author: RuleAuthor | undefined,
 ): NearPush {
-  if (!supports(author, 'nearby'))
-    throw new InvalidInputError('tellNear needs API level 4: write world({ … }, { apiLevel: 4 })');
   if (typeof metres !== 'number' || !(metres >= 0 && metres <= NEAR_METRES_MAX))
     throw new InvalidInputError(
       `tellNear reaches 0 to ${NEAR_METRES_MAX} metres, not ${metres}: use tellRegion for more`,

@@ -1,7 +1,7 @@
 // `dataTable`: designers' data from a CSV or JSON file, as a typed table that rules can only read.
 //
 // A world file calls it while it loads, so a bad cell fails the load and the world keeps its code. A replay calls it
-// again. So a change in this folder that refuses accepted data, or reads it differently, needs an API level.
+// again. So kept code must get the same rows, and a new check calls `refuseNewCode`.
 import { type CsvCells, type CsvFile, noteDataTable } from '../../base/data-file.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Columns, Named, ValueOf } from '../../wire/columns.ts';

@@ -1,7 +1,6 @@
 // Finds the logs that get a studio's event: those of the features that handle it, and the regions that the sender names.
 //
 // `world.ts` asks for one route for each event. An event travels once to each log, however many handlers it has there.
-import { supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Surroundings } from '../../world/core/feature.ts';
 import { MAPS_ORIGIN } from '../../world/terrain/terrain.ts';
@@ -20,10 +19,9 @@ export interface Taker extends Handler {
 /** A world with `realms: true` passes `inRealms`, which then chooses the regions. */
 export function routeTo(
   takers: readonly Taker[],
-  { apiLevel, guarantee }: Pick<FeaturePlan, 'apiLevel' | 'guarantee'>,
+  { guarantee }: Pick<FeaturePlan, 'guarantee'>,
   inRealms?: (here: Surroundings, aim: unknown) => readonly number[],
 ): Pick<Route, 'to' | 'aimed' | 'emitIn'> {
-  if (!supports({ apiLevel }, 'event-routes')) return { to: (here) => takers.map(({ name }) => here.homeOf(name)) };
   const inGroups = takers.filter((taker) => taker.guarantee !== 'regional');
   const reachesRegions = inGroups.length < takers.length;
   const logs = (here: Surroundings, regions: readonly number[]): readonly (number | undefined)[] => {

@@ -3,11 +3,8 @@
 // The methods of `holdings` call it. Without it, the rule would take a rich player for a poor one.
 // A rule that only gives, or only moves goods that are set aside, needs no `spends` and passes.
 // So does a rule that looks first, and then calls `bring`.
-import { supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
-import { ItemLedger } from '../../world/ledger/item-ledger.ts';
 import type { Ledger } from '../../world/ledger/ledger.ts';
-import { isRevised } from '../../world/core/revision.ts';
 import type { CallUnderWay } from '../core/capability.ts';
 import { ownerIn } from './item-owners.ts';
 import type { Bag } from '../../wire/economy/bags.ts';
@@ -26,12 +23,12 @@ export class AbsentGoods {
 
   /** The rule reads a player's goods. If they are elsewhere, it fails at its end, unless it calls `bring`. */
   noteRead(method: string, player: number): void {
-    if (this.#misleads(player)) this.#call.lacksGoods(player, () => this.#fault(method, player));
+    if (this.#isAbsent(player)) this.#call.lacksGoods(player, () => this.#fault(method, player));
   }
 
   /** Returns the owner that a method's further arguments name. The rule reads their goods if an item isn't here. */
   ownerOf(method: string, items: readonly number[], further: readonly unknown[]): number | Bag | undefined {
-    const owner = ownerIn(further, this.#call);
+    const owner = ownerIn(further);
     if (typeof owner !== 'number' || !this.#isAbsent(owner)) return owner;
     if (items.some((id) => this.#ledger.rows.item(id) === undefined)) this.noteRead(method, owner);
     return owner;
@@ -47,19 +44,13 @@ export class AbsentGoods {
 
   /** Returns the result of `holdings.of`. Only reading one of its fields counts as reading goods. */
   guarded<View extends object>(view: View | undefined, player: number): View | undefined {
-    return view !== undefined && this.#misleads(player)
+    return view !== undefined && this.#isAbsent(player)
       ? watchedView(view, () => this.#call.lacksGoods(player, () => this.#fault('holdings.of', player)))
       : view;
   }
 
-  /** Below API level 3, a rule may read back the goods that it has just given or freed. */
-  #misleads(player: number): boolean {
-    if (!this.#isAbsent(player)) return false;
-    return supports(this.#call.author, 'strict-absent-goods') || !hasFreeGoods(this.#ledger, player);
-  }
-
   get #isChecked(): boolean {
-    return this.#call.author !== undefined && isRevised(this.#call.here, 'absent-goods');
+    return this.#call.author !== undefined;
   }
 
   #isAbsent(player: number): boolean {
@@ -85,12 +76,4 @@ export function watchedView<View extends object>(view: View, onRead: () => void)
     });
   }
   return view;
-}
-
-function hasFreeGoods(ledger: Ledger, player: number): boolean {
-  return (
-    (ledger.rows.balance(player)?.gold ?? 0) > 0 ||
-    ledger.rows.itemsOf(player).some(({ lockedIn }) => lockedIn === 0) ||
-    (ledger instanceof ItemLedger && ledger.stacks.of(player).some(({ count }) => count > 0))
-  );
 }

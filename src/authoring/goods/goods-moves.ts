@@ -1,7 +1,6 @@
 // Moves goods between players and bags, and keeps a row while its bag holds any.
 //
 // `item-holdings.ts` offers `move` to rules. A refused move changes nothing, so it ends no offer either.
-import { FIRST_LEVELS, supports } from '../../base/api-level.ts';
 import { type Decision, InvalidInputError, rejected } from '../../base/errors.ts';
 import { addSteps, STEPS_OF } from '../../base/step-budget.ts';
 import { type Bag, BAG_NOT_EMPTY, bagNumber, isBag, playerOfBag } from '../../wire/economy/bags.ts';
@@ -28,8 +27,7 @@ export type MoveRefusal = 'not-open' | 'untradeable' | Restriction | GiveRefusal
 export interface MoveOptions {
   /**
    * First withdraws the trade offers that the giving player has made, so that those goods count too. `'all'` also
-   * returns their unclaimed letters with goods, ends their lots and bids, and runs your `.endOffers` rules. Below API
-   * level 4, it ends only lots without a bid.
+   * returns their unclaimed letters with goods, ends their lots and bids, and runs your `.endOffers` rules.
    */
   readonly endOffers?: boolean | 'all';
 }
@@ -57,7 +55,7 @@ export interface ForfeitsHolds<State = unknown> {
 
 export function moveGoods(tools: Tools, asked: AskedMove): MoveRefusal | undefined {
   const { ledger } = tools;
-  mustBeMovable(tools, 'holdings.move()');
+  mustHaveHomes(tools);
   const [giver, taker] = [ledger.owner(asked.from), ledger.owner(asked.to)];
   if (giver === undefined || taker === undefined) return 'not-open';
   const takeBack = endOffers(tools, asked);
@@ -87,18 +85,6 @@ export function holderIn(tools: Tools, owner: Owner): Holder | undefined {
 export function droppedRefusal(ledger: ItemLedger, { bag, table }: DroppedBag): Decision<never> | undefined {
   if (!ledger.isFilled(bagNumber(bag))) return undefined;
   return rejected(BAG_NOT_EMPTY, `a row of ${table} can't be deleted while its bag holds goods`);
-}
-
-/** Throws unless the rule can reach all goods of an owner. */
-export function mustBeMovable(tools: Tools, method: string): void {
-  mustHaveLevel(tools.call, method);
-  mustHaveHomes(tools);
-}
-
-/** Code of a lower API level may also run on nodes that lack the method. */
-export function mustHaveLevel({ author }: CallUnderWay, method: string): void {
-  if (author === undefined || supports(author, 'bags')) return;
-  throw new InvalidInputError(`${method} needs a newer API level: write { apiLevel: ${FIRST_LEVELS.bags} } in world()`);
 }
 
 /** Returns all goods that aren't set aside, with equipment. */
@@ -138,7 +124,7 @@ function leavingRefusal({ ledger, call }: Tools, asked: AskedMove, stake: Stake)
 export function endOffers(tools: Tools, taking: Taking): (() => void) | undefined {
   const [player, isAll] = [taking.from, taking.endOffers === 'all'];
   if (isBag(player) || !(isAll || taking.endOffers === true)) return undefined;
-  mustBeMovable(tools, 'the option endOffers');
+  mustHaveHomes(tools);
   const { ledger, call } = tools;
   const [holder, takeBack] = [ledger.holder(player) as Holder, nestedContextOf(call.entry).mark()];
   // A realm's shard asks afterwards whether the hub's features hold anything (`studio-holds.ts`).
@@ -173,7 +159,8 @@ function unlock({ ledger, call }: Tools, player: number, lock: Lock): void {
   ledger.stacks.unlock(player, stacks);
 }
 
-function mustHaveHomes({ ledger, call }: Tools): void {
+/** Throws unless the rule can reach all goods of an owner. */
+export function mustHaveHomes({ ledger, call }: Tools): void {
   if (ledger.guard !== undefined || !hasOtherShards(runningFeaturesOf(call), call.here)) return;
   throw new InvalidInputError(
     "bags and move() need shards with homes, and this world's shards have none yet: see docs/upgrade/older-shards.md",

@@ -22,8 +22,7 @@ import {
   holderIn,
   moveGoods,
   type MoveOptions,
-  mustBeMovable,
-  mustHaveLevel,
+  mustHaveHomes,
   type Owner,
   restrictedAs,
 } from './goods-moves.ts';
@@ -84,11 +83,11 @@ type Unchanged = Pick<Holdings, 'has' | 'restriction' | 'pay' | 'useUp' | 'spend
  * for untradeable goods, if the catalogue has any.
  */
 export interface ItemHoldings<P = Props, Slot extends string = string, Kept extends string = never> extends Unchanged {
-  /** Has the methods that can refuse. If one of these refuses, the rule may go on. It needs API level 3. */
+  /** Has the methods that can refuse. If one of these refuses, the rule may go on. */
   readonly try: Pick<ItemHoldings<P, Slot, Kept>, (typeof REFUSING)[number]>;
   /**
    * Moves goods between players and bags: all of them, or none. `'all'` includes equipment, and leaves a player the goods
-   * that are set aside or untradeable. It needs API level 3.
+   * that are set aside or untradeable.
    */
   move<const S extends ItemStake | 'all'>(
     from: Owner,
@@ -126,7 +125,7 @@ export interface ItemHoldings<P = Props, Slot extends string = string, Kept exte
   unequip(player: number, item: number): 'not-open' | 'not-yours' | 'not-equipped' | 'bag-full' | undefined;
   /** Changes some properties of an item, if it belongs to `owner`. Throws for a value that the property doesn't allow. */
   setProps(item: number, changes: Partial<P>, owner?: Owner): 'no-such-item' | 'item-locked' | undefined;
-  /** Returns whether a player may pass these goods on. Ask it after `hold`, before you offer them. It needs API level 3. */
+  /** Returns whether a player may pass these goods on. Ask it after `hold`, before you offer them. */
   isTradeable(stake: ItemStake): boolean;
   /** Sets goods aside. The player still owns them, but can't spend them. */
   hold<const S extends ItemStake>(player: number, stake: S): Short<S> | If<S, 'items', 'item-equipped'> | undefined;
@@ -208,10 +207,8 @@ export function changeItems(ledger: ItemLedger, call: CallUnderWay, held: HeldTa
   } as ItemHoldings;
   const tried =
     (name: (typeof REFUSING)[number]) =>
-    (...words: unknown[]): unknown => {
-      mustHaveLevel(call, 'holdings.try');
-      return call.trying(() => Reflect.apply(methods[name], undefined, words));
-    };
+    (...words: unknown[]): unknown =>
+      call.trying(() => Reflect.apply(methods[name], undefined, words));
   return { ...methods, try: Object.fromEntries(REFUSING.map((name) => [name, tried(name)])) as ItemHoldings['try'] };
 }
 
@@ -261,10 +258,9 @@ function creating(tools: Tools) {
   return {
     room,
     make,
-    fits: (player: Owner, kind: string, options = {}) =>
-      giveRefusal(player, kind, countIn(options, call.author)) === undefined,
+    fits: (player: Owner, kind: string, options = {}) => giveRefusal(player, kind, countIn(options)) === undefined,
     give(player: Owner, kind: string, options: Parameters<ItemHoldings['give']>[2] = {}) {
-      const [count, { props }] = [countIn(options, call.author), options];
+      const [count, { props }] = [countIn(options), options];
       const refusal = giveRefusal(player, kind, count);
       const isStack = ledger.catalogue.isStack(kind);
       if (isStack && Object.keys(props ?? {}).length > 0) {
@@ -276,7 +272,7 @@ function creating(tools: Tools) {
       return undefined;
     },
     take(owner: Owner, given: ItemStake | 'all', options?: MoveOptions) {
-      if (given === 'all') mustBeMovable(tools, "a stake of 'all'");
+      if (given === 'all') mustHaveHomes(tools);
       const [holder, named] = [holderIn(tools, owner), given === 'all' ? undefined : fullStake(tools, given)];
       if (holder === undefined) return call.refuse('holdings.take', 'not-open');
       const takeBack = endOffers(tools, { ...options, from: owner, to: null, stake: named ?? 'all' });
@@ -337,7 +333,6 @@ function settingAside(tools: Tools) {
   return {
     free,
     isTradeable(given: ItemStake): boolean {
-      mustHaveLevel(call, 'holdings.isTradeable()');
       return (
         ledger.catalogue.data.untradeable === undefined || ledger.tradeRefusal(fullStake(tools, given)) === undefined
       );

@@ -2,21 +2,15 @@
 //
 // The methods of `holdings` call it. Without an owner, the item must be set aside, or the rule must have touched its owner.
 import type { HeldItem, Ledger } from '../../world/ledger/ledger.ts';
-import { isRevised } from '../../world/core/revision.ts';
-import type { CallUnderWay } from '../core/capability.ts';
 import { type Bag, isBag } from '../../wire/economy/bags.ts';
 
 /** No item has this ID. */
 const NO_ITEM = 0;
 
-/**
- * Returns the owner among a method's further arguments. `lists.map(kindsOf)` passes two of them, and means no owner.
- * Release 0.2.0 ignores an owner, so a log does too until its revision.
- */
-export function ownerIn(further: readonly unknown[], call?: CallUnderWay): number | Bag | undefined {
-  if (further.length === 1 && isBag(further[0])) return further[0];
-  if (further.length !== 1 || typeof further[0] !== 'number') return undefined;
-  return call === undefined || isRevised(call.here, 'item-owners') ? further[0] : undefined;
+/** Returns the owner among a method's further arguments. `lists.map(kindsOf)` passes two of them, and means no owner. */
+export function ownerIn(further: readonly unknown[]): number | Bag | undefined {
+  const [owner] = further;
+  return further.length === 1 && (isBag(owner) || typeof owner === 'number') ? owner : undefined;
 }
 
 /** Returns the item of `setProps`, unless it's destroyed or belongs to another player than `owner`. */

@@ -2,9 +2,8 @@
 //
 // `free` and `pass` of `holdings` call it before they move anything.
 // 1. No studio's rule can free what a stock feature has locked.
-// 2. From API level 3, it can't free what another of the studio's features has on record, unless it lists that feature.
-// 3. Any rule can free goods that no feature claims. Code of API level 1 keeps no record of them.
-import { supports } from '../../base/api-level.ts';
+// 2. It can't free what another of the studio's features has on record, unless it lists that feature.
+// 3. Any rule can free goods that no feature claims. Code of 0.1.0 has locked goods without a record.
 import { InvalidInputError } from '../../base/errors.ts';
 import { NO_STACKS } from '../../wire/economy/goods.ts';
 import { GOLD, heldKey, type HeldTable, isAmount, STACKS } from '../../world/goods/held-rows.ts';
@@ -12,7 +11,6 @@ import { ItemLedger } from '../../world/ledger/item-ledger.ts';
 import type { Ledger, Stake } from '../../world/ledger/ledger.ts';
 import { type Claim, claimedBy, stockClaims } from '../../world/ledger/locks.ts';
 import { runningFeaturesOf } from '../../world/core/log-features.ts';
-import { isRevised } from '../../world/core/revision.ts';
 import type { CallUnderWay } from '../core/capability.ts';
 import { lockedAmount, noteFreed } from './held-record.ts';
 import { reach } from '../../world/findings/rule-reach.ts';
@@ -50,7 +48,7 @@ export function needRecord({ ledger, call, held }: Unlocking): void {
 /** Throws if the goods are another feature's. They must be locked. */
 export function mustOwnLocks(unlocking: Unlocking, player: number, stake: Stake): void {
   const { ledger, call, held } = unlocking;
-  if (call.author === undefined || !isRevised(call.here, 'lock-owners')) return;
+  if (call.author === undefined) return;
   for (const wanted of wantedIn(ledger, player, stake)) {
     const { item, amount, text } = wanted;
     if (held?.plan.isInSlots === true) {
@@ -105,10 +103,10 @@ function wantedIn(ledger: Ledger, player: number, { gold, items, stacks = NO_STA
   ];
 }
 
-/** Returns the claims of the studio's other features. Below API level 3, they share their locks. */
+/** Returns the claims of the studio's other features. */
 function recordedClaims({ ledger, call, held }: Unlocking, wanted: Wanted): readonly RecordedClaim[] {
   const { author } = call;
-  if (author === undefined || !supports(author, 'own-locks')) return [];
+  if (author === undefined) return [];
   const parts = runningFeaturesOf(call);
   const listed = parts.find(({ feature }) => feature.name === author.feature)?.feature.needs ?? [];
   return parts.flatMap(({ feature, state }) => {

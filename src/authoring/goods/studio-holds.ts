@@ -3,7 +3,6 @@
 // `goods-moves.ts` calls it. Only a feature knows which of its rows name those goods, so its own rule frees them.
 // A feature without such a rule keeps them. A real world reports that and goes on, because a refused death would let
 // the player keep everything.
-import { supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { noteLimit } from '../../base/reached-limits.ts';
 import { ruleUnderWay } from '../../base/rule-guard.ts';
@@ -24,7 +23,7 @@ export interface EndsOffers<State = unknown> {
 
 export const ALL_OFFERS = "endOffers: 'all'";
 
-type Holder = Feature & EndsOffers & { readonly authoredLevel?: number };
+type Holder = Feature & EndsOffers;
 
 export function endStudioHolds(ledger: ItemLedger, call: CallUnderWay, player: number): void {
   const parts: readonly { readonly feature: Holder; readonly state: unknown }[] = runningFeaturesOf(call);
@@ -59,13 +58,12 @@ function lockedGoods({ rows, stacks }: ItemLedger, player: number): readonly num
   ];
 }
 
-function reportKept({ name, authoredLevel: apiLevel }: Holder, { here }: CallUnderWay): void {
-  const isStrict = supports({ apiLevel }, 'guarded-trade');
-  if (isStrict && FAILS_EARLY in here) {
+function reportKept({ name }: Holder, { here }: CallUnderWay): void {
+  if (FAILS_EARLY in here) {
     throw new InvalidInputError(
       `${ruleUnderWay()} passes endOffers: 'all', but the player would keep the goods that "${name}" holds. ` +
         `Give "${name}" a rule that frees them: .endOffers(({ goods, player }) => …). An empty rule lets them stay`,
     );
   }
-  noteLimit(isStrict ? 'unended-holds' : 'kept-holds', `${ruleUnderWay()}, with the holds of "${name}",`);
+  noteLimit('unended-holds', `${ruleUnderWay()}, with the holds of "${name}",`);
 }

@@ -2,7 +2,6 @@
 //
 // `logged-feature.ts` adds the hooks. `world/ledger/trade-limits.ts` and `goods/studio-holds.ts` call them.
 // Invariant: such a feature needs `holdings`. So it shares a log and a rollback scope with its callers.
-import { FIRST_LEVELS, supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { reach } from '../../world/findings/rule-reach.ts';
 import type { GuardsTrade } from '../../world/ledger/trade-limits.ts';
@@ -27,8 +26,6 @@ export function refuseTradeRules(name: string, plan: FeaturePlan): void {
     const wrong = (rest: string): Error => new InvalidInputError(`"${name}" has .${method}(), which ${rest}`);
     if (plan.guarantee !== 'linearizable') throw wrong('runs in the economy: move it to a linearizable feature');
     if (rules.some((rule) => typeof rule !== 'function')) throw wrong(`needs a rule: write .${method}((context) => …)`);
-    if (!supports(plan, 'guarded-trade'))
-      throw wrong(`needs a newer API level: write { apiLevel: ${FIRST_LEVELS['guarded-trade']} } in world()`);
   }
 }
 
@@ -43,7 +40,7 @@ function guarding({ name, plan }: Described, rules: readonly Run[]): GuardsTrade
     '~trading'({ reading }, deal, { player, now, here }) {
       for (const rule of rules) {
         reach.begin({ at, findings: plan.findings, hasCaller: true }, here);
-        const standIn = readingStandIn(at, plan, { now });
+        const standIn = readingStandIn(at, { now });
         const result = reach.run(() => decide(at, () => rule({ ...reading, player, now }, deal), undefined, standIn));
         if (isRejection(result)) return String(result.reason);
         // An author who returns `false` means to forbid the trade, so it must not go through.

@@ -13,16 +13,14 @@ import type { StateExtension } from '../core/state-extension.ts';
 import { reach } from '../../world/findings/rule-reach.ts';
 import type { ListedRows } from '../../world/partitions/realm-rows.ts';
 import { RealmLists } from './realm-lists.ts';
-import { supports } from '../../base/api-level.ts';
 
 export const ownedTables: StateExtension = {
-  open({ feature, tables }) {
-    const canList = supports(feature.plan, 'realm-lists');
+  open({ tables }) {
     const names = tables.flatMap(({ table, stored }) => (table.owner === undefined ? [] : stored.name));
     for (const { table, stored, views } of tables) {
       if (table.owner === undefined) continue;
       const lists = new RealmLists(stored, table.owner, names);
-      for (const view of views) view.watch = new OwnerWatch(stored, table.owner, lists, canList);
+      for (const view of views) view.watch = new OwnerWatch(stored, table.owner, lists);
     }
   },
 };
@@ -34,12 +32,9 @@ export class OwnerWatch implements AccessWatch {
   readonly #owner: string;
   readonly #hasMany: boolean;
   readonly #lists: RealmLists;
-  /** Older code keeps its messages, because its logs replay them. */
-  readonly #canList: boolean;
 
-  constructor(table: Table<Row>, owner: string, lists: RealmLists, canList: boolean) {
+  constructor(table: Table<Row>, owner: string, lists: RealmLists) {
     this.#lists = lists;
-    this.#canList = canList;
     this.#table = table;
     this.#owner = owner;
     this.#hasMany = keysOf(table.plan).length > 1;
@@ -79,8 +74,8 @@ export class OwnerWatch implements AccessWatch {
     const ways = this.#hasMany ? `get(key), by('${owner}', player) or { where: { ${owner} } }` : 'get(player)';
     throw new InvalidInputError(
       `the rows of ${this.#table.name} live with their owners, so a rule can't read them ${how}: ` +
-        `use ${ways}. For a list of all players, keep a table without .ownedBy` +
-        (this.#canList ? ". For a list of one realm's players, give the rule { perRealm: true }" : ''),
+        `use ${ways}. For a list of all players, keep a table without .ownedBy. ` +
+        "For a list of one realm's players, give the rule { perRealm: true }",
     );
   }
 

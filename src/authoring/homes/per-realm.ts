@@ -1,7 +1,6 @@
 // Implements `{ perRealm: true }`, by which a rule runs in its player's realm, and may list that realm's owned rows.
 //
 // The builder passes each rule through `withPerRealm`. Shards learn the names of such rules from `perRealmRules`.
-import { FIRST_LEVELS, supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { JOINED, LEFT } from '../../wire/accounts/visit-calls.ts';
 import { reach } from '../../world/findings/rule-reach.ts';
@@ -14,7 +13,7 @@ import { type FeaturePlan, isPerRealm, type SomeFeature } from '../core/plan.ts'
 export interface PerRealm {
   /**
    * The rule may list, rank and count the owned rows of all who live in its player's realm. It can't use shared tables,
-   * or players of other realms. It needs API level 4.
+   * or players of other realms.
    */
   readonly perRealm?: boolean | undefined;
 }
@@ -60,9 +59,7 @@ export function refusePerRealm(feature: string, plan: FeaturePlan): void {
 
 function featureFault(plan: FeaturePlan): string | undefined {
   if (plan.guarantee === 'regional') return 'each realm has its own rows of a regional feature anyway: leave it out';
-  if (plan.guarantee !== 'linearizable') return `the feature is ${plan.guarantee}: make it linearizable`;
-  if (supports(plan, 'realm-lists')) return undefined;
-  return `that needs a newer API level: write { apiLevel: ${FIRST_LEVELS['realm-lists']} } in world()`;
+  return plan.guarantee === 'linearizable' ? undefined : `the feature is ${plan.guarantee}: make it linearizable`;
 }
 
 function ruleFault(plan: FeaturePlan): string | undefined {

@@ -1,7 +1,6 @@
 // Refuses a use of `.ownedBy` or `{ owner }` that couldn't work with shards.
 //
 // `world()` asks for each feature, so a world with one log is refused alike.
-import { FIRST_LEVELS, supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Columns } from '../../wire/columns.ts';
 import { storedTables } from '../core/part-kind.ts';
@@ -18,8 +17,7 @@ export function refuseOwners(feature: string, plan: FeaturePlan): void {
     if (first !== undefined) throw new InvalidInputError(`${subject} has an owner, ${first}`);
   };
   for (const [name, table] of storedTables(plan))
-    if (table.owner !== undefined)
-      refuse(`${feature}.${name}`, tableFault(table, table.owner, supports(plan, 'realm-lists')));
+    if (table.owner !== undefined) refuse(`${feature}.${name}`, tableFault(table, table.owner));
   for (const { from, event, owner } of plan.taken)
     if (owner !== undefined)
       refuse(`${feature} on ${event}`, ownerFault(partNamed(from?.parts ?? {}, event, 'event'), owner));
@@ -27,10 +25,7 @@ export function refuseOwners(feature: string, plan: FeaturePlan): void {
 
 function featureFault(plan: FeaturePlan): string | undefined {
   if (plan.guarantee !== 'linearizable') return `but its feature is ${plan.guarantee}: make the feature linearizable`;
-  if (plan.saved !== undefined) return 'but its feature has .savedAs: move it to another feature';
-  return supports(plan, 'owners')
-    ? undefined
-    : `which needs a newer API level: write { apiLevel: ${FIRST_LEVELS.owners} } in world()`;
+  return plan.saved === undefined ? undefined : 'but its feature has .savedAs: move it to another feature';
 }
 
 function ownerFault(columns: Columns, owner: string): string | undefined {
@@ -39,17 +34,14 @@ function ownerFault(columns: Columns, owner: string): string | undefined {
   return `but "${owner}" doesn't always hold a player: name a t.player column without .optional`;
 }
 
-function tableFault({ columns, found, compound }: Table, owner: string, mayCross: boolean): string | undefined {
+function tableFault({ columns, found }: Table, owner: string): string | undefined {
   for (const [name, { '~column': column }] of Object.entries(columns)) {
     if (name === owner && !column.traits.includes('key'))
       return `who must be part of its key: write ${owner}: t.player.key, and find rows by all key columns`;
     if (column.traits.includes('unique')) return `so no log could keep "${name}" unique: use a table without an owner`;
     if (column.schema.form === undefined) return `but the raw bytes in "${name}" can't travel: use another column`;
   }
-  const crossing = Object.entries(mayCross ? {} : compound).filter(
-    ([, [first, second]]) => first !== owner || second === undefined,
-  );
-  const [index] = [...Object.keys(found), ...crossing.map(([name]) => name)];
+  const [index] = Object.keys(found);
   if (index === undefined) return ownerFault(columns, owner);
   return `but the index "${index}" would search all players: write .index({ ${index}: ['${owner}', …] })`;
 }

@@ -43,7 +43,7 @@ export function joinLayer(
 export function needCover(map: LaidMap | undefined): void {
   if (map?.tiles.cover === undefined) return;
   ground.usesTiles("a map's layers", map.spawn);
-  if (ground.zone === undefined || !ground.needsTrueMaps) return;
+  if (ground.zone === undefined || !reach.isZoned) return;
   for (const layer of map.layers?.all ?? []) if (layer.form.canBlock) mustHaveEdits(layer, map);
 }
 

@@ -1,5 +1,4 @@
 // Finds the tile layers of a world, and checks them against its maps. `world-maps.ts` gives them to `$plots`.
-import { supports } from '../../base/api-level.ts';
 import { tileGenerator } from '../core/rule-stand-ins.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { LAYERS_MAX } from '../../base/tile-layers.ts';
@@ -18,7 +17,7 @@ export function layersOf(features: Readonly<Record<string, SomeFeature>>, atlas:
       const { form, generate, on = maps } = (part as Layer)['~layer'];
       const fault = faultOf(feature, on, maps) ?? channelFault(on, atlas);
       if (fault !== undefined) throw new InvalidInputError(`the layer ${name} ${fault}`);
-      return [{ name, form, generate: tileGenerator(name, feature['~plan'], generate), on }];
+      return [{ name, form, generate: tileGenerator(name, generate), on }];
     }),
   );
   if (layers.length <= LAYERS_MAX) return layers;
@@ -33,7 +32,6 @@ function channelFault(on: readonly string[], atlas: Atlas | undefined): string |
 
 function faultOf(feature: SomeFeature, on: readonly string[], maps: readonly string[]): string | undefined {
   if (feature.guarantee !== 'regional') return 'lies in a region: make its feature regional';
-  if (!supports(feature['~plan'], 'layers')) return 'needs API level 3: write apiLevel: 3 in the options of world()';
   if (feature['~plan'].saved !== undefined) return "can't be in a feature with .savedAs(): move it to another";
   if (maps.length === 0) return 'needs a map: list the result of tilemaps() among the parts';
   const unknown = on.filter((name) => !maps.includes(name));

@@ -1,6 +1,6 @@
 // Checks a map that an author gives to `tilemaps`: an imported Tiled file, or a plain grid.
 //
-// A replay runs these checks again on kept code. So a stricter check or another default needs an API level.
+// A replay runs these checks again on kept code. So a default must stay, and a new check calls `refuseNewCode`.
 import { InvalidInputError } from '../../base/errors.ts';
 import { EDGE_KINDS, type MapEdge, SIDES } from '../../base/tile-edges.ts';
 import { type MapData, type MapObjectData, objectLabel, SIDE_TILES_MAX, TILE_LETTERS } from '../../base/tile-grid.ts';

@@ -84,7 +84,7 @@ export interface Maps<Name extends string = string, Instanced extends string = s
   canSee(from: Spot | null | undefined, to: Spot | null | undefined): boolean;
   /**
    * Follows a straight line until a wall, a closed door or a layer stops it. `{ x: 1, y: 0 }` leads right. Returns
-   * `undefined` if `from` is missing or on no map. It needs API level 4.
+   * `undefined` if `from` is missing or on no map.
    */
   ray(from: Spot | null | undefined, direction: Point, options: RayOptions): Ray | undefined;
   /** Returns whether a player can stand at a place: on the ground of an open map, and in no closed door. */
@@ -103,7 +103,7 @@ export interface Maps<Name extends string = string, Instanced extends string = s
   setSpeed(player: number, metresPerSecond: number): void;
   /**
    * Multiplies a player's speed for up to an hour, but not beyond 15 metres per second. A `times` below 1 slows them. It
-   * replaces their last boost, and needs API level 4.
+   * replaces their last boost.
    */
   boost(player: number, options: { readonly times: number; readonly forMs: number }): void;
   /**
@@ -114,7 +114,7 @@ export interface Maps<Name extends string = string, Instanced extends string = s
   /**
    * Knocks a player back by up to 20 metres, or until an obstacle. Rules see them there at once, and their client glides
    * there in `overMs`: 200 by default, and 1,000 at most. Returns the way, or `undefined` if `placeOf` doesn't know the
-   * player. It needs API level 4.
+   * player.
    */
   shove(
     player: number,

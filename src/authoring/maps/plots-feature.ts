@@ -3,7 +3,6 @@
 // `world()` adds it to a world with maps, before the regional features. Its state is `world/maps/plots.ts`.
 // 1. A feature gets `opened` once for each edition of each map and instance.
 // 2. If its rule throws or rejects, nothing changes, and it runs again a minute later.
-import { supports } from '../../base/api-level.ts';
 import { done } from '../../base/errors.ts';
 import { noteCall } from '../../base/rule-call.ts';
 import { REGION_VISITS } from '../../wire/accounts/region-visits.ts';
@@ -49,8 +48,7 @@ export interface OpenedRules {
 }
 
 export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): Feature<Plots> {
-  // Released code has no impulses, and its logs must replay alike.
-  const impulses = supports(maps, 'action') && { [IMPULSES]: { areDeleted: true as const } };
+  const impulses = { [IMPULSES]: { areDeleted: true as const } };
   const seats = maps.atlas.channels && { [SEATS]: { areDeleted: true as const } };
   const ofRealms = maps.atlas.hasRealms === true ? layoutCalls : undefined;
   return vouched<PlotsFeature<Plots>>({

@@ -1,17 +1,15 @@
 // Shows doors to a studio's rules, and gates to players.
 //
-// `rule-maps.ts` asks for paths, sight and moves. Before its revision, a log's rules know only a gate's middle tile.
+// `rule-maps.ts` asks for paths, sight and moves.
 import type { LatLon } from '../../base/earth.ts';
 import { COVERS } from '../../wire/space/map-calls.ts';
 import { placeAt, type Spot } from '../../wire/spot.ts';
 import type { LaidMap } from '../../world/maps/laid-map.ts';
 import type { Plots } from '../../world/maps/plots.ts';
 import type { Grounds } from '../../world/maps/walks.ts';
-import { isRevised } from '../../world/core/revision.ts';
 import type { ShownRow } from '../../world/hooks/shown-rows.ts';
 import type { Call } from '../core/entry.ts';
 import { ground } from '../zones/rule-ground.ts';
-import { supports } from '../../base/api-level.ts';
 
 /** A closed gate can itself be seen from any side. So the gate under `seen` counts as open. */
 export function groundsOf(plots: Plots, call: Call, seen?: Spot | null): Grounds {
@@ -21,7 +19,6 @@ export function groundsOf(plots: Plots, call: Call, seen?: Spot | null): Grounds
       const map = plots.mapAt(place);
       if (map === undefined) return undefined;
       const { tiles, closed, gates } = map;
-      if (!isRevised(call.here, 'whole-gates')) return { tiles, closed: map.closedByRows };
       const target = seen ? tiles.tileAt(placeAt(seen, call.nowMs)) : -1;
       if (!gates.closes(target)) return map;
       return { tiles, closed: { has: (tile) => closed.has(tile) && !gates.closes(tile, target) } };
@@ -30,14 +27,12 @@ export function groundsOf(plots: Plots, call: Call, seen?: Spot | null): Grounds
 }
 
 /** Only a move into a doorway needs the map's doors. Otherwise no portal could lead to another zone. */
-export function isDoorInWay(plots: Plots, call: Call, map: LaidMap, place: LatLon): boolean {
-  if (plots.doorColumns.length === 0 || !isRevised(call.here, 'whole-gates')) return false;
+export function isDoorInWay(plots: Plots, map: LaidMap, place: LatLon): boolean {
+  if (plots.doorColumns.length === 0) return false;
   const tile = map.tiles.tileAt(place);
   const isClosed = map.closed.has(tile);
   if (!isClosed && !map.gates.isDoorway(tile)) return false;
-  // An older portal with `perZone` may end in another zone's doorway, and must go on working.
-  if (supports(plots.maps, 'joined-maps')) ground.usesTiles("a map's doors", place);
-  else ground.usesMap("a map's doors", place);
+  ground.usesTiles("a map's doors", place);
   return isClosed;
 }
 

@@ -1,5 +1,4 @@
 // Implements `maps` and `move` for the rules of a world with maps. Wrong use throws a sentence for the author.
-import { supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import type { NearPlayer } from '../../wire/space/turns.ts';
@@ -12,7 +11,6 @@ import { seatingOf } from '../../world/maps/channel-choice.ts';
 import type { LaidMap } from '../../world/maps/laid-map.ts';
 import type { LaidStay } from '../../world/maps/stays.ts';
 import { canSeeOn, walkOn } from '../../world/maps/walks.ts';
-import { isRevised } from '../../world/core/revision.ts';
 import { zoneHooksOf } from '../../world/division/zone-guard.ts';
 import type { Call, Entry } from '../core/entry.ts';
 import { mustBeUncovered, needCover } from '../layers/rule-layers.ts';
@@ -59,7 +57,6 @@ export function readMaps(plots: Plots, placeNow: (place: Spot) => Place = standi
         if (plots.channels !== undefined) mustBeOnChannel(plots, 'maps.distance()', from, to);
         return Infinity;
       }
-      // Release 0.2.0 had no large plots, and its entries must replay alike.
       if (isLargePlot(plotAt(from)) && register.at(from) === undefined) return Infinity;
       const start = placeNow(from);
       const end = placeNow(to);
@@ -93,8 +90,6 @@ export function mapsApi(plots: Plots, call: Call): Maps {
       return canSeeOn(groundsOf(plots, call, to), from, to, call.nowMs);
     },
     isFree(at) {
-      if (!supports(plots.maps, 'free-tiles'))
-        throw new InvalidInputError('maps.isFree() needs API level 3: write apiLevel: 3 in the options of world()');
       if (!at) return false;
       const place = placeAt(spot.parse(at, 'the place of maps.isFree()'), call.nowMs);
       const map = register.open(register.at(place)?.id ?? 0);
@@ -126,7 +121,6 @@ function actionMethods(
   needDoors: (from: Spot, to: Spot) => void,
 ): Pick<Maps, 'ray' | 'boost' | 'allowDash' | 'shove'> {
   const ray: Maps['ray'] = (from, direction, options) => {
-    mustHaveAction(plots, 'maps.ray');
     if (!from) return undefined;
     const start = placeAt(spot.parse(from, 'the start of maps.ray()'), call.nowMs);
     needDoors(start, start);
@@ -137,7 +131,6 @@ function actionMethods(
     return castRay({ tiles, closed, metresPerTile, nowMs: call.nowMs }, start, direction, options);
   };
   const begin = (method: string, player: number): void => {
-    mustHaveAction(plots, method);
     beginChange(plots, call, method);
     playerOf(plots, player, method);
   };
@@ -159,7 +152,7 @@ function openInstance(
   const floor = partOf !== undefined ? Number(partOf?.id) : undefined;
   if (floor !== undefined && register.open(floor)?.isInstance !== true)
     throw new InvalidInputError('partOf is no open instance: pass a map that maps.open() has returned');
-  const beside = floor !== undefined && supports(plots.maps, 'joined-maps') ? register.open(floor)?.plot : undefined;
+  const beside = floor === undefined ? undefined : register.open(floor)?.plot;
   const id = instances.open(blueprint, call.nowMs, { lastsMs, partOf: floor, beside });
   const instance = id === undefined ? undefined : register.withId(id);
   if (instance !== undefined) ground.opens(instance.plot, beside);
@@ -178,12 +171,9 @@ export function moveOnMaps(plots: Plots, call: Call): (player: number, to: Spot)
         `move() can't put a player on tile ${Math.floor(x)}, ${Math.floor(y)} of "${map.name}": choose a tile of ground`,
       );
     }
-    // Code that can't ask for free tiles may bring a player to a closed door, as in release 0.2.0.
-    const mayArrive = !supports(plots.maps, 'free-tiles') && isRevised(call.here, 'door-arrivals');
-    const isArrival = mayArrive && stays.of(playerOf(plots, player, 'move')).map !== map;
-    if (!isArrival && isDoorInWay(plots, call, map, place))
+    if (isDoorInWay(plots, map, place))
       throw new InvalidInputError(
-        `move() can't put a player into a closed door of "${map.name}": ${mayArrive ? 'open the door' : 'check maps.isFree(place)'} first`,
+        `move() can't put a player into a closed door of "${map.name}": check maps.isFree(place) first`,
       );
     const left = stays.of(playerOf(plots, player, 'move')).map;
     if (left === map || plotsJoinedWith(plots, map.plot).includes(left.plot)) mustBeUncovered(map, place);
@@ -222,7 +212,7 @@ export function onMapOfStay(plots: Plots, entry: Entry): Entry {
   const placed = own === undefined ? entry : { ...entry, at: own };
   if (look === undefined) return placed;
   const onOwnMap = (each: NearPlayer): NearPlayer => ({ ...each, ...corrected(each.player, each) });
-  const isNearOutdated = hasAnyLeft(plots, look.near) && isRevised(entry.here, 'kept-moves');
+  const isNearOutdated = hasAnyLeft(plots, look.near);
   if (!isNearOutdated && !look.located?.some((each) => corrected(each.player, each))) return placed;
   const near = look.near.map((each) => (isNearOutdated && each !== look.comer ? onOwnMap(each) : each));
   return { ...placed, look: { ...look, near, located: look.located?.map(onOwnMap) } };
@@ -269,11 +259,6 @@ function playerOf({ zoned }: Plots, player: number, method: string): number {
   zoned?.guard?.touches(player);
   reach.touches(player);
   return player;
-}
-
-function mustHaveAction({ maps }: Plots, method: string): void {
-  if (!supports(maps, 'action'))
-    throw new InvalidInputError(`${method}() needs API level 4: write apiLevel: 4 in the options of world()`);
 }
 
 function mustBeSpan(ms: number, option: string, min: number): void {

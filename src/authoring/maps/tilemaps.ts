@@ -46,15 +46,15 @@ export interface TilemapsOptions<Name extends string = string, Instanced extends
   readonly start: Name;
   /** The maps that exist only as instances, which `maps.open` makes. Each needs a `spawn` object. */
   readonly instanced?: readonly Instanced[];
-  /** Spreads a map's players over copies of this size, as in `{ town: 25 }`. It needs API level 4. */
+  /** Spreads a map's players over copies of this size, as in `{ town: 25 }`. */
   readonly channels?: { readonly [Each in Name]?: number };
-  /** Lets the world have several realms, each with its own copy of these maps. It needs API level 4. */
+  /** Lets the world have several realms, each with its own copy of these maps. */
   readonly realms?: boolean;
-  /** Lists maps that stay in one zone, as in `[['inn', 'cellar']]`, so one rule may use them all. It needs API level 4. */
+  /** Lists maps that stay in one zone, as in `[['inn', 'cellar']]`, so one rule may use them all. */
   readonly together?: readonly (readonly Name[])[];
   /** Says what blocks in map files, as in `'Collision'` or `{ property: 'collides' }`. By default, layers' names do. */
   readonly blocks?: BlocksOption;
-  /** Adds thin walls, fences and one-way edges, by map. It needs API level 4. */
+  /** Adds thin walls, fences and one-way edges, by map. */
   readonly edges?: { readonly [Each in Name]?: readonly MapEdge[] };
   /** The tile on which players appear, by map. With this option, `spawn` objects mean something only to your rules. */
   readonly spawns?: { readonly [Each in Name]?: Point };
@@ -62,7 +62,7 @@ export interface TilemapsOptions<Name extends string = string, Instanced extends
   readonly metresPerTile?: number;
   /** The players' top speed, up to 15 metres per second. The default is 5. */
   readonly speed?: number;
-  /** Gives rules `maps.allowDash`, and checks speed so strictly that a faked dash fails. It needs API level 4. */
+  /** Gives rules `maps.allowDash`, and checks speed so strictly that a faked dash fails. */
   readonly dashes?: boolean;
   /** The former names of renamed maps, as in `{ woods: 'forest' }`. Such a map keeps its rows and its players. */
   readonly formerly?: { readonly [Each in Name]?: string };
@@ -130,7 +130,6 @@ export function tilemaps<Name extends string, const Instanced extends NoInfer<Na
       channels: checkedChannels({ blueprints: new Map(blueprints), together }, options.channels),
       ...(options.dashes === true && { hasDashes: true }),
       ...(checkedRealms(options.realms) && { hasRealms: true }),
-      usesEdges: blocks?.edges !== undefined || 'edges' in options,
       doubt: reports.find(({ doubt }) => doubt !== undefined)?.doubt,
     },
     open: (state, call) => mapsApi(state as Plots, call as Call) as Maps<Name, Instanced>,

@@ -2,8 +2,8 @@
 //
 // In a world with maps, every regional feature needs `$plots`, whether it lists the maps or not. Its `move` writes
 // stays, and its things vanish with their instance.
-import { supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
+import { refuseNewCode } from '../../base/former-code.ts';
 import type { DoorColumn } from '../../wire/space/map-calls.ts';
 import type { Atlas } from '../../world/terrain/atlas.ts';
 import { plotIndexes } from '../../world/terrain/placed-rows.ts';
@@ -33,22 +33,9 @@ export function worldMapsOf(features: Readonly<Record<string, SomeFeature>>): Wo
   const hearers = entries.filter(([, feature]) => feature['~plan'].opened !== undefined).map(([name]) => name);
   const editions = [...atlas.blueprints.values()].map(({ name, isInstanced, edition }) => [name, isInstanced, edition]);
   const doorColumns = entries.flatMap(([name, { parts }]) => doorColumnsIn(name, parts));
-  const apiLevel = Math.max(...entries.map(([, feature]) => feature['~plan'].apiLevel));
-  if (atlas.together !== undefined && !supports({ apiLevel }, 'joined-maps'))
-    throw new InvalidInputError('the option together needs API level 4: write apiLevel: 4 in the options of world()');
-  if (atlas.channels !== undefined && !supports({ apiLevel }, 'channels'))
-    throw new InvalidInputError('the option channels needs API level 4: write apiLevel: 4 in the options of world()');
-  if (atlas.hasRealms === true && !supports({ apiLevel }, 'realms'))
-    throw new InvalidInputError('the option realms needs API level 4: write apiLevel: 4 in the options of world()');
-  if (atlas.hasDashes === true && !supports({ apiLevel }, 'action'))
-    throw new InvalidInputError('the option dashes needs API level 4: write apiLevel: 4 in the options of world()');
-  if (atlas.doubt !== undefined && supports({ apiLevel }, 'certain-walls')) throw new InvalidInputError(atlas.doubt);
-  if (atlas.usesEdges === true && !supports({ apiLevel }, 'tile-edges'))
-    throw new InvalidInputError(
-      'thin walls, fences and one-way tiles need API level 4: write apiLevel: 4 in the options of world()',
-    );
+  if (atlas.doubt !== undefined) refuseNewCode(atlas.doubt);
   const digest = digestOf([editions, atlas.start, hearers, ...(atlas.channels?.keys() ?? [])]);
-  return { atlas, layers, doorColumns, apiLevel, digest };
+  return { atlas, layers, doorColumns, digest };
 }
 
 export function atlasesIn(parts: SomeParts): readonly Atlas[] {

@@ -2,8 +2,8 @@
 //
 // `merged-table.ts` and `merging-feature.ts` call it. The store takes texts and numbers from 0 up as keys. Other values
 // lie there as JSON, and the column's type says which is meant.
-import { supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
+import { refuseNewCode } from '../../base/former-code.ts';
 import { type Key, TEXT_LENGTH_MAX } from '../../protocols/crdt/scalars.ts';
 import type { ColumnFacts, Columns } from '../../wire/columns.ts';
 import { type Form, formOf, innerForms } from '../../wire/schema.ts';
@@ -42,16 +42,11 @@ export function mustFitStore(stored: unknown, path: string): void {
   );
 }
 
-/**
- * Throws `InvalidInputError` for a column that allows values which copies can't merge. `table`: `feature.table`.
- * Without `strict-tables`, only a counter's default is refused, because every read would ignore it.
- */
-export function mustBeMergeable(table: string, columns: Columns, apiLevel: number): void {
+/** Refuses a column that allows values which copies can't merge. `table` is `feature.table`. */
+export function mustBeMergeable(table: string, columns: Columns): void {
   for (const [name, { '~column': facts }] of Object.entries(columns)) {
     const fault = faultOf(facts);
-    if (fault === undefined) continue;
-    const isMisread = facts.traits.includes('counter') && (facts.initial ?? 0) !== 0;
-    if (isMisread || supports({ apiLevel }, 'strict-tables')) throw new InvalidInputError(`${table}.${name} ${fault}`);
+    if (fault !== undefined) refuseNewCode(`${table}.${name} ${fault}`);
   }
 }
 

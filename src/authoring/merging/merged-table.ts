@@ -2,7 +2,6 @@
 //
 // A counter adds up, a set keeps what was added, any other column keeps the last write. A row is a struct under its key
 // (`protocols/crdt`). Where there are counters no row can be removed: a count from another copy would bring it back.
-import { supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { addReadSteps, addSteps, STEPS_OF } from '../../base/step-budget.ts';
 import { mustFitStore, storedKey, valueOfKey } from './merged-columns.ts';
@@ -44,7 +43,6 @@ export interface Changer {
 interface MergedTableOptions extends Pick<Table, 'columns' | 'found'> {
   readonly name: string;
   readonly rows: unknown;
-  readonly apiLevel: number;
   /** Missing in a query. */
   readonly changer?: Changer | undefined;
 }
@@ -65,12 +63,8 @@ export class MergedTable {
   readonly #found: Finding;
   readonly #keys: readonly string[];
   readonly #changer: Changer | undefined;
-  readonly #isCorrected: boolean;
-  readonly #apiLevel: number;
 
   constructor(o: MergedTableOptions) {
-    this.#isCorrected = supports(o, 'corrected-tables');
-    this.#apiLevel = o.apiLevel;
     this.#name = o.name;
     this.#rows = o.rows as Rows;
     this.#columns = o.columns;
@@ -123,17 +117,16 @@ export class MergedTable {
     return this.newest();
   }
 
-  /** Code of the first API level has no `rank`. */
-  get rank(): (() => never) | undefined {
-    return this.#isCorrected ? () => this.#refuseRanking() : undefined;
+  rank(): never {
+    return this.#refuseRanking();
   }
 
-  get top(): (() => never) | undefined {
-    return this.rank;
+  top(): never {
+    return this.#refuseRanking();
   }
 
   range(column: string, o: RangeOptions = {}): readonly Row[] {
-    if (this.#isCorrected && needsRanking(o)) this.#refuseRanking();
+    if (needsRanking(o)) this.#refuseRanking();
     const { max = Infinity, descending = false } = o;
     const [from, below] = [this.#sought(column, o.from), this.#sought(column, o.below)];
     const found = this.#inOrder().filter((row) => {
@@ -169,8 +162,8 @@ export class MergedTable {
     for (const [name, value] of Object.entries(changes)) {
       if (value === undefined) continue;
       const column = this.#column(name);
-      if (this.#isCorrected && hasTrait(column, 'counter')) this.#mustKeepCounter(id, name, value);
-      else if (this.#isCorrected && hasTrait(column, 'set')) this.#replaceMembers(id, name, value as readonly Key[]);
+      if (hasTrait(column, 'counter')) this.#mustKeepCounter(id, name, value);
+      else if (hasTrait(column, 'set')) this.#replaceMembers(id, name, value as readonly Key[]);
       else this.#write(id, name, value);
     }
     return this.#rowAt(id);
@@ -179,9 +172,9 @@ export class MergedTable {
   add(key: unknown, more: Row): Row {
     const id = this.#idOf(key);
     const { replica } = this.#changing();
-    if (this.#isCorrected && !this.#rows.has(id)) this.#beginSets(id);
+    if (!this.#rows.has(id)) this.#beginSets(id);
     for (const [name, value] of Object.entries(more)) {
-      if (this.#isCorrected && value === undefined) continue;
+      if (value === undefined) continue;
       const column = this.#column(name);
       if (hasTrait(column, 'counter')) (this.#field(id, name) as PNCounter).add(replica, value as number);
       else if (hasTrait(column, 'set')) this.#addMember(id, name, value);
@@ -196,7 +189,7 @@ export class MergedTable {
     if (!this.#rows.has(id))
       throw new InvalidInputError(`${this.#name} has no row ${String(id)}: look with get() first`);
     for (const [name, member] of Object.entries(members)) {
-      if (member !== undefined) (this.#field(id, name) as ORSet).remove(replica, this.#stored(member));
+      if (member !== undefined) (this.#field(id, name) as ORSet).remove(replica, storedKey(member));
     }
     return this.#rowAt(id);
   }
@@ -272,13 +265,9 @@ export class MergedTable {
     return this.#rows.at(id).at(name);
   }
 
-  #stored(value: unknown): Key {
-    return this.#isCorrected ? storedKey(value) : (value as Key);
-  }
-
   /** Two copies that both set a counter would each add the difference. */
   #mustKeepCounter(id: Key, name: string, given: unknown): void {
-    if (!this.#isCorrected || given === undefined || given === (this.#field(id, name) as PNCounter).value) return;
+    if (given === undefined || given === (this.#field(id, name) as PNCounter).value) return;
     throw new InvalidInputError(
       `${this.#name}.${name} is a counter, and copies that change apart can't set it: leave it out, and use add()`,
     );
@@ -293,10 +282,10 @@ export class MergedTable {
   #addMember(id: Key, name: string, value: unknown): void {
     const { kept } = this.#column(name)['~column'];
     const [given] = kept.parse([value], `${this.#name}.${name}`) as readonly unknown[];
-    const member = this.#stored(given);
+    const member = storedKey(given);
     const set = this.#field(id, name) as ORSet;
     const form = formOf(kept);
-    if (this.#isCorrected && form.kind === 'list' && set.size >= form.max && !set.has(member)) {
+    if (form.kind === 'list' && set.size >= form.max && !set.has(member)) {
       throw new InvalidInputError(`${this.#name}.${name} has ${form.max} members, which is the most: remove one first`);
     }
     set.add(this.#changing().replica, member);
@@ -308,7 +297,7 @@ export class MergedTable {
       | readonly unknown[]
       | null;
     // An optional set stores `null` as no members.
-    const members = (values ?? []).map((value) => this.#stored(value));
+    const members = (values ?? []).map((value) => storedKey(value));
     const set = this.#field(id, name) as ORSet;
     for (const member of set.members()) if (!members.includes(member)) set.remove(replica, member);
     for (const member of members) if (!set.has(member)) set.add(replica, member);
@@ -364,7 +353,7 @@ export class MergedTable {
 
   /** No publish checks these rows. So a `t.int` may still have the fraction of a former `t.decimal`. */
   #wasDecimal({ '~column': { kept } }: AnyColumn, stored: string): boolean {
-    if (!supports({ apiLevel: this.#apiLevel }, 'decimals') || required(formOf(kept)).kind !== 'integer') return false;
+    if (required(formOf(kept)).kind !== 'integer') return false;
     return Number.isFinite(Number(stored)) && String(Number(stored)) === stored;
   }
 
@@ -375,7 +364,7 @@ export class MergedTable {
 
   #compare(a: Row, b: Row): number {
     for (const name of this.#keys) {
-      const hasNull = this.#isCorrected && (a[name] === null || b[name] === null);
+      const hasNull = a[name] === null || b[name] === null;
       const order = hasNull ? compared(compoundKey(a, [name]), compoundKey(b, [name])) : compared(a[name], b[name]);
       if (order !== 0) return order;
     }
@@ -388,7 +377,6 @@ export class MergedTable {
 
   /** Whether the key columns can't have these values, so that no row has them. */
   #isImpossible(key: unknown): boolean {
-    if (!this.#isCorrected) return false;
     const row = this.#keyRow(key);
     // A key without all its columns is a mistake, which `#idOf` names.
     if (this.#keys.some((name) => row[name] === undefined)) return false;
@@ -402,8 +390,8 @@ export class MergedTable {
       this.#column(name)['~column'].kept.parse(row[name], `${this.#name}.${name}`),
     );
     const [only] = values;
-    if (this.#isCorrected && values.length === 1 && only === null) throw nullKeyError(this.#name);
-    return values.length === 1 ? this.#stored(only) : JSON.stringify(values);
+    if (values.length === 1 && only === null) throw nullKeyError(this.#name);
+    return values.length === 1 ? storedKey(only) : JSON.stringify(values);
   }
 }
 

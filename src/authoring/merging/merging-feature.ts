@@ -1,8 +1,6 @@
 // A feature whose copies are changed apart, `convergent` or `tunable`, over the convergent types.
-import { supports } from '../../base/api-level.ts';
 import { type Decision, done, InvalidInputError, rejected } from '../../base/errors.ts';
 import { playerId } from '../../base/id.ts';
-import { Random } from '../../base/random.ts';
 import { type AnyKind, type Fields, type Struct, structOf } from '../../protocols/crdt/index.ts';
 import type { State } from '../../protocols/crdt/state.ts';
 import {
@@ -127,16 +125,15 @@ interface Kept {
 }
 
 /** A convergent type of the author's, or else a struct of merged tables. */
-function keptBy(feature: string, { parts, apiLevel, guarantee }: FeaturePlan): Kept {
+function keptBy(feature: string, { parts, guarantee }: FeaturePlan): Kept {
   const named = Object.entries(parts);
   const own = named.find((each): each is [string, Crdt<View>] => each[1].kind === 'crdt');
   const tables = named.filter((each): each is [string, Table] => each[1].kind === 'table');
-  for (const [part, table] of tables) mustAllowIndexes(`${feature}.${part}`, table, { guarantee, apiLevel });
+  for (const [part, table] of tables) mustAllowIndexes(`${feature}.${part}`, table, guarantee);
   if (own === undefined) {
-    if (supports({ apiLevel }, 'corrected-tables'))
-      for (const [part, { columns }] of tables) mustBeMergeable(`${feature}.${part}`, columns, apiLevel);
+    for (const [part, { columns }] of tables) mustBeMergeable(`${feature}.${part}`, columns);
     const type = structOf(Object.fromEntries(tables.map(([part, { columns }]) => [part, mergedType(columns)])));
-    const open: Kept['opened'] = (view, changer) => openTables(tables, view as Struct<Fields>, { apiLevel, changer });
+    const open: Kept['opened'] = (view, changer) => openTables(tables, view as Struct<Fields>, changer);
     return { type, opened: open, personal: personalTables(open) };
   }
   const [name, { type, personal = { rows: () => [], erase() {} } }] = own;
@@ -159,12 +156,12 @@ function personalTables(open: Kept['opened']): PersonalCopy<View> {
 function openTables(
   tables: readonly (readonly [string, Table])[],
   state: Struct<Fields>,
-  { apiLevel, changer }: { readonly apiLevel: number; readonly changer: Changer | undefined },
+  changer: Changer | undefined,
 ): Readonly<Record<string, unknown>> {
   return Object.fromEntries(
     tables.map(([name, { columns, found }]) => [
       name,
-      new MergedTable({ name, columns, found, rows: state.at(name), apiLevel, changer }),
+      new MergedTable({ name, columns, found, rows: state.at(name), changer }),
     ]),
   );
 }
@@ -181,7 +178,7 @@ function commandOf(place: OpenedFeature, call: string, run: Run): Command<View> 
     const given = { ...contextOf(place, view, context), player: context.player, ...sanctionsLentTo(context) };
     return answerOf(
       run,
-      decide(at, () => run(given, args), undefined, new EntryStandIn(at, place.plan, context)),
+      decide(at, () => run(given, args), undefined, new EntryStandIn(at, context)),
     );
   };
   return asDescribed(run, update('player', shapeOf(run), apply as never) as Command<View>);
@@ -191,28 +188,19 @@ function takerOf(place: OpenedFeature, { event: name, shape, run }: TakenRun): E
   const at = `${place.name} on ${name}`;
   return updateBy(shape as EventShape<unknown>, (view: View, value, context) => {
     const given = { ...contextOf(place, view, context), origin: context.origin };
-    decide(at, () => run(given, value), undefined, new EntryStandIn(at, place.plan, context));
+    decide(at, () => run(given, value), undefined, new EntryStandIn(at, context));
   });
 }
 
-function contextOf(
-  { name, plan, opened, pushes }: OpenedFeature,
-  view: View,
-  context: Omit<UpdateContext, 'player'>,
-): object {
+function contextOf({ opened, pushes }: OpenedFeature, view: View, context: Omit<UpdateContext, 'player'>): object {
   const { nowMs, order, replica, errand } = context;
-  let drawn: Random | undefined;
-  const random = (): Random => (drawn ??= new Random(`${name} ${replica} ${order} ${nowMs}`));
   return {
     replica,
     order,
     errand,
     ...opened(view, context),
     now: nowMs,
-    random: (supports(plan, 'sealed-code') ? context.chance : undefined) ?? {
-      int: (min: number, max: number) => random().integer(min, max),
-      pick: (items: readonly unknown[]) => random().pick(items),
-    },
+    random: context.chance,
     tell(to: number, push: string, value: unknown) {
       const sent = pushes(push);
       context.tell(playerId(to), sent.name, sent.valueOf(value));
@@ -220,7 +208,7 @@ function contextOf(
   };
 }
 
-function queryOf({ name, plan, opened }: OpenedFeature, call: string, run: Run): Query<View> {
+function queryOf({ name, opened }: OpenedFeature, call: string, run: Run): Query<View> {
   const read = (view: View, args: unknown, asked: QueryContext): Decision<unknown> =>
     decide(
       `${name}.${call}`,
@@ -230,7 +218,7 @@ function queryOf({ name, plan, opened }: OpenedFeature, call: string, run: Run):
           run({ ...opened(view), player: asked.player, now: asked.nowMs, ...sanctionsLentTo(asked) }, args),
         ),
       undefined,
-      readingStandIn(`${name}.${call}`, plan, { now: asked.nowMs }),
+      readingStandIn(`${name}.${call}`, { now: asked.nowMs }),
     ) as Decision<unknown>;
   return asDescribed(run, query('player', shapeOf(run), read as never) as Query<View>);
 }

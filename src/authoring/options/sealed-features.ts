@@ -22,9 +22,9 @@ export function withSealedPlans(features: Readonly<Record<string, SomeFeature>>)
 function sealedPlan(name: string, plan: FeaturePlan): FeaturePlan {
   const optionsOf = (rule: object, at: string): object =>
     sealedMethods(rule, {
-      costs: () => new EntryStandIn(`the cost of ${name}.${at}`, plan, {}),
-      spends: () => new EntryStandIn(`spends of ${name}.${at}`, plan, {}),
-      locates: ([context]) => readingStandIn(`${name}.${at}`, plan, Object(context)),
+      costs: () => new EntryStandIn(`the cost of ${name}.${at}`, {}),
+      spends: () => new EntryStandIn(`spends of ${name}.${at}`, {}),
+      locates: ([context]) => readingStandIn(`${name}.${at}`, Object(context)),
     });
   const command = (run: Run, call: string): Run => {
     const options = optionsOf(run, call);
@@ -34,7 +34,7 @@ function sealedPlan(name: string, plan: FeaturePlan): FeaturePlan {
     ...plan,
     commands: mapped(plan.commands, command),
     due: plan.due.map((rule) => ({ ...rule, ...optionsOf(rule, rule.at) })),
-    ...(plan.sight && { sight: plan.sight.map((run) => timeless(`${name} sight`, plan, run)) }),
+    ...(plan.sight && { sight: plan.sight.map((run) => timeless(`${name} sight`, run)) }),
   };
 }
 
@@ -42,9 +42,8 @@ export function sealedFeature(feature: Feature): Feature {
   if (!feature?.commands || !feature.queries || !isOwnFeature(feature)) return feature;
   const { name, commands, queries, events, migrate, promise } = feature;
   const isLogged = promise === 'linearizable' || promise === 'regional';
-  const drawing = (at: string, context?: unknown): StandIn =>
-    new EntryStandIn(`${name}.${at}`, { apiLevel: 4 }, Object(context));
-  const reading = (at: string, now?: number): StandIn => readingStandIn(`${name}.${at}`, { apiLevel: 4 }, { now });
+  const drawing = (at: string, context?: unknown): StandIn => new EntryStandIn(`${name}.${at}`, Object(context));
+  const reading = (at: string, now?: number): StandIn => readingStandIn(`${name}.${at}`, { now });
   const sealed = <Call extends object>(call: Call, methods: Record<string, StandInFor>): Call =>
     typeof call === 'object' && call !== null ? extended(call, sealedMethods(call, methods)) : call;
   const migrations = mapped(migrate ?? {}, () => () => reading('migrate', entryTimeMs()));

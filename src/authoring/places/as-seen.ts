@@ -1,7 +1,6 @@
 // Gives a command with `rewinds` the method `asSeen`: where its caller's screen showed a player or a thing.
 //
 // The primary writes those places into the entry (`services/space/past-screen.ts`), so all copies decide alike.
-import { supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { addSteps, STEPS_OF } from '../../base/step-budget.ts';
 import type { Place } from '../../wire/calls/calls.ts';
@@ -12,7 +11,6 @@ import type { NewState, StateExtension } from '../core/state-extension.ts';
 import { having } from '../core/table.ts';
 
 interface RewindingPlan {
-  readonly apiLevel: number;
   readonly commands: Readonly<Record<string, LookOptions & { readonly args?: object; readonly costs?: unknown }>>;
 }
 
@@ -23,7 +21,6 @@ export function refuseRewinds(name: string, plan: RewindingPlan): void {
     const refuse = (why: string): never => {
       throw new InvalidInputError(`${name}.${call} sets rewinds, ${why}`);
     };
-    if (!supports(plan, 'action')) refuse('which needs API level 4: write apiLevel: 4 in the options of world()');
     if (sees === undefined) refuse("but doesn't look around: add sees, as in { sees: 20, rewinds: 'seenAt' }");
     if (!Object.hasOwn(args, rewinds)) refuse(`but has no argument "${rewinds}": take { ${rewinds}: t.time }`);
     if (costs !== undefined) refuse('but waits for its costs: keep ammunition in a row of this feature');
@@ -33,7 +30,7 @@ export function refuseRewinds(name: string, plan: RewindingPlan): void {
 export const rewoundSight: StateExtension = {
   open(state) {
     const { feature, call, members } = state;
-    if (feature.plan.guarantee !== 'regional' || !supports(feature.plan, 'action')) return {};
+    if (feature.plan.guarantee !== 'regional') return {};
     members['asSeen'] = (target: number | string | null | undefined, key?: number | string): Place | undefined => {
       const { entry } = call;
       const past = entry.look?.past;

@@ -28,7 +28,7 @@ export interface CommandLooks<Context, Args, Sees> {
   readonly max?: number;
   /** Names up to 40 players for `placeOf`. It runs before the command, and can only read. */
   readonly locates?: (context: Omit<NoInfer<Context>, OfEntry>, args: Args) => Named;
-  /** Names the `t.time` argument in which the client passes `position.seenAt`, for `asSeen`. It needs API level 4. */
+  /** Names the `t.time` argument in which the client passes `position.seenAt`, for `asSeen`. */
   readonly rewinds?: keyof NoInfer<Args> & string;
 }
 

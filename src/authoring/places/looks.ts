@@ -2,8 +2,8 @@
 //
 // The region's primary runs `locates` before it makes the entry, and writes the places into it. So all copies decide alike.
 // `logged-calls.ts` uses this for commands, and `turns.ts` for the rules of rows.
-import { supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
+import { refuseNewCode } from '../../base/former-code.ts';
 import { LOCATED_MAX, NEAR_MAX, type SeenPast, WIDE_NEAR_MAX } from '../../wire/space/turns.ts';
 import type { Command } from '../../world/core/feature.ts';
 import type { WantedPlayers } from '../../world/hooks/looking.ts';
@@ -22,7 +22,6 @@ type Rules = Readonly<Record<string, LookOptions>>;
 
 /** The parts of a feature's plan that this file reads. */
 interface LookingPlan {
-  readonly apiLevel: number;
   readonly guarantee: string;
   readonly commands: Rules;
   readonly queries: Rules;
@@ -35,9 +34,8 @@ export function asksForPlayers({ sees, max, locates }: LookOptions): boolean {
   return sees !== undefined || max !== undefined || locates !== undefined;
 }
 
-/** Returns the options of `.at` or `.met` that count. Code of the first API level had only `sees`. */
-export function dueLooks({ apiLevel }: LookingPlan, { sees, max, locates }: LookOptions): LookOptions {
-  if (!supports({ apiLevel }, 'other-players')) return { sees };
+/** Returns the options of `.at` or `.met`. A rule that only locates players looks 0 metres far. */
+export function dueLooks({ sees, max, locates }: LookOptions): LookOptions {
   return { sees: sees ?? (locates === undefined ? undefined : 0), max, locates };
 }
 
@@ -46,24 +44,19 @@ export function refuseLooks(name: string, plan: LookingPlan): void {
   const asking = (rules: Rules = {}) => Object.entries(rules).filter(([, rule]) => asksForPlayers(rule));
   const commands = asking(plan.commands);
   refuseRewinds(name, plan);
-  if (!supports(plan, 'other-players')) return;
   const [misplaced] = [
     ...asking(plan.queries),
     ...asking(plan.requests),
     ...(plan.guarantee === 'regional' ? [] : commands),
   ];
   if (misplaced !== undefined)
-    throw new InvalidInputError(
-      `${name}.${misplaced[0]} asks where players stand: make it a command of a regional feature`,
-    );
+    refuseNewCode(`${name}.${misplaced[0]} asks where players stand: make it a command of a regional feature`);
   for (const [call, rule] of commands) {
     const { sees } = rule;
     if (sees !== undefined && plan.callers[call] !== 'player')
-      throw new InvalidInputError(`${name}.${call} has no player to look around: use locates in place of sees`);
+      refuseNewCode(`${name}.${call} has no player to look around: use locates in place of sees`);
     if (sees !== undefined && !(sees > 0 && sees <= LOOK_METRES_MAX))
-      throw new InvalidInputError(
-        `${name}.${call} sees ${sees} metres far: say more than 0, and ${LOOK_METRES_MAX} at most`,
-      );
+      refuseNewCode(`${name}.${call} sees ${sees} metres far: say more than 0, and ${LOOK_METRES_MAX} at most`);
     refuseOptions(`${name}.${call}`, rule);
   }
   for (const rule of plan.due) refuseOptions(`${name}.${rule.at}`, rule);
@@ -71,24 +64,20 @@ export function refuseLooks(name: string, plan: LookingPlan): void {
 
 function refuseOptions(at: string, { sees, max, locates }: LookOptions): void {
   if (locates !== undefined && typeof locates !== 'function')
-    throw new InvalidInputError(
-      `locates of ${at} must be a function that returns players: (context, args) => [args.target]`,
-    );
+    refuseNewCode(`locates of ${at} must be a function that returns players: (context, args) => [args.target]`);
   if (max === undefined) return;
-  if (!sees)
-    throw new InvalidInputError(`${at} sets max, but doesn't look around: add sees, as in { sees: 40, max: 256 }`);
+  if (!sees) refuseNewCode(`${at} sets max, but doesn't look around: add sees, as in { sees: 40, max: 256 }`);
   if (!Number.isInteger(max) || max < 1 || max > WIDE_NEAR_MAX)
-    throw new InvalidInputError(`${at} has a max of ${max} players: say a whole number from 1 to ${WIDE_NEAR_MAX}`);
+    refuseNewCode(`${at} has a max of ${max} players: say a whole number from 1 to ${WIDE_NEAR_MAX}`);
 }
 
 /** Returns the command with the look that its options ask for. `at` is its name. */
 export function lookingCommand<State extends { readonly reading: object; readonly call: Pick<Call, 'guard'> }>(
   at: string,
-  { apiLevel }: LookingPlan,
   rule: LookOptions,
   call: Command<State>,
 ): Command<State> {
-  if (!supports({ apiLevel }, 'other-players') || !asksForPlayers(rule)) return call;
+  if (!asksForPlayers(rule)) return call;
   const { rewinds } = rule;
   return {
     ...call,

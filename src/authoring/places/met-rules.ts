@@ -1,10 +1,10 @@
 // Checks the rules of `.met`, and lets the region's primary find their rows.
 //
 // `turns.ts` calls it. The rows come from the log's own tables, so players needn't see them.
-import { supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
+import { refuseNewCode } from '../../base/former-code.ts';
 import type { Spot } from '../../wire/spot.ts';
-import { CLOSE_METRES, type MetRow, type MetRows, type MetRule } from '../../world/hooks/looking.ts';
+import type { MetRow, MetRows, MetRule } from '../../world/hooks/looking.ts';
 import type { ResetRows } from '../../world/terrain/reset-rows.ts';
 import type { Table } from '../../world/tables/table.ts';
 import { type FeatureState, tableNamed } from '../core/feature-state.ts';
@@ -12,29 +12,23 @@ import { dueRules } from '../timers/due-work.ts';
 import type { Described } from '../core/described.ts';
 import { cellCountWithin, cellsWithin, NEAR } from '../core/near-rows.ts';
 import type { Row } from '../core/rows.ts';
-import { mustHaveOneKey, partWith, ShownParts } from './shown-parts.ts';
+import { mustHaveOneKey, partWith } from './shown-parts.ts';
 
 /** Clients report their ways to within 0.3 metres. */
 const MET_METRES_MIN = 0.5;
-const NEEDS_LEVEL = 'or write apiLevel: 3 in the options of world()';
 
 /** Returns the rules in the author's order. Throws `InvalidInputError` with a sentence for the author. */
 export function metRules(o: Described): readonly MetRule[] {
   const { name, plan } = o;
-  const namesPlayer = supports(plan, 'close-meetings');
   return [...dueRules(o)].flatMap(([id, { at, metres, sees = 0, table: of }]) => {
     if (metres === undefined) return [];
     const column = partWith(plan.parts, at, 'place');
-    const tooClose = `"${name}" is met within ${metres} metres`;
-    if (metres < MET_METRES_MIN) throw new InvalidInputError(`${tooClose}: say ${MET_METRES_MIN} or more`);
-    if (!namesPlayer && metres < CLOSE_METRES)
-      throw new InvalidInputError(`${tooClose}: say ${CLOSE_METRES} or more, ${NEEDS_LEVEL}`);
-    if (!namesPlayer && new ShownParts(name, plan.parts).columnsOf(of) === undefined)
-      throw new InvalidInputError(`rows of ${of} are met, but not seen: write .seen behind a column, ${NEEDS_LEVEL}`);
-    if (namesPlayer && !at.endsWith(`.${column}`))
-      throw new InvalidInputError(`players can't meet ${at}, because a row stands at its first place: name ${column}`);
+    if (metres < MET_METRES_MIN)
+      throw new InvalidInputError(`"${name}" is met within ${metres} metres: say ${MET_METRES_MIN} or more`);
+    if (!at.endsWith(`.${column}`))
+      refuseNewCode(`players can't meet ${at}, because a row stands at its first place: name ${column}`);
     mustHaveOneKey(plan.parts, at);
-    return [{ at: id, of, column, metres, sees, namesPlayer }];
+    return [{ at: id, of, column, metres, sees, namesPlayer: true }];
   });
 }
 

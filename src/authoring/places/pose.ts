@@ -1,7 +1,6 @@
 // The part that describes players' poses, such as their aim or animation.
 //
 // A pose travels from client to client, and no rule sees it. The feature only lends it a form, which gateways check.
-import { supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { type Columns, schemaOf, type ValueOf } from '../../wire/columns.ts';
 import { type Form, formOf, type Schema } from '../../wire/schema.ts';
@@ -47,12 +46,8 @@ export const poseKind: PartKind<Pose> = {
         `a pose has at most ${POSE_LENGTH_MAX} characters as JSON, and "${name}" can have ${longest(form)}: use fewer fields`,
       );
   },
-  extendPlan(feature, plan, features) {
+  extendPlan(_feature, plan, features) {
     if (posesIn(plan.parts).length === 0) return plan;
-    if (!supports(plan, 'nearby'))
-      throw new InvalidInputError(
-        `${feature} has a pose, which needs API level 4: write world({ … }, { apiLevel: 4 })`,
-      );
     if (Object.values(features).flatMap(({ parts }) => posesIn(parts)).length > 1)
       throw new InvalidInputError('a world has one pose: put all fields into one pose({ … })');
     return plan;

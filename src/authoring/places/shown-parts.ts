@@ -1,7 +1,6 @@
 // Which rows of a feature players in sight are shown, and which of their columns: `.seen` behind a column.
 //
 // `logged-feature.ts` reports each change of such a row, and all of them where a copy becomes primary.
-import { supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { type Form, formOf } from '../../wire/schema.ts';
 import type { Spot } from '../../wire/spot.ts';
@@ -12,7 +11,7 @@ import type { Table as Stored } from '../../world/tables/table.ts';
 import type { Audience } from '../../wire/space/audiences.ts';
 import { asksForPlayers } from './looks.ts';
 import { atlasesIn } from '../maps/world-maps.ts';
-import type { FeaturePlan, Run } from '../core/plan.ts';
+import type { FeaturePlan } from '../core/plan.ts';
 import { declaresPositions } from '../core/positions.ts';
 import type { Row } from '../core/rows.ts';
 import type { Reach } from '../core/sight.ts';
@@ -98,21 +97,13 @@ export function mustHaveOneKey(parts: SomeParts, at: string): void {
 
 /** Returns what a feature's rules can ask about places. */
 export function reachOf(plan: FeaturePlan): Reach {
-  const { parts, commands, guarantee, apiLevel } = plan;
+  const { parts, commands, guarantee } = plan;
   if (atlasesIn(parts).length > 0 || Object.values(parts).some((part) => kindOf(plan, part).seesPlaces?.(part)))
     return 'all';
-  if (guarantee !== 'regional' || !supports({ apiLevel }, 'nearness')) return 'none';
-  if (declaresPositions(parts) || Object.values(commands).some(asksForPlayers)) return 'caller';
-  if (supports({ apiLevel }, 'positions')) return 'undeclared';
-  return Object.values(commands).some((run) => mentionsPositions(run, parts)) ? 'caller' : 'none';
-}
-
-/** API level 2 searches a command's source. Don't change the search, or old entries replay differently. */
-function mentionsPositions(run: Run, parts: SomeParts): boolean {
-  const names = ['isNear', 'standsAt'].filter((name) => !Object.hasOwn(parts, name));
-  return String(run.written ?? run)
-    .split(/\W+/)
-    .some((word) => names.includes(word));
+  if (guarantee !== 'regional') return 'none';
+  return plan.needsPositions === true || declaresPositions(parts) || Object.values(commands).some(asksForPlayers)
+    ? 'caller'
+    : 'undeclared';
 }
 
 function keyIn(table: Stored, key: Parameters<Stored['factOf']>[0]): unknown {

@@ -2,7 +2,6 @@
 //
 // Their rows wait until the region's primary has looked: `services/space/turns.ts`. It then makes the command here, which runs
 // each rule with its look. A row whose time has passed meanwhile, or that is gone, is passed over.
-import { supports } from '../../base/api-level.ts';
 import { done, InvalidInputError, rejected } from '../../base/errors.ts';
 import { noted } from '../../base/rule-call.ts';
 import type { Shape } from '../../wire/calls/call-shape.ts';
@@ -18,7 +17,6 @@ import {
 } from '../../wire/space/turns.ts';
 import { type Command, command, type CommandContext } from '../../world/core/feature.ts';
 import type { LookingRules, WantedLook } from '../../world/hooks/looking.ts';
-import { isRevised } from '../../world/core/revision.ts';
 import type { Value } from '../../world/tables/slots.ts';
 import type { DueRow } from '../core/due-rows.ts';
 import type { FeatureState } from '../core/feature-state.ts';
@@ -57,8 +55,6 @@ function turnCommand(o: Described, shape: Shape<Turns, null, string>): Command<F
       const near = peopleAt(people, places);
       const due = rule && dueRow(state, rule, JSON.parse(key) as Value, context.nowMs);
       if (rule?.sees === undefined || due === undefined) continue;
-      // Release 0.2.0 knows only the first rule for a column.
-      if (names[place] !== rule.at && !isRevised(context.here, 'all-meetings')) continue;
       const work = rule.metres === undefined ? state.turns : UNTIMED;
       const located = named && peopleAt(people, named);
       const checked = withLocatesChecked(state, withPlayer(o, rule, near[0]), located, context.nowMs);
@@ -80,8 +76,9 @@ function peopleAt(people: Turns['people'], places: readonly number[]): readonly 
 
 /** The primary lists the player who has met a row first. */
 function withPlayer<Rule extends DueRun>({ plan }: Described, rule: Rule, first: NearPlayer | undefined): Rule {
-  if (rule.metres === undefined || !supports(plan, 'close-meetings')) return rule;
-  // The primary may have looked under the former code, which needed no player.
+  // No stock rule asks for the player.
+  if (rule.metres === undefined || plan.isStock === true) return rule;
+  // The primary may have looked under other code, which had no such rule.
   const run = (context: object, row: object): unknown => {
     if (first === undefined) return undefined;
     noted.player = first.player;
@@ -144,7 +141,7 @@ export function lookingRules(o: Described): LookingRules<FeatureState> | undefin
     met: metRules(o),
     rowsOf: metRows,
     lookMetres: Math.max(...looking.map(({ metres = 0, sees = 0 }) => Math.max(metres, sees))),
-    seesQuitters: supports(plan, 'sees-quitters'),
+    seesQuitters: true,
     ...(isWide(o) ? { wants: wantsOf(o) } : {}),
     nextMs: (state) => state.turns.nextMs,
     due(state, nowMs) {

@@ -1,9 +1,6 @@
 // Gives a player's query of a regional feature `isNear` and `standsAt`.
 //
 // `logged-calls.ts` uses it for plain queries, and `watched.ts` for live ones. See `world/space/query-place.ts`.
-import { supports } from '../../base/api-level.ts';
-import { InvalidInputError } from '../../base/errors.ts';
-import { addOutput } from '../../base/rule-output.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import type { QueryContext } from '../../world/core/feature.ts';
 import { PLACE_NEEDED } from '../../world/space/query-place.ts';
@@ -13,8 +10,6 @@ import type { FeaturePlan } from '../core/plan.ts';
 import { lacksPositions } from '../core/positions.ts';
 import { reachOf } from '../places/shown-parts.ts';
 import { type OwnSight, standsNear } from '../core/sight.ts';
-
-const NEEDS_LEVEL = 'in a query needs API level 4: write apiLevel: 4 in the options of world()';
 
 type Context = Record<string, unknown>;
 
@@ -29,33 +24,7 @@ export type QuerySight<State = { readonly call: Call }> = (
 /** Returns `undefined` unless this is a studio's regional feature. */
 export function querySight(plan: FeaturePlan): QuerySight | undefined {
   if (plan.guarantee !== 'regional' || plan.isStock === true) return undefined;
-  if (!supports(plan, 'placed-queries')) return withoutLevel();
   return reachOf(plan) === 'undeclared' ? withoutPositions : withPlace;
-}
-
-/** An older query may share a function with commands, and expect no `standsAt`. So reading it only warns, once. */
-function withoutLevel(): QuerySight {
-  let hasWarned = false;
-  const standsAt: PropertyDescriptor = {
-    configurable: true,
-    get(): undefined {
-      if (!hasWarned) addOutput(`standsAt ${NEEDS_LEVEL}`);
-      hasWarned = true;
-      return undefined;
-    },
-    set(value: unknown) {
-      Object.defineProperty(this, 'standsAt', { value, writable: true, enumerable: true });
-    },
-  };
-  return (_state, _asked, context, run) => {
-    if (!('isNear' in context)) context['isNear'] = lacksLevel;
-    add(context, 'standsAt', standsAt);
-    return run();
-  };
-}
-
-function lacksLevel(): never {
-  throw new InvalidInputError(`isNear ${NEEDS_LEVEL}`);
 }
 
 const withoutPositions: QuerySight = (_state, _asked, context, run) => {

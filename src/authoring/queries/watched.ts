@@ -27,7 +27,7 @@ type Context = Readonly<Record<string, unknown>>;
 
 export interface WatchedOptions<State> {
   readonly name: string;
-  readonly plan: Pick<FeaturePlan, 'apiLevel' | 'queries' | 'callers' | 'isStock' | 'maxAgesMs'>;
+  readonly plan: Pick<FeaturePlan, 'queries' | 'callers' | 'isStock' | 'maxAgesMs'>;
   /** What queries get of the state. */
   reading(state: State): Context;
   /** Describes each part of that. */
@@ -97,7 +97,7 @@ function lookAt<State>(
   noteCall(at, player, said, shape.args);
   const work = (): unknown => (isOutsider ? runForOutsider(run, noted, said) : run(noted, said));
   const seeing = sight === undefined ? work : () => sight(state, { ...context, player: playerId(player) }, noted, work);
-  const result = reach.run(() => answerOf(run, decide(at, seeing, undefined, readingStandIn(at, plan, noted))));
+  const result = reach.run(() => answerOf(run, decide(at, seeing, undefined, readingStandIn(at, noted))));
   // The result passes the schema of an answer, which leaves out undescribed fields and refuses too long a text.
   // Rows that come one by one may read on until then.
   const encode = plan.isStock === true ? encodeWith : encodeExactly;

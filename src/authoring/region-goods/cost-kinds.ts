@@ -19,7 +19,7 @@ interface Demand extends ItemStake {
   readonly picked?: readonly { readonly kind: string; readonly count: number }[];
 }
 
-/** Returns the JSON of a cost. Without demands for a kind, it's the same as at older API levels. */
+/** Returns the JSON of a cost. */
 export function demandOf(cost: Cost, index: CatalogueIndex, what: string): string {
   const { items = [] } = cost;
   const ofKind = items.flatMap((item) => (typeof item === 'object' ? [{ id: item.id, kind: item.kind }] : []));

@@ -15,7 +15,7 @@ export const costRefusals = [
 /** The reasons for which a player can't pay a command's cost. */
 export type CostRefusal = (typeof costRefusals)[number];
 
-/** From API level 4, any command of a feature with goods may get these refusals for its orders or its cost. */
+/** Any command of a feature with goods may get these refusals for its orders or its cost. */
 export const orderRefusals = [
   ...costRefusals,
   'wrong-kind',
@@ -30,16 +30,16 @@ export const orderRefusals = [
 export interface Cost {
   /** The amount of gold. */
   readonly gold?: number;
-  /** The IDs of the items. From API level 4, `{ id, kind }` refuses an item of another kind with `wrong-kind`. */
+  /** The IDs of the items. `{ id, kind }` refuses an item of another kind with `wrong-kind`. */
   readonly items?: readonly (number | { readonly id: number; readonly kind: string })[];
-  /** The amounts by kind, such as `{ wood: 5 }`. From API level 4, a kind may be one of numbered items. */
+  /** The amounts by kind, such as `{ wood: 5 }`. A kind may be one of numbered items. */
   readonly stacks?: StackCounts | Stacks | undefined;
 }
 
 export interface Costing<Args, Paid> {
   /**
-   * Returns what a regional command costs, or `{}` if it's free. The player pays only if the rule succeeds. From API
-   * level 4, `undefined` is an error, because a price list may lack an entry.
+   * Returns what a regional command costs, or `{}` if it's free. The player pays only if the rule succeeds.
+   * `undefined` is an error, because a price list may lack an entry.
    */
   readonly costs?: (args: Args) => Paid;
 }

@@ -4,8 +4,7 @@
 // 1. The rule runs once, and only while its cost is reserved. The same entry orders the payment or the refund.
 // 2. Only the region ends a reservation. It remembers its verdict until the economy has confirmed it.
 // 3. So a reservation that the region doesn't know has paid for nothing, and is refunded.
-// 4. From API level 4, a rule's orders take its payment along. Their outcome then ends the reservation and the command.
-import { supports } from '../../base/api-level.ts';
+// 4. A rule's orders take its payment along. Their outcome then ends the reservation and the command.
 import { octetsOf, octetText } from '../../base/bytes.ts';
 import { type Decision, InvalidInputError, rejected } from '../../base/errors.ts';
 import { playerId } from '../../base/id.ts';
@@ -13,7 +12,6 @@ import { decodeReply, encodeReply } from '../../wire/calls/command.ts';
 import {
   type Caller,
   type Carried,
-  GOODS_BYTES_MAX,
   ORDERS,
   type Refusal,
   reserve,
@@ -29,7 +27,6 @@ import { nestedContext, nestedContextOf } from '../../world/core/nested-context.
 import { replyOf, sendable } from '../../world/core/replies.ts';
 import { hasSpareRoom } from '../../world/visits/spare-room.ts';
 import { zoneHooksOf } from '../../world/division/zone-guard.ts';
-import { fittingJson } from '../core/answer.ts';
 import type { Entry, RuleOptions } from '../core/entry.ts';
 import type { FeatureState } from '../core/feature-state.ts';
 import type { Run } from '../core/plan.ts';
@@ -46,12 +43,11 @@ import {
   sendToEconomy,
   type WithOrders,
 } from './orders-state.ts';
-import { callerOf, checkedStake } from './rule-orders.ts';
+import { callerOf } from './rule-orders.ts';
 import { movesOf } from '../../world/core/entry-moves.ts';
 import { lookAfter } from '../core/sight.ts';
 import type { CatalogueIndex } from '../../wire/economy/item-catalogue.ts';
 import type { RunningFeature } from '../../world/core/running-features.ts';
-import type { ItemStake } from '../goods/item-holdings.ts';
 import { demandOf } from './cost-kinds.ts';
 import type { Payment } from './order-types.ts';
 import { mustBeStake } from '../goods/goods-arguments.ts';
@@ -68,7 +64,6 @@ interface Costly extends Command<FeatureState> {
   readonly paid?: {
     /** It changes if a publish changes the command's arguments. */
     readonly form: number;
-    readonly joins: boolean;
     stakeOf(args: unknown): string;
     readonly apply: Command<FeatureState>['apply'];
   };
@@ -94,20 +89,20 @@ export function withCost(
     Pick<Costly, 'apply'> & { readonly options: RuleOptions; readonly index: CatalogueIndex },
 ): Costly {
   const form = describedVersion(JSON.stringify(formOf(command.args)));
-  const [joins, what] = [supports(options.author, 'joined-orders'), `the cost of ${options.at} has`];
+  const what = `the cost of ${options.at} has`;
   const stakeOf = (args: unknown): string => {
     const given = decide(options.at, costs, args);
-    if ((given ?? null) === null && supports(options.author, 'checked-goods'))
+    if ((given ?? null) === null)
       throw new InvalidInputError(`the cost of ${options.at} is ${String(given)}: ${NO_COST}`);
-    const cost: Cost = given ?? {};
+    const cost = given as Cost;
     mustBeStake(cost, options.author, index);
-    return joins ? demandOf(cost, index, what) : fittingJson(checkedStake(cost as ItemStake), what, GOODS_BYTES_MAX);
+    return demandOf(cost, index, what);
   };
   const applyFree = awaitingOrders(apply, options);
   return {
     ...command,
     ...(options.answered && { refusals: [...new Set([...command.refusals, ...costRefusals])] }),
-    paid: { form, joins, stakeOf, apply },
+    paid: { form, stakeOf, apply },
     apply(state, args, context) {
       const [bytes, stake] = [encodeWith(command.args, args), stakeOf(args)];
       if (stake === FREE) return applyFree(state, args, context);
@@ -214,9 +209,6 @@ function runAndSettle({ costs }: OrdersState, open: OpenCost, context: EntryCont
   const { id, by } = open;
   const within = nestedContextOf(context);
   const takeBack = within.mark();
-  const joins = commandNamed(by.call, context)?.call.paid?.joins === true;
-  // The payment goes ahead of single orders, so that they find room in the player's bag.
-  if (!joins) answerEconomy(settle, { id, by, isPaid: true }, context);
   let verdict: Verdict;
   try {
     verdict = runPaid(open, context);
@@ -227,7 +219,7 @@ function runAndSettle({ costs }: OrdersState, open: OpenCost, context: EntryCont
   if (verdict.stage === 'refunded') {
     takeBack();
     answerEconomy(settle, { id, by, isPaid: false }, context);
-  } else if (joins && verdict.stage === 'paid') answerEconomy(settle, { id, by, isPaid: true }, context);
+  } else if (verdict.stage === 'paid') answerEconomy(settle, { id, by, isPaid: true }, context);
   costs.update(id, {
     ...verdict,
     dueMs: context.nowMs + (verdict.stage === 'ordered' ? ORDERED_MS_MAX : SETTLE_AGAIN_MS),
@@ -285,17 +277,8 @@ export function namesIn(call: string): { readonly feature: string; readonly comm
   return { feature: call.slice(0, dot), command: call.slice(dot + 1) };
 }
 
-/** Runs the rule of a command with costs. Below API level 4 it must answer by itself, because a refusal refunds nothing. */
-export function runCostly({ call }: FeatureState, run: Run, context: object, args: unknown): unknown {
-  const result = run(withoutAsk(context), args);
-  if (call.orders?.has(result) !== true || supports(call.author, 'joined-orders')) return result;
-  throw new InvalidInputError(
-    "a command with costs can't return an order, because the player would pay for a refusal: write { apiLevel: 4 } in world()",
-  );
-}
-
-/** A part with the name `ask` keeps it. */
-function withoutAsk(context: object): object {
+/** Returns the context for a command with costs. A part with the name `ask` keeps it. */
+export function withoutAsk(context: object): object {
   return Object.hasOwn(context, 'ask') ? context : Object.assign(context, { ask: refuseAsking });
 }
 

@@ -3,7 +3,7 @@
 // `take(…) ?? give(…)` compiles, but an order is never `undefined`, so the player would pay for nothing. This reads
 // each rule's own source, so it refuses the file before a player meets the mistake. It doesn't follow calls into other
 // functions. There, `base/untestable.ts` throws when the line runs.
-import { InvalidInputError } from '../../base/errors.ts';
+import { refuseNewCode } from '../../base/former-code.ts';
 import { ORDERS } from '../../wire/economy/orders.ts';
 import { rulesIn } from '../core/declared-steps.ts';
 import type { FeaturePlan } from '../core/plan.ts';
@@ -23,7 +23,6 @@ export const NO_REFUSAL =
   'In a region, these methods return an order, and never a refusal. ' +
   'Write each order as a statement of its own: the economy does all of them, or none';
 
-/** Throws `InvalidInputError`. */
 export function refuseEconomyHabits(name: string, plan: FeaturePlan): void {
   for (const rule of rulesIn(plan)) {
     const source = String(rule.written ?? rule).replaceAll(COMMENT_OR_TEXT, ' ');
@@ -34,9 +33,9 @@ export function refuseEconomyHabits(name: string, plan: FeaturePlan): void {
         `a rule of "${name}" has ${partName}.${method}(…)`,
         INSTEAD[method.replace(/\..*/, '')],
       ];
-      if (instead !== undefined) throw new InvalidInputError(`${found}, which a region lacks: write ${instead}`);
+      if (instead !== undefined) refuseNewCode(`${found}, which a region lacks: write ${instead}`);
       if (afterCalls(source.slice(index + call.length)).startsWith('??'))
-        throw new InvalidInputError(`${found} ?? …, whose right side would never run. ${NO_REFUSAL}`);
+        refuseNewCode(`${found} ?? …, whose right side would never run. ${NO_REFUSAL}`);
     }
   }
 }

@@ -1,6 +1,6 @@
 // Counts and ends the bags of one region or zone, because its realm is merged into another.
 //
-// `orders-feature.ts` has these calls from API level 4 on. A row ends as it does with its instance, so the end of the
+// `orders-feature.ts` has these calls. A row ends as it does with its instance, so the end of the
 // entry reports the heirs (`copied-bags.ts`).
 // Invariant: a merged realm keeps no goods. A `.left` rule or a late event may fill a new bag there, which then ends too.
 import { done } from '../../base/errors.ts';

@@ -1,6 +1,6 @@
 // Sends the orders and the cost of one rule, so that the economy does all of them or none.
 //
-// `rule-orders.ts` calls it from API level 4. Source: `docs/internals/goods.md`.
+// `rule-orders.ts` calls it. Source: `docs/internals/goods.md`.
 // 1. The region checks orders between bags itself. Their refusal undoes the rule, with its rows.
 // 2. Only the economy can check a player's goods. So a command with such an order changes no row, or has a report.
 // 3. No report can undo an order that stands alone. So a command with one has only joined orders that the region checks.

@@ -11,15 +11,15 @@ import type { CostRefusal } from './cost-types.ts';
 export type OrderRefusal = Exclude<MoveRefusal, Restriction> | 'no-such-bag';
 
 /**
- * The economy decides an order after the rule has succeeded. From API level 4, it does all orders of a rule or none,
- * and a command's player gets their refusal. Below that level, the command must return the order for that.
+ * The economy decides an order after the rule has succeeded. It does all orders of a rule or none,
+ * and a command's player gets their refusal.
  */
 export interface Order<Reason extends string = OrderRefusal> {
   /** Only the compiler knows this field. The outcome doesn't exist yet while your rule runs. */
   readonly '~asked': void | (Reason extends string ? Rejection<Reason> : never);
   /** Passes the outcome and these values to the feature's rule `.reported(name, …)`. Returns the same order. */
   reportTo(name: string, values?: object): Order<Reason>;
-  /** Lets the economy decide this order by itself, after the rule's others. Nobody waits for it. It needs API level 4. */
+  /** Lets the economy decide this order by itself, after the rule's others. Nobody waits for it. */
   alone(): Order<Reason>;
 }
 
@@ -28,7 +28,7 @@ type GiveOptions<P> = Parameters<ItemHoldings<P>['give']>[2];
 /** The methods of `holdings.with()` in a regional feature. Queries can use only `of`, `item` and `kind`. */
 export interface RegionGoods<P = Props, Slot extends string = string> extends Pick<ItemHoldings, 'kind'> {
   /**
-   * Returns the region's copy of a bag's goods, or `undefined` if no row here has the bag. From API level 4, it counts
+   * Returns the region's copy of a bag's goods, or `undefined` if no row here has the bag. It counts
    * the orders under way. Arriving goods that depend on a player count once the economy has moved them.
    */
   of(bag: Bag): ReturnType<ItemHoldings<P, Slot>['of']>;
@@ -36,9 +36,9 @@ export interface RegionGoods<P = Props, Slot extends string = string> extends Pi
   item(bag: Bag, item: number): OwnedItem<P, Slot> | undefined;
   /** Returns whether a bag holds nothing and has no open order. A rule can then delete its row. */
   isEmpty(bag: Bag): boolean;
-  /** Returns whether a bag has room for these goods, whatever becomes of its open orders. It needs API level 4. */
+  /** Returns whether a bag has room for these goods, whatever becomes of its open orders. */
   fits(bag: Bag, kind: string, options?: { readonly count?: number }): boolean;
-  /** Orders new gold for a player or a bag. It needs API level 4. */
+  /** Orders new gold for a player or a bag. */
   earn(owner: Owner, gold: number): Order<'not-open' | 'too-much-gold' | 'no-such-bag'>;
   /** Orders a move between players and bags. The economy moves all of these goods, or none. */
   move(from: Owner, to: Owner, stake: ItemStake | 'all', options?: MoveOptions): Order;

@@ -46,7 +46,7 @@ const wentBack = shape(nothing, object({ asked: integer(0, 0), unasked: integer(
 export function ordersFeature(
   rules: readonly ReportRule[],
   alerts: OrderAlerts,
-  ending?: EndingCalls,
+  ending: EndingCalls,
 ): Feature<OrdersState> {
   return vouched<Feature<OrdersState> & HasOrderAlerts>({
     ...withLaterTables(
@@ -61,19 +61,19 @@ export function ordersFeature(
     zoning: new TableZoning([playerTable(costsPlan.name, costsPlan)]),
     tables: ({ whole }) => whole.tables,
     commands: {
-      ...ending?.commands,
+      ...ending.commands,
       wentBack: command('service', wentBack, (state: OrdersState, _none, { nowMs }) => {
         state.doubts.put({ id: 0, beforeMs: nowMs + 1 });
         doubtOrdered(state);
         return done({ asked: 0, unasked: 0 });
       }),
     },
-    queries: { ...ending?.queries },
+    queries: { ...ending.queries },
     events: [
       taker(contentsSent, (state: OrdersState, piece, context) => {
         state.zoned.follow(context);
         state.store(piece);
-        if (ending !== undefined && isMerged(context.here)) state.ending.put({ id: 0 });
+        if (isMerged(context.here)) state.ending.put({ id: 0 });
       }),
       taker(withNoteMarks(decided, rules), (state: OrdersState, outcome, context) =>
         takeOutcome(state, outcome, rules, context),
@@ -88,7 +88,7 @@ export function ordersFeature(
     // oxlint-disable-next-line eslint/max-params -- logs hand the context to those that name it
     advance(state, _nowMs, _tell, _here, context) {
       if (context === undefined) return;
-      if (state.ending.size > 0 && !ending?.endSome(state, context.here)) state.ending.delete(0);
+      if (state.ending.size > 0 && !ending.endSome(state, context.here)) state.ending.delete(0);
       checkCopies(state);
       sendReviews(state, context);
       pursueCosts(state, context);

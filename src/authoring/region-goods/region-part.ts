@@ -137,22 +137,20 @@ function ordering(orders: RuleOrders, call: Call, index: CatalogueIndex): Omit<R
     take: (from, stake, { endOffers = false } = {}) =>
       orders.place({ kind: 'take', from, stake: checked(stake), endOffers }) as never,
     give(to, given, options = {}) {
-      const [count, { props }] = [countIn(options, call.author), options];
+      const [count, { props }] = [countIn(options), options];
       stackList([{ kind: given, count }]);
       index.pack(props ?? {});
-      if (orders.joins && index.isStack(given) && Object.keys(props ?? {}).length > 0)
+      if (index.isStack(given) && Object.keys(props ?? {}).length > 0)
         throw new InvalidInputError(`"${given}" stacks, so it has no properties: leave props out`);
       // The rule may change its own object later.
       return orders.place({ kind: 'give', to, given, options: { count, props: props && { ...props } } }) as never;
     },
     earn(to, gold) {
-      orders.mustJoin('earn() in a region');
       return orders.place({ kind: 'earn', to, gold: checkedStake({ gold: gold ?? NaN }).gold }) as never;
     },
     fits(bag, kind, options = {}) {
-      orders.mustJoin('fits() in a region');
       addReadSteps(STEPS_OF.read);
-      return orders.foresight().fits(checkedBag(bag), kind, countIn(options, call.author));
+      return orders.foresight().fits(checkedBag(bag), kind, countIn(options));
     },
   };
 }

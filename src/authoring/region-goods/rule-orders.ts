@@ -2,10 +2,9 @@
 //
 // `region-part.ts` gives one to the call of each feature that lists the goods.
 // 1. The rule's changes and its orders belong to one entry. So the log keeps both, or neither.
-// 2. From API level 4, `joined-orders.ts` sends them. Below it, the economy decides each order by itself.
+// 2. `joined-orders.ts` sends them, so the economy does all of them or none.
 // 3. A player gets an order's refusal only if the rule has changed nothing else, or hears of the refusal first.
-import { FIRST_LEVELS, supports } from '../../base/api-level.ts';
-import { type Decision, InvalidInputError, rejected } from '../../base/errors.ts';
+import { type Decision, InvalidInputError } from '../../base/errors.ts';
 import { addSteps, STEPS_OF } from '../../base/step-budget.ts';
 import { WHY_UNTESTABLE } from '../../base/untestable.ts';
 import { isBag } from '../../wire/economy/bags.ts';
@@ -15,7 +14,6 @@ import {
   GOODS_BYTES_MAX,
   NAME_CHARACTERS_MAX,
   NOTE_BYTES_MAX,
-  ordered,
   type SentOrder,
 } from '../../wire/economy/orders.ts';
 import { commandIn } from '../../world/ledger/booked.ts';
@@ -24,19 +22,18 @@ import type { Call, Entry, RuleOptions, SentAtEnd } from '../core/entry.ts';
 import type { ItemStake } from '../goods/item-holdings.ts';
 import { wholeStake } from '../goods/ledger-holdings.ts';
 import type { OrderedWork, Payment } from './order-types.ts';
-import { type OrdersState, sendToEconomy } from './orders-state.ts';
+import type { OrdersState } from './orders-state.ts';
 import { nestedContextOf } from '../../world/core/nested-context.ts';
 import type { CatalogueIndex } from '../../wire/economy/item-catalogue.ts';
 import { movesOf } from '../../world/core/entry-moves.ts';
 import { Foresight } from './foresight.ts';
 import { sendJoined } from './joined-orders.ts';
-import { bagsNamedBy, namesPlayer, ownersIn } from './order-work.ts';
+import { namesPlayer, ownersIn } from './order-work.ts';
 import { NO_REFUSAL } from './economy-habits.ts';
 
 /** A rule with more orders might never find room in the outbox. */
 const RULE_ORDERS_MAX = 1_024;
 
-const NEWER_LEVEL = `write { apiLevel: ${FIRST_LEVELS['joined-orders']} } in world()`;
 const TESTED_ORDER = { value: `this line uses an order as a condition. ${NO_REFUSAL}` } as const;
 
 /** The rule of a command with a cost runs in such an entry. */
@@ -86,24 +83,15 @@ export class RuleOrders implements SentAtEnd {
     return nestedContextOf(this.#call.entry).changed() !== this.#changedBefore;
   }
 
-  get joins(): boolean {
-    return supports(this.#call.author, 'joined-orders');
-  }
-
-  mustJoin(method: string): void {
-    if (!this.joins) throw new InvalidInputError(`${method} needs a newer API level: ${NEWER_LEVEL}`);
-  }
-
   mustAllowRequest(): void {
-    if (!this.joins || this.#placed.values().every(({ isAlone }) => isAlone)) return;
+    if (this.#placed.values().every(({ isAlone }) => isAlone)) return;
     throw new InvalidInputError(
       "a command can't both ask and order, because only one of them might happen: move the goods in the request, or order in .replied()",
     );
   }
 
-  mustBeReason(reason: unknown, { at, author }: RuleOptions): void {
-    if (this.has(reason) && supports(author, 'checked-goods'))
-      throw new InvalidInputError(`${at} passes an order to reject(). ${NO_REFUSAL}`);
+  mustBeReason(reason: unknown, { at }: RuleOptions): void {
+    if (this.has(reason)) throw new InvalidInputError(`${at} passes an order to reject(). ${NO_REFUSAL}`);
   }
 
   /** Returns the bags as the rule's orders so far will leave them. */
@@ -127,15 +115,12 @@ export class RuleOrders implements SentAtEnd {
       return order;
     };
     const alone = (): object => {
-      this.mustJoin('alone()');
       placed.isAlone = true;
       return order;
     };
     const order: object = Object.defineProperties({}, { reportTo: { value: reportTo }, alone: { value: alone } });
-    if (this.joins) {
-      Object.defineProperty(order, WHY_UNTESTABLE, TESTED_ORDER);
-      this.#unplayed.push(placed);
-    }
+    Object.defineProperty(order, WHY_UNTESTABLE, TESTED_ORDER);
+    this.#unplayed.push(placed);
     this.#placed.set(order, placed);
     return order;
   }
@@ -146,10 +131,6 @@ export class RuleOrders implements SentAtEnd {
 
   send(result: unknown, options: RuleOptions): Decision<never> | undefined {
     if (this.#placed.size === 0) return undefined;
-    return this.joins ? this.#sendJoined(result, options) : this.#sendSingly(result, options);
-  }
-
-  #sendJoined(result: unknown, options: RuleOptions): Decision<never> | undefined {
     const [state, call] = [this.#state, this.#call];
     const [by, { payment }] = [callerOf(call.entry, options), call.entry as PaidEntry];
     if (by.player > 0 && this.#placed.get(result)?.isAlone === true)
@@ -163,62 +144,6 @@ export class RuleOrders implements SentAtEnd {
     this.isAwaited = isAwaited;
     const hasChanges = this.#hasChangedRows || this.#moved !== this.#movedBefore || all.some(({ isAlone }) => isAlone);
     return sendJoined({ state, index: this.#index, call, options, by, hasChanges, isAwaited, payment }, all);
-  }
-
-  #sendSingly(result: unknown, options: RuleOptions): Decision<never> | undefined {
-    const { entry } = this.#call;
-    const by = callerOf(entry, options);
-    if (options.hasCaller === true) this.#mustBeRefusable(result, by);
-    this.#warnOfRisk(options);
-    for (const [order, { work, json, report }] of this.#placed) {
-      const bags = bagsNamedBy(work);
-      const isEmptying = work.kind === 'take' && work.stake === 'all';
-      for (const bag of bags) {
-        if (this.#state.find(bag) === undefined) return rejected('no-such-bag', 'no row of this region has the bag');
-        this.#state.open(bag, isEmptying);
-      }
-      const isAwaited = order === result && by.player > 0;
-      const sent = {
-        by,
-        isAwaited,
-        report: reportOf(report, options),
-        bags,
-        isByStaff: !options.heedsOwners,
-        work: json,
-      };
-      this.isAwaited ||= isAwaited;
-      if (!sendToEconomy(ordered, sent, entry)) this.#call.isCrowded = true;
-    }
-    return undefined;
-  }
-
-  #warnOfRisk({ at, hasCaller }: RuleOptions): void {
-    const { alerts } = this.#state;
-    const isUnchecked = ({ work, report }: Placed): boolean =>
-      report === undefined && (namesPlayer(work) || ('stake' in work && work.stake !== 'all'));
-    if (this.#placed.size > 1 || (this.#call.entry as PaidEntry).payment !== undefined)
-      alerts.risky(
-        at,
-        `moves goods in several steps, and the economy may refuse only some. To join them, ${NEWER_LEVEL}`,
-      );
-    else if (hasCaller === true && this.#hasChangedRows && this.#placed.values().some(isUnchecked))
-      alerts.risky(at, `changes rows that stay if its order is refused. Add .reportTo(name), or ${NEWER_LEVEL}`);
-  }
-
-  /** Throws unless the economy's refusal of a returned order would be a true answer to the command. */
-  #mustBeRefusable(result: unknown, { call, player }: Caller): void {
-    const returned = this.#placed.get(result);
-    if (returned === undefined || returned.report !== undefined) return;
-    if (player === 0) {
-      throw new InvalidInputError(
-        `${call} returns an order, but only a player can wait for one: add .reportTo(name), or use a linearizable feature`,
-      );
-    }
-    if (this.#placed.size === 1 && !this.#hasChangedRows) return;
-    throw new InvalidInputError(
-      `${call} returns an order, whose refusal wouldn't undo the rule's other changes: ` +
-        'take a price with costs, or add .reportTo(name) and undo them in .reported(name, …)',
-    );
   }
 }
 
@@ -236,7 +161,7 @@ export function checkedStake(given: ItemStake): Required<ItemStake> {
   const { gold, items } = wholeStake({ gold: given.gold ?? 0, items: given.items ?? [] });
   if (!items.every(Number.isSafeInteger))
     throw new InvalidInputError(
-      'name items by their IDs, as in { items: [id] }. From API level 4, a cost can demand a kind: write { stacks: { key: 1 } }',
+      'name items by their IDs, as in { items: [id] }. A cost can demand a kind: write { stacks: { key: 1 } }',
     );
   return { gold, items: [...items], stacks: stackCounts(stackList(given.stacks)) };
 }

@@ -36,7 +36,6 @@ import { isIdle, vouched } from '../../world/core/idle-promise.ts';
 import { runningFeaturesOf } from '../../world/core/log-features.ts';
 import { nestedContextOf } from '../../world/core/nested-context.ts';
 import { ANSWERED_EVENTS_MAX } from '../../world/core/outboxes.ts';
-import { isRevised } from '../../world/core/revision.ts';
 import type { RunningFeature } from '../../world/core/running-features.ts';
 import { type Answer, answered } from '../../world/shards/events.ts';
 import { createTable, ofTables } from '../../world/tables/of-tables.ts';
@@ -136,7 +135,7 @@ export function repliesFeature(
       if (rule.request === request && rule.feature === asker?.feature.name)
         runReplied(rule, asker.state as FeatureState, { open, outcome, context });
     }
-    const reply = replyTo(open, forCaller(outcome, context), context);
+    const reply = replyTo(open, forCaller(outcome), context);
     const { session, number } = answer;
     answerCommand({ feature: REPLIES, player: open.player, session, number, reply }, context);
   };
@@ -205,13 +204,9 @@ function passOn(state: State, request: OpenRequest, answer: Reply, { here, emit 
     throw new InvalidInputError('the reply found no room on its way to another zone, because too many events wait');
 }
 
-function doubtOpenRequests(
-  { open, doubtful }: State,
-  _none: null,
-  { nowMs, here }: CommandContext,
-): Decision<number, never> {
+function doubtOpenRequests({ open, doubtful }: State, _none: null, { nowMs }: CommandContext): Decision<number, never> {
   // A passed request has its reply, and must still travel with its player.
-  const requests = [...open].filter(({ id }) => !id.startsWith(PASSED) || !isRevised(here, 'passed-replies'));
+  const requests = [...open].filter(({ id }) => !id.startsWith(PASSED));
   for (const request of requests) {
     open.delete(request.id);
     doubtful.put({ ...request, daysLeft: RESTORED_WAIT_DAYS, nextDayMs: nowMs + DAY_MS });
@@ -253,9 +248,9 @@ function outcomeOf({ reply: bytes, isUndone }: Reply): Decision<unknown> {
 }
 
 /** Clients take `TOO_BUSY` for a call that hasn't happened. But the asking command has run, and its changes stay. */
-function forCaller(outcome: Decision<unknown>, { here }: EventContext): Decision<unknown> {
+function forCaller(outcome: Decision<unknown>): Decision<unknown> {
   const isBusy = outcome.kind === 'rejected' && outcome.reason === TOO_BUSY;
-  return isBusy && isRevised(here, 'busy-requests') ? rejected('too-busy') : outcome;
+  return isBusy ? rejected('too-busy') : outcome;
 }
 
 /** If the rule throws, the log keeps the reply as a skipped event, and the request stays open until a retry. */

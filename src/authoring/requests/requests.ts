@@ -1,7 +1,6 @@
 // The requests of a world: which features answer them, and what arguments they take.
 //
 // `world.ts` makes one for a world that has requests. `ask.ts` and the two features that carry requests look them up here.
-import { supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Columns } from '../../wire/columns.ts';
 import { roundDecimals, storedDecimals } from '../../wire/decimals.ts';
@@ -102,8 +101,6 @@ export function readArgs({ call, args: schema }: KnownRequest, json: string): un
 
 /** Node runs world files without checking their types. */
 function refuseMisuse(name: string, { guarantee, '~plan': plan }: SomeFeature): void {
-  if (!supports(plan, 'requests'))
-    throw new InvalidInputError(`"${name}" uses requests, which older nodes can't run: upgrade all nodes first`);
   if (plan.requests !== undefined && guarantee !== 'linearizable')
     throw new InvalidInputError(`"${name}" is ${guarantee}: only a linearizable feature answers requests`);
   if (plan.replied !== undefined && guarantee !== 'regional')

@@ -1,7 +1,7 @@
 // Gives a studio's feature the command `$correct`, by which staff change or delete one row.
 //
 // It runs as a rule, so shards and zones bring it to its row, and timers, bags and mirrors follow.
-import { type Decision, InvalidInputError, rejected } from '../../base/errors.ts';
+import { type Decision, InvalidInputError } from '../../base/errors.ts';
 import { shortened } from '../../base/shortened.ts';
 import {
   CHANGED_SINCE,
@@ -12,7 +12,6 @@ import {
 } from '../../wire/staff/row-search.ts';
 import { type Correctable, SENTENCE_MAX } from '../../world/rows/corrections.ts';
 import { type Command, command, type CommandContext } from '../../world/core/feature.ts';
-import { isRevised } from '../../world/core/revision.ts';
 import { visibleRow } from '../../world/rows/row-filter.ts';
 import { type Fields, keysOf, type Plan } from '../../world/tables/plan.ts';
 import { type RuleOptions, runRule } from '../core/entry.ts';
@@ -24,8 +23,6 @@ export type CorrectionRules = Pick<Correctable, 'plans' | 'editFault'>;
 
 export function correctCommand(rules: CorrectionRules, options: RuleOptions): Command<FeatureState> {
   const apply = (state: FeatureState, edit: RowCorrection, context: CommandContext): Decision<unknown> => {
-    // Copies of 0.2.0 give this answer too.
-    if (!isRevised(context.here, 'row-corrections')) return rejected('unknown-call');
     const rows = state.parts[edit.table];
     if (!(rows instanceof WrittenRows)) return refusal(`there is no table ${edit.table}`);
     return runRule(state, context, options, () =>

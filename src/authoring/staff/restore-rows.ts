@@ -4,7 +4,7 @@
 // 1. A row changes only if it's still as the command has seen it.
 // 2. No goods move. A row keeps its bags, a returning row gets empty ones, and a row with a filled bag stays.
 // 3. In a divided region, only one log may add a given row. So no row exists twice.
-import { type Decision, done, rejected } from '../../base/errors.ts';
+import { type Decision, done } from '../../base/errors.ts';
 import { exactDecimals } from '../../wire/decimals.ts';
 import { counterOf } from '../../wire/economy/journeys.ts';
 import { formOf } from '../../wire/schema.ts';
@@ -22,7 +22,6 @@ import { type Command, command, type CommandContext, type Feature } from '../../
 import { runningFeaturesOf } from '../../world/core/log-features.ts';
 import type { LaidMap } from '../../world/maps/laid-map.ts';
 import { plotAt } from '../../world/terrain/plot-grid.ts';
-import { isRevised } from '../../world/core/revision.ts';
 import type { Table as Stored } from '../../world/tables/table.ts';
 import { birthLog, hasId } from '../../world/zones/birth-logs.ts';
 import { doubt, rowId } from '../../world/zones/pointers.ts';
@@ -44,8 +43,6 @@ export function restoreCommand(o: Described, rules: Rules, options: RuleOptions)
   // The command fetches players' rows. It doesn't follow things, because each may be in another zone.
   const staying = { ...options, staysHere: true } as const;
   const apply = (state: FeatureState, { table, rows }: RowsRestore, context: CommandContext): Decision<unknown> => {
-    // Copies of 0.2.0 give this answer too.
-    if (!isRevised(context.here, 'row-corrections')) return rejected('unknown-call');
     const features = runningFeaturesOf(context).map(({ feature }) => feature);
     const fault = rules.tableFault(table, features);
     if (fault !== undefined) return refusal(fault);

@@ -1,14 +1,12 @@
 // Runs the timers of a feature: the rules of `.at` for rows whose time has come.
 //
 // `due-rows.ts` finds those rows. Each timer runs as one rule of an entry.
-import { supports } from '../../base/api-level.ts';
-import { InvalidInputError } from '../../base/errors.ts';
+import { refuseNewCode } from '../../base/former-code.ts';
 import { StepLimitError } from '../../base/step-budget.ts';
 import { type ArgumentShape, noteCall } from '../../base/rule-call.ts';
 import { shapeOfPart } from '../core/argument-shapes.ts';
 import type { EntryContext } from '../../world/core/feature.ts';
 import { nestedContextOf } from '../../world/core/nested-context.ts';
-import { isRevised } from '../../world/core/revision.ts';
 import { rowId } from '../../world/zones/pointers.ts';
 import { keyText } from '../../world/partitions/table-zoning.ts';
 import { ABSENT_MS, attempt, zoneHooksOf } from '../../world/division/zone-guard.ts';
@@ -30,6 +28,7 @@ const APART_MS = 11_000;
 /** Runs the timers that are due. One that fails is postponed, and the others go on. */
 export function dueWork(o: Described): (state: FeatureState, entry: EntryContext) => void {
   const rules = dueRules(o);
+  refuseSecondTimers(o);
   return (state, entry) => {
     for (let count = duePerEntry(o); count > 0; count--) {
       const due = state.due.take(entry.nowMs);
@@ -38,6 +37,13 @@ export function dueWork(o: Described): (state: FeatureState, entry: EntryContext
       seeTo(state, entry, { due, rule, work: state.due });
     }
   };
+}
+
+function refuseSecondTimers({ name, plan: { due } }: Described): void {
+  for (const [index, { at, metres }] of due.entries()) {
+    if (metres === undefined && due.findIndex((each) => each.at === at) < index)
+      refuseNewCode(`"${name}" has two rules for ${at}, and only one can run: join them`);
+  }
 }
 
 export function duePerEntry({ plan }: Described): number {
@@ -58,17 +64,14 @@ interface DueTask {
 }
 
 /**
- * Names the rules by their columns. A further `.met` for a column gets a number, as in `guards.place#2`. A further `.at`
- * never runs, because logs are replayed that way.
+ * Names the rules by their columns. A further `.met` for a column gets a number, as in `guards.place#2`. Only kept code
+ * can have a further `.at`, which never runs.
  */
 export function dueRules(o: Described): ReadonlyMap<string, DueRule> {
   const rules = new Map<string, DueRule>();
   for (const [index, rule] of o.plan.due.entries()) {
     const earlier = o.plan.due.slice(0, index).filter(({ at }) => at === rule.at).length;
-    if (earlier > 0 && rule.metres === undefined) {
-      if (!supports(o.plan, 'one-timer-rule')) continue;
-      throw new InvalidInputError(`"${o.name}" has two rules for ${rule.at}, and only one can run: join them`);
-    }
+    if (earlier > 0 && rule.metres === undefined) continue;
     const name = earlier === 0 ? rule.at : `${rule.at}#${earlier + 1}`;
     const options = { ...optionsOf(o, `${o.name}.${name}`), staysHere: true } as const;
     const [part = ''] = rule.at.split('.');
@@ -95,8 +98,7 @@ function fromOwnRow({ plan }: Described, { at, run }: DueRun): DueRun['run'] {
 export function seeTo(state: FeatureState, entry: Entry, task: DueTask): boolean {
   const zoned = state.call.guard;
   const guard = zoned?.follow(entry, true);
-  if (zoned === undefined || guard === undefined || !isRevised(entry.here, 'steady-reruns'))
-    return runDue(state, entry, task, guard);
+  if (zoned === undefined || guard === undefined) return runDue(state, entry, task, guard);
   const { due, rule, work } = task;
   // A turn waits for its primary's look in any log, so calls may come before it.
   const isTimer = work instanceof DueRows;

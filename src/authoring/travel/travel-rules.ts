@@ -2,7 +2,6 @@
 //
 // `logged-feature.ts` adds them. `travel-feature.ts` calls the first, and `world/homes/realm-moves.ts` the second.
 // Invariant: such a feature needs `holdings`. So it shares a log and a rollback scope with the move.
-import { FIRST_LEVELS, supports } from '../../base/api-level.ts';
 import { done, InvalidInputError } from '../../base/errors.ts';
 import { TRAVELLED, travellerSchema } from '../../wire/accounts/travel.ts';
 import { shape } from '../../wire/calls/call-shape.ts';
@@ -37,8 +36,6 @@ export function refuseTravelRules(name: string, plan: FeaturePlan): void {
     const wrong = (rest: string): Error => new InvalidInputError(`"${name}" has .${method}(), which ${rest}`);
     if (plan.guarantee !== 'linearizable') throw wrong('runs in the economy: move it to a linearizable feature');
     if (rules.some((rule) => typeof rule !== 'function')) throw wrong(`needs a rule: write .${method}((context) => …)`);
-    if (!supports(plan, 'realms'))
-      throw wrong(`needs a newer API level: write { apiLevel: ${FIRST_LEVELS.realms} } in world()`);
   }
 }
 

@@ -23,7 +23,6 @@ import { UndoLog } from '../../world/tables/undo-log.ts';
 import { nestedContextOf } from '../../world/core/nested-context.ts';
 import { Ledger } from '../../world/ledger/ledger.ts';
 import { runningFeaturesOf } from '../../world/core/log-features.ts';
-import { isRevised } from '../../world/core/revision.ts';
 import { type AwaitingHoldings, callHandler } from '../../world/core/visit-handler.ts';
 import { homeHooksOf } from '../../world/division/home-hooks.ts';
 import type { MarkingVisits } from '../../world/homes/online-marks.ts';
@@ -262,12 +261,12 @@ function handle(context: EntryContext, call: string, player: number): void {
   if (exists) callHandler(within, call, player);
 }
 
-/** Returns the ledger, if a feature with `joined` has `holdings`. Entries before the revision wait for none. */
+/** Returns the ledger, if a feature with `joined` has `holdings`. */
 function awaitedLedger(context: EntryContext): Ledger | undefined {
   const parts = runningFeaturesOf(context);
   const isUsed = parts.some(
     ({ feature }) => Object.hasOwn(feature.commands, JOINED) && feature.needs.includes(HOLDINGS),
   );
   const ledger = parts.find(({ feature }) => feature.name === HOLDINGS)?.state;
-  return isUsed && isRevised(context.here, 'welcome-gifts') && ledger instanceof Ledger ? ledger : undefined;
+  return isUsed && ledger instanceof Ledger ? ledger : undefined;
 }

@@ -2,7 +2,6 @@
 //
 // `logged-feature.ts` adds them, and `world.ts` adds the features that decide them: `visits-feature.ts` for the whole
 // world, and `region-visits.ts` for each region.
-import { supports } from '../../base/api-level.ts';
 import { done, InvalidInputError, rejected } from '../../base/errors.ts';
 import { NOT_HERE, REGION_VISITS } from '../../wire/accounts/region-visits.ts';
 import { nothing } from '../../wire/schema.ts';
@@ -57,21 +56,15 @@ export function visitFeatures(plans: readonly FeaturePlan[], maps: WorldMaps | u
 }
 
 /** The sender of such an event may pass `{ player }`. */
-function takesFromGroups({ guarantee, apiLevel, taken }: FeaturePlan): boolean {
-  const isAllowed = guarantee === 'regional' && supports({ apiLevel }, 'event-routes');
-  return isAllowed && taken.some(({ from }) => from?.guarantee === 'linearizable');
+function takesFromGroups({ guarantee, taken }: FeaturePlan): boolean {
+  return guarantee === 'regional' && taken.some(({ from }) => from?.guarantee === 'linearizable');
 }
 
 /** Throws if the feature can't have its `joined` or `left`. */
 export function refuseHearing(name: string, plan: FeaturePlan): void {
-  const { guarantee, apiLevel } = plan;
-  if (!hearsOfPlayers(plan) || guarantee === 'linearizable') return;
-  if (guarantee !== 'regional')
-    throw new InvalidInputError(`"${name}" is ${guarantee}: only linearizable and regional features hear of players`);
-  if (supports({ apiLevel }, 'regional-visits')) return;
-  throw new InvalidInputError(
-    `"${name}" is regional and hears of players, which needs API level 2: upgrade all machines, then publish this file`,
-  );
+  const { guarantee } = plan;
+  if (!hearsOfPlayers(plan) || guarantee === 'linearizable' || guarantee === 'regional') return;
+  throw new InvalidInputError(`"${name}" is ${guarantee}: only linearizable and regional features hear of players`);
 }
 
 /** Makes a command refuse players outside the region, if its feature has `joined`, or maps that lie elsewhere. */

@@ -10,11 +10,9 @@ import { zoneGuardOf, zoneHooksOf } from '../../world/division/zone-guard.ts';
 import type { Zone } from '../../world/zones/zone.ts';
 import { NAMED_PLAYERS_MAX } from '../../world/zones/zoned-calls.ts';
 import type { ZoneGuard } from '../../world/partitions/zoning.ts';
-import { supports } from '../../base/api-level.ts';
 import type { FindingKind } from '../../world/findings/findings.ts';
 import { hasJoinedMaps, plotsJoinedWith } from '../../world/maps/joined-maps.ts';
 import type { Plots } from '../../world/maps/plots.ts';
-import { isRevised } from '../../world/core/revision.ts';
 
 /** A thing on the Earth has this plot, and so has a deleted one. */
 export const NO_MAP = -1;
@@ -31,7 +29,7 @@ export interface RuleContext {
 class RuleGround {
   /** It rises with each rule, so tables know when to forget the keys that they have seen. */
   run = 0;
-  /** It's set for a rule of API level 3 in a log with zones. Older rules keep their answers. */
+  /** It's set for a checked rule in a log with zones. */
   zone: Zone | undefined;
   /** It's set if such a rule can also go to another log. */
   guard: ZoneGuard | undefined;
@@ -52,15 +50,10 @@ class RuleGround {
     return reach.isZoned && !reach.isPerZone;
   }
 
-  /** Returns whether a checked rule runs, and may use only those tiles that its log knows. */
-  get needsTrueMaps(): boolean {
-    return reach.isZoned && reach.isStrict && isRevised(this.#context.here, 'true-maps');
-  }
-
   begin(context: RuleContext, movement: Movement, plots?: Plots): void {
     reach.enterZones(movement === 'query' ? NAMED_PLAYERS_MAX : RULE_PLAYERS_MAX);
     this.run += 1;
-    this.zone = reach.isStrict ? (zoneHooksOf(context)?.zone as Zone | undefined) : undefined;
+    this.zone = zoneHooksOf(context)?.zone as Zone | undefined;
     this.guard = this.zone === undefined || movement === 'stays' ? undefined : zoneGuardOf(context);
     this.#context = context;
     this.#plots = plots;
@@ -82,7 +75,7 @@ class RuleGround {
 
   /** The rule stays with this player. Returns whether it may use the map under them. */
   startAtPlayer(player: number): boolean {
-    if (this.#plots === undefined || !this.needsTrueMaps) return false;
+    if (this.#plots === undefined || !reach.isZoned) return false;
     const { plot, spawn: place } = this.#plots.stayOf(player).map;
     this.#astray = undefined;
     this.startAtThing();
@@ -105,23 +98,20 @@ class RuleGround {
 
   /** The rule has opened an instance. `beside` is the plot of a floor that is joined with it. */
   opens(plot: number, beside: number | undefined): void {
-    if (!this.needsTrueMaps) return;
+    if (!reach.isZoned) return;
     this.#opened ??= new Map();
     this.#opened.set(plot, beside === undefined ? 'instance' : (this.#opened.get(beside) ?? 'floor'));
   }
 
   /** The rule uses a further thing, which `what` names for the author. */
-  uses(what: string, plot: number, how: 'finds' | 'warns' = 'finds'): void {
+  uses(what: string, plot: number): void {
     if (this.zone !== undefined) this.#reaches(plot);
     if (this.#first === undefined) {
       this.#first = what;
       this.#plot = plot;
     } else if (!reach.hasFinding && !this.#liesWithFirst(plot)) {
       const isOnMaps = plot !== NO_MAP && (this.#plot !== NO_MAP || this.#first === PLAYERS_ROWS);
-      reach[how](
-        how === 'warns' ? 'two-maps' : this.#kind(isOnMaps),
-        `uses ${this.#first} and ${what === this.#first ? 'another one' : what}`,
-      );
+      reach.finds(this.#kind(isOnMaps), `uses ${this.#first} and ${what === this.#first ? 'another one' : what}`);
     }
   }
 
@@ -137,9 +127,9 @@ class RuleGround {
   /** Does the same for a map's tiles or doors. `perZone` doesn't excuse these, because an unknown wall would look free. */
   usesTiles(what: string, place: LatLon): void {
     this.usesMap(what, place);
-    if (!reach.isPerZone || !reach.isZoned || (reach.isStrict && !this.needsTrueMaps)) return;
+    if (!reach.isPerZone || !reach.isZoned) return;
     this.#checkAge(what, place);
-    this.uses(what, plotAt(place), this.#severity);
+    this.uses(what, plotAt(place));
     this.#needsMap(what, place);
   }
 
@@ -154,14 +144,10 @@ class RuleGround {
     return zoneGuardOf(this.#context);
   }
 
-  get #severity(): 'finds' | 'warns' {
-    return supports(this.#plots?.maps, 'joined-maps') ? 'finds' : 'warns';
-  }
-
   /** A rule can't follow its new instance into another log, because it would open another one there. */
   #checkAge(what: string, place: LatLon): void {
     if (this.#opened?.get(plotAt(place)) === 'instance')
-      reach[this.#severity]('new-instance', `opens an instance, and uses ${what} there`);
+      reach.finds('new-instance', `opens an instance, and uses ${what} there`);
   }
 
   #needsMap(what: string, place: LatLon): void {
@@ -186,7 +172,7 @@ class RuleGround {
   }
 
   #kind(isOnMaps: boolean): FindingKind {
-    return isOnMaps && this.needsTrueMaps ? 'two-maps' : 'two-things';
+    return isOnMaps && reach.isZoned ? 'two-maps' : 'two-things';
   }
 }
 

@@ -30,7 +30,6 @@ import { type ChunkChanges, MAPS_ORIGIN, PLOTS, type Terrain } from '../terrain/
 /** Each call of `world()` makes one, and gives it to `$plots` and to all regional features. */
 export interface WorldMaps extends MapsCode {
   readonly doorColumns: readonly DoorColumn[];
-  readonly apiLevel?: number;
 }
 
 export class Plots implements Terrain {

@@ -45,8 +45,6 @@ export interface Atlas {
   readonly together?: ReadonlyMap<string, readonly string[]> | undefined;
   /** How many players fill a channel, by map. It's never empty. */
   readonly channels?: ReadonlyMap<string, number> | undefined;
-  /** Whether the options name edges between tiles, even if no map has one. */
-  readonly usesEdges?: boolean;
   /** Whether rules may allow dashes. */
   readonly hasDashes?: boolean;
   /** Whether the world may have several realms. */

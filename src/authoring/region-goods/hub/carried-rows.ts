@@ -1,6 +1,6 @@
 // Lets the rows of `$goods` travel in slots: a realm's reservations with their player, and its heirs with their bag.
 //
-// `goods-feature.ts` adds this from API level 4 on. The tables have no owner, because the rows of regions without a
+// `goods-feature.ts` adds this. The tables have no owner, because the rows of regions without a
 // keeper stay in the hub. So a stored world changes no row when it gains a realm.
 import { InvalidInputError } from '../../../base/errors.ts';
 import { decodeWith, encodeWith } from '../../../wire/schema.ts';

@@ -1,7 +1,7 @@
 // Lets a death reach the costs that its player has reserved.
 //
 // The hub can't end a reservation, because its rule may have run. So `$goods` notes where the player's other goods went,
-// and sends a refund after them. It has this table from API level 4 on.
+// and sends a refund after them.
 import { column, t } from '../../../wire/columns.ts';
 import { bagNumber, isBag, logOfBag } from '../../../wire/economy/bags.ts';
 import { stackList } from '../../../wire/economy/goods.ts';
@@ -12,7 +12,7 @@ import { type ForfeitsHolds, isGift, type Owner } from '../../goods/goods-moves.
 import type { FeatureState } from '../../core/feature-state.ts';
 import type { ItemStake } from '../../goods/item-holdings.ts';
 import type { FeaturePlan } from '../../core/plan.ts';
-import { removed, table } from '../../core/table.ts';
+import { table } from '../../core/table.ts';
 import type { OrderTools } from '../order-work.ts';
 import { hubOf } from '../../../world/shards/state.ts';
 
@@ -24,9 +24,8 @@ export interface Forfeit {
   readonly to: string;
 }
 
-/** Adds the table to the plan of `$goods`. Older code keeps its saved bytes, and drops the table. */
-export function withForfeits(plan: FeaturePlan, hasForfeits: boolean): FeaturePlan {
-  if (!hasForfeits) return { ...plan, parts: { ...plan.parts, forfeits: removed } };
+/** Adds the table to the plan of `$goods`. */
+export function withForfeits(plan: FeaturePlan): FeaturePlan {
   return { ...plan, parts: { ...plan.parts, forfeits }, storage: { ...plan.storage, forfeits: { told: [] } } };
 }
 

@@ -6,7 +6,6 @@
 // 3. If a bag's row is gone, its goods wait for staff, unless the region names an heir.
 // 4. One entry decides all joined orders of a rule, with its cost. If one is refused, none happens.
 // 5. If a realm's shard lacks a player, the hub borrows the player and the bags, and decides in its place.
-import { FIRST_LEVELS } from '../../../base/api-level.ts';
 import type { Decision } from '../../../base/errors.ts';
 import { noteLimit } from '../../../base/reached-limits.ts';
 import { isBoundSession } from '../../../wire/calls/command.ts';
@@ -94,8 +93,7 @@ const parts = helperFeature({
   abandoned: abandonedBags,
 });
 type Context = ContextOf<typeof parts> & {
-  /** It's absent below API level 4. */
-  readonly forfeits?: { get(id: string): Forfeit | undefined; delete(id: string): boolean };
+  readonly forfeits: { get(id: string): Forfeit | undefined; delete(id: string): boolean };
 };
 
 const rules = parts
@@ -125,7 +123,6 @@ const described: Described = {
   name: GOODS,
   plan: {
     ...rules['~plan'],
-    apiLevel: FIRST_LEVELS.bags,
     storage: { reservations: { told: [] }, abandoned: { told: [] } },
   },
   names: new Names({}),
@@ -136,13 +133,13 @@ export function goodsFeature(
   catalogue: Catalogue,
   reports: readonly NotedRule[],
   alerts: OrderAlerts,
-  { isLevel4, assemble }: { readonly isLevel4: boolean; readonly assemble: Assemble },
+  assemble: Assemble,
 ): Feature<FeatureState> {
-  const plan = withForfeits(withHeirs(described.plan, isLevel4), isLevel4);
-  const made = assemble({ ...described, plan, ...(isLevel4 && { carrierOf }) });
+  const plan = withForfeits(withHeirs(described.plan));
+  const made = assemble({ ...described, plan, carrierOf });
   return {
     ...made,
-    ...(isLevel4 && made.slots && { ...forfeiting, slots: withCarriedRows(made.slots) }),
+    ...(made.slots && { ...forfeiting, slots: withCarriedRows(made.slots) }),
     events: [
       ...orderTakers(catalogue, reports, alerts),
       naming(({ by }) => [by.player], reserve, takeReservation),
@@ -301,14 +298,14 @@ function release({ goods, reservations, forfeits }: Context, id: string): ItemSt
   if (row === undefined) return undefined;
   const stake = JSON.parse(row.stake) as ItemStake;
   reservations.delete(id);
-  forfeits?.delete(id);
+  forfeits.delete(id);
   goods.free(row.by.player, stake);
   return stake;
 }
 
 /** Gives a cost back, unless its player has died meanwhile. */
 function refund(context: Context, player: number, id: string): void {
-  const [{ goods, regions }, forfeit] = [context, context.forfeits?.get(id)];
+  const [{ goods, regions }, forfeit] = [context, context.forfeits.get(id)];
   const stake = release(context, id);
   if (stake === undefined || forfeit === undefined) return;
   forfeitRefund({ goods, call: regions.call, ledger: regions.contents.ledger }, player, stake, forfeit);

@@ -1,8 +1,8 @@
 // Adds the features that let regional rules use the economy's goods, and refuses a wrong use of them.
 //
 // `world.ts` calls it. A world in which no regional feature lists the goods gets none of these features.
-import { FIRST_LEVELS, supports } from '../../../base/api-level.ts';
 import { InvalidInputError } from '../../../base/errors.ts';
+import { refuseNewCode } from '../../../base/former-code.ts';
 import type { Catalogue } from '../../../wire/economy/item-catalogue.ts';
 import type { Feature } from '../../../world/core/feature.ts';
 import { type Described, optionsOf } from '../../core/described.ts';
@@ -35,11 +35,10 @@ export function regionGoodsFeatures(
       read: readerOf(rule.values, rule.name, 'stored'),
     })),
   );
-  const isLevel4 = using.some(({ plan }) => supports(plan, 'bag-heirs'));
   const alerts = new OrderAlerts();
   return {
-    first: [ordersFeature(rules, alerts, isLevel4 ? endingCalls(using) : undefined) as Feature],
-    last: [contentsFeature(), goodsFeature(catalogue, rules, alerts, { isLevel4, assemble })] as readonly Feature[],
+    first: [ordersFeature(rules, alerts, endingCalls(using)) as Feature],
+    last: [contentsFeature(), goodsFeature(catalogue, rules, alerts, assemble)] as readonly Feature[],
   };
 }
 
@@ -56,24 +55,17 @@ function refuseMisuse({ name, plan }: Described): void {
     if (typeof costs !== 'function')
       throw new InvalidInputError(`costs of ${name}.${call} must be a function: write costs: () => ({ gold: 5 })`);
   }
-  if (supports(plan, 'checked-goods')) {
-    const [free] = Object.entries(plan.commands).find(([, run]) => 'cost' in Object(run)) ?? [];
-    if (free !== undefined)
-      throw new InvalidInputError(`${name}.${free} has the unknown option cost, so it would be free: write costs`);
-    if (listsGoods(plan)) refuseEconomyHabits(name, plan);
-  }
+  const [free] = Object.entries(plan.commands).find(([, run]) => 'cost' in Object(run)) ?? [];
+  if (free !== undefined)
+    refuseNewCode(`${name}.${free} has the unknown option cost, so it would be free: write costs`);
+  if (listsGoods(plan)) refuseEconomyHabits(name, plan);
   const reports = (plan.reported ?? []).map((rule) => rule.name);
   const wrong = reports.find((each, at) => !REPORT_NAME.test(each) || reports.indexOf(each) !== at);
   if (wrong !== undefined)
     throw new InvalidInputError(
       `"${name}" can't report to "${wrong}": use each name once, with up to 32 letters or digits`,
     );
-  if (listsGoods(plan)) {
-    if (supports(plan, 'bags')) return;
-    throw new InvalidInputError(
-      `"${name}" is regional and lists goods, which needs a newer API level: write { apiLevel: ${FIRST_LEVELS.bags} } in world()`,
-    );
-  }
+  if (listsGoods(plan)) return;
   if (costly.length + reports.length > 0 || (plan.guarantee === 'regional' && hasBags(plan)))
     throw new InvalidInputError(
       `"${name}" has costs, bags or .reported(): make it regional, and list the result of holdings.with() among its parts`,
