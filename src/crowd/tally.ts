@@ -2,9 +2,9 @@
 //
 // Every call of every test player is recorded; `crowd.ts` takes a summary each second for the screen
 // and one at the end for the report. Bounded by the number of calls that there are.
+import { Histogram } from '../adapters/node/histogram.ts';
 import type { Outcome } from '../base/errors.ts';
 import type { CallSummary, Latency } from '../wire/status/world-view.ts';
-import { Histogram } from './histogram.ts';
 
 export type OutcomeKind = Outcome<unknown>['kind'];
 

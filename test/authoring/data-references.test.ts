@@ -2,8 +2,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { dataTable, t, tilemaps } from 'bluemarble';
-import { dataTextOf } from '../../src/adapters/node/code/data-text.ts';
-import { decodeText } from '../../src/adapters/node/files/text-files.ts';
 
 const kind = t.identifier(32);
 const tableOf = (...kinds: string[]) =>
@@ -49,18 +47,4 @@ test("a map's object must have its row", () => {
 
 test('an object with a row under each key gets advice that fits', () => {
   assert.throws(() => dataTable({ axe: { price: 5 } } as never, { kind: kind.key }), /Object.entries\(rows\)/);
-});
-
-test("Windows-1252 doesn't depend on TextDecoder", ({ mock }) => {
-  mock.method(TextDecoder.prototype, 'decode', () => 'wrong');
-  assert.equal(decodeText(Uint8Array.of(0x80, 0x8c, 0x92, 0x96, 0x9f, 0xe9)), '€Œ’–Ÿé');
-});
-
-test('a Czech or Turkish sheet gets a warning that shows its wrong letters', (t) => {
-  const { mock } = t.mock.method(process, 'emitWarning', () => {});
-  const sheet = 'name\nMe\xe8\nK\xfdl\xfd\xe7\n';
-  for (const encoding of ['utf8', 'latin1', 'latin1'] as const)
-    dataTextOf(Buffer.from(sheet, encoding), `${encoding}.csv`);
-  assert.equal(mock.callCount(), 1);
-  assert.match(String(mock.calls[0]?.arguments[0]), /^latin1.csv is read as Windows-1252, which gives: Meè, Kýlýç\./);
 });

@@ -73,14 +73,12 @@ test('bad cells fail the load as the manual shows, and the next load takes the c
   assert.ok((await load(ITEMS)).exports['ITEMS']);
 });
 
-test('a sheet in Windows-1252 is read, and one in another code page is refused', async (t) => {
+test('a sheet in any code page is refused with its line and the fix', async (t) => {
   const { load } = studioOf(t);
   const named = (name: string) => load(Buffer.from(ITEMS.replace('Axe', name), 'latin1'));
-  const { ITEMS: table } = (await named('Größe épée ação')).exports as { ITEMS: Iterable<{ name: string }> };
-  assert.equal([...table][0]?.name, 'Größe épée ação');
-  // These are "Топор" in Windows-1251, "épée" in Mac Roman and "Młot" in Windows-1250.
-  for (const name of ['\xd2\xee\xef\xee\xf0', '\x8ep\x8ee', 'M\xb3ot']) {
-    await assert.rejects(named(name), /items\.csv can't be read: line 2: .* save it as UTF-8/);
+  // The first is in Windows-1252. The others are "Топор" in Windows-1251, "épée" in Mac Roman and "Młot" in Windows-1250.
+  for (const name of ['Größe', '\xd2\xee\xef\xee\xf0', '\x8ep\x8ee', 'M\xb3ot']) {
+    await assert.rejects(named(name), /items\.csv can't be read: line 2: .*"CSV UTF-8"/);
   }
 });
 

@@ -2,15 +2,15 @@
 //
 // `s3.ts` uses it for restores. Amazon's client tries three times within about a second, and never repeats a body that
 // breaks off. That suits a node, which tries again by itself. A restore has thousands of requests, and needs them all.
-import { setTimeout as sleep } from 'node:timers/promises';
+import pRetry from 'p-retry';
 import { DamagedObject } from './object-store.ts';
 
 /** A request fails for good once it has failed for this long. */
 const FAILING_MS_MAX = 60_000;
 /** A bucket that has never answered probably has a wrong address. */
 const UNREACHED_MS_MAX = 3_000;
-const FIRST_PAUSE_MS = 100;
-const PAUSE_MS_MAX = 3_000;
+/** Requests that have failed together must not come back together. */
+const PAUSES = { minTimeout: 50, maxTimeout: 3_000, randomize: true };
 /** These refusals ask for another try. */
 const TRY_AGAIN = new Set([408, 429]);
 const NOT_IMPLEMENTED = 501;
@@ -39,20 +39,17 @@ export class Repeats {
   async run<Value>(request: () => Promise<Value>, signal: AbortSignal): Promise<Value> {
     const { failingMsMax = FAILING_MS_MAX } = this.#options;
     let failedAtMs: number | undefined;
-    for (let pauseMs = FIRST_PAUSE_MS; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX)) {
-      try {
-        const value = await request();
-        this.#hasAnswered = true;
-        return value;
-      } catch (cause) {
-        if (signal.aborted || !(cause instanceof Error) || !this.#mayPass(cause)) throw cause;
-        failedAtMs ??= performance.now();
-        if (performance.now() - failedAtMs >= (this.#hasAnswered ? failingMsMax : UNREACHED_MS_MAX)) throw cause;
-        this.#options.repeated?.(this.#explain(cause));
-      }
-      // Requests that have failed together must not come back together.
-      await sleep(pauseMs * (0.5 + Math.random() / 2), undefined, { signal });
-    }
+    // The library's `maxRetryTime` counts from the first try, so it would never repeat a long download.
+    const shouldRetry = ({ error }: { readonly error: Error }): boolean => {
+      if (!this.#mayPass(error)) return false;
+      failedAtMs ??= performance.now();
+      if (performance.now() - failedAtMs >= (this.#hasAnswered ? failingMsMax : UNREACHED_MS_MAX)) return false;
+      this.#options.repeated?.(this.#explain(error));
+      return true;
+    };
+    const value = await pRetry(request, { ...PAUSES, retries: Infinity, shouldRetry, signal });
+    this.#hasAnswered = true;
+    return value;
   }
 
   #mayPass(cause: Failure): boolean {

@@ -1,37 +1,32 @@
 // Parses a JSON file, and remembers where the rows of its lists are in the text.
 //
-// `data-imports.ts` calls it. `JSON.parse` gives the value, but no positions, and no line for some syntax errors. So the
-// text is scanned again, and only if a table or an error needs that.
+// `data-imports.ts` calls it. `JSON.parse` gives the value, but no positions. So the text is parsed again, and only if a
+// table or an error needs that.
+import { findNodeAtLocation, type JSONPath, type Node, parseTree } from 'jsonc-parser';
 import { JSON_ORIGIN, type JsonOrigin } from '../../base/data-file.ts';
 import { InvalidInputError } from '../../base/errors.ts';
+import { placeAt, syntaxFault } from './json-text.ts';
 
-const TOKEN = /"[^"\\\n]*(?:\\.[^"\\\n]*)*"|[^ \t\r\n"{}[\],:]+|[^ \t\r\n]/g;
 /** Lists in objects that are nested deeper get no origin, and messages name their rows by number. */
 const DEPTH_MAX = 3;
-/** The scanner calls itself for each level. */
-const BRACKETS_MAX = 1_000;
-const SHOWN_MAX = 30;
-
-interface Scanned {
-  /** The offset of the value in the text. */
-  readonly at: number;
-  readonly members?: ReadonlyMap<string, Scanned>;
-  readonly repeated?: string | undefined;
-}
 
 /** Returns the same value as `JSON.parse`. Throws `InvalidInputError` with the place of a syntax error. */
 export function parseWithOrigins(text: string, file: string, refusal?: string): unknown {
-  let root: Scanned | undefined;
-  const scanned = (): Scanned => (root ??= new Scanner(text, file).all());
+  let root: Node | undefined;
+  const nodeAt = (path: JSONPath): Node | undefined => {
+    root ??= treeOf(text, file);
+    return root && findNodeAtLocation(root, path);
+  };
   const mark = (value: unknown, path: readonly string[]): void => {
     if (typeof value !== 'object' || value === null || path.length > DEPTH_MAX) return;
     if (!Array.isArray(value)) return Object.entries(value).forEach(([name, inner]) => mark(inner, [...path, name]));
-    const find = (...more: readonly string[]): Scanned =>
-      [...path, ...more].reduce((outer, name) => outer.members?.get(name) ?? outer, scanned());
     const origin: JsonOrigin = {
       refusal,
-      placeOf: (row, field) => placeAt(text, file, find(String(row), ...(field === undefined ? [] : [field])).at),
-      repeatedIn: (row) => find(String(row)).repeated,
+      placeOf(row, field) {
+        const node = (field === undefined ? undefined : nodeAt([...path, row, field])) ?? nodeAt([...path, row]);
+        return `${file}, ${placeAt(text, node?.offset ?? 0)}`;
+      },
+      repeatedIn: (row) => repeatedName(nodeAt([...path, row])),
     };
     Object.defineProperty(value, JSON_ORIGIN, { value: origin });
   };
@@ -40,97 +35,21 @@ export function parseWithOrigins(text: string, file: string, refusal?: string): 
     mark(value, []);
     return value;
   } catch (cause) {
-    // The scanner throws the same error with its place.
-    scanned();
+    // This throws the same error with its place.
+    treeOf(text, file);
     throw cause;
   }
 }
 
-function placeAt(text: string, file: string, at: number): string {
-  const lines = text.slice(0, at).split(/\r\n?|\n/);
-  return `${file}, line ${lines.length}, column ${(lines.at(-1)?.length ?? 0) + 1}`;
+function treeOf(text: string, file: string): Node | undefined {
+  const fault = syntaxFault(text, { disallowComments: true });
+  if (fault !== undefined) throw new InvalidInputError(`${file}, ${fault}.`);
+  return parseTree(text);
 }
 
-class Scanner {
-  readonly #text: string;
-  readonly #file: string;
-  readonly #tokens: Iterator<RegExpExecArray, undefined>;
-  /** Empty at the end of the text. */
-  #token = '';
-  #at = 0;
-
-  constructor(text: string, file: string) {
-    this.#text = text;
-    this.#file = file;
-    this.#tokens = text.matchAll(TOKEN);
-    this.#advance();
-  }
-
-  all(): Scanned {
-    const root = this.#value(0);
-    this.#expect('', 'the end of the file');
-    return root;
-  }
-
-  #value(depth: number): Scanned {
-    if (depth > BRACKETS_MAX) throw this.#unexpected(`at most ${BRACKETS_MAX} open brackets`);
-    const at = this.#at;
-    if (this.#takes('[')) return this.#members(at, ']', depth);
-    if (this.#takes('{')) return this.#members(at, '}', depth);
-    this.#scalar('a value');
-    return { at };
-  }
-
-  #members(at: number, end: ']' | '}', depth: number): Scanned {
-    const members = new Map<string, Scanned>();
-    let repeated: string | undefined;
-    while (!this.#takes(end)) {
-      if (members.size > 0) this.#expect(',', `a comma or ${end}`);
-      const name = end === ']' ? String(members.size) : this.#name();
-      if (members.has(name)) repeated ??= name;
-      members.set(name, this.#value(depth + 1));
-    }
-    return { at, members, repeated };
-  }
-
-  #name(): string {
-    const wanted = 'a name in double quotes';
-    if (!this.#token.startsWith('"')) throw this.#unexpected(wanted);
-    const name = String(this.#scalar(wanted));
-    this.#expect(':', 'a colon');
-    return name;
-  }
-
-  #scalar(wanted: string): unknown {
-    try {
-      const value: unknown = JSON.parse(this.#token);
-      this.#advance();
-      return value;
-    } catch {
-      throw this.#unexpected(wanted);
-    }
-  }
-
-  #expect(token: string, wanted: string): void {
-    if (!this.#takes(token)) throw this.#unexpected(wanted);
-  }
-
-  #takes(token: string): boolean {
-    if (this.#token !== token) return false;
-    this.#advance();
-    return true;
-  }
-
-  #advance(): void {
-    const { value: found } = this.#tokens.next();
-    this.#token = found?.[0] ?? '';
-    this.#at = found?.index ?? this.#text.length;
-  }
-
-  #unexpected(wanted: string): InvalidInputError {
-    const found = this.#token === '' ? 'the file ends' : `it has ${JSON.stringify(this.#token.slice(0, SHOWN_MAX))}`;
-    const hint = /^(?:[\]}]|\/[/*])/.test(this.#token) ? ' JSON allows no comments and no trailing commas.' : '';
-    const place = placeAt(this.#text, this.#file, this.#at);
-    return new InvalidInputError(`${place}: JSON needs ${wanted} here, but ${found}.${hint}`);
-  }
+function repeatedName(row: Node | undefined): string | undefined {
+  if (row?.type !== 'object') return undefined;
+  const seen = new Set<string>();
+  const names = (row.children ?? []).map(({ children }) => String(children?.[0]?.value));
+  return names.find((name) => seen.size === seen.add(name).size);
 }

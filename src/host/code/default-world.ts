@@ -1,7 +1,7 @@
 // Decides whether a start without `--world` uses the default world file, which `npm start` names.
 //
 // `up.ts` asks here. A stored world never gets another file this way, because that would change its rules.
-import { readTextFile } from '../../adapters/node/files/text-files.ts';
+import { hasFile } from '../../adapters/node/files/process-files.ts';
 import { readAsInWorld } from './code-levels.ts';
 import type { FormerWorld } from '../core/world-change.ts';
 
@@ -20,7 +20,7 @@ export async function defaultFileFor(
   // A new machine may be joining a world that has no file.
   if (defaultFile === undefined || only !== undefined) return undefined;
   if (found === undefined) return defaultFile;
-  if (found.own === undefined || readTextFile(found.own.file) !== undefined) return undefined;
+  if (found.own === undefined || hasFile(found.own.file)) return undefined;
   // The remembered file is gone. If the default file has the same code, somebody only moved or renamed the clone.
   const { digest } = await readAsInWorld(found, defaultFile);
   return digest === found.own.digest ? defaultFile : undefined;

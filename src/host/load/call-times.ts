@@ -1,8 +1,8 @@
 // Times the calls that bots begin during one measurement.
 //
 // `bot-runner.ts` makes one for each step. It waits for late answers, so a stalled world can't look fast.
+import { Histogram } from '../../adapters/node/histogram.ts';
 import type { Outcome } from '../../base/errors.ts';
-import { Histogram } from '../../crowd/histogram.ts';
 import type { CallFigures, TimedCalls } from './load-report.ts';
 
 /** A failed call counts as if it had taken the client's whole deadline. */

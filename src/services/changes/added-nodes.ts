@@ -3,7 +3,7 @@
 // The supervisor of the node's host starts it when it learns of the topology. A node that is there already stays as it
 // is.
 import { hostFault, isLoopback } from '../../base/host.ts';
-import { stated } from '../../base/json-text.ts';
+import { stated } from '../../base/stated.ts';
 import { ADDRESS_MAX } from '../../wire/clients/gateway-list.ts';
 import { integer, nullable, object, oneOf, text } from '../../wire/schema.ts';
 import { NODES_MAX } from '../../wire/topology/topology-calls.ts';

@@ -19,7 +19,7 @@ import { groupOfSite } from '../topology/sites.ts';
 import { spreadNodes } from '../topology/spread-copies.ts';
 import { COPIES_MIN } from '../topology/topology-rules.ts';
 import { HALF_GLOBE, type RegionPlan, type Topology } from '../topology/topology.ts';
-import { stated } from '../../base/json-text.ts';
+import { stated } from '../../base/stated.ts';
 import { addSite } from './added-site.ts';
 import type { ChangeFacts, ChangeKind } from './change-kind.ts';
 import { goalOf, plainName, plainNames } from './log-members.ts';

@@ -4,7 +4,7 @@
 // it.
 import { LAT_MAX, LON_HALF_TURN } from '../../base/earth.ts';
 import type { NodeId } from '../../base/id.ts';
-import { stated } from '../../base/json-text.ts';
+import { stated } from '../../base/stated.ts';
 import { TILE_SHIFT_MAX, TILE_SHIFT_MIN } from '../../base/zone-tiles.ts';
 import { ADDRESS_MAX, GATEWAY_URL } from '../../wire/clients/gateway-list.ts';
 import { networkSchema } from './network.ts';

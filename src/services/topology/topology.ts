@@ -5,7 +5,7 @@
 // (`topology-rules.ts`).
 import { invariant } from '../../base/errors.ts';
 import { type NodeId, nodeId } from '../../base/id.ts';
-import { stated } from '../../base/json-text.ts';
+import { stated } from '../../base/stated.ts';
 import { COPY_DEFAULTS } from '../../protocols/primary/state.ts';
 import type { Foundation } from '../../wire/topology/placement.ts';
 import { integer, list, nullable, object, oneOf, type Schema, text } from '../../wire/schema.ts';

@@ -5,7 +5,7 @@
 // Every frame from outside is bounded and checked here. A `null` field counts as absent. An unknown field is ignored,
 // because a later version may define it.
 import { InvalidInputError, type Outcome } from '../../base/errors.ts';
-import { stated } from '../../base/json-text.ts';
+import { stated } from '../../base/stated.ts';
 import type { PlaceAtOne } from '../../base/acked-at-one.ts';
 import { shortened } from '../../base/shortened.ts';
 import { type AckLevel, ackLevels, BOUND_MS_MAX } from '../calls/levels.ts';

@@ -4,7 +4,7 @@
 // and invalid input throws `InvalidInputError`.
 // Source: Maelstrom, doc/protocol.md, whose terms this file uses.
 import { InvalidInputError } from '../../base/errors.ts';
-import { stated } from '../../base/json-text.ts';
+import { stated } from '../../base/stated.ts';
 import { isObject } from '../json-checks.ts';
 
 /** Deeper requests are refused: whoever walks over one may then recurse. */

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { tablesIn } from '../../../src/adapters/csv/tables.ts';
 import { parseWithOrigins } from '../../../src/adapters/json/json-origins.ts';
+import { parseJsonText } from '../../../src/adapters/json/json-text.ts';
 import { decodeText } from '../../../src/adapters/node/files/text-files.ts';
-import { parseJsonText } from '../../../src/base/json-text.ts';
 import type { Random } from '../../../src/base/random.ts';
 import { worldFeatures } from '../../../src/presets/registry.ts';
 import { firstTopology, withAllFeatures } from '../../../src/presets/world-topology.ts';
@@ -27,7 +27,8 @@ const TOPOLOGIES = [seedTopology({ world: 'fuzzed' }), parseTopology(GROWN)].map
 export const draw: Draw = (random) => () => anyOf(random, [readSheet, readJson, readTopology])(random);
 
 function readSheet(random: Random): Verdict {
-  const bytes = Buffer.from(mutatedText(SHEET, random), anyOf(random, ['utf8', 'utf16le', 'latin1'] as const));
+  const encoding = anyOf(random, ['utf8', 'utf16le', 'latin1'] as const);
+  const bytes = Buffer.from(`${encoding === 'utf16le' ? '\ufeff' : ''}${mutatedText(SHEET, random)}`, encoding);
   return judge(
     () => tablesIn(decodeText(random.chance(1, 4) ? spoiledBytes(bytes, random) : bytes)),
     (sheets) => assert.ok(sheets.every(({ rows }) => rows.every(({ line }, at) => line > (rows[at - 1]?.line ?? 0)))),

@@ -22,9 +22,7 @@ const ENCODINGS: Readonly<Record<string, (text: string) => Buffer>> = {
   'UTF-8': (text) => Buffer.from(text),
   'UTF-8 with a mark': (text) => Buffer.from(`\ufeff${text}`),
   'UTF-16 with a mark': (text) => Buffer.from(`\ufeff${text}`, 'utf16le'),
-  'UTF-16 without a mark': (text) => Buffer.from(text, 'utf16le'),
   'big-endian UTF-16': (text) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16(),
-  'Windows-1252': (text) => Buffer.from(text.replace('Š', '\x8a'), 'latin1'),
 };
 
 for (const [name, encode] of Object.entries(ENCODINGS)) {
@@ -44,12 +42,29 @@ for (const [name, encode] of Object.entries(ENCODINGS)) {
 }
 
 test('a history in UTF-16 keeps a character that lies across two blocks', () => {
-  const line = `${'a'.repeat(2 ** 19 - 1)}🎁`;
-  const file = saved(Buffer.from(`${line}\nend`, 'utf16le'));
+  const line = `${'a'.repeat(2 ** 19 - 2)}🎁`;
+  const file = saved(Buffer.from(`\ufeff${line}\nend`, 'utf16le'));
   assert.deepEqual(
     [...readLines(file, 2 ** 21)].flatMap(({ lines }) => lines),
     [line, 'end'],
   );
+});
+
+test('a code page, or UTF-16 without a mark, is refused with the line, the cause and the fix', () => {
+  for (const [encoding, message] of [
+    ['latin1', /line 2: a character isn't valid UTF-8, so save it as .*"CSV UTF-8"/],
+    ['utf16le', /line 1: .* UTF-16 without a byte order mark, so save it as UTF-8/],
+  ] as const) {
+    const file = saved(Buffer.from(`{"world":\r\n"${encoding === 'latin1' ? 'Zoë' : 'Zoe'}"}`, encoding));
+    for (const read of [readTextFile, readTopologyFile, () => [...readLines(file, 100)]])
+      assert.throws(() => read(file), message);
+  }
+});
+
+test('a wrong byte in a later block of a history has its line', () => {
+  const start = Buffer.from(`one\n${'a'.repeat(2 ** 20 - 5)}ë\nthree\n`);
+  const file = saved(Buffer.concat([start, Buffer.from('Zoë\n', 'latin1')]));
+  assert.throws(() => [...readLines(file, 2 ** 21)], /line 4: /);
 });
 
 test('a workbook, mixed encodings and a folder are refused with the fix', () => {

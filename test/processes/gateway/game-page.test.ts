@@ -36,7 +36,7 @@ async function served(t: TestContext, files: Readonly<Record<string, string>>) {
       .end();
     return promise;
   };
-  return { ask, folder };
+  return { ask, folder, address: page.address };
 }
 
 const INDEX = '<!doctype html><script type="module" src="main.ts"></script>';
@@ -58,6 +58,24 @@ test('a page finds the client and the world, and its TypeScript runs as it is sa
   const { code, body: broken } = await ask('/main.ts');
   assert.equal(code, 200);
   assert.match(broken, /^throw new SyntaxError\("\/main\.ts: /, 'the console of the browser names the file');
+});
+
+test('each kind of script is served as JavaScript, and other files by their ending', async (t) => {
+  const script = 'text/javascript; charset=utf-8';
+  const types = {
+    'a.mjs': script,
+    'a.js': script,
+    'a.ts': script,
+    'a.css': 'text/css; charset=utf-8',
+    'a.ogg': 'audio/ogg',
+    'a.PNG': 'image/png',
+    'a.unknown': 'application/octet-stream',
+    png: 'application/octet-stream',
+  };
+  const files = Object.fromEntries(Object.keys(types).map((name) => [name, '']));
+  const { address } = await served(t, { ...files, 'index.html': INDEX });
+  for (const [name, type] of Object.entries(types))
+    assert.equal((await fetch(address + name, { method: 'HEAD' })).headers.get('content-type'), type, name);
 });
 
 test('only the folder of the page is served, and only to browsers on this machine', async (t) => {

@@ -341,7 +341,7 @@ test('all that is wrong with a topology file is said at once', (t) => {
   assert.equal(code, 2);
   assert.match(err, /nodes\[0\]\.kind must be one of[^]*groups\[0\] has the unknown field "member"[^]*members/);
   writeFileSync(file, out.replace('"world": ', '"world" '));
-  assertRefused(run('topology', '--check', file), /line 2, column 11: a colon is missing behind "world"/);
+  assertRefused(run('topology', '--check', file), /line 2, column 11: JSON needs a colon here/);
 });
 
 test('the topology that is printed to start from can be read again', () => {

@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { sep } from 'node:path';
 import { API_LEVEL, FIRST_API_LEVEL } from '../../../base/api-level.ts';
-import { decodeUnicode, encodingOf } from '../files/text-files.ts';
+import { decodeFormerText, formerEncodingOf } from './frozen/former-text.ts';
 import { firstDigests, named, type Source } from './frozen/first-digests.ts';
 
 /** All digests that a world may have for the same files. */
@@ -37,7 +37,7 @@ export function codeDigests(sources: readonly Source[], reads: string): CodeDige
 /** UTF-8 with LF. JavaScript reads CRLF as LF even in a template, so the meaning stays. Binary modules stay as they are. */
 export function plainText(bytes: Uint8Array): Uint8Array {
   if (isBinary(bytes)) return bytes;
-  const utf8 = encodingOf(bytes) === 'utf-8' ? bytes : Buffer.from(decodeUnicode(bytes));
+  const utf8 = formerEncodingOf(bytes) === 'utf-8' ? bytes : Buffer.from(decodeFormerText(bytes));
   if (utf8[0] !== 0xef && !Buffer.from(utf8.buffer, utf8.byteOffset, utf8.length).includes('\r')) return utf8;
   const text = Buffer.from(utf8).toString('latin1');
   return Buffer.from(text.replace(/^\xef\xbb\xbf/, '').replaceAll('\r\n', '\n'), 'latin1');
@@ -46,7 +46,7 @@ export function plainText(bytes: Uint8Array): Uint8Array {
 /** WebAssembly, or a native addon. */
 function isBinary(bytes: Uint8Array): boolean {
   const start = Buffer.from(bytes.subarray(0, 4)).toString('latin1');
-  return start === '\0asm' || (encodingOf(bytes) === 'utf-8' && bytes.subarray(0, 16).includes(0));
+  return start === '\0asm' || (formerEncodingOf(bytes) === 'utf-8' && bytes.subarray(0, 16).includes(0));
 }
 
 export function sha256(content: string | Uint8Array): string {

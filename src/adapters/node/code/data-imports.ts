@@ -12,7 +12,7 @@ import { InvalidInputError } from '../../../base/errors.ts';
 import { tablesIn } from '../../csv/tables.ts';
 import { parseWithOrigins } from '../../json/json-origins.ts';
 import { plainText } from './code-digest.ts';
-import { dataTextOf } from './data-text.ts';
+import { dataTextOf, refuseUnreadable } from './data-text.ts';
 import type { MapImportOptions } from './map-import.ts';
 import { type DataModule, jsonMapModule, mapModule } from './map-modules.ts';
 
@@ -88,6 +88,7 @@ export class DataImports {
   /** JSON has only one reading, so the world keeps the file itself, as releases before 0.2.0 did. */
   #jsonModule(path: string, file: string): DataModule {
     const bytes = readFileSync(path);
+    refuseUnreadable(bytes, file);
     this.#bytes += bytes.length;
     // Releases before 0.2.0 imported JSON of any size. So a world with only JSON is refused only when `dataTable` gets
     // the list.

@@ -1,31 +1,29 @@
-// Decodes a designer's file, and warns if a world may read it otherwise than its author meant.
+// Decodes a studio's files, and prints each warning about them once.
 import { InvalidInputError } from '../../../base/errors.ts';
-import { decodeWestern, isUnicode } from '../files/text-files.ts';
+import { isLoadingFormerCode } from '../../../base/former-code.ts';
+import { decodeText, withoutMarks } from '../files/text-files.ts';
+import { decodeFormerText } from './frozen/former-text.ts';
 
-const WORDS_SHOWN_MAX = 5;
 /** A command loads a world file several times, and `dev` does so at each save. */
 const warned = new Set<string>();
 
 /** Throws `InvalidInputError` that names the file. */
 export function dataTextOf(bytes: Uint8Array, file: string): string {
+  if (isLoadingFormerCode()) return withoutMarks(decodeFormerText(bytes));
   try {
-    const text = decodeWestern(bytes);
-    if (!isUnicode(bytes)) warnOnce(describeGuess(text, file));
-    return text;
+    return decodeText(bytes);
   } catch (cause) {
     if (!(cause instanceof InvalidInputError)) throw cause;
     throw new InvalidInputError(`${file} can't be read: ${cause.message}.`);
   }
 }
 
+/** Node.js reads modules and JSON itself, and would silently replace each letter of a code page. */
+export function refuseUnreadable(bytes: Uint8Array, file: string): void {
+  dataTextOf(bytes, file);
+}
+
 export function warnOnce(sentences: string): void {
   if (!warned.has(sentences)) process.emitWarning(sentences, 'BlueMarbleWarning');
   warned.add(sentences);
-}
-
-/** The Czech "č" and the French "è" have the same byte, so only a person can tell whether the guess is right. */
-function describeGuess(text: string, file: string): string {
-  const words = new Set(text.match(/[a-z]{0,12}[^\s -~][^\s",;|]{0,12}/gi));
-  const shown = [...words].slice(0, WORDS_SHOWN_MAX).join(', ');
-  return `${file} is read as Windows-1252, which gives: ${shown}. Save it as UTF-8, since other code pages get wrong letters.`;
 }

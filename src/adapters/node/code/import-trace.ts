@@ -11,7 +11,8 @@ import { needApiLevel } from '../../../base/api-level.ts';
 import { compiledSource, packagePlaces } from './compiled-source.ts';
 import { type CountSteps, stepCounter } from './counted-source.ts';
 import type { DataImports, DataModule } from './data-imports.ts';
-import { decodeUnicode, encodingOf } from '../files/text-files.ts';
+import { refuseUnreadable } from './data-text.ts';
+import { decodeFormerText, formerEncodingOf } from './frozen/former-text.ts';
 import { withReader } from './routed-reads.ts';
 
 /** Where this package's own modules are: they are told from others by it. */
@@ -137,17 +138,21 @@ export class ImportTrace {
         lastTraced.set(url, Object.assign(source, { data: data.kept }));
         return { format: 'module', source: data.source, shortCircuit: true };
       }
+      const [path, isScript] = [fileURLToPath(url), /\.[cm]?[jt]s$/.test(url)];
+      const bytes = readFileSync(path);
+      if (isScript && !url.includes('/node_modules/')) refuseUnreadable(bytes, relative(this.#folder, path));
       const compiled = compiledSource(url, this.#imports);
       if (compiled !== undefined) {
         this.#noteTooNew('code that must be compiled', fileURLToPath(url));
         lastTraced.set(url, Object.assign(source, { text: Buffer.from(compiled), format: 'module' }));
         return this.#countSteps(address, { format: 'module', source: compiled, shortCircuit: true });
       }
-      const bytes = readFileSync(fileURLToPath(url));
       // Node takes UTF-8 alone, and some editors and shells of Windows save UTF-16.
-      const isForeign = /\.[cm]?[jt]s$/.test(url) && encodingOf(bytes) !== 'utf-8';
+      const isForeign = isScript && formerEncodingOf(bytes) !== 'utf-8';
       const format = url.endsWith('ts') ? 'module-typescript' : 'module';
-      const loaded = isForeign ? { format, source: decodeUnicode(bytes), shortCircuit: true } : next(address, context);
+      const loaded = isForeign
+        ? { format, source: decodeFormerText(bytes), shortCircuit: true }
+        : next(address, context);
       source.text = bytes;
       source.format = loaded.format ?? undefined;
       lastTraced.set(url, source);

@@ -4,6 +4,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { InvalidInputError } from '../../../base/errors.ts';
+import { isLoadingFormerCode } from '../../../base/former-code.ts';
 import { levelNames, openLevel } from '../../ldtk/ldtk-project.ts';
 import { parseTiled, type ReadPart } from '../../tiled/linked-files.ts';
 import { openTiledMap, type TiledMap } from '../../tiled/tiled-map.ts';
@@ -58,7 +59,8 @@ function readFiles<Value>(
   purpose: string,
   read: (parts: ReadPart) => Value,
 ): Value {
-  const key = JSON.stringify([folder, file, level, purpose]);
+  // New code must not get a map that only former code may decode.
+  const key = JSON.stringify([folder, file, level, purpose, isLoadingFormerCode()]);
   const watchedHash = (path: string): string => {
     found(path);
     return hashOf(path);
@@ -91,7 +93,7 @@ function hashOf(path: string): string {
 }
 
 function parsedFile(path: string, file: string, hash: string): TiledPart {
-  const key = `${hash} ${file}`;
+  const key = `${hash} ${isLoadingFormerCode()} ${file}`;
   const known = parsed.get(key)?.deref();
   if (known !== undefined) return known;
   if (statSync(path).size > FILE_BYTES_MAX) {

@@ -22,13 +22,12 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { StartError } from '../start-error.ts';
-import { decodeText, encodingOf } from './text-files.ts';
+import { decodeBlock, decoderFor, withoutMarks } from './text-files.ts';
 import type { Tap } from '../../../runtime/ports.ts';
 import { decodeTapped, encodeTapped, type TapRecord, type TappedQuery } from '../../../wire/status/tap.ts';
 import { InvalidInputError } from '../../../base/errors.ts';
 import { keepOutOfGit } from './keep-out-of-git.ts';
 
-const LINE_FEED = 10;
 const SUFFIX = '.tap';
 const BUFFERED_CHARACTERS_MAX = 64 * 1024;
 const COMPILE_MS_MAX = 30_000;
@@ -200,37 +199,23 @@ export function* readLines(file: string, lineBytesMax: number): Generator<LinesR
 function* linesOf(handle: number, bytesTotal: number, lineBytesMax: number): Generator<LinesRead> {
   const block = Buffer.alloc(BLOCK_BYTES);
   /** The beginning of a line whose end is in a later block. */
-  let rest: Buffer = Buffer.alloc(0);
+  let rest = '';
   let [bytes, count] = [0, 0];
-  let asBytes: ((raw: Buffer) => Buffer) | undefined;
+  let decoder: ReturnType<typeof decoderFor> | undefined;
   for (;;) {
     const raw = block.subarray(0, readSync(handle, block, 0, BLOCK_BYTES, null));
-    bytes += raw.length;
-    const read = (asBytes ??= withoutUtf16(raw))(raw);
-    const end = read.lastIndexOf(LINE_FEED) + 1;
     const isLast = raw.length === 0;
-    const whole = Buffer.concat([rest, read.subarray(0, end)]);
-    if (end > 0 || (isLast && whole.length > 0)) {
-      const lines = decodeText(whole, count + 1).split('\n');
-      if (end > 0) lines.pop();
-      count += lines.length;
-      rest = Buffer.from(read.subarray(end));
-      yield { lines, bytes, bytesTotal };
-    } else {
-      rest = Buffer.concat([rest, read]);
-      if (rest.length > lineBytesMax) {
-        throw new InvalidInputError(`line ${count + 1} is longer than ${lineBytesMax} bytes`);
-      }
-    }
+    bytes += raw.length;
+    decoder ??= decoderFor(raw);
+    const text = rest + decodeBlock(decoder, raw, { firstLine: count + 1, isLast });
+    const lines = (count === 0 || isLast ? withoutMarks(text) : text).split('\n');
+    rest = isLast && text !== '' ? '' : (lines.pop() ?? '');
+    count += lines.length;
+    if (lines.length > 0) yield { lines, bytes, bytesTotal };
+    else if (Buffer.byteLength(rest) > lineBytesMax)
+      throw new InvalidInputError(`line ${count + 1} is longer than ${lineBytesMax} bytes`);
     if (isLast) return;
   }
-}
-
-/** Turns blocks of UTF-16 into UTF-8, in which a line feed is one byte. The first block shows the encoding. */
-function withoutUtf16(first: Buffer): (raw: Buffer) => Buffer {
-  if (encodingOf(first) === 'utf-8') return (raw) => raw;
-  const decoder = new TextDecoder(encodingOf(first));
-  return (raw) => Buffer.from(decoder.decode(raw, { stream: raw.length > 0 }));
 }
 
 function open(file: string): { readonly handle: number; readonly bytesTotal: number } {

@@ -4,10 +4,10 @@
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { InvalidInputError } from '../../../base/errors.ts';
-import { parseJsonText } from '../../../base/json-text.ts';
+import { parseJsonText } from '../../json/json-text.ts';
 import { publishFile } from './publish.ts';
 import { StartError } from '../start-error.ts';
-import { decodeText, decodeUnicode } from './text-files.ts';
+import { decodeText } from './text-files.ts';
 
 /** Fits the largest topology twice, as `world.json` has it during a change. A larger file is not ours. */
 const FILE_BYTES_MAX: number = 128 * 1024 * 1024;
@@ -64,15 +64,11 @@ export type JsonFile =
 
 /** What a JSON file holds, also with comments, and in UTF-16; the caller checks its shape. */
 export function readJson(folder: string, name: string, bytesMax: number = FILE_BYTES_MAX): JsonFile {
-  return readDecoded(join(folder, name), bytesMax, decodeUnicode);
+  return readGivenJson(join(folder, name), bytesMax);
 }
 
-/** Works like `readJson`, for a file that an operator gives to a command. It may also be in Windows-1252. */
+/** Works like `readJson`, for a file that is given by its path. */
 export function readGivenJson(file: string, bytesMax: number = FILE_BYTES_MAX): JsonFile {
-  return readDecoded(file, bytesMax, decodeText);
-}
-
-function readDecoded(file: string, bytesMax: number, decode: (bytes: Uint8Array) => string): JsonFile {
   let bytes: Buffer;
   try {
     bytes = readFileSync(file);
@@ -82,7 +78,7 @@ function readDecoded(file: string, bytesMax: number, decode: (bytes: Uint8Array)
   }
   if (bytes.length > bytesMax) return { kind: 'unreadable', cause: `over ${bytesMax} bytes` };
   try {
-    return { kind: 'json', value: parseJsonText(decode(bytes)) };
+    return { kind: 'json', value: parseJsonText(decodeText(bytes)) };
   } catch (cause) {
     if (cause instanceof InvalidInputError) return { kind: 'unreadable', cause: cause.message };
     throw cause;

@@ -1,28 +1,15 @@
-// Reads the text of files that operators give to commands, as editors, shells and spreadsheets save it.
+// Decodes the files that people write, strictly: as UTF-8, or as UTF-16 after a byte order mark.
 //
-// Lists, topologies, histories and recordings are decoded here. A byte order mark names the encoding, and is no part of
-// the text. UTF-16 without a mark shows by its zeros, because these files begin with an ASCII character. Parsers handle
-// line ends.
-import { isUtf8 } from 'node:buffer';
+// Sheets, maps, lists, topologies and histories are decoded here. Nothing is guessed, because the Czech "č" and the French
+// "è" have the same byte in their code pages. Parsers handle line ends.
 import { readFileSync } from 'node:fs';
+import { TextDecoder } from 'node:util';
 import { InvalidInputError } from '../../../base/errors.ts';
 import { StartError } from '../start-error.ts';
 
-/** A character of several bytes in UTF-8, with each byte read as one Latin-1 character. */
-const UTF8_SEQUENCE = /[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}/;
-/** Windows-1252 shows other code pages as text that no Western language has. */
-const FOREIGN_PAGES = [
-  // Cyrillic, Greek and Asian words
-  /(?:(?![×·])[¡-ÿ]){4}|[ƒ‚][^\s,;"]?[ƒ‚]/,
-  // The accents of Mac Roman and DOS
-  /[a-z][ŠŽŸˆ‡‰ƒ‚]|[a-z][„†‹›][a-z]|(?<![A-Za-z])Ž[b-df-hj-np-tv-z]/,
-  // Polish letters
-  /[A-Za-z][³¹¿£¥¯][a-z]/,
-];
-/** Windows-1252 has these characters for the bytes 0x80 to 0x9f. All others are those of Latin-1. */
-const WINDOWS_SIGNS = '€\x81‚ƒ„…†‡ˆ‰Š‹Œ\x8dŽ\x8f\x90‘’“”•–—˜™š›œ\x9džŸ';
 /** The first bytes of .xlsx, .ods and .numbers, and those of .xls. */
 const WORKBOOKS = ['504b0304', 'd0cf11e0'];
+const ADVICE = 'so save it as UTF-8, or a sheet as "CSV UTF-8"';
 
 /** Returns `undefined` if there is no such file. Throws `StartError` for a file that can't be read as text. */
 export function readTextFile(file: string): string | undefined {
@@ -36,61 +23,47 @@ export function readTextFile(file: string): string | undefined {
   }
 }
 
-/**
- * Decodes UTF-8, UTF-16 or Windows-1252, which Excel's plain "CSV" has. Throws `InvalidInputError` for anything else.
- * `firstLine` is the number of the first line, for messages.
- */
-export function decodeText(bytes: Uint8Array, firstLine: number = 1): string {
-  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-  if (WORKBOOKS.includes(buffer.toString('hex', 0, 4))) {
+/** Throws `InvalidInputError` with the line and the cause. */
+export function decodeText(bytes: Uint8Array): string {
+  return withoutMarks(decodeBlock(decoderFor(bytes), bytes, { firstLine: 1, isLast: true }));
+}
+
+/** Returns the decoder for a file that begins with these bytes. Throws `InvalidInputError` for a workbook. */
+export function decoderFor(start: Uint8Array): TextDecoder {
+  if (WORKBOOKS.includes(Buffer.from(start.subarray(0, 4)).toString('hex')))
     throw new InvalidInputError('it is a workbook or an archive, so save it as "CSV UTF-8" or as plain text');
+  return new TextDecoder(encodingOf(start), { fatal: true });
+}
+
+/** Decodes the next bytes of a file. Throws `InvalidInputError`, whose message counts lines from `firstLine`. */
+export function decodeBlock(
+  decoder: TextDecoder,
+  block: Uint8Array,
+  { firstLine, isLast }: { readonly firstLine: number; readonly isLast: boolean },
+): string {
+  const refusal = (text: string, wrong: string, cause: string): InvalidInputError => {
+    const line = firstLine + text.slice(0, Math.max(0, text.indexOf(wrong))).split(/\r\n?|\n/).length - 1;
+    return new InvalidInputError(`line ${line}: ${cause}, ${ADVICE}`);
+  };
+  try {
+    const text = decoder.decode(block, { stream: !isLast });
+    if (!text.includes('\0')) return text;
+    throw refusal(text, '\0', 'it has zero bytes, like UTF-32, or UTF-16 without a byte order mark');
+  } catch (cause) {
+    if (!(cause instanceof TypeError)) throw cause;
+    const shown = new TextDecoder(decoder.encoding).decode(block);
+    // A later block may begin within a character.
+    const whole = firstLine === 1 ? shown : shown.replace(/^\ufffd{1,3}/, '');
+    throw refusal(whole, '\ufffd', `a character isn't valid ${decoder.encoding.toUpperCase()}`);
   }
-  // A file with both UTF-8 and other bytes was joined from two, or has another code page. Any guess would spoil names.
-  const isLegacy = !isUnicode(bytes) && !UTF8_SEQUENCE.test(buffer.toString('latin1'));
-  const text = isLegacy ? decodeWindows1252(buffer) : decodeUnicode(bytes, firstLine);
-  if (text.includes('\0')) throw unknownEncoding(text, '\0', firstLine);
-  // A tool may add a second mark, and `copy` of Windows ends a joined file with Ctrl-Z.
+}
+
+/** A tool may add a second byte order mark, and `copy` of Windows ends a joined file with Ctrl-Z. */
+export function withoutMarks(text: string): string {
   return (text.endsWith('\x1a') ? text.slice(0, -1) : text).replace(/^\ufeff+/, '');
 }
 
-/** Like `decodeText`, but also throws if a file that isn't Unicode seems to have another code page than Windows-1252. */
-export function decodeWestern(bytes: Uint8Array): string {
-  const text = decodeText(bytes);
-  if (isUnicode(bytes)) return text;
-  const [wrong] = FOREIGN_PAGES.flatMap((signs) => signs.exec(text)?.[0] ?? []);
-  if (wrong !== undefined) throw unknownEncoding(text, wrong, 1);
-  return text;
-}
-
-/** Decodes UTF-8 or UTF-16 only: in the world's own files, any other byte is damage. Throws `InvalidInputError`. */
-export function decodeUnicode(bytes: Uint8Array, firstLine: number = 1): string {
-  const encoding = encodingOf(bytes);
-  try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
-  } catch (cause) {
-    if (!(cause instanceof TypeError)) throw cause;
-    throw unknownEncoding(new TextDecoder(encoding).decode(bytes), '\ufffd', firstLine);
-  }
-}
-
-export function isUnicode(bytes: Uint8Array): boolean {
-  return encodingOf(bytes) !== 'utf-8' || isUtf8(bytes);
-}
-
 export function encodingOf([first, second]: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
-  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
-  if ((first === 0xfe && second === 0xff) || first === 0) return 'utf-16be';
-  return 'utf-8';
-}
-
-/** In some supported versions of Node.js, `TextDecoder` reads this code page as Latin-1. */
-function decodeWindows1252(buffer: Buffer): string {
-  return buffer
-    .toString('latin1')
-    .replaceAll(/[\x80-\x9f]/g, (sign) => WINDOWS_SIGNS.charAt(sign.charCodeAt(0) - 0x80));
-}
-
-function unknownEncoding(text: string, wrong: string, firstLine: number): InvalidInputError {
-  const line = firstLine + text.slice(0, text.indexOf(wrong)).split(/\r\n?|\n/).length - 1;
-  return new InvalidInputError(`line ${line}: a letter is in no known encoding, so save it as UTF-8`);
+  if (first === 0xff && second === 0xfe) return 'utf-16le';
+  return first === 0xfe && second === 0xff ? 'utf-16be' : 'utf-8';
 }

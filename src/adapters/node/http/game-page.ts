@@ -7,7 +7,7 @@ import { readFileSync, realpathSync, statSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { extname, join, relative, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-
+import { lookup } from 'mrmime';
 import { BundlerImports, withEndings } from '../code/bundler-imports.ts';
 import { compiledSource, strippedTypes } from '../code/compiled-source.ts';
 import { withImports } from '../code/syntax-tree.ts';
@@ -31,18 +31,6 @@ const FILE_BYTES_MAX: number = 64 * 1024 * 1024;
 const CONNECTIONS_MAX = 256;
 const REQUEST_MS_MAX = 10_000;
 const SCRIPT = 'text/javascript; charset=utf-8';
-const TYPES: Readonly<Record<string, string>> = {
-  '.html': 'text/html; charset=utf-8',
-  '.ts': SCRIPT,
-  '.js': SCRIPT,
-  '.css': 'text/css; charset=utf-8',
-  '.json': 'application/json',
-  '.svg': 'image/svg+xml',
-  '.png': 'image/png',
-  '.jpg': 'image/jpeg',
-  '.webp': 'image/webp',
-  '.wasm': 'application/wasm',
-};
 
 export type KillAnswer =
   /** `successor` is absent if no other node took the region in time. */
@@ -127,10 +115,16 @@ function fileAt(path: string, { folder, gateways }: GamePageOptions): Reply {
       413,
       `${path} has over ${FILE_BYTES_MAX / 2 ** 20} MiB. Split it, or serve it with another web server.`,
     );
-  const type = TYPES[extname(file)] ?? 'application/octet-stream';
+  const type = typeOf(file);
   if (extname(file) === '.ts') return { code: 200, type, body: withoutTypes(folder, path, file) };
   if (extname(file) === '.html') return { code: 200, type, body: withWorld(readFileSync(file, 'utf8'), gateways()) };
   return { code: 200, type, body: readFileSync(file) };
+}
+
+function typeOf(file: string): string {
+  // The library takes `.ts` for a video.
+  const type = extname(file) === '.ts' ? 'text/javascript' : (lookup(extname(file)) ?? 'application/octet-stream');
+  return type.startsWith('text/') ? `${type}; charset=utf-8` : type;
 }
 
 /** An import may lack its ending. A redirect lets the browser resolve that module's own imports from its real place. */

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
-import { Histogram } from '../../src/crowd/histogram.ts';
+import { Histogram } from '../../src/adapters/node/histogram.ts';
 
 function filled(durationsMs: readonly number[]): Histogram {
   const histogram = new Histogram();
@@ -25,7 +25,7 @@ test('the middle and the tail of a hundred durations are where they belong', () 
   assert.equal(histogram.maxMs, 100);
 });
 
-test('a quantile is never below the true one and at most a thirtieth above it', () => {
+test('a quantile is never below the true one and at most a hundredth above it', () => {
   const durations = fc.array(fc.integer({ min: 0, max: 2_000_000_000 }), { minLength: 1 });
   fc.assert(
     fc.property(durations, fc.integer({ min: 1, max: 100 }), (microseconds, percent) => {
@@ -35,7 +35,7 @@ test('a quantile is never below the true one and at most a thirtieth above it', 
       const truth = (sorted[rank - 1] ?? 0) / 1000;
       const answer = histogram.quantileMs(percent / 100);
       assert.ok(answer >= truth - 1e-9, `${answer} is below ${truth}`);
-      assert.ok(answer <= truth * (1 + 1 / 30) + 1e-9, `${answer} is far above ${truth}`);
+      assert.ok(answer <= Math.max(truth * 1.01, 0.001) + 1e-9, `${answer} is far above ${truth}`);
     }),
   );
 });
