@@ -1,12 +1,11 @@
-// Client sessions: a command is applied at most once, and a repeat gets the first answer.
+// Applies each command of a client's session at most once, and gives a repeat the first answer.
 //
-// `world/group-machine` wraps the machine that holds the features. The table of sessions is replicated
-// state: it is in every snapshot, and sessions end by the log's time, so that all replicas agree on
-// what was applied before. A machine without it would apply a command again whose answer was lost.
-// 1. A number of a session reaches the inner machine at most once, ever: while its answer is
-//    remembered the repeat gets that, later it is refused, and an expired session is always refused.
-// 2. Numbers may come in any order within the window; `answeredBelow` only grows.
-// 3. What is remembered is bounded per session (window) and altogether (bytes, sessions).
+// A client repeats a command whose answer was lost. So `world/group-machine.ts` wraps the features' machine in this one.
+// Sessions are replicated state: each snapshot has them, and they end by the log's time. So all copies agree on them.
+// 1. A session's command number reaches the inner machine at most once. A repeat gets the remembered answer, or else
+//    a refusal. An expired session always gets a refusal.
+// 2. Numbers may come in any order within a session's window. `answeredBelow`, the start of the window, only grows.
+// 3. The window bounds the answers of one session, and `SessionLimits` bounds those of all sessions.
 // Source: Ongaro's thesis, section 6.3, with a window instead of one outstanding command.
 import { ByteReader, ByteWriter, octetsOf } from '../base/bytes.ts';
 import { CorruptionError } from '../base/errors.ts';
@@ -14,47 +13,50 @@ import { atOnce, type Loading, type Slices } from '../base/slices.ts';
 import { answerTo, readSession, saveSession, type Session, SessionTable } from './session-table.ts';
 import { type Applied, type AppliedEntry, restoredInSlices, slicesOf, type StateMachine } from './state-machine.ts';
 
-/** Numbers at or beyond the lowest unanswered one plus this are refused: `too-many-outstanding`. */
+/** The size of a session's window. A number this far past `answeredBelow` gets `too-many-outstanding`. */
 export const OUTSTANDING_MAX = 256;
-/** How much a log remembers of its sessions. Copies must agree on it: it changes by an entry of the log. */
+/** Says how much a log remembers of its sessions. All copies must agree on it, so only an entry may change it. */
 export interface SessionLimits {
-  /** One more is refused as `too-many-sessions` until others end. */
+  /** The most sessions that a log keeps. A further one gets `too-many-sessions` until others end. */
   readonly sessionsMax: number;
   /**
-   * Remembered answers of all sessions. Beyond it a session may have one at a time: a client that asks
-   * one thing after another notices nothing, one that hoards is refused as `too-many-outstanding`.
+   * The most bytes that the remembered answers of all sessions may take. Beyond it, each session may have only one
+   * answer. A client that waits for each answer notices nothing, and others get `too-many-outstanding`.
    */
   readonly rememberedBytesMax: number;
-  /** Each session adds so much to that. */
+  /** Each session raises `rememberedBytesMax` by this many bytes. */
   readonly bytesPerSession: number;
 }
 
-/** Of a log that has had few sessions so far. */
+/** A log has these limits before revision 3, until it has `CROWDED_SESSIONS`. */
 export const FIRST_LIMITS: SessionLimits = {
   sessionsMax: 100_000,
   rememberedBytesMax: 64 * 1024 * 1024,
   bytesPerSession: 0,
 };
-/** A million players a day, each with four log-ins: some 0.8 GB. The answer that each session may have anyway is free. */
+/** These fit a million players a day, each with four log-ins, in about 0.8 GB. */
 export const WIDE_LIMITS: SessionLimits = { ...FIRST_LIMITS, sessionsMax: 4_000_000, bytesPerSession: 320 };
-/** With so many sessions a log asks for wider limits: long before it refuses anybody. */
+/** With this many sessions, a leader asks for `WIDE_LIMITS`. That is long before the log refuses anybody. */
 export const CROWDED_SESSIONS = 50_000;
 const FORMAT = 1;
 
-/** Session 0 is no session: such commands pass through and must be harmless when repeated. */
+/** The fields of a command that name its session. */
 export interface SessionHead {
+  /** The session's ID. A command with 0 has no session: it runs each time, so a repeat must be harmless. */
   readonly session: number;
+  /** The session's end by the log's time, in Unix milliseconds. All commands of a session name the same one. */
   readonly sessionExpiresAtMs: number;
+  /** The command's number in its session. A repeat has the same number. */
   readonly number: number;
-  /** Every lower number has had its answer, by the client's word. */
+  /** The client has the answers to all lower numbers, so the log may forget them. It counts up to `number` at most. */
   readonly answeredBelow: number;
 }
 
 /**
- * - `session-expired`: the session's time is over by the log's time; it was not applied now.
- * - `session-mismatch`: the session is known with another end than this.
- * - `already-answered`: below `answeredBelow`; the answer was given and is forgotten.
- * - `too-many-outstanding`, `too-many-sessions`: not applied; the same number may be asked again.
+ * - `session-expired`: the session has ended by the log's time. This entry hasn't applied the command.
+ * - `session-mismatch`: the log knows the session with another end.
+ * - `already-answered`: the number is below `answeredBelow`, so the log has forgotten its answer.
+ * - `too-many-outstanding`, `too-many-sessions`: the command had no effect. The client may send its number again.
  */
 export type SessionRefusal =
   | 'session-expired'
@@ -64,25 +66,25 @@ export type SessionRefusal =
   | 'too-many-sessions';
 
 export interface SessionOptions {
-  /** `undefined` for bytes that are no command: the inner machine then refuses them. */
+  /** Reads a command's session. If it returns `undefined`, the command goes straight to the inner machine. */
   head(command: Uint8Array): SessionHead | undefined;
-  /** What a repeat is told of an answer that was given before, where that may be no more what it was. */
+  /** Returns the reply to a repeat, given the first reply. It may differ if the rules have changed since. */
   recall?(reply: Uint8Array, entry: AppliedEntry): Uint8Array;
-  /** The reply bytes of a refusal. */
+  /** Encodes a refusal as a reply. */
   refuse(reason: SessionRefusal, entry: AppliedEntry): Uint8Array;
-  /** Numbers at or beyond the lowest unanswered one plus this are refused; `OUTSTANDING_MAX` unless said. */
+  /** Returns the size of a session's window. The default is `OUTSTANDING_MAX`. */
   outstandingMax?(session: number): number;
-  /** `FIRST_LIMITS` unless said. `sessions`: so many there are. */
+  /** Returns the limits of a log with this many sessions. The default is `FIRST_LIMITS`. */
   limits?(sessions: number): SessionLimits;
-  /** The command that brings wider ones; `undefined` where they are in force, or may not be yet. */
+  /** Returns the command that widens the limits, or `undefined` if they're wide or can't change yet. */
   widening?(): Uint8Array | undefined;
 }
 
-/** What is known of one session can be carried to a machine that the session goes on with. */
+/** A state machine whose sessions can be copied to another log, or into a restored state. */
 export interface SessionMachine extends StateMachine {
-  /** What is remembered of a session; `undefined` where it is not known. */
+  /** Returns a session with its answers as bytes, for `learn`. It's `undefined` for an unknown session. */
   remembered(session: number): Uint8Array | undefined;
-  /** Learns what another machine remembers; throws `InvalidInputError` for bytes that are no session. */
+  /** Adds a session's answers from another machine. Throws `InvalidInputError` for bytes that aren't a session. */
   learn(session: Uint8Array): void;
   /** Returns a session with only its answer to this command, for `learn`. It's `undefined` if there is none. */
   rememberedAnswer(command: Pick<SessionHead, 'session' | 'number'>): Uint8Array | undefined;
@@ -92,11 +94,11 @@ export interface SessionMachine extends StateMachine {
   expire(nowMs: number): void;
   /** Forgets all sessions, so that `learn` can bring those of a later state. */
   forgetAll(): void;
-  /** What is remembered of each session, in the same order on every copy. */
+  /** Yields the bytes of each session, in the same order on every copy. */
   all(): Iterable<Uint8Array>;
 }
 
-/** The inner machine, to which each command of a session comes at most once. */
+/** Wraps a machine, so that each command of a session reaches it at most once. */
 export function exactlyOnce(inner: StateMachine, options: SessionOptions): SessionMachine {
   return new ExactlyOnce(inner, options);
 }
@@ -105,6 +107,7 @@ class ExactlyOnce implements SessionMachine {
   readonly #inner: StateMachine;
   readonly #options: SessionOptions;
   #table = new SessionTable();
+  /** The size of the sessions in the last snapshot. It only sizes the next buffer. */
   #snapshotBytes = 0;
 
   constructor(inner: StateMachine, options: SessionOptions) {
@@ -115,17 +118,17 @@ class ExactlyOnce implements SessionMachine {
   apply(entry: AppliedEntry): Applied {
     this.#table.expire(entry.timeMs);
     const head = this.#options.head(entry.command);
-    if (head === undefined || head.session === 0) return this.#apply(entry);
-    const session = this.#admit(head, entry.timeMs);
+    if (head === undefined || head.session === 0) return this.#applyInner(entry);
+    const session = this.#findOrOpen(head, entry.timeMs);
     if (typeof session === 'string') return this.#refuse(session, entry);
     const remembered = answerTo(session, head.number);
     if (remembered !== undefined) {
       const reply = octetsOf(remembered.reply);
       return { reply: this.#options.recall?.(reply, entry) ?? reply, notices: [] };
     }
-    const refusal = this.#place(session, head);
+    const refusal = this.#moveWindow(session, head);
     if (refusal !== undefined) return this.#refuse(refusal, entry);
-    const applied = this.#apply(entry);
+    const applied = this.#applyInner(entry);
     if (applied.isUndone === true) return applied;
     this.#table.remember(session, head.number, applied.reply);
     return applied;
@@ -190,7 +193,7 @@ class ExactlyOnce implements SessionMachine {
     return this.#inner.mustWait?.(request, kind) ?? false;
   }
 
-  /** Sessions that end need no entry for it: the next command finds them ended. */
+  /** The end of a session needs no entry, because the next command finds it ended. */
   dueMs(lastMs: number): number | undefined {
     return this.#inner.dueMs?.(lastMs);
   }
@@ -224,12 +227,12 @@ class ExactlyOnce implements SessionMachine {
     const format = reader.u8();
     if (format !== FORMAT) throw new CorruptionError(`sessions are saved in format ${format}`);
     const table = yield* SessionTable.load(reader);
-    // Both change in one step, the inner machine's last one.
+    // The sessions change in the inner machine's last step, so no caller sees a mix of two states.
     yield* restoredInSlices(this.#inner, reader.rawView(reader.remaining));
     this.#table = table;
   }
 
-  #apply(entry: AppliedEntry): Applied {
+  #applyInner(entry: AppliedEntry): Applied {
     const applied = this.#inner.apply(entry);
     if (applied.late === undefined) return applied;
     for (const { session, number, reply, isUndone } of applied.late) {
@@ -242,8 +245,8 @@ class ExactlyOnce implements SessionMachine {
     return this.#options.limits?.(this.#table.size) ?? FIRST_LIMITS;
   }
 
-  /** The command's session, made at first sight, or why it may not have one. */
-  #admit(head: SessionHead, nowMs: number): Session | SessionRefusal {
+  /** Returns the command's session, or a refusal. The first command of a session opens it. */
+  #findOrOpen(head: SessionHead, nowMs: number): Session | SessionRefusal {
     if (head.sessionExpiresAtMs <= nowMs) return 'session-expired';
     const known = this.#table.find(head.session);
     if (known === undefined) {
@@ -253,9 +256,9 @@ class ExactlyOnce implements SessionMachine {
     return known.expiresAtMs === head.sessionExpiresAtMs ? known : 'session-mismatch';
   }
 
-  /** Takes the client's word on what was answered, then says whether the number may be applied. */
-  #place(session: Session, head: SessionHead): SessionRefusal | undefined {
-    // A command that is still asked is not answered, whatever it says about itself.
+  /** Forgets the answers that the client has confirmed. Then returns a refusal if the number doesn't fit the window. */
+  #moveWindow(session: Session, head: SessionHead): SessionRefusal | undefined {
+    // A command can't confirm its own answer, or a later one.
     this.#table.forgetBelow(session, Math.min(head.answeredBelow, head.number));
     if (head.number < session.answeredBelow) return 'already-answered';
     const max = this.#options.outstandingMax?.(session.id) ?? OUTSTANDING_MAX;

@@ -1,8 +1,8 @@
-// The contract of replicated state: what a log of commands is fed to.
+// Declares the state machine, to which a log feeds its commands.
 //
-// `protocols/sessions` wraps one state machine in another, `world/group-machine` is the one that holds
-// features, `runtime/raft-group` drives it. Deterministic: the same entries in the same order give the
-// same state, replies and hash on every replica, whatever the machine, clock or version of Node.
+// `runtime/applied-state.ts` drives one for each copy of a log. `world/group-machine.ts` makes the one that runs the
+// features, and `sessions.ts` wraps it.
+// Invariant: the same entries in the same order give the same state and replies on every copy, on any machine.
 import type { Loading, Slices } from '../base/slices.ts';
 
 /**
@@ -25,88 +25,90 @@ export interface Entry {
   readonly data: Uint8Array;
 }
 
+/** A committed command, as the state machine gets it. */
 export interface AppliedEntry {
-  /** The entry's place in the log. */
+  /** The entry's position in the log. It's higher than that of each entry before it. */
   readonly index: number;
   /** The entry's term or epoch. It only names the entry in reports, and no decision may use it. */
   readonly term?: number;
-  /** This process appended the entry, so it logs what the entry's rules print. No decision may use it. */
+  /** Whether this process appended the entry, and so logs what its rules print. No decision may use it. */
   readonly isOwn?: boolean;
-  /** Stamped once by the leader that appended it; never runs backwards within a log. Unix ms. */
+  /** The leader's timestamp in Unix milliseconds. It's never lower than that of the previous entry. */
   readonly timeMs: number;
+  /** The bytes of the command. They may be unreadable. */
   readonly command: Uint8Array;
 }
 
-/** Something to tell a player outside of any call. Executed by the leader only, at most once. */
+/** A push that an entry sends to players. Only the leader delivers it, at most once. */
 export interface Notice {
-  /** 0 for everybody in `region`. */
+  /** The player who gets the push. It's 0 for everybody in `region`. */
   readonly player: number;
-  /** The number of the region that it is said to, when it is for everybody there. */
+  /** The number of the region whose players all get the push. It's absent for a push to one player. */
   readonly region?: number;
+  /** The name of the push. */
   readonly push: string;
   readonly value: unknown;
 }
 
-/** The answer to a session's command of an earlier entry, which was told that it comes later. */
+/** Answers a command of an earlier entry, whose caller was told to wait. */
 export interface LateAnswer {
+  /** The caller's session. */
   readonly session: number;
+  /** The command's number in that session. */
   readonly number: number;
   readonly reply: Uint8Array;
-  /** It was not applied: the same number may be asked again. */
+  /** Whether the command had no effect. Its caller may then send the same number again. */
   readonly isUndone: boolean;
 }
 
+/** The outcome of one entry. */
 export interface Applied {
-  /** The answer to whoever proposed the command; empty bytes when nobody can be waiting. */
+  /** The answer to the command's caller. It's empty if nobody can be waiting. */
   readonly reply: Uint8Array;
+  /** The pushes that the entry sends, in order. */
   readonly notices: readonly Notice[];
+  /** The answers that the entry gives to earlier commands. */
   readonly late?: readonly LateAnswer[];
-  /** The command was not applied: its number may be asked again. */
+  /** Whether the command had no effect. Its caller may then send the same number again. */
   readonly isUndone?: boolean;
-  /** Other code decides from here on. A replay must load it, so a checkpoint is due sooner. */
+  /** Whether other code decides from here on. A replay must load that code, so a checkpoint is due sooner. */
   readonly hasNewCode?: boolean;
 }
 
 export interface StateMachine {
-  /** Never throws for what a command contains: an unreadable command is itself a decided refusal. */
+  /** Decides one command. It never throws for a command's contents: an unreadable command gets a refusal. */
   apply(entry: AppliedEntry): Applied;
   /**
-   * When the log's time brings work that no command has to ask for; `undefined` while none can come. Any
-   * entry that bears a time as late does it. `lastMs` is the time of the last applied entry.
+   * Returns the time at which work is due without a command, or `undefined` if none is waiting. Any entry with that
+   * time or a later one does the work. `lastMs` is the time of the last applied entry.
    */
   dueMs?(lastMs: number): number | undefined;
-  /** A command that must be applied before others are answered; `undefined` when none must, or it was. */
+  /** Returns a command that the leader must append by itself, such as a change of rules. Most of the time there is none. */
   opening?(): Uint8Array | undefined;
-  /** Whether what is asked was made for a state that this one has not become yet: it must not be answered. */
+  /** Returns true while the log isn't ready for this request, such as during a change of rules. */
   mustWait?(request: Uint8Array, kind: 'command' | 'query'): boolean;
   /**
-   * Reads without changing anything. `index` is that of the last applied entry; `timeMs` the log's time of
-   * this moment, never behind that entry's.
+   * Answers a query, and changes nothing. `index` is the position of the last applied entry. `timeMs` is the log's
+   * present time, which is never before that entry's.
    */
   query(request: Uint8Array, index: number, timeMs: number): Uint8Array;
-  /** The whole state as bytes; equal states give equal bytes. */
+  /** Returns the whole state as bytes. Equal states give equal bytes. */
   snapshot(): Uint8Array;
-  /**
-   * The same bit by bit, for large states. A machine without it is asked for the whole at once: right
-   * where that takes a few milliseconds.
-   */
+  /** Returns the bytes of `snapshot` in small steps. A machine needs it if saving takes more than a few milliseconds. */
   slices?(): Slices;
-  /** Replaces the whole state. Throws `InvalidInputError` or `CorruptionError` when it can't. */
+  /** Replaces the whole state. Throws `InvalidInputError` or `CorruptionError` for bytes that it can't load. */
   restore(snapshot: Uint8Array): void;
-  /**
-   * The same bit by bit: until the last step the state is the old one, and asked as ever. A machine
-   * without it is handed the whole at once.
-   */
+  /** Works like `restore`, in small steps. Until the last step, the machine answers from its former state. */
   restoreInSlices?(snapshot: Uint8Array): Loading<undefined>;
 }
 
-/** The slices of any machine. */
+/** Saves a machine in slices, or in one step if it has no `slices`. */
 export function* slicesOf(machine: StateMachine): Slices {
   if (machine.slices === undefined) return [machine.snapshot()];
   return yield* machine.slices();
 }
 
-/** Replaces the state of any machine bit by bit. */
+/** Restores a machine in slices, or in one step if it has no `restoreInSlices`. */
 export function* restoredInSlices(machine: StateMachine, snapshot: Uint8Array): Loading<undefined> {
   if (machine.restoreInSlices === undefined) machine.restore(snapshot);
   else yield* machine.restoreInSlices(snapshot);

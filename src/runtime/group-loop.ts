@@ -1,11 +1,9 @@
-// The event loop of the Raft groups of a process: it reads what has arrived, and then performs the effects in the one
-// safe order: persist, send, apply, answer.
+// Runs the Raft groups of one process. Each turn performs their effects in a safe order: persist, send, apply, answer.
 //
-// `services/node` owns one. All groups of a process share the journal, so one synchronised write makes
-// durable what all of them decided in a turn (group commit). A leader's appends leave before its own
-// write begins, so that the followers' disks work at the same time as its own.
-// Invariants: a message that depends on the disk leaves after the write it depends on; nothing is
-// answered before it is applied, nor applied before it is committed.
+// `services/node.ts` has one. All groups share the journal, so one synchronised write stores all that a turn has decided.
+// A leader sends its appends before its own write begins. So the followers' disks work at the same time as its own.
+// 1. A message that depends on a write leaves only when that write is durable.
+// 2. An entry is committed before it's applied, and applied before it's answered.
 // Source: Raft (thesis), section 10.2.1; pitfalls 1, 27, 28.
 import type { NodeId } from '../base/id.ts';
 import type { Random } from '../base/random.ts';
@@ -28,16 +26,17 @@ import { RaftGroup } from './raft-group.ts';
 import type { Troubles } from './troubles.ts';
 import { WakeLoop } from './wake-loop.ts';
 
-/** A wake-up that comes so late means that this process stood still: it listens before it acts. */
+/** A wake-up this late shows that the process has stalled. The loop then reads its sockets before it starts an election. */
 const STALL_MS = 40;
 const TUNING: RaftTuning = { ...RAFT_DEFAULTS, spareEveryMs: SPARE_EVERY_MS, busyElectionMsMax: 3_000 };
 /** A follower checks its election timeouts at these ticks. Heartbeats have usually moved them by then. */
 const TICK_MS = 100;
-/** How long a leaving process waits for its successors. */
+/** A process that stops waits this long for other members to take over its groups. */
 const LEAVE_MS_MAX = 400;
 const LEAVE_POLL_MS = 10;
 
 export interface GroupLoopOptions {
+  /** The ID of this node. */
   readonly self: NodeId;
   readonly clock: Clock;
   readonly peers: Peers;
@@ -45,51 +44,53 @@ export interface GroupLoopOptions {
   readonly backup?: LogBackup | undefined;
   readonly journal: Journal;
   readonly checkpoints: Checkpoints;
-  /** What the journal found, by group number. */
+  /** The entries and votes that the journal found at the start, by group number. */
   readonly recovered: ReadonlyMap<number, Recovered>;
   readonly random: Random;
   readonly limits?: StateLimits;
-  /** What differs from `RAFT_DEFAULTS`. */
+  /** Replaces these settings of `RAFT_DEFAULTS` in all groups. */
   readonly raft?: Partial<RaftTuning>;
   readonly logger: Logger;
+  /** Gets the pushes of the entries that this process has applied as a leader. */
   readonly onNotices: (notices: readonly Notice[]) => void;
-  /** All that a turn decided is answered: what is sent now leaves together with the answers. */
+  /** Called when a turn has given its answers. Messages that it sends leave together with them. */
   readonly onTurned?: () => void;
-  /** This process was elected for a group: what it sends now leaves before its disk is asked. */
+  /** Called when this process has won an election. Messages that it sends leave before the next write. */
   readonly onElected: (group: number, term: number) => void;
-  /** A promise of ours is broken: the process must end now. */
+  /** Called when an invariant is broken. It must end the process. */
   readonly fail: (cause: unknown) => void;
   readonly tap?: Tap | undefined;
-  /** Where an operator reads that a group's copy is older than it was. */
+  /** Reports to operators that a group's copy has gone back to an earlier state. */
   readonly troubles?: Pick<Troubles, 'report'>;
 }
 
 export interface NewGroup {
   readonly number: number;
   readonly name: string;
-  /** Who founded the group: for ever the same, whoever its members are by now. */
+  /** The group's founding members. The list never changes, because the log records later members. */
   readonly members: readonly NodeId[];
   readonly machine: StateMachine;
   readonly auditLog?: AppliedStateOptions['auditLog'];
-  /** How this group differs from all others; its members are given it alike. */
+  /** Replaces these Raft settings in this group. All its members must get the same. */
   readonly raft?: Partial<RaftTuning>;
 }
 
-/** Messages that leave, and writes that are confirmed, when one flush of the journal is durable. */
-interface Written {
+/** One group's work that waits until a flush of the journal is durable. */
+interface AwaitingFlush {
   readonly group: RaftGroup;
-  /** `undefined`: only messages, which depend on an earlier write. */
+  /** The write to confirm to Raft. It's `undefined` if only messages wait, for an earlier write. */
   readonly write: number | undefined;
+  /** The messages that may leave then. */
   readonly envelopes: readonly Envelope[];
 }
 
 export class GroupLoop {
   readonly #options: GroupLoopOptions;
   readonly #groups: Map<number, RaftGroup> = new Map();
-  /** Each once; a process holds few groups. */
-  #dirty: RaftGroup[] = [];
+  /** The groups that have work for the next turn, each once. A list will do, because a process has few groups. */
+  #awake: RaftGroup[] = [];
   readonly #encoder: MessageEncoder = new MessageEncoder();
-  readonly #afterFlush: AfterFlush<Written>;
+  readonly #afterFlush: AfterFlush<AwaitingFlush>;
   readonly #loop: WakeLoop;
 
   constructor(options: GroupLoopOptions) {
@@ -104,17 +105,17 @@ export class GroupLoop {
       },
       dueMs: () => this.#dueMs(),
       wakeMs: (dueMs) => tickBeforeMs(dueMs, clock.monotonicMs(), TICK_MS),
-      due: (dueMs) => this.#due(dueMs),
+      due: (dueMs) => this.#onDue(dueMs),
       fail,
     });
     this.#afterFlush = new AfterFlush({
       journal,
-      done: (written) => this.#durable(written),
+      done: (written) => this.#onDurable(written),
       guarded: (work) => this.#loop.guarded(work),
     });
   }
 
-  /** Adds a group: what was found of it at the start, unless it is given. Throws as `startingPoint` does. */
+  /** Adds a group. By default, it goes on from what the journal found at the start. Throws as `startingPoint` does. */
   add(group: NewGroup, recovered: GroupLoopOptions['recovered'] = this.#options.recovered): OperatedGroup & RuledLog {
     const { self, clock, journal, checkpoints, random, raft, moment } = this.#options;
     const start = startingPoint(group, { journal, checkpoints, recovered });
@@ -124,7 +125,7 @@ export class GroupLoop {
       const facts = { group: group.name, until: healUntil };
       this.#options.logger.log('warn', 'entries-lost-and-healing', facts);
     }
-    // Whoever came later learns from a leader who votes; by itself it is nobody.
+    // A member that joined later knows no voters until a leader sends them. So it can't start an election.
     const voters = group.members.includes(self) ? group.members : [];
     const node = new RaftNode(
       { ...TUNING, ...raft, ...group.raft, self, voters, random: random.split(group.name) },
@@ -147,7 +148,7 @@ export class GroupLoop {
         wake: (awake) => this.#wake(awake),
         notify: this.#options.onNotices,
         tap: this.#options.tap,
-        wentBack: (about, text) => this.#wentBack(about, text),
+        wentBack: (about, text) => this.#reportWentBack(about, text),
         guarded: (work) => this.#loop.guarded(work),
       },
       start.snapshot,
@@ -162,16 +163,16 @@ export class GroupLoop {
     return this.#groups.get(number);
   }
 
-  /** The group hears, says and answers nothing any more. Resolves when all that it has written is durable. */
+  /** Stops a group's messages and answers. Resolves when all its writes are durable. */
   remove(group: RaftGroup): Promise<void> {
     this.#groups.delete(group.number);
-    this.#dirty = this.#dirty.filter((each) => each !== group);
+    this.#awake = this.#awake.filter((each) => each !== group);
     this.#options.backup?.remove(group.number);
     group.closed();
     return new Promise((resolve) => this.#options.journal.flush(resolve));
   }
 
-  /** One that was removed goes on, as after a pause. */
+  /** Lets a removed group go on, as after a stall. */
   putBack(group: RaftGroup): void {
     this.#groups.set(group.number, group);
     this.#options.backup?.add(group.backedLog());
@@ -179,29 +180,26 @@ export class GroupLoop {
     this.#wake(group);
   }
 
-  /**
-   * Hears and says nothing before the disk has confirmed what was found on it: a killed process may not
-   * have synced all of it.
-   */
+  /** Starts the loop after a first flush, because a killed process may not have synced all that the journal has found. */
   start(): void {
     this.#options.journal.flush(() => {
-      this.#dirty = [...this.#groups.values()];
+      this.#awake = [...this.#groups.values()];
       this.#loop.begin();
     });
   }
 
-  /** The body of a `raft` message between nodes. One that does not decode is logged and not heard. */
+  /** Takes the body of a `raft` message from another node. It logs and drops one that it can't decode. */
   receive(number: number, from: NodeId, body: Uint8Array): void {
     const group = this.#groups.get(number);
     const message = group === undefined ? undefined : this.#decode(from, body);
     if (group === undefined || message === undefined || !this.#loop.isOn) return;
-    if (message.kind !== 'pre-vote') this.#step(group, from, message);
-    // Whether the leader is missed is judged when everything that has arrived was read, its own
-    // messages too: a process that stood still may find both in its sockets.
-    else this.#options.clock.defer(() => this.#step(group, from, message));
+    if (message.kind !== 'pre-vote') this.#deliver(group, from, message);
+    // A pre-vote asks whether the leader is silent, so it waits until all sockets are read.
+    // After a stall, they may also hold the leader's heartbeats.
+    else this.#options.clock.defer(() => this.#deliver(group, from, message));
   }
 
-  /** A link stands again: leaders may have something to say over it, and who has started to ask. */
+  /** Tells each group that its link to this node is up again. */
   peerUp(node: NodeId): void {
     const nowMs = this.#options.clock.monotonicMs();
     for (const group of this.#groups.values()) {
@@ -210,6 +208,7 @@ export class GroupLoop {
     }
   }
 
+  /** Tells each group that its link to this node has broken. */
   peerLost(node: NodeId): void {
     const nowMs = this.#options.clock.monotonicMs();
     for (const group of this.#groups.values()) {
@@ -218,7 +217,7 @@ export class GroupLoop {
     }
   }
 
-  /** Hands leadership over where this process has it, waits for that a little, and stops for good. */
+  /** Hands over the groups that this process leads, waits up to `LEAVE_MS_MAX` for that, and stops the loop. */
   leave(): Promise<void> {
     const { clock } = this.#options;
     const untilMs = clock.monotonicMs() + LEAVE_MS_MAX;
@@ -240,7 +239,7 @@ export class GroupLoop {
     });
   }
 
-  #step(group: RaftGroup, from: NodeId, message: Message): void {
+  #deliver(group: RaftGroup, from: NodeId, message: Message): void {
     if (this.#loop.isStopped) return;
     this.#loop.guarded(() => group.node.receive(from, message, this.#options.clock.monotonicMs()));
     this.#wakeIfNeeded(group);
@@ -263,37 +262,39 @@ export class GroupLoop {
 
   #wake(group: RaftGroup): void {
     if (this.#groups.get(group.number) !== group) return;
-    if (!this.#dirty.includes(group)) this.#dirty.push(group);
+    if (!this.#awake.includes(group)) this.#awake.push(group);
     this.#loop.wake();
   }
 
+  /** Returns whether work remains for another turn. */
   #turn(): boolean {
     let isMore = false;
-    // A durable write is a step like any other: with a synchronous disk its effects are done at once.
-    while (this.#dirty.length > 0) isMore = this.#doEffects() || isMore;
-    if (isMore) this.#dirty = [...this.#groups.values()];
+    // A synchronous disk confirms its write at once, which gives groups new work in the same turn.
+    while (this.#awake.length > 0) isMore = this.#doEffects() || isMore;
+    if (isMore) this.#awake = [...this.#groups.values()];
     return isMore;
   }
 
+  /** Sends, writes and applies for all groups that have work. Returns whether one of them has more to apply. */
   #doEffects(): boolean {
     const { journal, peers } = this.#options;
-    const after: Written[] = [];
-    const dirty = this.#dirty;
-    this.#dirty = [];
-    const collected = dirty.map((group) => ({ group, effects: group.node.collect() }));
-    let written = false;
+    const after: AwaitingFlush[] = [];
+    const awake = this.#awake;
+    this.#awake = [];
+    const collected = awake.map((group) => ({ group, effects: group.node.collect() }));
+    let hasWritten = false;
     for (const { group, effects } of collected) {
       this.#send(group, effects.sendNow);
-      if (effects.elected !== undefined) this.#elected(group, effects.elected);
+      if (effects.elected !== undefined) this.#reportElected(group, effects.elected);
       if (effects.write !== undefined) {
         journal.stage(group.number, effects.write);
-        written = true;
+        hasWritten = true;
       }
       const envelopes = effects.sendAfterWrite;
       const write = effects.write === undefined ? undefined : effects.afterWrite;
       if (write !== undefined || envelopes.length > 0) after.push({ group, write, envelopes });
     }
-    if (written) {
+    if (hasWritten) {
       peers.flush();
       this.#afterFlush.flush(after);
       // A synchronous disk is done by now. The leader must not wait while a follower applies earlier entries.
@@ -301,28 +302,28 @@ export class GroupLoop {
     } else {
       this.#afterFlush.join(after);
     }
-    let more = false;
-    for (const { group, effects } of collected) more = group.settle(effects) || more;
-    return more;
+    let isMore = false;
+    for (const { group, effects } of collected) isMore = group.settle(effects) || isMore;
+    return isMore;
   }
 
-  #wentBack(about: string, text: string): void {
+  #reportWentBack(about: string, text: string): void {
     this.#options.logger.log('error', 'folder-went-back', { what: text });
     this.#options.troubles?.report(about, text);
   }
 
-  #elected({ number, name }: RaftGroup, term: number): void {
+  #reportElected({ number, name }: RaftGroup, term: number): void {
     this.#options.logger.log('info', 'elected', { group: name, term });
     this.#options.onElected(number, term);
   }
 
-  /** Everything that this group wrote up to then is durable. */
-  #durable({ group, write, envelopes }: Written): void {
+  /** Sends the messages that waited for a write, and confirms that write to Raft. */
+  #onDurable({ group, write, envelopes }: AwaitingFlush): void {
     if (this.#groups.get(group.number) !== group) return;
     this.#send(group, envelopes);
     if (write !== undefined) group.node.persisted(write, this.#options.clock.monotonicMs());
     if (group.node.hasEffects) this.#wake(group);
-    // What was sent leaves at the end of a turn.
+    // Links send their messages only at the end of a turn.
     else if (envelopes.length > 0) this.#loop.wake();
   }
 
@@ -331,7 +332,7 @@ export class GroupLoop {
     let frame: Uint8Array | undefined;
     for (const { to, message } of envelopes) {
       const encoded = this.#encoder.encode(message);
-      // What goes to several members alike stays one frame, which links recognise.
+      // Members that get the same message share one frame, which links recognise.
       if (frame === undefined || encoded !== body) {
         body = encoded;
         frame = encodePeerMessage({ kind: 'raft', group: group.number, body });
@@ -346,23 +347,23 @@ export class GroupLoop {
     return earliestMs;
   }
 
-  #due(dueMs: number): void {
+  #onDue(dueMs: number): void {
     const { clock } = this.#options;
     const nowMs = clock.monotonicMs();
-    const stoodStill = nowMs - dueMs > STALL_MS;
-    if (stoodStill) {
+    const hasStalled = nowMs - dueMs > STALL_MS;
+    if (hasStalled) {
       this.#options.logger.log('warn', 'stood-still', { lateMs: nowMs - dueMs });
       for (const { node } of this.#groups.values()) node.stalled(nowMs);
     }
-    // What this process did not hear may lie in its sockets: it reads them before it misses anybody.
-    // A heartbeat of its own waits for nothing.
-    if (stoodStill) clock.defer(() => clock.defer(() => this.#tick()));
-    else if (!this.#isMissing(nowMs)) this.#tick();
+    // A leader's heartbeat may wait in a socket, so the loop reads them before an election timeout counts.
+    // Its own heartbeats leave at once.
+    if (hasStalled) clock.defer(() => clock.defer(() => this.#tick()));
+    else if (!this.#hasFollowerTimeout(nowMs)) this.#tick();
     else clock.defer(() => this.#tick());
   }
 
-  /** Whether anything is due that is no heartbeat of our own. */
-  #isMissing(nowMs: number): boolean {
+  /** Returns whether a group that this process doesn't lead has reached a timeout. */
+  #hasFollowerTimeout(nowMs: number): boolean {
     for (const { isLeader, node } of this.#groups.values()) {
       if (!isLeader && node.wakeAtMs <= nowMs) return true;
     }

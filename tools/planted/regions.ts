@@ -80,7 +80,7 @@ export const inFencing: readonly PlantedFault[] = [
       {
         file: 'world/placement/succession.ts',
         from: `  if (sound.length < majority(copies.length)) return undefined;
-  if (isRevised && sound.length < copiesNeeded(copies, { cause, to })) return undefined;`,
+  if (sound.length < copiesNeeded(copies, { cause, to })) return undefined;`,
         to: `  if (sound.length === 0) return undefined;`,
       },
     ],

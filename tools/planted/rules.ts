@@ -85,9 +85,9 @@ let copies = 0;`,
       {
         file: 'world/core/running-features.ts',
         from: `    const parts = [new ByteWriter().varint(this.#disabled.length).finish()];
-    for (const sleeper of this.#disabled) {`,
+    for (const each of this.#disabled) {`,
         to: `    const parts = [new ByteWriter().varint(0).finish()];
-    for (const sleeper of this.#disabled.slice(0, 0)) {`,
+    for (const each of this.#disabled.slice(0, 0)) {`,
       },
     ],
   },
@@ -116,8 +116,8 @@ let copies = 0;`,
     changes: [
       {
         file: 'world/core/running-features.ts',
-        from: `      const { featureVersion, since } = isFounded ? foundedHead(reader, rules) : changedHead(reader);`,
-        to: `      const { featureVersion: saved, since } = isFounded ? foundedHead(reader, rules) : changedHead(reader);
+        from: `      const { featureVersion, since } = isFounded ? readFoundedHead(reader, rules) : readChangedHead(reader);`,
+        to: `      const { featureVersion: saved, since } = isFounded ? readFoundedHead(reader, rules) : readChangedHead(reader);
       const featureVersion = rules.wanted?.find(({ name }) => name === saved.name) ?? saved;`,
       },
     ],

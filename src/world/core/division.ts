@@ -1,8 +1,9 @@
-// Declares how an entry's work reaches the protocol that spreads a log's rows over several logs.
+// Declares the division: the protocol that spreads rows over several logs, as an entry's work sees it.
 //
-// Each log has one `Division`, which `log-division.ts` chooses. In a whole log, it simply runs each rule. In a divided
-// log, a rule may need rows that another log has. The division then undoes the rule, fetches them, and runs it again.
-// Every entry passes through here, so callers hand over functions that exist already, and never a new closure.
+// Zones divide a region, and shards divide the economy. `log-division.ts` chooses one `Division` for each log.
+// In an undivided log, it simply runs each rule. In a divided log, a rule may need rows that another log has.
+// The division then undoes the rule, and runs it again where the rows are, or once they have arrived.
+// Every entry passes through here, so callers pass functions that exist already, and never a new closure.
 import type { CommandEnvelope, QueryEnvelope } from '../../wire/calls/command.ts';
 import type { EntryChance, Seed } from './chance.ts';
 import type { Command, CommandContext, Feature, Surroundings, Tell } from './feature.ts';
@@ -17,6 +18,7 @@ export type Decide = (asked: LocatedCall<Command>, command: CommandEnvelope) => 
 /** Notes a session of the player in `context`. */
 export type NoteSession = (session: number, context: CommandContext) => void;
 
+/** Watches a query, and finds out whether it needs rows of another log. */
 export interface QueryGuard {
   /** Whether the query under way has lacked rows. Its exception is then no fault of its feature. */
   readonly isLacking: boolean;
@@ -24,12 +26,13 @@ export interface QueryGuard {
   read(query: QueryEnvelope, read: () => Uint8Array, index: number, timeMs: number): Uint8Array;
 }
 
+/** `entry-work.ts` runs each rule through this. A job is a rule that a shard tries, and may run again later. */
 export interface Division extends EventDivision {
-  /** The division's own feature, if it has work in the scope that was entered last. */
+  /** The division's own feature, such as `$zones`. It's `undefined` if the current scope doesn't have it. */
   readonly feature: Feature | undefined;
   /** Whether the rule under way has lacked rows, and the division will undo it by itself. */
   readonly undoesRule: boolean;
-  /** Names the rule that the division tries as a job. The entry must undo a job that throws, and keep its step. */
+  /** The name of the job's rule, or `undefined` outside a job. The entry must undo a job that throws, and keep its step. */
   readonly job: string | undefined;
   /** Whether the job under way has lacked rows. Its exception is then no fault of its feature. */
   readonly isJobLacking: boolean;
@@ -45,16 +48,16 @@ export interface Division extends EventDivision {
   /** Runs a feature's `after`. */
   after(part: RunningFeature, context: CommandContext): void;
 
-  /** Calls `note` if this log has the player's rows. The command doesn't come to need them by that. */
+  /** Calls `note` if this log has the player's rows. It never makes the command wait for them. */
   noteIfHere(session: number, context: CommandContext, note: NoteSession): void;
   /** Returns whether a command that spends goods must wait until another log has sent them. */
   waitsForGoods(asked: LocatedCall<Command>, command: NestedCommand, args: unknown): boolean;
   /** Returns whether this call or event only carries another log's command. That command's name then stands in reports. */
   carriesCommand(work: string): boolean;
 
-  /** It's set if a query may need rows that another log has. */
+  /** Watches queries. It's `undefined` if this log can answer each query from its own rows. */
   readonly queryGuard: QueryGuard | undefined;
-  /** It's set if a feature's due work may wait for rows. Such work needs no entry, though it's overdue. */
+  /** Says whose due work waits for rows, and so needs no entry. It's `undefined` if due work never waits. */
   readonly dueGuard: { isPaused(feature: Feature): boolean } | undefined;
   /** Returns the log to ask for a query about this player, if it's another one and no `queryGuard` finds it. */
   logOf(player: number, parts: readonly RunningFeature[]): number | undefined;
@@ -64,11 +67,15 @@ export interface Division extends EventDivision {
 export interface EntryMeans extends Pick<NestedCommandContext, 'mark' | 'changed' | 'failed' | 'answerLate' | 'undo'> {
   readonly here: Surroundings;
   readonly tell: Tell;
+  /** Returns the entry's step in the current rollback scope. */
   step(): Step;
   /** Returns the features of the current rollback scope. */
   parts(): readonly RunningFeature[];
+  /** Returns a context for work without a caller, such as a timer. */
   context(): CommandContext;
+  /** Returns the entry's source of random numbers. */
   chance(): EntryChance;
+  /** Makes `run` draw from this seed, so that each try of a rule gets the same numbers. */
   seeded<Result>(seed: Seed, run: () => Result): Result;
   /** Decides a job's command as if it were the entry's own. Without `asked`, it finds the call by its name. */
   answer(command: NestedCommand, asked?: LocatedCall<Command>): Uint8Array;
@@ -76,6 +83,6 @@ export interface EntryMeans extends Pick<NestedCommandContext, 'mark' | 'changed
   countFault(command: Pick<NestedCommand, 'player' | 'call'>): void;
   /** Returns how many commands the entry has decided. */
   decided(): number;
-  /** Tells the audit log that the last moves belong to a timer. */
+  /** Tells the audit log that the last transfers of goods belong to a timer. */
   timePassed(): void;
 }

@@ -1,10 +1,10 @@
-// Does the work of one entry: first due work, then the command, then each `after`. It also handles exceptions.
+// Does the work of one entry: first due work, then the command, then each feature's `after`.
 //
-// `log-scopes` hands it each entry, scope by scope. A call, an event or due work that throws is left out (`blame.ts`),
-// counted for the log (`faults.ts`) and reported to the node. That holds for stock features and a studio's alike.
-// The undo logs roll it back. If it could reach a state without one, the rollback scope loads its states again instead.
-// Both ways end in the same states. Stock features rarely throw, so a scope of them alone sets one mark for the whole entry.
-// Each rule runs by way of the log's division (`division.ts`).
+// `log-scopes.ts` hands it the entry as one step for each rollback scope. Each rule runs through the log's `Division`.
+// 1. Work that throws has no effect. `blame.ts` takes it out of the step, `faults.ts` counts it, and the node reports it.
+// 2. The undo logs roll that work back. If it could reach a state without one, the scope reloads its states instead.
+//    Both ways end in the same states.
+// A studio's rule gets its own rollback mark. Stock features rarely throw, so a scope with only those has one for the entry.
 import { type Decision, InvalidInputError, invariant, rejected } from '../../base/errors.ts';
 import { useStepLimits, withinBudget } from '../../base/step-budget.ts';
 import { encodeReply } from '../../wire/calls/command.ts';
@@ -44,14 +44,16 @@ import { EntryContexts } from './entry-contexts.ts';
 
 /** Names a feature's exception and where it happened, such as `feature.call`, an event or `advance`. */
 export interface Fault {
+  /** The log's name. */
   readonly log: string;
+  /** The name of the work that threw. */
   readonly at: string;
   readonly cause: unknown;
-  /** No studio's code can have caused it, so it's a bug in BlueMarble. */
+  /** Whether no studio's code can have caused it. It's then a bug in BlueMarble. */
   readonly isStock?: boolean;
   /** Says what follows for the log, unless a call was rolled back. */
   readonly consequence?: string;
-  /** The log runs this work again at that time, Unix ms. It's absent unless the log started the work itself. */
+  /** When the log runs this work again, in Unix milliseconds. It's absent unless the log started the work itself. */
   readonly againMs?: number | undefined;
   /** The call that failed. The node adds it. */
   readonly call?: RuleCall | undefined;
@@ -61,11 +63,14 @@ export interface Fault {
 
 export interface EntryWorkOptions {
   readonly here: Surroundings;
+  /** Finds a command among the features in force. */
   readonly command: (name: string) => LocatedCall<Command> | undefined;
   /** Returns the log's events. Throws if none of its features emits or takes any. */
   readonly events: () => EventState;
+  /** Returns the log's count of recent exceptions, which is part of its state. */
   readonly faults: () => Faults;
   readonly rules: WantedRules;
+  /** Reports an exception to the node. No decision depends on it. */
   readonly failed: (fault: Fault) => void;
   /** Returns the sanctions that the log knows, or `undefined` while there are none. */
   readonly sanctions: () => SanctionList | undefined;
@@ -87,9 +92,12 @@ const NO_COMMAND = { player: 0, session: 0, number: 0 } as const;
 
 export class EntryWork {
   readonly #o: EntryWorkOptions;
+  /** The pushes and late answers of the entry under way. */
   readonly effects: EntryEffects = new EntryEffects();
+  /** The players whom rules have moved to other places. */
   readonly moves: EntryMoves;
   readonly editor: RowEditor;
+  /** The log's division reaches the entry through this. */
   readonly means: EntryMeans;
   /** How many rows the last scope with edits has changed. */
   edited = 0;
@@ -98,28 +106,32 @@ export class EntryWork {
   readonly #stepSanctions = new StepSanctions(() => this.#o.sanctions());
   readonly #marks: EntryMarks;
   readonly #limits = new ReducingLimits();
+  /** The step under way. It's `undefined` only before the first one. */
   #step: Step | undefined;
   #scope: RollbackScope | undefined;
   /** `#begin` sets it before any rule runs. */
   #division!: Division;
+  /** Counts the event handlers of this attempt. `Step.lost` names failed ones by that count. */
   #eventsTaken = 0;
+  /** The last exception of a command that came inside another command or an event. */
   #nestedFault: Pick<Fault, 'at' | 'cause'> | undefined;
-  /** It's true while earlier entries run again. The log has counted their exceptions already. */
+  /** Whether earlier entries run again, or a preview runs. The log counts no exceptions then. */
   #isRepeating = false;
-  /** It's set while a scope repeats a step, which may be older than the log's revision. */
+  /** The revision of the step that a scope repeats, which may be below the log's. It's `undefined` at other times. */
   repeatedRevision: number | undefined;
-  /** It's set while a scope repeats a step, which must get the same numbers again. */
+  /** The last rewind that the repeated step knew, so that it gives out the same IDs again. */
   repeatedRewindMs: number | undefined;
   readonly #contexts: EntryContexts;
 
-  readonly #within: Omit<NestedCommandContext, 'session' | 'number'> = {
+  /** The engine's own features use these to decide commands inside the entry. */
+  readonly #nestedContext: Omit<NestedCommandContext, 'session' | 'number'> = {
     decide: (command) => this.#decideWithin(command),
     travelOf: ({ call: name, args: bytes, player }) => {
       const { part, call } = this.#o.command(name) ?? {};
       const args = call && argsOf(call.args, bytes);
       if (part === undefined || args instanceof InvalidInputError) return {};
-      return this.#nested(name, () => {
-        this.#enter(part.feature, name, player);
+      return this.#runNested(name, () => {
+        this.#announce(part.feature, name, player);
         noteCall(name, player, args, call?.args);
         return call?.travels?.(args, part.state) ?? {};
       });
@@ -156,11 +168,11 @@ export class EntryWork {
     const step = this.#step as Step;
     if (step.isFaulty) return refusal('faulty-call', step.index);
     if (!isAllowed(asked, command)) return refusal('not-allowed', step.index);
-    // Every command passes here, so it does without the closure that `#orNothing` needs.
-    const mark = this.#guard();
+    // Every command passes here, so it does without the closure that `#runOrRollBack` needs.
+    const mark = this.#markIfNeeded();
     try {
       const reply = this.#decide(step, asked, command);
-      if (mark !== undefined) this.#mustBeWhole();
+      if (mark !== undefined) this.#throwIfTorn();
       return reply;
     } catch (cause) {
       this.#leaveOut(mark, cause);
@@ -178,7 +190,14 @@ export class EntryWork {
     this.#marks = new EntryMarks(this.effects, this.moves);
     const { here, events } = options;
     const { effects, moves } = this;
-    this.#contexts = new EntryContexts({ here, events, within: this.#within, effects, marks: this.#marks, moves });
+    this.#contexts = new EntryContexts({
+      here,
+      events,
+      within: this.#nestedContext,
+      effects,
+      marks: this.#marks,
+      moves,
+    });
     this.means = this.#newMeans();
     this.#limits.isLacking = () => this.#division.isJobLacking;
     this.#blame = new Blame({ faults: options.faults, report: (...failure) => this.#report(...failure) });
@@ -186,7 +205,7 @@ export class EntryWork {
 
   #newMeans(): EntryMeans {
     return {
-      ...this.#within,
+      ...this.#nestedContext,
       here: this.#o.here,
       tell: this.#contexts.tell,
       step: () => this.#step as Step,
@@ -198,7 +217,7 @@ export class EntryWork {
       countFault: (command) =>
         this.#isRepeating ? undefined : this.#o.faults().callFailed(command, this.#step?.timeMs ?? 0),
       decided: () => this.#marks.decidedWithin,
-      timePassed: () => this.effects.attribution.timePassed(this.#moved()),
+      timePassed: () => this.effects.attribution.timePassed(this.#countTransfers()),
     };
   }
 
@@ -207,13 +226,13 @@ export class EntryWork {
     return this.#scope?.isReloaded === true ? this.#stepSanctions.of(this.#step as Step) : this.#o.sanctions();
   }
 
-  /** Returns the reply. It's empty if the entry asks nothing of this rollback scope. */
+  /** Does one step in a scope, and commits it. Returns the reply, which is empty if the command isn't for this scope. */
   do(scope: RollbackScope, step: Step): Uint8Array {
     this.#scope = scope;
     this.#marks.enter(scope);
     const outerLimits = useStepLimits(this.#limits);
     try {
-      const reply = this.#guarded(scope, step);
+      const reply = this.#attemptUntilDone(scope, step);
       this.#blame.end(step);
       scope.did(step);
       if (this.moves.changes.length > 0) this.moves.commit();
@@ -234,7 +253,7 @@ export class EntryWork {
     this.#marks.enter(scope);
     this.#begin(step);
     const mark = this.#marks.mark();
-    // What throws here must not count as a fault of the log.
+    // An exception in a preview must not count as a fault of the log.
     this.#isRepeating = true;
     try {
       return triedOut(scope, this.#answer(asked, command));
@@ -248,8 +267,8 @@ export class EntryWork {
     }
   }
 
-  #guarded(scope: RollbackScope, step: Step): Uint8Array {
-    // Each round leaves out more, until the entry succeeds.
+  #attemptUntilDone(scope: RollbackScope, step: Step): Uint8Array {
+    // Retry without the work that threw, until the entry succeeds.
     for (;;) {
       const printed = outputMark;
       const mark = this.#marks.mark();
@@ -325,15 +344,15 @@ export class EntryWork {
         const [place, outer] = [this.#eventsTaken, this.#blame.taking];
         if (this.#step?.lost.has(place) === true) return failed(...words);
         this.#blame.taking = { event: event.name, place };
-        const isTaken = this.#orNothing(() => {
-          this.#reaches(feature);
-          this.#enter(feature, handler, 0);
+        const isTaken = this.#runOrRollBack(() => {
+          this.#noteReach(feature);
+          this.#announce(feature, handler, 0);
           noteCall(event.name, 0, words[1], event.args);
           withinBudget(event.name, () => take(...words));
         });
         this.#blame.taking = outer;
         if (!isTaken) return failed(...words);
-        this.effects.attribution.eventTaken(this.#moved(), name);
+        this.effects.attribution.eventTaken(this.#countTransfers(), name);
         return undefined;
       },
     };
@@ -354,6 +373,7 @@ export class EntryWork {
     this.#contexts.emittedTo = undefined;
   }
 
+  /** Runs the step once. It throws if work fails that has no rollback mark of its own. */
   #attempt(scope: RollbackScope, step: Step): Uint8Array {
     this.#begin(step);
     this.#division.enter(scope, step);
@@ -361,7 +381,7 @@ export class EntryWork {
     const { asked, command } = step;
     const reply =
       asked === undefined || command === undefined ? NO_REPLY : this.#division.answer(asked, command, this.#answer);
-    if (step.edits !== undefined) this.#edit(step.edits);
+    if (step.edits !== undefined) this.#applyEdits(step.edits);
     const divider = this.#division.feature;
     if (divider !== undefined && step.unfinished?.has(divider.name) !== true) {
       this.#blame.finishing = divider;
@@ -372,7 +392,7 @@ export class EntryWork {
       if ((wakeMs > step.timeMs && watched?.changedAt === -1) || step.unfinished?.has(part.feature.name) === true)
         continue;
       this.#blame.finishing = part.feature;
-      this.#enter(part.feature, part.feature.name, NO_CALLER);
+      this.#announce(part.feature, part.feature.name, NO_CALLER);
       this.#division.after(part, this.#contexts.of(step, NO_COMMAND));
     }
     return reply;
@@ -387,21 +407,21 @@ export class EntryWork {
       this.#blame.advancing = feature;
       // Stock features rarely throw, so they run without a mark of their own.
       if (duties.isOfStudio)
-        this.#orNothing(() => withinBudget(`${feature.name}.advance`, () => this.#advance(duties, step)));
+        this.#runOrRollBack(() => withinBudget(`${feature.name}.advance`, () => this.#advance(duties, step)));
       else if (!duties.takesContext || isDue(duties.part, step)) this.#advance(duties, step);
     }
     this.#blame.advancing = undefined;
-    this.effects.attribution.timePassed(this.#moved());
+    this.effects.attribution.timePassed(this.#countTransfers());
   }
 
-  #edit(edits: readonly RowEdit[]): void {
+  #applyEdits(edits: readonly RowEdit[]): void {
     this.edited = 0;
     for (const edit of edits) {
       const part = this.editor.holderOf(this.#parts(), edit);
       if (part === undefined) continue;
       this.#blame.editing = edit;
-      this.#orNothing(() => {
-        this.#reaches(part.feature);
+      this.#runOrRollBack(() => {
+        this.#noteReach(part.feature);
         if (this.editor.editRow(part, edit, this.#o.here.name)) this.edited += 1;
       });
     }
@@ -409,27 +429,27 @@ export class EntryWork {
   }
 
   #advance({ part, isRolledBack, takesContext }: Duties, step: Step): void {
-    this.#enter(part.feature, part.feature.name, NO_CALLER);
+    this.#announce(part.feature, part.feature.name, NO_CALLER);
     if (!isRolledBack) this.#marks.notUndone += 1;
     this.#division.advance(part, step.timeMs, takesContext ? this.#contexts.of(step, NO_COMMAND) : undefined);
   }
 
   /** Names the work for the watchdog. Throws if an operator has skipped it. */
-  #enter(feature: Feature, name: string, player: number): void {
+  #announce(feature: Feature, name: string, player: number): void {
     enterCall(isOwnFeature(feature) ? name : '', player, this.#blame.taking?.place ?? 0);
   }
 
-  /** Call it before a feature's own code runs. */
-  #reaches(feature: Feature): void {
+  /** Call it before a feature's own code runs. If that code can reach a state without an undo log, only a reload undoes it. */
+  #noteReach(feature: Feature): void {
     if (this.#scope?.isRolledBack(feature) !== true) this.#marks.notUndone += 1;
   }
 
   /** Returns `false` if the work threw, and undoes it. Throws again if the undo logs can't do that. */
-  #orNothing(work: () => void): boolean {
-    const mark = this.#guard();
+  #runOrRollBack(work: () => void): boolean {
+    const mark = this.#markIfNeeded();
     try {
       work();
-      if (mark !== undefined) this.#mustBeWhole();
+      if (mark !== undefined) this.#throwIfTorn();
       return true;
     } catch (cause) {
       this.#leaveOut(mark, cause);
@@ -437,13 +457,14 @@ export class EntryWork {
     }
   }
 
-  /** Work gets a mark of its own only where a studio's code runs for the first time, or as a division's job. */
-  #guard(): Mark | undefined {
+  /** Returns a rollback mark for a division's job, and for the first run in a scope with a studio's code. */
+  #markIfNeeded(): Mark | undefined {
     return (this.#hasStudioCode() && !this.#isRepeating) || this.#division.job !== undefined
       ? this.#marks.mark()
       : undefined;
   }
 
+  /** Rolls back work that threw, and takes it out of the step. Throws `cause` again if only a new attempt can do that. */
   #leaveOut(mark: Mark | undefined, cause: unknown): void {
     const { undoesRule, job } = this.#division;
     if (undoesRule) return;
@@ -459,14 +480,14 @@ export class EntryWork {
     if (!isJobLacking && !this.#isRepeating) this.#report(this.#blame.taking?.event ?? job, cause);
   }
 
-  /** A rule may have caught what interrupted a change, as an endless recursion does, and gone on. */
-  #mustBeWhole(): void {
+  /** Throws if a rule has caught an exception in the middle of a change, such as a stack overflow. */
+  #throwIfTorn(): void {
     if (this.#scope?.isTorn !== true) return;
     throw new InvalidInputError('it caught an exception in the middle of a change: let such exceptions through');
   }
 
   /** Returns how often gold or items have changed hands in this entry. */
-  #moved(): number {
+  #countTransfers(): number {
     let moves = 0;
     for (const { feature, state } of this.#scope?.moving ?? []) moves += feature.moved?.(state) ?? 0;
     return moves;
@@ -478,10 +499,13 @@ export class EntryWork {
     if (asked === undefined) return refusal('unknown-call', step.index);
     if (!isAllowed(asked, command)) return refusal('not-allowed', step.index);
     let reply = NO_REPLY;
-    const isDecided = this.#orNothing(() => {
-      const changed = this.#within.changed();
+    const isDecided = this.#runOrRollBack(() => {
+      const changed = this.#nestedContext.changed();
       reply = this.#decide(step, asked, command, this.#marks.decidedWithin++);
-      this.effects.attribution.jobDecided(this.#moved(), this.#within.changed() > changed ? command : undefined);
+      this.effects.attribution.jobDecided(
+        this.#countTransfers(),
+        this.#nestedContext.changed() > changed ? command : undefined,
+      );
     });
     return isDecided ? reply : refusal('faulty-call', step.index);
   }
@@ -496,12 +520,12 @@ export class EntryWork {
     if (command.player > 0 ? by !== 'player' : !isForOthers(by)) return refusal('not-allowed', step.index);
     const place = this.#marks.decidedWithin;
     this.#marks.decidedWithin += 1;
-    this.#within.sends(command);
-    return this.#nested(command.call, () => this.#decide(step, asked, command, place));
+    this.#nestedContext.sends(command);
+    return this.#runNested(command.call, () => this.#decide(step, asked, command, place));
   }
 
   /** Runs code of a command that came with another, and notes its name if it throws. */
-  #nested<Result>(call: string, work: () => Result): Result {
+  #runNested<Result>(call: string, work: () => Result): Result {
     try {
       return work();
     } catch (cause) {
@@ -510,10 +534,11 @@ export class EntryWork {
     }
   }
 
+  /** Checks and runs one command. `place` counts the commands that the entry has decided before it. */
   #decide(step: Step, asked: LocatedCall<Command>, command: NestedCommand, place = 0): Uint8Array {
     const { part, call } = asked;
-    this.#enter(part.feature, command.call, command.player);
-    this.#reaches(part.feature);
+    this.#announce(part.feature, command.call, command.player);
+    this.#noteReach(part.feature);
     const args = argsOf(call.args, command.args);
     if (args instanceof InvalidInputError) return refusal('invalid-input', step.index, args.message);
     const { player, session } = command;
@@ -531,7 +556,7 @@ export class EntryWork {
     // The command may be judged by its player's newest session. It may also open their holdings, and only owners are noted.
     this.#division.noteIfHere(session, context, this.#noteSession);
     const decision = isWatched
-      ? this.#unlessTaken(goods, part, applyCall.bind(undefined, asked, command.call, args, context))
+      ? this.#applyUnlessGoodsAreFrozen(goods, part, applyCall.bind(undefined, asked, command.call, args, context))
       : applyCall(asked, command.call, args, context);
     this.#division.noteIfHere(session, context, this.#noteSession);
     if (command.call === OPEN_HOLDINGS && decision.kind === 'done') this.#welcome(command, context);
@@ -539,17 +564,21 @@ export class EntryWork {
   }
 
   #welcome(opening: NestedCommand, context: CommandContext): void {
-    this.effects.attribution.movedBy(opening, this.#moved());
+    this.effects.attribution.movedBy(opening, this.#countTransfers());
     welcomeOwner(this.#parts(), opening.player, context);
   }
 
-  /** Takes a command back if it gives away goods that must stay, or sends the economy an event that could. */
-  #unlessTaken(goods: GoodsAsked, { feature }: RunningFeature, apply: () => Decision<unknown>): Decision<unknown> {
+  /** Takes a command back if it gives away a held player's or a guest's goods, or sends an event that could. */
+  #applyUnlessGoodsAreFrozen(
+    goods: GoodsAsked,
+    { feature }: RunningFeature,
+    apply: () => Decision<unknown>,
+  ): Decision<unknown> {
     const isUndone = this.#scope?.isUndone(feature) === true;
     const refused = refusedBefore(goods, feature, isUndone);
     if (refused !== undefined) return refused;
     if (!isUndone) return apply();
-    const [mark, moved, emitted] = [this.#marks.mark(), this.#moved(), new Array<number>()];
+    const [mark, moved, emitted] = [this.#marks.mark(), this.#countTransfers(), new Array<number>()];
     this.#contexts.emittedTo = emitted;
     const decision = apply();
     this.#contexts.emittedTo = undefined;

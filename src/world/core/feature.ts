@@ -1,8 +1,9 @@
-// What a feature of the game is: a name, a promise, a state, and the calls that change or read it.
+// Declares a feature as a log sees it: a name, a guarantee, a state, and the calls that change or read that state.
 //
-// A feature names its promise and knows no carrier. The calls of `linearizable` and `regional` features
-// are applied by `group-machine` out of a replicated log, a group's or a region's; everything in them is
-// deterministic (no clock, random, float or locale). Features of different logs meet by events only.
+// `authoring` makes one from a studio's tables and rules. A studio may also write one by hand, with its own bytes.
+// `group-machine.ts` runs the `linearizable` features in a group's log, and the `regional` ones in a region's.
+// 1. Every copy of a log runs each rule, so a rule must not depend on its machine's clock, chance or locale.
+// 2. Features of different logs reach each other only by events.
 import type { LatLon } from '../../base/earth.ts';
 import type { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import type { Decision } from '../../base/errors.ts';

@@ -1,9 +1,9 @@
 // Holds the running features of one log: their code and their states at one position.
 //
-// `group-machine` has one set of them in force. When the rules change, it goes on
-// with the set that `next-features.ts` builds. Bytes, format 1: each feature's name, version, length and state, in the
-// log's order. Format 2, from the first change of rules on, says of each also whose code decides, since when,
-// and whether it is disabled.
+// `group-machine.ts` has one set in force. After a change of rules, it goes on with the set that `next-features.ts` builds.
+// The saved bytes have one of two formats:
+// 1. `FOUNDED`, until the first change of rules: each feature's name, version, length and state, in the log's order.
+// 2. `CHANGED` adds each feature's code and `since`, and ends with the disabled features.
 import { ByteReader, ByteWriter, readList } from '../../base/bytes.ts';
 import { CorruptionError, ForeignDataError, invariant } from '../../base/errors.ts';
 import { atOnce, type Loading, type Slices, UnsavedError } from '../../base/slices.ts';
@@ -27,12 +27,15 @@ const CODE_MAX = 64;
 const FOUNDED = 1;
 const CHANGED = 2;
 
-/** One feature in its log. A restore replaces the state. */
+/** One feature in its log. The engine calls it a part. */
 export interface RunningFeature {
+  /** The feature's code. */
   readonly feature: Feature;
+  /** Names that code, so that another process can find it. */
   readonly featureVersion: FeatureVersion;
   /** The log's position from which these rules decide. It's 0 for the rules that the log began with. */
   readonly since: number;
+  /** The value that the feature's rules change. A rollback may replace it, so don't keep it between entries. */
   state: unknown;
 }
 
@@ -43,12 +46,15 @@ export type Chore = Generator<undefined, undefined>;
 export class RulesRefused extends Error {}
 
 export class RunningFeatures {
+  /** The enabled features. Each comes after those that it needs, and `events` comes last. */
   readonly all: readonly RunningFeature[];
   readonly #disabled: readonly DisabledFeature[];
   readonly #commands: ReadonlyMap<string, { readonly part: RunningFeature; readonly call: Command }>;
   readonly #queries: ReadonlyMap<string, { readonly part: RunningFeature; readonly call: Query }>;
   readonly #events: RunningFeature | undefined;
+  /** Whether the log still has the rules that it began with. */
   readonly #isFounded: boolean;
+  /** The size of the last save. It only sizes the next buffer. */
   #savedBytes = 0;
 
   private constructor(all: readonly RunningFeature[], disabled: readonly DisabledFeature[], isFounded: boolean) {
@@ -56,8 +62,8 @@ export class RunningFeatures {
     this.#disabled = disabled;
     this.#isFounded = isFounded;
     this.#events = all.find(({ featureVersion }) => featureVersion.name === EVENTS);
-    this.#commands = byName(all, ({ commands }) => commands);
-    this.#queries = byName(all, ({ queries }) => queries);
+    this.#commands = callsByName(all, ({ commands }) => commands);
+    this.#queries = callsByName(all, ({ queries }) => queries);
   }
 
   /** Returns the set that a log begins with. `number` is the log's. */
@@ -72,17 +78,18 @@ export class RunningFeatures {
 
   /** Lists the rules in force, enabled or not. It leaves out `events`, which the log adds by itself. */
   get featureVersions(): FeatureVersions {
-    const awake = this.all
+    const enabled = this.all
       .filter(({ featureVersion }) => featureVersion.name !== EVENTS)
       .map(({ featureVersion }) => featureVersion);
-    return [...awake, ...this.#disabled.map(({ featureVersion }) => featureVersion)];
+    return [...enabled, ...this.#disabled.map(({ featureVersion }) => featureVersion)];
   }
 
+  /** The removed features, whose states wait for their return. */
   get disabled(): readonly DisabledFeature[] {
     return this.#disabled;
   }
 
-  /** The same features, with another state of one disabled feature. */
+  /** Returns the same set, with another state of one disabled feature. */
   withDisabled(next: DisabledFeature): RunningFeatures {
     const disabled = this.#disabled.map((each) =>
       each.featureVersion.name === next.featureVersion.name ? next : each,
@@ -90,16 +97,18 @@ export class RunningFeatures {
     return new RunningFeatures(this.all, disabled, this.#isFounded);
   }
 
-  /** It holds the events that the log has emitted and taken. */
+  /** The state of the log's events. Only a log with a feature that emits or takes events has one. */
   get events(): EventState {
     invariant(this.#events !== undefined, 'a feature that emits events says so');
     return this.#events.state as EventState;
   }
 
+  /** Finds a command by its full name, such as `trade.offer`. A renamed feature's former name works too. */
   command(name: string): { readonly part: RunningFeature; readonly call: Command } | undefined {
     return this.#commands.get(name);
   }
 
+  /** Finds a query in the same way. */
   query(name: string): { readonly part: RunningFeature; readonly call: Query } | undefined {
     return this.#queries.get(name);
   }
@@ -117,6 +126,7 @@ export class RunningFeatures {
     );
   }
 
+  /** Returns the bytes of all features in one step. */
   save(): Uint8Array {
     const writer = new ByteWriter(this.#savedBytes + 1024);
     this.#saveHead(writer);
@@ -128,14 +138,14 @@ export class RunningFeatures {
       writer.patchU32(lengthAt, writer.length - lengthAt - 4);
     }
     this.#savedBytes = writer.length;
-    for (const part of atOnce(this.#sleeping())) writer.raw(part);
+    for (const part of atOnce(this.#disabledSlices())) writer.raw(part);
     return writer.finish();
   }
 
-  /** `each` gets the bytes of each state. Throws `UnsavedError` only once all other features have thawed their rows. */
+  /** Saves in small steps. `each` gets every state's bytes. Throws `UnsavedError` only after all features have finished. */
   *slices(each: (part: RunningFeature, state: readonly Uint8Array[]) => void = () => {}): Slices {
     const errors: UnsavedError[] = [];
-    // All features are frozen, or saved, before anything else happens; then those that are large go on.
+    // Each feature saves or freezes its state in the first step. So all bytes belong to one position of the log.
     const begun = this.all.map((part) => {
       const work = savedSlices(part, (error) => errors.push(error));
       return { part, work, first: work.next() };
@@ -154,10 +164,10 @@ export class RunningFeatures {
       each(part, step.value);
     }
     if (errors[0] !== undefined) throw errors[0];
-    return parts.concat(yield* this.#sleeping());
+    return parts.concat(yield* this.#disabledSlices());
   }
 
-  /** `each` hears where each feature's state stands in the bytes. */
+  /** Loads a saved set in small steps. `each` gets the offsets of every feature's state in `bytes`. */
   static *load(
     bytes: Uint8Array,
     rules: FeatureRegistry,
@@ -174,16 +184,16 @@ export class RunningFeatures {
     const states = new Map<string, unknown>();
     const parts: RunningFeature[] = [];
     for (let place = 0; place < count; place++) {
-      const { featureVersion, since } = isFounded ? foundedHead(reader, rules) : changedHead(reader);
+      const { featureVersion, since } = isFounded ? readFoundedHead(reader, rules) : readChangedHead(reader);
       if (states.has(featureVersion.name)) throw new CorruptionError(`the state lists ${featureVersion.name} twice`);
       const length = reader.u32();
       const from = reader.offset;
-      const feature = featureVersion.name === EVENTS ? eventsOf(parts, number) : codeOf(featureVersion, rules);
+      const feature = featureVersion.name === EVENTS ? eventsFeatureFor(parts, number) : codeOf(featureVersion, rules);
       const own = isHandWritten(feature) ? reader.rawView(length) : undefined;
       const state = yield* own === undefined
-        ? stateIn(reader, length, { feature, states })
+        ? loadState(reader, length, { feature, states })
         : loadedByHand(feature, rules, length, (code) =>
-            stateIn(new ByteReader(own), length, { feature: code, states }),
+            loadState(new ByteReader(own), length, { feature: code, states }),
           );
       states.set(featureVersion.name, state);
       const part: RunningFeature = { feature, featureVersion, since, state };
@@ -193,7 +203,7 @@ export class RunningFeatures {
     }
     const disabled = isFounded ? [] : readList(reader, () => DisabledFeature.read(reader));
     reader.end();
-    if (isFounded) mustBeWhole(parts, rules);
+    if (isFounded) mustMatchFounding(parts, rules);
     return new RunningFeatures(parts, disabled, isFounded);
   }
 
@@ -206,22 +216,23 @@ export class RunningFeatures {
     if (!this.#isFounded) writer.text(featureVersion.code).varint(since);
   }
 
-  *#sleeping(): Slices {
+  *#disabledSlices(): Slices {
     if (this.#isFounded) return [];
     const parts = [new ByteWriter().varint(this.#disabled.length).finish()];
-    for (const sleeper of this.#disabled) {
-      for (const piece of yield* sleeper.slices()) parts.push(piece);
+    for (const each of this.#disabled) {
+      for (const piece of yield* each.slices()) parts.push(piece);
     }
     return parts;
   }
 }
 
+/** Returns the code of a feature's version. Throws `ForeignDataError` if this process lacks it. */
 export function codeOf(featureVersion: FeatureVersion, rules: FeatureRegistry): Feature {
   const feature = rules.find(featureVersion);
   if (feature !== undefined) return feature;
   const { name, version, code } = featureVersion;
   const of = code === '' ? 'of another release of BlueMarble' : `of the code ${code}, which is not kept here`;
-  // Nothing is damaged: whoever has the code can go on, so that no copy may be set aside for it.
+  // A process with that code can go on, so the node must not set this copy aside as damaged.
   throw new ForeignDataError(`the log has "${name}" version ${version} ${of}`);
 }
 
@@ -240,12 +251,12 @@ function withEvents(
 ): readonly RunningFeature[] {
   const isNeeded = former !== undefined || parts.some(({ feature }) => feature.events !== undefined);
   if (!isNeeded) return parts;
-  const feature = eventsOf(parts, number);
+  const feature = eventsFeatureFor(parts, number);
   const state = former?.state ?? feature.create(new Map());
   return [...parts, { feature, featureVersion: versionOfFeature(feature), since: former?.since ?? 0, state }];
 }
 
-function eventsOf(parts: readonly RunningFeature[], number: number): Feature {
+function eventsFeatureFor(parts: readonly RunningFeature[], number: number): Feature {
   const takers = parts.flatMap((part) =>
     (part.feature.events ?? []).map((taker) => ({ taker, feature: part.feature, state: () => part.state })),
   );
@@ -253,7 +264,7 @@ function eventsOf(parts: readonly RunningFeature[], number: number): Feature {
   return eventsFeature(number, takers, keepsSkipped) as Feature;
 }
 
-function byName<Call>(
+function callsByName<Call>(
   parts: readonly RunningFeature[],
   callsOf: (feature: Feature) => Readonly<Record<string, Call>>,
 ): ReadonlyMap<string, { readonly part: RunningFeature; readonly call: Call }> {
@@ -265,12 +276,12 @@ function byName<Call>(
     }
   };
   for (const part of parts) add(part, part.feature.name);
-  // Whoever asks by a former name goes on, unless another feature has taken it.
+  // Calls under a feature's former name still work, unless another feature has taken that name.
   for (const part of parts) if (part.feature.formerly !== undefined) add(part, part.feature.formerly);
   return calls;
 }
 
-function* stateIn(
+function* loadState(
   reader: ByteReader,
   length: number,
   { feature, states }: { readonly feature: Feature; readonly states: ReadonlyMap<string, unknown> },
@@ -286,7 +297,7 @@ function* stateIn(
   return state;
 }
 
-function foundedHead(
+function readFoundedHead(
   reader: ByteReader,
   { founding }: FeatureRegistry,
 ): { featureVersion: FeatureVersion; since: number } {
@@ -301,13 +312,13 @@ function foundedHead(
   return { featureVersion, since: 0 };
 }
 
-function changedHead(reader: ByteReader): { featureVersion: FeatureVersion; since: number } {
+function readChangedHead(reader: ByteReader): { featureVersion: FeatureVersion; since: number } {
   const featureVersion = { name: reader.text(NAME_MAX), version: reader.varint(), code: reader.text(CODE_MAX) };
   return { featureVersion: { ...featureVersion, isAsleep: false }, since: reader.varint() };
 }
 
 /** Throws unless the saved features are exactly those that the log began with. */
-function mustBeWhole(
+function mustMatchFounding(
   parts: readonly { readonly feature: Feature; readonly featureVersion: FeatureVersion }[],
   rules: FeatureRegistry,
 ): void {
