@@ -33,11 +33,11 @@ export type BlocksOption =
       readonly walls?: Picks;
       readonly water?: Picks;
       readonly ground?: Picks;
-      /** The outlines of these objects stop steps and sight between tiles. It needs API level 4. */
+      /** The outlines of these objects stop steps and sight between tiles. */
       readonly thinWalls?: Picks;
-      /** The outlines of these objects stop only steps. It needs API level 4. */
+      /** The outlines of these objects stop only steps. */
       readonly fences?: Picks;
-      /** Says which tiles are open only at some sides. It needs API level 4. */
+      /** Says which tiles are open only at some sides. */
       readonly oneWay?: OneWay<Picks>;
     };
 

@@ -19,7 +19,7 @@ export interface CsvCells extends CsvFile {
 export const JSON_ORIGIN: unique symbol = Symbol.for('bluemarble.json-origin');
 
 export interface JsonOrigin {
-  /** Says why no table may take this list. Other code may still use it, as releases before 0.2.0 allowed. */
+  /** Says why no table may take this list. Other code may still use it. */
   readonly refusal: string | undefined;
   /** Returns the file, line and column of a row, or of one of its fields. */
   placeOf(row: number, field?: string): string;

@@ -1,7 +1,7 @@
 // The cells of a spreadsheet's export, and how to find its heading and its rows.
 //
 // `adapters/csv/tables.ts` splits the text. Lists of players and designers' data are both read with these functions.
-// Kept code calls them again in a replay, so a change that reads accepted cells differently needs an API level.
+// Kept code calls them again in a replay, so a change that reads accepted cells differently changes stored worlds.
 
 const SUM = /^(?:(?:grand |sub)?totals?|sum|summe|gesamt):?$/i;
 /** Pasted cells bring invisible characters along. */

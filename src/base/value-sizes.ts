@@ -1,7 +1,7 @@
 // Turns the size of a value that a built-in function makes into steps. So a rule runs out of steps before the heap is full.
 //
-// `adapters/node/code/sized-values.ts` finds such values in a studio's code. Only code of API level 4 pays for them.
-// Logs replay by these figures. Change one only together with the API level (`api-level.ts`).
+// `adapters/node/code/sized-values.ts` finds such values in a studio's code.
+// Logs replay by these figures. Change one only together with the revision (`world/core/revision.ts`).
 import { stackFrom } from './errors.ts';
 import { isSealed } from './sealing/stand-in.ts';
 import { countKeptBytes } from './step-budget.ts';

@@ -22,7 +22,7 @@ export function takeDivisible(options: unknown): { readonly isDivisible: boolean
 export function withFindings(features: Features): Features {
   const counting = Object.entries(features).map(([name, feature]) => {
     const plan = feature?.['~plan'];
-    return [name, plan ? { ...feature, '~plan': { ...plan, findings: new Findings(4) } } : feature];
+    return [name, plan ? { ...feature, '~plan': { ...plan, findings: new Findings() } } : feature];
   });
   return Object.fromEntries(counting) as Features;
 }

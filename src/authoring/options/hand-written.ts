@@ -14,7 +14,7 @@ const guarded = new WeakSet<Feature>();
 export function withGuards(feature: Feature, isDivisible: boolean): Feature {
   if (guarded.has(feature) || feature?.name === SETUP) return feature;
   const sealed = sealedFeature(withUniqueKeys(withUniformAdvance(feature)));
-  return markGuarded(isDivisible ? checkedFeature(sealed, 4) : sealed);
+  return markGuarded(isDivisible ? checkedFeature(sealed) : sealed);
 }
 
 /** Notes that the feature needs no further guards, and returns it. */

@@ -1,6 +1,6 @@
 // Makes `Date` work in sealed code as on a machine whose time zone is UTC.
 //
-// Setting TZ would also change effects, and the rules of older code in the same process.
+// Setting TZ would also change effects, and the rest of the process.
 import { type BuiltIn, type Guard, localeGuard, type Words } from './guard.ts';
 
 const FIELDS = ['FullYear', 'Month', 'Date', 'Day', 'Hours', 'Minutes', 'Seconds', 'Milliseconds'];

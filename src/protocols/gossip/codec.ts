@@ -157,7 +157,7 @@ export type Message =
       readonly isLevel: boolean;
       readonly isBlank: boolean;
       readonly updates: readonly Uint8Array[];
-      /** Answers to commands whose changes the stream has brought by now. A node of 0.2.0 can't read them. */
+      /** Answers to commands whose changes the stream has brought by now. */
       readonly answers?: readonly Uint8Array[];
     }
   /** All up to the mark is on my disk. */

@@ -326,7 +326,7 @@ export class Gossip {
   }
 
   #beginFeed(node: NodeId, peer: Peer, { stream, seen }: Extract<Message, { kind: 'lacks' }>, nowMs: number): void {
-    // Releases before 0.2.0 ask again every few seconds, so a walk that began anew each time might never end.
+    // A copy may ask again while it is fed, so a walk that began anew each time might never end.
     // A copy takes the updates of an abandoned stream too, and keeps asking.
     if (peer.feed !== undefined) return;
     // What was changed and not yet told is in the state already.

@@ -155,7 +155,7 @@ export class CheckedLog {
     const at = this.#nextRecorded;
     const index = recorded.indexes[at];
     if (index === undefined) return false;
-    // A power cut, or a run of a release before 0.2.0, leaves a gap in the record.
+    // A power cut leaves a gap in the record, and a stored world may have one too.
     if (index > entry.index) return true;
     const isSameEntry = index === entry.index && recorded.entries[at] === identity;
     if (isSameEntry && recorded.outcomes[at] !== outcome) throw this.#replayDiffers(entry);

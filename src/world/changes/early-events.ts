@@ -2,7 +2,7 @@
 //
 // `rules-goal.ts` asks before the leader appends a delivery. A log skips an event that its rules can't read, and the sender
 // then forgets it. So the leader answers `unavailable`, and the event stays in the sender's outbox until the rules change.
-// The delivery never enters the log, so replays and older nodes decide as before.
+// The delivery never enters the log, so no replay needs to know which rules were wanted.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { CommandEnvelope } from '../../wire/calls/command.ts';
 import { deliverAfter, deliverEvents, type EventBatch } from '../../wire/events/events.ts';

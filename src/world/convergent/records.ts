@@ -21,7 +21,7 @@ export interface Update {
  * - `decided`: a command of this copy's callers, with its answer and the updates that it made.
  * - `taken`: an update that another copy told.
  * - `session`: what another copy remembers of a session that goes on here.
- * - `answers`: the answers that other copies gave to commands. Only a revised world has this record.
+ * - `answers`: the answers that other copies gave to commands.
  * - `life`: under which replica this copy changes states from here on.
  * - `level`: others have brought it level, so that it holds whatever it has ever acknowledged; or it does no more.
  */

@@ -1,7 +1,7 @@
 // Ties the `isIdle` of BlueMarble's features to the hooks that it was written for.
 //
 // A studio may copy one of these features and replace a hook, as in `{ ...made, advance }`. The copy inherits `isIdle`, but its
-// author has promised nothing. So every entry visits such a copy, as releases before 0.2.0 did.
+// author has promised nothing. So every entry visits such a copy.
 
 /**
  * The key of the hook that lets entries skip a feature: `[isIdle]: () => true`. It's a symbol, because a feature may have a

@@ -1,6 +1,6 @@
 // Checks the rules of a feature that writes its own bytes and uses the ledger. Only such a feature can scan the ledger.
 //
-// `world()` calls it from API level 3. `dev` and `simulate` call it for older code, which only gets warnings.
+// `world()` calls it. `dev` and `simulate` also call it for features that no `world()` has checked.
 import type { Command, EventTaker, Feature, Query, Surroundings } from '../core/feature.ts';
 import { promisesIdle, vouched } from '../core/idle-promise.ts';
 import { studioFeatures } from '../core/stock-mark.ts';
@@ -8,10 +8,10 @@ import { Findings } from './findings.ts';
 import { type CheckedRule, reach } from './rule-reach.ts';
 
 /** Returns a feature that does the same, and has findings. It returns any other kind of feature as it is. */
-export function checkedFeature(feature: Feature, apiLevel: number): Feature {
+export function checkedFeature(feature: Feature): Feature {
   if (!usesLedgerByHand(feature)) return feature;
   const { name, commands, queries, events } = feature;
-  const findings = new Findings(apiLevel);
+  const findings = new Findings();
   // Only an exception undoes a command of such a feature, so only its queries get a refusal.
   const rule = (call: string, hasCaller = false): CheckedRule => ({ at: `${name}${call}`, findings, hasCaller });
   const members = {

@@ -2,7 +2,6 @@
 //
 // `rule-reach.ts` counts. Nodes show the counts in `status`, and `dev` and `simulate` listen for warnings.
 // Invariant: no decision of a log reads the counts. They belong to the loaded code, so a publish starts them again.
-import { supports } from '../../base/api-level.ts';
 import type { Finding } from '../../wire/status/findings.ts';
 
 const PER_ZONE = "If one zone's rows are enough, give the rule { perZone: true }";
@@ -14,7 +13,7 @@ const KINDS = {
   'two-things': ['zones', `They may be in two zones. Use one rule for each. ${PER_ZONE}`],
   'two-maps': [
     'zones',
-    "They may be in two zones. From API level 4, join maps with together: [['inn', 'cellar']] in the options of tilemaps(), and instances with partOf. " +
+    "They may be in two zones. Join maps with together: [['inn', 'cellar']] in the options of tilemaps(), and instances with partOf. " +
       'Or insert a row with a t.id and a timer on the other map, and let that timer do the work there',
   ],
   'new-instance': ['zones', 'The instance may open in another zone. Do that work in .opened'],
@@ -45,19 +44,14 @@ export function hearFindings(next: Listener | undefined): Listener | undefined {
 }
 
 export class Findings {
-  readonly isStrict: boolean;
   readonly #byRule = new Map<string, Map<string, Finding & { times: number }>>();
-
-  constructor(apiLevel: number) {
-    this.isStrict = supports({ apiLevel }, 'findings');
-  }
 
   get all(): readonly Finding[] {
     return [...this.#byRule.values()].flatMap((ofRule) => Array.from(ofRule.values(), (each) => ({ ...each })));
   }
 
   /** `access` continues a sentence that begins with the rule. It must not contain a player's text. */
-  count(rule: string, kind: FindingKind, access: string, isStrict: boolean = this.isStrict): void {
+  count(rule: string, kind: FindingKind, access: string, isStrict: boolean = true): void {
     const ofRule = this.#byRule.get(rule) ?? new Map<string, Finding & { times: number }>();
     let finding = ofRule.get(access);
     if (finding === undefined) {

@@ -1,7 +1,7 @@
 // Notes the findings of the studio's rule that runs now, and decides afterwards what follows from them.
 //
 // Tables and the ledger report here. The rule runs on, so `try` and `catch` can't hide a finding.
-// Invariant: the outcome depends only on the log's state, the code's API level and the world's name. So replays agree.
+// Invariant: the outcome depends only on the log's state, its code and the world's name. So replays agree.
 import { type Decision, InvalidInputError, rejected } from '../../base/errors.ts';
 import { ACROSS_ZONES } from '../../wire/zones/zones.ts';
 import type { Surroundings } from '../core/feature.ts';
@@ -115,7 +115,7 @@ class RuleReach {
   }
 
   get isStrict(): boolean {
-    return this.#rule?.findings?.isStrict === true;
+    return this.isChecking;
   }
 
   /** Returns whether the rule has a finding already. Only its first one counts. */

@@ -1,6 +1,6 @@
 // Lists the hooks by which BlueMarble's own features, and those from `feature()`, work with the engine.
 //
-// The package doesn't export this type. `Feature` inherits it, because programs for 0.2.0 may name these members.
+// The package doesn't export this type. `Feature` inherits it, and `HandWrittenFeature` leaves it out.
 // Add a new hook here, unless authors should write it.
 import type { Move } from '../../wire/staff/audit-log.ts';
 import type { ShownTable } from '../../wire/calls/world-description.ts';
@@ -95,7 +95,7 @@ export interface EngineHooks<State> {
   readonly goods?: GoodsRecord<State>;
   /** A feature with bag columns shares their numbering with the other features of its log. */
   readonly bags?: {
-    /** Names the columns of older code whose goods could end without a row. */
+    /** Names the columns of stored code whose goods could end without a row. */
     readonly warnings: readonly string[];
     goodsOf(state: State, bag: Bag): object | undefined;
     lastCount(state: State): number;

@@ -1,8 +1,7 @@
 // Reads and edits the rows of features that were removed from a log. Those rows wait for the feature's return.
 //
 // `find-rows.ts` reads them like any others, by the code that the feature had last. `group-machine.ts` applies the edits.
-// An edit names such a table with `RETIRED` in front. Releases before 0.2.0 ignored edits of removed tables, and wrote
-// no such name.
+// An edit names such a table with `RETIRED` in front.
 // The first use after a start loads the feature's rows, which then stay in memory.
 import { ForeignDataError } from '../../base/errors.ts';
 import type { Fact } from '../../wire/staff/audit-log.ts';
@@ -74,7 +73,7 @@ function emptyOf(sleeper: DisabledFeature, { all }: RunningFeatures, rules: Rule
     const retired = retiredIn({ all, disabled: [sleeper] }, rules);
     return retired.map(({ feature, needed }) => ({ feature, state: feature.create(needed) }));
   } catch {
-    // Releases before 0.2.0 erased without this code, and their entries must replay. `$personal` reports the fault.
+    // The entry must end alike on a machine that lacks this code. `$personal` reports the fault.
     return [];
   }
 }

@@ -72,7 +72,7 @@ export class Placement {
     return this.#witnesses;
   }
 
-  /** Whether the world has panels. Until then, the state has the bytes from before 0.2.0. */
+  /** Whether the world has panels. Until then, they take no saved bytes. */
   get hasEnlisted(): boolean {
     return this.panels.number > 0 || this.panels.enlisted.length > 0;
   }

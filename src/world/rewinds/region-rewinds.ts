@@ -1,8 +1,7 @@
 // Keeps the mark of a region or zone: a number that changes with each restore and each forced promotion.
 //
 // A staff call records it, and a gateway compares it before it answers a repeat (`services/outside/staff-calls.ts`).
-// The mark is the sum of two counters. Each is the `answeredBelow` of a reserved session, so it only grows, and 0.2.0
-// saves and replays it too.
+// The mark is the sum of two counters. Each is the `answeredBelow` of a reserved session, so it only grows.
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { readSession, saveSession, SessionTable } from '../../protocols/session-table.ts';
 import type { SessionMachine } from '../../protocols/sessions.ts';

@@ -146,7 +146,7 @@ function copyOfStep({ name, call, args, undo, state, value, tries, reason }: Run
 export const savedSaga: Schema<Omit<RunningSaga, 'saga'>> = {
   parse: (saga) => saga as Omit<RunningSaga, 'saga'>,
   encode(writer, saga) {
-    // No saga is without a name, so that releases before 0.2.0 need not know of this where no code has changed.
+    // An empty name marks a saga that former code began. Other sagas save no bytes for `began`.
     if (saga.began !== undefined)
       writer.text('').text(saga.began.name).varint(saga.began.version).text(saga.began.code);
     writer.text(saga.name).varint(saga.version).varint(saga.player).bytes(saga.input);

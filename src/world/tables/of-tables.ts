@@ -72,7 +72,7 @@ const LATER_MARK: number = 2 ** 40;
 
 /**
  * Adds tables to a released feature whose saved bytes begin with a count. They take no bytes while they're empty, so
- * an unrevised log saves the same bytes in every release. To add more after a release, wrap the result with the next `round`.
+ * a state that was saved without them still loads. To add more after a release, wrap the result with the next `round`.
  */
 export function withLaterTables<State>(
   stored: OfTables<State>,
