@@ -52,7 +52,7 @@ export function movedPaths(before: readonly RunningFeature[], after: readonly Ru
   const paths = after.flatMap((next) => {
     const former = next.feature.keeping && formerOf(next, before);
     if (former === undefined) return [];
-    const { moves } = match(next, { former, followsRenames: true });
+    const { moves } = match(next, former);
     return Array.from(moves, ([from, to]) => [`${former.feature.name}.${from}`, `${next.feature.name}.${to}`] as const);
   });
   return new Map(paths);

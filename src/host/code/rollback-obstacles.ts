@@ -18,7 +18,7 @@ export function rollbackObstacles(
     const { name, formerly, goods } = former.feature;
     const back = named(name) ?? named(formerly);
     if (back === undefined || !isOwnFeature(former.feature) || name.startsWith('$')) return [];
-    const { pairs, left } = match(back, { former, followsRenames: true });
+    const { pairs, left } = match(back, former);
     return [
       ...left
         .filter((table) => back.feature.removed?.includes(table.name) !== true)

@@ -178,10 +178,10 @@ export class WholeLog {
         return row && state.register.addReserved(blueprint, row, nowMs);
       });
       if (state.channels === undefined) return;
-      intercept(state.channels, 'targetOf', (choose, ...[map, , moment]) => {
+      intercept(state.channels, 'targetOf', (choose, ...[map, , { nowMs }]) => {
         const id = this.#left.channels.shift();
         if (id === undefined || !map.isOriginal) return choose();
-        if (state.register.open(id) === undefined) state.instances.open(map.blueprint, moment, {});
+        if (state.register.open(id) === undefined) state.instances.open(map.blueprint, nowMs, {});
         const chosen = state.register.open(id);
         return chosen?.name === map.name ? chosen : choose();
       });
