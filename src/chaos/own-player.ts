@@ -34,7 +34,7 @@ const AGES_MS: readonly (number | undefined)[] = [undefined, undefined, undefine
 const NOT_DONE = 'chat.say';
 
 /** A call of a studio's feature that players may ask. */
-export interface OwnCall extends Pick<AskedCall, 'kind' | 'promise' | 'isRegional'> {
+export interface OwnCall extends Pick<AskedCall, 'kind' | 'promise'> {
   /** Of a command to a region, and of any call of a `tunable` feature, unless it asks for another level. */
   readonly ack: AckLevel;
   readonly args: Schema<unknown>;
@@ -125,11 +125,11 @@ export function ownBooks(o: {
   return ({ player, call: f, args, region, ack, bound }) => {
     const own = o.played().calls.get(f);
     if (own === undefined) return () => {};
-    const { kind, promise, isRegional, group, isCarried = false } = own;
+    const { kind, promise, group, isCarried = false } = own;
     const [process, askedMs] = [String(player), performance.now()];
     const level = promise === 'convergent' ? 'one' : (ack ?? own.ack);
     const isStored = promise === 'convergent' || promise === 'tunable';
-    const how = isRegional ? (kind === 'command' ? { level } : bound) : {};
+    const how = promise === 'regional' ? (kind === 'command' ? { level } : bound) : {};
     const entry = { book: OWN_BOOK, f, key: group ?? region ?? '', value: { [kind]: args, ...how } } as const;
     const zones = o.zones?.covers(entry.key, f) === true ? o.zones : undefined;
     // A refusal without a place is a gateway's, and nothing happened.
@@ -163,7 +163,7 @@ export function ownBooks(o: {
 function optionsOf(call: OwnCall | undefined, regions: readonly string[], random: Random): CallOptions {
   const ack = (): AckLevel | undefined => random.pick([undefined, ...ackLevels]);
   if (call?.promise === 'tunable') return { ack: ack() };
-  if (call?.isRegional !== true) return {};
+  if (call?.promise !== 'regional') return {};
   const region = random.pick(regions);
   if (call.kind === 'command') return { region, ack: ack() };
   const msOld = random.pick(AGES_MS);

@@ -8,7 +8,7 @@ import { type Carrier, partOf } from './facing.ts';
 import { byPassword, hasPassword } from './proofs.ts';
 import type { Renewed } from './session-terms.ts';
 import type { Pending } from './world-calls.ts';
-import { type Outcome, rejected } from '../base/errors.ts';
+import type { Outcome } from '../base/errors.ts';
 import type { EmailCode } from '../wire/accounts/email.ts';
 import type { LoggedIn, LogIn, OwnProofs, Ticket } from '../wire/calls/calls.ts';
 
@@ -33,7 +33,7 @@ export type LinkRefusal =
 /**
  * The reasons for which a call with an e-mail address is rejected.
  *
- * - `no-email`: the world lacks the option `email`, or the gateway runs 0.3.0.
+ * - `no-email`: the world lacks the option `email`.
  * - `bad-email`: the text is no e-mail address.
  * - `wrong-code`: the code is mistyped, already used, or older than an hour.
  * - `email-taken`: another player has verified this address since the code was sent.
@@ -135,13 +135,7 @@ export function linkPassword(own: Own, { name, password }: LogIn): Promise<Outco
 
 export function linkEmail(own: Own, { email, code, password }: EmailCode): Promise<Outcome<unknown>> {
   const again: Renewed = (former) => (hasPassword(former) ? byPassword({ email, password }) : former);
-  return knowingEmail(replaceProofs(own, { call: LINK_EMAIL, args: { email, code, password } }, again));
-}
-
-/** A gateway of 0.3.0 doesn't know the calls about e-mail. */
-export async function knowingEmail<Value>(asked: Promise<Outcome<Value>>): Promise<Outcome<Value>> {
-  const outcome = await asked;
-  return outcome.kind === 'rejected' && outcome.reason === 'unknown-call' ? rejected('no-email') : outcome;
+  return replaceProofs(own, { call: LINK_EMAIL, args: { email, code, password } }, again);
 }
 
 async function link(client: Client, ticket: Ticket): Promise<Outcome<unknown>> {

@@ -24,7 +24,7 @@ import {
 } from './session.ts';
 import { type ThingChange, ThingsInSight } from './things.ts';
 import { type GatewayAsker, WorldClock } from './world-clock.ts';
-import { InvalidInputError, type Outcome, rejected } from '../base/errors.ts';
+import { InvalidInputError, type Outcome } from '../base/errors.ts';
 import type { Place } from '../wire/calls/calls.ts';
 import { CALLS_PUSH } from '../wire/calls/described-calls.ts';
 import { CHUNKS_PUSH } from '../wire/space/chunks.ts';
@@ -307,7 +307,7 @@ export class Connection {
     this.call({ ticket: this.ticketFor(settle), call, kind: 'position', promise: 'ephemeral', args });
   }
 
-  /** Released gateways refuse any argument of `position.appear`. So the client names layers only if the world asks. */
+  /** The client names layers only if the world asks for that. */
   #askToEnter(place: Place | null, request: number, settle: Settle): void {
     if (place !== null) return this.#askPosition('position.enter', place, settle);
     this.#askPosition('position.appear', null, (answer) => {
@@ -326,11 +326,8 @@ export class Connection {
     this.#isOut = false;
     this.#entering += 1;
     const request = ++this.#enterRequests;
-    this.#askToEnter(place, request, (answer) => {
+    this.#askToEnter(place, request, (outcome) => {
       this.#entering -= 1;
-      // A gateway before 0.2.0 doesn't know the call. No world with maps has such a gateway.
-      const isUnknown = place === null && answer.kind === 'rejected' && answer.reason === 'unknown-call';
-      const outcome = isUnknown ? rejected('no-maps') : answer;
       const entered =
         outcome.kind === 'done' && request > this.#grantedRequest ? (outcome.value as Entered) : undefined;
       if (entered !== undefined) {
@@ -531,7 +528,7 @@ export class Connection {
     this.#afterInput();
   }
 
-  /** Once for each link. A gateway before 0.2.0 has none, and refuses. */
+  /** Asks once for each link. */
   #askForThings(): void {
     if (this.#isAskingForThings || this.session.state !== 'ready') return;
     this.#isAskingForThings = true;

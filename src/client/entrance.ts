@@ -2,15 +2,7 @@
 //
 // `index.ts` makes it. A device without a player becomes a guest's, and a new name a new account: so the first player is in by one
 // line.
-import {
-  type ByService,
-  type EmailRefusal,
-  isLogIn,
-  knowingEmail,
-  linkEmail,
-  linkPassword,
-  ticketIn,
-} from './account.ts';
+import { type ByService, type EmailRefusal, isLogIn, linkEmail, linkPassword, ticketIn } from './account.ts';
 import { CallError } from './call-error.ts';
 import { type AccountClient, byAccount, LIST_CHARACTERS, type PlayedCharacter } from './characters.ts';
 import type { Client } from './client.ts';
@@ -185,7 +177,7 @@ export class Entrance<World> {
     request: CodeRequest,
   ): Promise<Outcome<null, 'no-email' | 'bad-email' | 'too-many-mails' | 'bad-arguments'>> {
     const { client } = this.#make();
-    const outcome = await knowingEmail<unknown>(client.prove(askingForCode(request)));
+    const outcome = await client.prove(askingForCode(request));
     client.close();
     return outcome as Outcome<null, never>;
   }
@@ -207,9 +199,7 @@ export class Entrance<World> {
   #proving(proofBy: (keys?: DeviceKeys) => Proof, error: CallError, options: EnterOptions): Entering<World> {
     const keys = new DeviceKeys(this.#store(), this.#urls);
     const proof = proofBy(options.remember === true ? keys : undefined);
-    return this.#entering({ ...this.#make(), keys }, error, (client) =>
-      asEntered(knowingEmail(client.prove(proof, options))),
-    );
+    return this.#entering({ ...this.#make(), keys }, error, (client) => asEntered(client.prove(proof, options)));
   }
 
   /**
@@ -352,7 +342,7 @@ async function signUp(
     // The player has linked a service since the device last saw them.
     break;
   }
-  return asEntered(knowingEmail(client.prove(proof, options)));
+  return asEntered(client.prove(proof, options));
 }
 
 /** Two tabs of one new player may both find no account, and one of them then finds the name taken. */

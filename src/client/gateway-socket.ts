@@ -1,7 +1,7 @@
 // One WebSocket to a gateway. It reads and writes lists of frames, so that a busy client pays for few messages.
 //
 // `connection.ts` opens one for each link.
-// G1. A list is sent only after the gateway has sent one. Released gateways would close the link for it.
+// G1. A list is sent only after the gateway has sent one, as the protocol demands.
 // G2. A frame leaves after one microtask at most. Text, motion and the end keep their order, in both directions.
 // G3. A push that follows an answer in a list waits until no microtask is left. So the game has had the answer.
 import { InvalidInputError } from '../base/errors.ts';

@@ -13,7 +13,7 @@ import { AFTER_MAX, CATCH_UP, type CatchUp } from '../wire/clients/live-queries.
 
 const SECOND_MS = 1_000;
 const AGAIN_MS = 250;
-/** A gateway of 0.3.0 can't catch up. Its watches nearly always have a change after this time. */
+/** A gateway may refuse to catch up during an upgrade. Its watches nearly always have a change after this time. */
 const UNCONFIRMED_MS = 500;
 /** After both of these, a guess stops waiting for events. So a log that is away holds up only its own watches. */
 const TRIES_MAX = 6;

@@ -4,7 +4,7 @@
 // have methods of their own.
 import { InvalidInputError } from '../base/errors.ts';
 import { type PlayedCall, readCalls } from '../wire/calls/described-calls.ts';
-import { isPromise, type OwnCall, type OwnCalls, type PromiseKind } from '../wire/calls/feature-calls.ts';
+import { isPromise, type OwnCall, type OwnCalls } from '../wire/calls/feature-calls.ts';
 import { CALL_NAME_MAX } from '../wire/clients/player.ts';
 import { stockCalls } from '../wire/calls/stock-facts.ts';
 import { CATCH_UP, UNWATCH, WATCH } from '../wire/clients/live-queries.ts';
@@ -34,25 +34,17 @@ export function knownCalls(own: OwnCalls): ReadonlyMap<string, PlayedCall> {
 }
 
 /** A table that was read from JSON may be anything. */
-function checked(name: string, call: OwnCall): PlayedCall {
-  const { kind } = call;
-  const promise = promiseOf(call);
-  if ((kind === 'command' || kind === 'query') && promise !== undefined) return { kind, promise };
+function checked(name: string, { kind, promise }: OwnCall): PlayedCall {
+  if ((kind === 'command' || kind === 'query') && isPromise(promise)) return { kind, promise };
   throw new InvalidInputError(
     `"${name}" needs a kind, command or query, and a promise, such as linearizable or regional`,
   );
 }
 
-function promiseOf({ promise, isRegional }: OwnCall): PromiseKind | undefined {
-  if (promise !== undefined) return isPromise(promise) ? promise : undefined;
-  if (typeof isRegional !== 'boolean') return undefined;
-  return isRegional ? 'regional' : 'linearizable';
-}
-
 // The calls of a world as its gateways have described them to this client. A world that changes its calls describes them
 // again.
 
-/** What gateways answer themselves, whatever the world. Releases before 0.2.0 refuse it as unknown. */
+/** Gateways answer these calls themselves, in every world. */
 const ofGateways: ReadonlyMap<string, PlayedCall> = new Map([
   [WATCH, { kind: 'query', promise: 'linearizable' }],
   [UNWATCH, { kind: 'query', promise: 'linearizable' }],
@@ -64,9 +56,9 @@ export class HeardCalls implements KnownCalls {
   /** The rows of these tables move with their players. */
   playerTables: readonly string[] = [];
   #version = '';
-  /** Whether the world wants a broken limit to be an outcome. */
+  /** Whether a broken limit is an outcome. A gateway of 0.4.0 may say no. */
   hasLimitOutcomes = false;
-  /** The first gateways of 0.1.0 describe nothing, and have the stock world's calls. */
+  /** The stock world's calls count until a gateway has described its own. */
   #calls: ReadonlyMap<string, PlayedCall> = knownCalls({});
 
   /** Of the latest description; empty before the first one. */

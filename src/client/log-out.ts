@@ -15,7 +15,7 @@ export interface LogOutOptions {
  * The reasons for which `logOut` is rejected.
  *
  * - `last-proof`: the player is a guest, and would lose their account. Nothing has changed.
- * - `not-upgraded`: the world still has nodes of 0.3.0, which can't end the token.
+ * - `not-upgraded`: a gateway of 0.4.0 can't end the token yet, because the world is being upgraded.
  * - `not-logged-in`: the session had ended already, or another window has taken it over.
  * - `not-the-account`: `resume` has opened this session of a later character, and it can only play.
  */
@@ -34,5 +34,5 @@ export async function logOut(
   if (known !== undefined) keys.forget(known);
   const outcome = await client.askAccount('account.logOut', { device: device ?? null });
   client.close();
-  return outcome.kind === 'rejected' && outcome.reason === 'unknown-call' ? rejected('not-upgraded') : outcome;
+  return outcome;
 }

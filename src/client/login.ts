@@ -178,7 +178,6 @@ export function isSignOut(outcome: Outcome<unknown>): boolean {
 /** Throws `InvalidInputError` for what no gateway sends. */
 export function loggedInOf(value: unknown): LoggedIn {
   const given: Partial<LoggedIn> = typeof value === 'object' && value !== null ? value : {};
-  // Gateways before 0.2.0 know neither guests nor devices.
   const { player, session, expiresAtMs, token, region, isGuest = false, isRemembered = false } = given;
   const realm = realmOf(given.realm);
   if (

@@ -262,10 +262,7 @@ function askOwner<World>(
 }
 
 const UNKNOWN: CommonRefusal = 'unknown-call';
-/**
- * While a world is upgraded node by node, some gateways and logs know a call and others don't yet. So a call that one gateway
- * has described can be made soon, and one that gateways before 0.2.0 describe to nobody may be.
- */
+/** During a publish, some gateways and logs know a call, and others don't yet. So a described call will work soon. */
 const NOT_YET: Outcome<never> = { kind: 'unavailable', retryAfterMs: 1_000 };
 
 function unlessUnknown(outcome: Outcome<unknown>): Outcome<unknown> {

@@ -1,7 +1,7 @@
 // The text in a device's store: the players whom the device remembers, with the keys of each.
 //
 // `device-keys.ts` reads and writes it. `RememberedPlayers.cs` has the same text.
-// 1. The latest player stands at the top, where releases before 0.2.0 keep their only one. The rest stand in `others`.
+// 1. The latest player stands at the top. The rest stand in `others`.
 // 2. Only a key proves a guest, so no limit drops it. Worlds on this machine are the exception: developers make many.
 import type { DeviceStore } from './device-store.ts';
 import { isOnThisMachine } from './world-addresses.ts';
@@ -22,7 +22,7 @@ export interface Remembered {
   readonly older: readonly string[];
   /** Nothing but this device proves the player. */
   readonly isGuest: boolean;
-  /** The gateways at which the key has worked. Releases before 0.2.0 saved none. */
+  /** The gateways at which the key has worked. An old record has none. */
   readonly addresses: readonly string[];
 }
 

@@ -11,12 +11,9 @@ import { edited } from '../wire/clients/edits.ts';
 import { UNWATCH, WATCH, type WatchedFrame } from '../wire/clients/live-queries.ts';
 import { type CommonRefusal, WATCHED_PUSH } from '../wire/clients/player.ts';
 
-/** Until a gateway is asked again that couldn't watch, or is of a release before 0.2.0. */
+/** The client waits this long before it repeats a watch that the gateway couldn't begin. */
 const AGAIN_MS = 2_000;
-/** Gateways before 0.2.0 refuse a watch for these sanctions, and don't say when they end. */
-const PASSING: readonly string[] = ['call-closed', 'player-banned'];
 const UNKNOWN: CommonRefusal = 'unknown-call';
-const BAD_ARGUMENTS: CommonRefusal = 'bad-arguments';
 
 /** A player's link, whichever it is by now. */
 export interface WatchLink extends GuessLink {
@@ -107,23 +104,19 @@ export class Watches {
     };
   }
 
-  #ask(watched: WatchedQuery, wantsEdits = true): void {
+  #ask(watched: WatchedQuery): void {
     // What is under way is repeated on a new link by itself.
     if (watched.isUnderWay) return;
     watched.isUnderWay = true;
     const { as, call, args, state = null } = watched;
-    void this.#link.ask(WATCH, { as, call, args, state, ...(wantsEdits && { edits: true }) }).then((outcome) => {
+    void this.#link.ask(WATCH, { as, call, args, state, edits: true }).then((outcome) => {
       watched.isUnderWay = false;
-      // Gateways before 0.2.0 refuse `edits` as an unknown argument.
-      if (wantsEdits && outcome.kind === 'rejected' && outcome.reason === BAD_ARGUMENTS && watched.listeners.size > 0)
-        return this.#ask(watched, false);
       watched.isRefused = outcome.kind === 'rejected';
       if (outcome.kind === 'done') return;
       const isFinal = outcome.kind === 'rejected' && outcome.reason !== UNKNOWN && outcome.reason !== 'not-logged-in';
       const { latest } = watched;
       if (isFinal && (latest?.kind !== 'rejected' || latest.reason !== outcome.reason)) this.#take(watched, outcome);
-      if (!isFinal || PASSING.includes(outcome.reason))
-        this.#link.after(AGAIN_MS, () => watched.listeners.size > 0 && this.#ask(watched));
+      if (!isFinal) this.#link.after(AGAIN_MS, () => watched.listeners.size > 0 && this.#ask(watched));
     });
   }
 

@@ -28,8 +28,8 @@ export function parsedUrl(text: string): URL | undefined {
 }
 
 /**
- * Returns the URLs to dial for one address. A path that ends in a slash is a prefix of the gateway's own paths. Releases
- * before 0.4.0 dialled such a path as it is, so that URL comes second. Throws `InvalidInputError` for an invalid address.
+ * Returns the URLs to dial for one address. A path that ends in a slash is a prefix of the gateway's own paths. A proxy
+ * may serve the gateway at that very path, so that URL comes second. Throws `InvalidInputError` for an invalid address.
  */
 export function gatewayAddresses(given: string): readonly string[] {
   const { origin, path, query } = partsOf(given);

@@ -81,11 +81,8 @@ export class WorldClock {
     this.#link.ask('position.time', null, (outcome) => {
       this.#isAsking = false;
       const tripMs = clock.nowMs() - askedAtMs;
-      // A gateway before 0.4.0 refuses the call. That shows the ping, and the device's clock must do.
-      const worldMs =
-        outcome.kind === 'done' && typeof outcome.value === 'number' ? outcome.value + tripMs / 2 : clock.wallMs();
-      if ((outcome.kind === 'done' || outcome.kind === 'rejected') && Number.isFinite(worldMs))
-        this.#add({ tripMs, aheadMs: worldMs - clock.nowMs() });
+      if (outcome.kind === 'done' && typeof outcome.value === 'number' && Number.isFinite(outcome.value))
+        this.#add({ tripMs, aheadMs: outcome.value + tripMs / 2 - clock.nowMs() });
       const pauseMs = this.#samples.length < FIRST_SAMPLES ? FIRST_EVERY_MS : EVERY_MS;
       if (this.#link.isReady()) this.#cancel = clock.after(pauseMs, () => this.#ask());
     });

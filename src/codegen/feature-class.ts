@@ -56,7 +56,7 @@ export function featureClass(named: NamedFeature, namespace: string): readonly s
     ),
   ];
   for (const [table, shown] of Object.entries(feature.tables ?? {})) types.declareThing(name, table, shown);
-  // Layers and the pose come last, so that they take no name which a released program uses.
+  // Layers and the pose come last, so that they take no name from a call.
   const layers = Object.entries(feature.layers ?? {}).map(([layer, shown]) => layerMembers(open, layer, shown));
   const pose = feature.pose?.kind === 'object' ? poseMembers(open, feature.pose) : [];
   const usesClient = calls.length + pushes.length + pose.length > 0;

@@ -81,7 +81,7 @@ export class FeatureTypes {
     this.#rows.set(name, this.#class({ kind: 'object', fields: columns }, `${pascalCase(name)}Row`, { about, table }));
   }
 
-  /** Declare things last, so that they take no name which a released program uses. */
+  /** Declare things last, so that they take no name from a call. */
   declareThing(feature: string, name: string, table: ShownTable): void {
     const fields = this.#fields.get(this.#rows.get(name)?.type ?? '');
     if (table.seen === undefined || fields === undefined) return;

@@ -58,8 +58,7 @@ function featureIn(
   const known = Object.entries(fieldsOf(calls)).flatMap(([name, given]): [string, ShownCall][] => {
     // Gateways describe `$personal`, but refuse every call of a player that begins with `$`.
     if (name.startsWith('$')) return [];
-    // Releases before 0.2.0 don't report `isWatchable`. There, a query is watchable if its feature has tables.
-    const call = callIn(fieldsOf(given), isObject(tables));
+    const call = callIn(fieldsOf(given));
     if (call === undefined) skip(name);
     return call === undefined ? [] : [[name, call]];
   });
@@ -74,14 +73,14 @@ function featureIn(
   };
 }
 
-function callIn({ kind, args, value, refusals, isWatchable }: Fields, hasTables: boolean): ShownCall | undefined {
+function callIn({ kind, args, value, refusals, isWatchable }: Fields): ShownCall | undefined {
   if (kind !== 'command' && kind !== 'query') return undefined;
   return {
     kind,
     args: formIn(args, 0),
     value: formIn(value, 0),
     refusals: Array.isArray(refusals) ? wordsIn(refusals) : undefined,
-    isWatchable: kind === 'query' && (isWatchable ?? hasTables) === true,
+    isWatchable: kind === 'query' && isWatchable === true,
   };
 }
 

@@ -7,7 +7,7 @@ import { world } from '../../src/index.ts';
 import { simulate } from '../../src/sim/simulate/index.ts';
 import { socketTo } from '../support/tiny-socket.ts';
 import { plainSecrets, TinyWorld } from '../support/tiny-world.ts';
-import { readToken } from '../../src/services/gateway/token.ts';
+import { readToken } from '../../src/services/log-ins/token.ts';
 
 const ANN = { name: 'ann', password: 'correct horse' };
 const FILE = world({}, { stock: [], characters: 3, newPlayers: { gold: 10 } });

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { deviceStore, memoryStore } from '../../src/client/device-store.ts';
 import { connect, type Player } from '../../src/client/index.ts';
-import { KEPT_MS } from '../../src/services/gateway/log-in-line.ts';
+import { KEPT_MS } from '../../src/services/log-ins/log-in-line.ts';
 import { formatCode } from '../../src/wire/accounts/access-code.ts';
 import { serviceCommand } from '../../src/wire/calls/command.ts';
 import type { Feature } from '../../src/world/core/feature.ts';

@@ -5,7 +5,7 @@ import test from 'node:test';
 import { openSecrets, systemEntropy } from '../../src/adapters/node/keys/secrets.ts';
 import { ByteWriter } from '../../src/base/bytes.ts';
 import { nodeId } from '../../src/base/id.ts';
-import { seal } from '../../src/services/gateway/token.ts';
+import { seal } from '../../src/services/log-ins/token.ts';
 import { withoutDrained } from '../../src/services/changes/drained-nodes.ts';
 import type { ChangeFacts } from '../../src/services/changes/change-kind.ts';
 import { changedParts, withParts } from '../../src/services/changes/topology-parts.ts';

@@ -14,8 +14,8 @@ export const SHAPES = ['founded', 'grown'] as const;
 export const who = (name: string) => ({ name, password: 'of a simulated player' });
 
 const CALLS = knownCalls({
-  'purse.earn': { kind: 'command', isRegional: false },
-  'purse.gold': { kind: 'query', isRegional: false },
+  'purse.earn': { kind: 'command', promise: 'linearizable' },
+  'purse.gold': { kind: 'query', promise: 'linearizable' },
 });
 
 export async function start(shape: (typeof SHAPES)[number] | 'single', options: object = {}) {

@@ -19,8 +19,8 @@ export interface Signed {
 const REST_MS = 50;
 
 const calls = {
-  'notes.sign': { kind: 'command', isRegional: false },
-  'notes.signatures': { kind: 'query', isRegional: false },
+  'notes.sign': { kind: 'command', promise: 'linearizable' },
+  'notes.signatures': { kind: 'query', promise: 'linearizable' },
 } as const;
 const client = connect({ urls: process.argv.slice(2), calls, deadlineMs: PATIENCE_MS, unavailableMs: PATIENCE_MS });
 valueOf(await client.register({ name: 'ann', password: 'long enough' }));

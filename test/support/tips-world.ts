@@ -22,6 +22,6 @@ export default world({ tips }, { newPlayers: { gold: 1000, items: ['lantern', 'c
 `;
 
 export const TIPS_CALLS: OwnCalls = {
-  'tips.give': { kind: 'command', isRegional: false },
-  'tips.mine': { kind: 'query', isRegional: false },
+  'tips.give': { kind: 'command', promise: 'linearizable' },
+  'tips.mine': { kind: 'query', promise: 'linearizable' },
 };

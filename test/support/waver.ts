@@ -7,7 +7,11 @@ import { PATIENCE_MS } from './wait-until.ts';
 
 const [address = ''] = process.argv.slice(2);
 const patience = { deadlineMs: PATIENCE_MS, unavailableMs: PATIENCE_MS };
-const client = connect({ urls: [address], calls: { 'waves.wave': { kind: 'command', isRegional: false } }, ...patience });
+const client = connect({
+  urls: [address],
+  calls: { 'waves.wave': { kind: 'command', promise: 'linearizable' } },
+  ...patience,
+});
 const credentials = { name: 'ann', password: 'long enough' };
 const registered = await client.register(credentials);
 valueOf(registered.kind === 'rejected' ? await client.logIn(credentials) : registered);

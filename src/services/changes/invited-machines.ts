@@ -22,7 +22,7 @@ import {
 import { replaceNode } from '../topology/replacement.ts';
 import { withRevoked } from '../topology/revocations.ts';
 import type { Topology } from '../topology/topology.ts';
-import { type ChangeFacts, type ChangeKind } from './change-kind.ts';
+import type { ChangeKind } from './change-kind.ts';
 import { withShareAt, withSharesMoved } from './machine-shares.ts';
 
 export interface InviteMachines {

@@ -16,11 +16,15 @@ export interface SurveyorOptions {
 /** Throws `InvalidInputError` where the arguments name no place. `schema`: of the call's arguments. */
 export type Survey = (args: unknown, schema: Schema<unknown>) => object;
 
-/** The arguments of a call, with a parcel for each place. Whatever the player says about a parcel is overwritten. */
+/** The arguments of a call, with a parcel for each place. A player can't name a parcel. */
 export function openSurvey({ cellOf, isLand }: SurveyorOptions): Survey {
   return (args, schema) => {
     if (cellOf === undefined) throw new InvalidInputError('this gateway has no grid of parcels');
     const parcelAt: ParcelAt = (value, path) => {
+      if (typeof value === 'object' && value !== null && 'cell' in value && 'place' in value)
+        throw new InvalidInputError(
+          `${path} is a whole parcel. Update the game's BlueMarble client, and send only { lat, lon }`,
+        );
       const place = enter.args.parse(value, path);
       return { cell: cellOf(place), isLand: isLand(place), place };
     };
@@ -39,8 +43,7 @@ type ParcelAt = (place: unknown, path: string) => object;
 /** A value of the wrong shape stays as it is, and the call's schema then refuses it. */
 function surveyedWithin(value: unknown, form: Form, path: string, parcelAt: ParcelAt): unknown {
   if (value === undefined || value === null) return value;
-  // Clients before 0.2.0 send a whole parcel here. Only its place counts.
-  if (isParcel(form)) return parcelAt(typeof value === 'object' && 'place' in value ? value.place : value, path);
+  if (isParcel(form)) return parcelAt(value, path);
   if (form.kind === 'optional') return surveyedWithin(value, form.of, path, parcelAt);
   if (form.kind === 'list') {
     if (!Array.isArray(value) || value.length > form.max) return value;

@@ -259,7 +259,7 @@ export class Accounts {
 
   #logInBy(ticket: Ticket, entrant: Known): Promise<Outcome<LoggedIn>> {
     const { nonce, device, address } = entrant;
-    // Clients before 0.2.0 send no nonce. Without a device either, only their address tells them apart.
+    // The nonce is optional. Without a device either, only the address tells callers apart.
     const marks = ['log-in', nonce, device?.key, nonce === '' && device === null ? address : undefined];
     return this.#tickets.use(ticket, { ...entrant.caller, marks }, (identity, caller) =>
       this.#logInAs(identity, { ...entrant, caller }),

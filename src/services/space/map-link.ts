@@ -1,7 +1,7 @@
 // Tells one connection of a world with maps where its player is, in the words that its client knows.
 //
 // `presences.ts` has one for each player there. A client that has called `position.appear` gets `MAP_PUSH` and the reason
-// of each correction. A released client gets only `too-fast`, because it would ignore the other reasons.
+// of each correction. A client that has called `position.enter` gets only `too-fast`, as the protocol promises.
 import type { Place } from '../../wire/calls/calls.ts';
 import { parsedJson } from '../../wire/json-checks.ts';
 import type { ChunkMessageOf } from '../../wire/space/chunk-messages.ts';

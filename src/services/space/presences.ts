@@ -65,7 +65,7 @@ interface Player {
   /** In a world with maps, it follows the player's steps, and `presence` only counts epochs. */
   readonly onMap: MapLink | undefined;
   readonly moves: TakenMoves;
-  /** The last entry got no answer at this time. Released clients repeat commands meanwhile, so a move waits here. */
+  /** The last entry got no answer at this time. Clients repeat commands meanwhile, so a move waits here. */
   unanswered?: { readonly atMs: number; move?: Move } | undefined;
   settle: ((outcome: EnterOutcome) => void) | undefined;
   /** A region has let the player in, and none has refused them since. Their client enters again after a failover. */
@@ -81,7 +81,7 @@ interface Player {
 export class Presences {
   /** The region that holds the world's maps. It's `undefined` on the Earth. */
   mapsRegion: RegionPlan | undefined;
-  /** The world has layers or blank maps, which released clients don't know. */
+  /** The world has layers or blank maps, so a client must say that it can show them. */
   needsLayers = false;
   readonly tilePages: TilePages;
   readonly #options: PresencesOptions;

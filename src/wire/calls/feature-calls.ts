@@ -31,9 +31,7 @@ export interface OwnCall {
   /** How the client retries. A command keeps its command ID, so it runs at most once. A query is simply sent again. */
   readonly kind: 'command' | 'query';
   /** The guarantee of the call's feature. A `regional` call may set `region`, `ack` or `bound`. */
-  readonly promise?: PromiseKind;
-  /** @deprecated Use `promise`. Lists of calls that releases before 0.2.0 wrote have only this field. */
-  readonly isRegional: boolean;
+  readonly promise: PromiseKind;
 }
 
 /** Descriptions of your own calls for the untyped client, by `feature.call`. */

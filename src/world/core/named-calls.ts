@@ -123,7 +123,7 @@ export function playerCalls(features: readonly Feature[]): OwnCalls {
   const asked = namedCalls(features).filter(({ by, isRequest }) => by === 'player' && isRequest !== true);
   return Object.fromEntries(
     asked.map(({ name, mode, feature }) => {
-      return [name, { kind: mode, promise: feature.promise, isRegional: feature.promise === 'regional' }];
+      return [name, { kind: mode, promise: feature.promise }];
     }),
   );
 }

@@ -14,7 +14,7 @@ import { end, folderOf, up, type Up } from '../../support/real-world.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
-const calls = { 'shop.redeem': { kind: 'command', isRegional: false } } as const;
+const calls = { 'shop.redeem': { kind: 'command', promise: 'linearizable' } } as const;
 const NAMES = ['ann', 'bob', 'cem'];
 
 test('a restore lists the purchases that it takes back, without erased players', { skip: untilNight }, async (t) => {

@@ -151,9 +151,9 @@ test('calls of a studio’s features are repeated as the stock world’s are', a
     return 'nothing';
   });
   const client = clientOf(context, [gateway], {
-    'auction.bid': { kind: 'command', isRegional: false },
-    'auction.lots': { kind: 'query', isRegional: false },
-    'garden.sow': { kind: 'command', isRegional: true },
+    'auction.bid': { kind: 'command', promise: 'linearizable' },
+    'auction.lots': { kind: 'query', promise: 'linearizable' },
+    'garden.sow': { kind: 'command', promise: 'regional' },
   });
   await client.logIn(ANN);
   const outcomes = await Promise.all([

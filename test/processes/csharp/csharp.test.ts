@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import test, { type TestContext } from 'node:test';
 import type { WebSocket } from 'ws';
 import { openSecrets } from '../../../src/adapters/node/keys/secrets.ts';
-import { issueToken } from '../../../src/services/gateway/token.ts';
+import { issueToken } from '../../../src/services/log-ins/token.ts';
 import {
   compilePlayers,
   garbageOf,

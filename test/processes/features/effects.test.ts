@@ -26,10 +26,10 @@ test('no function ends a node, and a receipt pays once though its leader dies', 
   const pids = pidsOf(await until(world, allUp));
   const { nodes } = JSON.parse(readFileSync(join(world.folder, 'topology.json'), 'utf8'));
   const calls = {
-    'rogue.stick': { kind: 'command', isRegional: true },
-    'rogue.run': { kind: 'command', isRegional: true },
-    'rogue.kinds': { kind: 'query', isRegional: true },
-    'shop.redeem': { kind: 'command', isRegional: false },
+    'rogue.stick': { kind: 'command', promise: 'regional' },
+    'rogue.run': { kind: 'command', promise: 'regional' },
+    'rogue.kinds': { kind: 'query', promise: 'regional' },
+    'shop.redeem': { kind: 'command', promise: 'linearizable' },
   } as const;
   const ann = await player(t, { name: 'ann', calls, ports: nodes.map((node: { httpPort: number }) => node.httpPort) });
   // The player's next gateway has another default region.

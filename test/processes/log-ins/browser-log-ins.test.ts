@@ -7,7 +7,7 @@ import { systemClock as clock } from '../../../src/adapters/node/clock.ts';
 import { openHttp } from '../../../src/adapters/node/http/http.ts';
 import { openSecrets, systemEntropy as entropy } from '../../../src/adapters/node/keys/secrets.ts';
 import { MemoryCache } from '../../../src/services/cache/memory-cache.ts';
-import { BrowserLogIns } from '../../../src/services/gateway/browser-log-ins.ts';
+import { BrowserLogIns } from '../../../src/services/log-ins/browser-log-ins.ts';
 import type { IssuerLogIn } from '../../../src/wire/accounts/log-ins.ts';
 import { CLIENT, TestIssuer } from '../../support/issuer.ts';
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { steamLogIn, type SteamOptions } from '../../../src/adapters/issuers/steam.ts';
 import { done } from '../../../src/base/errors.ts';
-import { Identities } from '../../../src/services/gateway/identities.ts';
+import { Identities } from '../../../src/services/log-ins/identities.ts';
 import { GAME, TestSteam } from '../../support/steam.ts';
 import { type Json, memoryLogger, plainSecrets, TinyWorld } from '../../support/tiny-world.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';

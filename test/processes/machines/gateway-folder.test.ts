@@ -10,7 +10,7 @@ import { loadWorldKey } from '../../../src/adapters/node/keys/world-key.ts';
 import { connect } from '../../../src/client/index.ts';
 import { askRemoteSupervisor } from '../../../src/host/machines/far-world.ts';
 import { findWorld } from '../../../src/host/core/world-folder.ts';
-import { issueToken } from '../../../src/services/gateway/token.ts';
+import { issueToken } from '../../../src/services/log-ins/token.ts';
 import { logInSecrets } from '../../../src/services/topology/salts.ts';
 import { issueKey } from '../../../src/services/outside/service-key.ts';
 import { loopbackWorld, NODES, whyNoLoopbackMachines as skip } from '../../support/loopback-machines.ts';

@@ -121,7 +121,7 @@ test(
       world,
       (view) => allUp(view) && view.regions.every(({ primary, isSought }) => primary !== undefined && !isSought),
     );
-    const calls = { 'shop.open': { kind: 'command', isRegional: false } } as const;
+    const calls = { 'shop.open': { kind: 'command', promise: 'linearizable' } } as const;
     const ann = await player(t, { name: 'ann', ports: [basePort + EAST], calls });
     valueOf(await ann.ask('shop.open', { title: 'A real lot' }));
     await end(world, 'SIGTERM');

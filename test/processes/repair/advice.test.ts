@@ -44,7 +44,7 @@ test('the advice of commands works', async (t) => {
   };
 
   await t.test('the steps of undo stop an exploit by a request or by an event', async (inner) => {
-    const regional = { kind: 'command', isRegional: true } as const;
+    const regional = { kind: 'command', promise: 'regional' } as const;
     const calls = { 'field.pick': regional, 'field.win': regional };
     const ann = await player(inner, { name: 'ann', ports: three.nodes.map(({ httpPort }) => httpPort), calls });
     valueOf(await ann.call('holdings.open', null));

@@ -26,7 +26,7 @@ const counter = () => feature('linearizable', { counts: table({ player: t.player
 const own = { chat, mail: counter(), land: counter(), guilds: counter(), locks: counter(), reports: counter() };
 export default world(own, { stock: [], newPlayers: { gold: 0, items: [] } });
 `;
-const SAY = { 'chat.say': { kind: 'command', promise: 'regional', isRegional: true } } as const;
+const SAY = { 'chat.say': { kind: 'command', promise: 'regional' } } as const;
 /** No tool may use these words here. The studio's features have none of them in their names. */
 const STOCK_WORDS = /letter|parcel|craft|auction|friend|quest\b|talk|messages|wolf|wolves|beast/i;
 

@@ -26,7 +26,7 @@ test(
     writeFileSync(file, HEROES);
     const { world, basePort } = await upSmall(t, '--world', file);
     await until(world, allUp);
-    const train = { 'heroes.train': { kind: 'command', promise: 'linearizable', isRegional: false } } as const;
+    const train = { 'heroes.train': { kind: 'command', promise: 'linearizable' } } as const;
     const ada = await player(t, { name: 'ann', ports: [basePort + 4], calls: train });
     valueOf(await ada.ask('heroes.train', null));
     valueOf(await ada.call('names.claim', { name: 'Ada' }));

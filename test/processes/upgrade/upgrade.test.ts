@@ -190,7 +190,7 @@ async function upgrade(
       player(t, {
         name,
         ports: [...ports.slice(at), ...ports.slice(0, at)],
-        calls: { 'wilds.mine': { kind: 'query', isRegional: true } },
+        calls: { 'wilds.mine': { kind: 'query', promise: 'regional' } },
       }),
     ),
   );

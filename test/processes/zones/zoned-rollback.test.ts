@@ -25,7 +25,7 @@ test('a first row after the trial brings its table back to all zones', async (t)
   await until(world, allUp);
   const split = await runCommand([...'zone split east --at 48.8,2.3 --km 1 --no-simulation --data'.split(' '), folder]);
   assert.equal(split.code, 0, split.err);
-  const calls = { 'camp.wear': { kind: 'command', isRegional: true } } as const;
+  const calls = { 'camp.wear': { kind: 'command', promise: 'regional' } } as const;
   const ann = await player(t, { name: 'ann', ports: [basePort + EAST], calls });
   const rehearse = async (): Promise<readonly string[]> => {
     assert.equal(valueOf(await ann.ask('camp.wear', null, { region: 'east' })), 1);

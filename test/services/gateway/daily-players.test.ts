@@ -15,7 +15,7 @@ function open() {
   const reports: (readonly [day: number, players: readonly number[]])[] = [];
   const log = { isThere: true, isAway: false };
   const calls = {
-    isInForce: () => log.isThere,
+    hasStock: () => log.isThere,
     serve(_name: string, _shape: unknown, args: unknown, settle: (outcome: Outcome<never>) => void) {
       const { day, parts } = args as AttendanceReport;
       if (!log.isAway) reports.push([day, parts.flatMap((part) => [...playersIn(part)])]);

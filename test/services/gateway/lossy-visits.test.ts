@@ -39,9 +39,9 @@ class Town {
   }
 
   start(node: number): void {
-    const calls: Pick<GroupCalls, 'find' | 'isInForce' | 'serve'> = {
+    const calls: Pick<GroupCalls, 'find' | 'hasStock' | 'serve'> = {
       find: () => ({}) as GroupCall,
-      isInForce: () => false,
+      hasStock: () => false,
       serve: (name, shape, args, settle) => {
         const body = serviceCommand({ name, shape }, args);
         const fate = this.isLossy ? this.#random.integer(1, 10) : 10;

@@ -27,7 +27,7 @@ test('a question about three players looks at these three, however many are at t
       return player === 7 ? ({ name: 'eu' } as RegionPlan) : undefined;
     },
   };
-  const calls = { find: () => undefined, isInForce: () => false } as unknown as GroupCalls;
+  const calls = { find: () => undefined, hasStock: () => false } as unknown as GroupCalls;
   const profiles = new Profiles({ cache, clock, calls, presences });
   const asked = [7, 8, 9].map(playerId);
   const found = await new Promise<readonly Whereabouts[]>((resolve) => profiles.of(asked, resolve));
@@ -40,7 +40,7 @@ test('a question about three players looks at these three, however many are at t
 });
 
 test('lists have a name that staff have changed at once, and never an older one again', async () => {
-  const calls = { find: () => undefined, isInForce: () => false } as unknown as GroupCalls;
+  const calls = { find: () => undefined, hasStock: () => false } as unknown as GroupCalls;
   const presences = { regions: () => new Map<number, string>(), regionOf: () => undefined };
   const profiles = new Profiles({ cache: new MemoryCache(clock), clock, calls, presences });
   const nameOf = async (): Promise<string | null | undefined> =>
@@ -65,7 +65,7 @@ test("what a studio's own names say to players is nothing to lists", () => {
 });
 
 test('without the stock names, a question about over 20 unknown ones reports the limit', async () => {
-  const calls = { find: () => undefined, isInForce: () => false } as unknown as GroupCalls;
+  const calls = { find: () => undefined, hasStock: () => false } as unknown as GroupCalls;
   const presences = { regions: () => new Map<number, string>(), regionOf: () => undefined };
   const profiles = new Profiles({ cache: new MemoryCache(clock), clock, calls, presences });
   takeReachedLimits();

@@ -18,9 +18,9 @@ function openGateway() {
     isThere: true,
     answer: (news: VisitNews): Outcome<unknown> | 'silence' => done({ isKnown: true, run: news.run }),
   };
-  const calls: Pick<GroupCalls, 'find' | 'isInForce' | 'serve'> = {
+  const calls: Pick<GroupCalls, 'find' | 'hasStock' | 'serve'> = {
     find: (name) => (log.isThere && name === TELL_VISITS ? ({} as GroupCall) : undefined),
-    isInForce: () => false,
+    hasStock: () => false,
     serve(_name, _shape, args, settle) {
       const news = args as VisitNews;
       reported.push(news);

@@ -6,7 +6,7 @@ import { type NodeId, nodeId } from '../../../src/base/id.ts';
 import { Random } from '../../../src/base/random.ts';
 import { stockFeatures } from '../../../src/presets/registry.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
-import { shardIn } from '../../../src/services/gateway/token.ts';
+import { shardIn } from '../../../src/services/log-ins/token.ts';
 import { withShardAdded, withShards } from '../../../src/services/topology/shards.ts';
 import { surroundingsOf } from '../../../src/services/topology/surroundings.ts';
 import { seedTopology, type Topology } from '../../../src/services/topology/topology.ts';

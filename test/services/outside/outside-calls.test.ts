@@ -6,7 +6,7 @@ import { call } from '../../../src/authoring/index.ts';
 import { done, rejected } from '../../../src/base/errors.ts';
 import type { Secrets } from '../../../src/runtime/ports.ts';
 import { type GroupCalls, outcomeOf } from '../../../src/services/calls/group-calls.ts';
-import { RewindGuard } from '../../../src/services/gateway/rewind-guard.ts';
+import { RewindGuard } from '../../../src/services/log-ins/rewind-guard.ts';
 import { OutsideCalls } from '../../../src/services/outside/outside-calls.ts';
 import { explained } from '../../../src/services/outside/refusals.ts';
 import { RowCalls } from '../../../src/services/outside/row-calls.ts';
@@ -176,7 +176,7 @@ test('rows are found and corrected only once all nodes of an upgraded world know
   const clock = new VirtualClock(0);
   const calls = {
     find: () => undefined,
-    isInForce: () => false,
+    hasStock: () => false,
     ask: () => assert.fail('no log is asked'),
     serve: () => assert.fail('no log is asked'),
   };
@@ -258,9 +258,9 @@ test('a command is known for a day, also where one gateway has begun the next da
   const askAt = async (dayPart: number, logPart: number = dayPart): Promise<StaffAnswer> => {
     const clock = new VirtualClock(Math.round((20_000 + dayPart) * DAY_MS));
     const named = namedCalls(SHOPS).find(({ name }) => name === 'shop.grant') ?? assert.fail('there is such a call');
-    const calls: Pick<GroupCalls, 'find' | 'isInForce' | 'ask' | 'serve'> = {
+    const calls: Pick<GroupCalls, 'find' | 'hasStock' | 'ask' | 'serve'> = {
       serve: () => assert.fail('nobody records it'),
-      isInForce: () => false,
+      hasStock: () => false,
       find: (name) => (name === 'shop.grant' ? { ...named, group: 2 } : undefined),
       ask({ body, value, settle }) {
         const timeMs = Math.round((20_000 + logPart) * DAY_MS);

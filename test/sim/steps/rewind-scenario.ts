@@ -5,8 +5,8 @@
 import { isEqual } from '../../../src/base/bytes.ts';
 import { crc32c } from '../../../src/base/crc32c.ts';
 import { groupCalls, outcomeOf } from '../../../src/services/calls/group-calls.ts';
-import { RewindGuard, type RewindGuardOptions } from '../../../src/services/gateway/rewind-guard.ts';
-import { issueToken, readTokenSince, signingAfter } from '../../../src/services/gateway/token.ts';
+import { RewindGuard, type RewindGuardOptions } from '../../../src/services/log-ins/rewind-guard.ts';
+import { issueToken, readTokenSince, signingAfter } from '../../../src/services/log-ins/token.ts';
 import { type Rewind, rewindByLoss, rewindToBackup } from '../../../src/services/topology/rewind.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import type { OpenedSession } from '../../../src/wire/calls/calls.ts';

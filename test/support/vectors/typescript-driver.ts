@@ -422,7 +422,7 @@ class Game {
   }
 
   #resumed(): Client {
-    const calls = { 'auction.bid': { kind: 'command', promise: 'linearizable', isRegional: false } } as const;
+    const calls = { 'auction.bid': { kind: 'command', promise: 'linearizable' } } as const;
     return this.#listened(
       connect({
         urls: this.#urls,

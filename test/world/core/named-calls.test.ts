@@ -19,6 +19,6 @@ test('what only services and operators may ask is none of a player’s calls', (
 });
 
 test('a table of calls that was written down before promises were named still says who answers', () => {
-  assert.equal(playerCalls(stockFeatures)['chat.say']?.isRegional, true);
-  assert.equal(playerCalls(stockFeatures)['trade.give']?.isRegional, false);
+  assert.equal(playerCalls(stockFeatures)['chat.say']?.promise, 'regional');
+  assert.equal(playerCalls(stockFeatures)['trade.give']?.promise, 'linearizable');
 });

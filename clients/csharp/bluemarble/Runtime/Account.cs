@@ -174,7 +174,7 @@ namespace BlueMarble
         internal Action LinkEmail(string email, string code, string password, Action<Outcome> settle)
         {
             JsonValue args = JsonValue.Object().With("email", email).With("code", code).With("password", password);
-            return ReplaceProofs(Email.Link.Name, args, former => Proof.ByEmail(email, password, null), outcome => settle(Email.Known(outcome)));
+            return ReplaceProofs(Email.Link.Name, args, former => Proof.ByEmail(email, password, null), settle);
         }
 
         private static Action<Outcome> WithoutValue(Action<Outcome> settle) => outcome => settle(new Outcome(outcome) { Json = JsonValue.Null });

@@ -20,7 +20,7 @@ namespace BlueMarble
     internal sealed class CatchUps
     {
         private const int AgainMs = 250;
-        // A gateway of 0.3.0 can't catch up. Its watches nearly always have a change after this time.
+        // A gateway may refuse to catch up during an upgrade. Its watches nearly always have a change after this time.
         private const int UnconfirmedMs = 500;
         // A wait gives up on a watch that has been held so long.
         private const int StuckMs = 25000;

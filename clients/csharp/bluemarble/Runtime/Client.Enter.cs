@@ -45,7 +45,7 @@ namespace BlueMarble
         DeviceStoreFailed,
         /// <summary>This account of another service belonged to a player who is still banned.</summary>
         IdentityBanned,
-        /// <summary>The world lacks the option <c>email</c>, or runs an earlier release.</summary>
+        /// <summary>The world lacks the option <c>email</c>.</summary>
         NoEmail,
         /// <summary>The text is no e-mail address.</summary>
         BadEmail,
@@ -58,7 +58,6 @@ namespace BlueMarble
     /// <summary>A player who has entered.</summary>
     public sealed class LoggedIn
     {
-        // Gateways of earlier releases know neither guests nor devices.
         internal LoggedIn(JsonValue value)
         {
             Player = value["player"].AsLong;
@@ -140,19 +139,19 @@ namespace BlueMarble
         /// <summary>Logs in by a verified e-mail address and the password.</summary>
         public Task<Outcome<LoggedIn, EnterRefusal>> LogInByEmailAsync(
             string email, string password, EnterOptions options = null, CancellationToken cancel = default(CancellationToken)) =>
-            EnterBy(Proof.ByEmail(email, password, KeysFor(options)), options, cancel, Email.Known);
+            EnterBy(Proof.ByEmail(email, password, KeysFor(options)), options, cancel);
 
         /// <summary>Sets a new password with a mailed code, and logs in. It ends all other sessions and devices, and unlinks all services.</summary>
         public Task<Outcome<LoggedIn, EnterRefusal>> ResetPasswordAsync(
             string email, string code, string newPassword, EnterOptions options = null, CancellationToken cancel = default(CancellationToken)) =>
-            EnterBy(Proof.ByMailedCode("account.resetPassword", email, code, newPassword, KeysFor(options)), options, cancel, Email.Known);
+            EnterBy(Proof.ByMailedCode("account.resetPassword", email, code, newPassword, KeysFor(options)), options, cancel);
 
         /// <summary>
         /// Mails a code. The outcome is the same whether the address has an account or not, and doesn't say that the mail has
         /// arrived. It needs no log-in, and changes none.
         /// </summary>
         public Task<Outcome<Nothing, EmailRefusal>> SendCodeAsync(string email, CodePurpose purpose, CancellationToken cancel = default(CancellationToken)) =>
-            _main.Run(Email.SendCode, cancel, settle => _sideCalls.Ask(Email.AskingForCode(email, purpose), (outcome, gateway) => settle(Email.Known(outcome))));
+            _main.Run(Email.SendCode, cancel, settle => _sideCalls.Ask(Email.AskingForCode(email, purpose), (outcome, gateway) => settle(outcome)));
 
         /// <summary>Continues a <see cref="StoredSession"/> without a password, also in another process.</summary>
         public Task<Outcome<LoggedIn, EnterRefusal>> ResumeAsync(string storedSession, CancellationToken cancel = default(CancellationToken)) =>

@@ -17,7 +17,7 @@ namespace BlueMarble
         Other,
         /// <summary>The player is a guest, and would lose their account. Nothing has changed.</summary>
         LastProof,
-        /// <summary>The world still has nodes of 0.3.0, which can't end the token.</summary>
+        /// <summary>A gateway of 0.4.0 can't end the token yet, because the world is being upgraded.</summary>
         NotUpgraded,
         /// <summary>The session had ended already, or the player has logged in elsewhere.</summary>
         NotLoggedIn,
@@ -28,7 +28,6 @@ namespace BlueMarble
     public sealed partial class Client
     {
         private const string LastProof = "last-proof";
-        private const string NotUpgraded = "not-upgraded";
 
         private static readonly Call<Nothing, LogOutRefusal> LogOutCall =
             new Call<Nothing, LogOutRefusal>("account.logOut", CallKind.Command, Guarantee.Linearizable, value => new Nothing(), LogOutRefusalOf);
@@ -62,7 +61,7 @@ namespace BlueMarble
             switch (reason)
             {
                 case LastProof: return LogOutRefusal.LastProof;
-                case NotUpgraded: return LogOutRefusal.NotUpgraded;
+                case "not-upgraded": return LogOutRefusal.NotUpgraded;
                 case Session.NotLoggedIn: return LogOutRefusal.NotLoggedIn;
                 case "not-the-account": return LogOutRefusal.NotTheAccount;
                 default: return LogOutRefusal.Other;
@@ -93,7 +92,7 @@ namespace BlueMarble
                     return _session.Call(LogOutCall.Name, CallFacts.Account, JsonValue.Object().With("device", known?.Device), null, outcome =>
                     {
                         end();
-                        settle(outcome.IsRejectedFor(KnownCalls.Unknown) ? Outcome.Rejected(NotUpgraded) : outcome);
+                        settle(outcome);
                     });
                 });
                 if (!hasBegun) end();

@@ -26,7 +26,7 @@ namespace BlueMarble
         {
             Proof proof = Proof.ByMailedCode("account.registerByEmail", email, code, password, KeysFor(options));
             return _main.Run(Enter, cancel, settle =>
-                SignUp(proof, linked => Account.LinkEmail(email, code, password, linked), options, outcome => settle(Email.Known(outcome))));
+                SignUp(proof, linked => Account.LinkEmail(email, code, password, linked), options, settle));
         }
 
         // `asNew` creates a player, and `link` gives the account to the guest who is logged in.

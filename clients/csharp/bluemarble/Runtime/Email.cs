@@ -20,9 +20,6 @@ namespace BlueMarble
         public static readonly Call<Nothing, EmailRefusal> SendCode = Command("account.sendCode");
         public static readonly Call<Nothing, EmailRefusal> Link = Command("account.linkEmail");
 
-        /// <summary>A gateway of 0.3.0 doesn't know the calls about e-mail.</summary>
-        public static Outcome Known(Outcome outcome) => outcome.IsRejectedFor(KnownCalls.Unknown) ? Outcome.Rejected(Missing) : outcome;
-
         public static Proof AskingForCode(string email, CodePurpose purpose) =>
             Proof.Asking(SendCode.Name, JsonValue.Object().With("email", email).With("purpose", purpose == CodePurpose.Reset ? "reset" : "verify"));
 

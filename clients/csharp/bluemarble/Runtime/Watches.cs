@@ -10,7 +10,7 @@ namespace BlueMarble
 {
     internal sealed class Watches
     {
-        // Until a gateway is asked again that couldn't watch, or is of an earlier release.
+        // The client waits this long before it repeats a watch that the gateway couldn't begin.
         private const int AgainMs = 2000;
 
         private readonly Session _session;
@@ -107,29 +107,21 @@ namespace BlueMarble
             return new Subscription(_main, query.Listeners.Clear);
         }
 
-        private void Ask(Query query, bool wantsEdits = true)
+        private void Ask(Query query)
         {
             query.AskAtMs = double.PositiveInfinity;
             // The session repeats what is under way on a new connection by itself.
             if (query.IsUnderWay || _session.State == ClientState.Closed) return;
             query.IsUnderWay = true;
-            JsonValue args = JsonValue.Object().With("as", query.As).With("call", query.Call).With("args", JsonValue.Parse(query.Args)).With("state", query.State);
-            if (wantsEdits) args = args.With("edits", true);
+            JsonValue args = JsonValue.Object().With("as", query.As).With("call", query.Call).With("args", JsonValue.Parse(query.Args)).With("state", query.State).With("edits", true);
             _session.Call("watch", CallFacts.Read, args, null, outcome =>
             {
                 query.IsUnderWay = false;
-                // Gateways of earlier releases refuse `edits` as an unknown argument.
-                if (wantsEdits && outcome.IsRejectedFor("bad-arguments") && query.Listeners.Count > 0)
-                {
-                    Ask(query, false);
-                    return;
-                }
                 query.IsRefused = outcome.Kind == OutcomeKind.Rejected;
                 if (outcome.IsDone) return;
                 bool isFinal = outcome.Kind == OutcomeKind.Rejected && outcome.Reason != KnownCalls.Unknown && outcome.Reason != Session.NotLoggedIn;
                 if (isFinal) Refuse(query, outcome);
-                // Gateways of earlier releases refuse a watch for these sanctions, and don't say when they end.
-                if (!isFinal || outcome.Reason == "call-closed" || outcome.Reason == "player-banned") query.AskAtMs = _session.NowMs + AgainMs;
+                if (!isFinal) query.AskAtMs = _session.NowMs + AgainMs;
             });
         }
 

@@ -118,7 +118,7 @@ namespace BlueMarble
             return _stay.IsGliding ? null : _stay.Map;
         }
 
-        // Released gateways refuse any argument of `position.appear`. So the client names layers only if the world asks.
+        // The client names layers only if the world asks for that.
         private Action CallToEnter(Place? place, long wish, Action<Outcome> settle)
         {
             if (place != null) return _session.Call(Enter.Name, CallFacts.Position, place.Value.ToJson(), null, settle);

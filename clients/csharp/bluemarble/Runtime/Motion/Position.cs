@@ -313,8 +313,6 @@ namespace BlueMarble
             return CallToEnter(place, wish, outcome =>
             {
                 _entering--;
-                // A gateway of an earlier release doesn't know the call. No world with maps has such a gateway.
-                if (place == null && outcome.IsRejectedFor(KnownCalls.Unknown)) outcome = Outcome.Rejected("no-maps");
                 var entered = new Entered(outcome.Json);
                 if (outcome.IsDone && wish > _grantedWish)
                 {
@@ -415,7 +413,7 @@ namespace BlueMarble
             }
         }
 
-        // Once for each connection. A gateway of an earlier release has no things, and refuses.
+        // Asks once for each connection.
         private void AskForThings()
         {
             _isAskingForThings = true;

@@ -91,8 +91,6 @@ namespace BlueMarble
                 _isAsking = false;
                 double nowMs = _session.NowMs, tripMs = nowMs - askedAtMs;
                 if (outcome.IsDone && outcome.Json.Kind == JsonKind.Number) Add(tripMs, outcome.Json.AsDouble + tripMs / 2 - nowMs);
-                // A gateway before 0.4.0 refuses the call. That shows the ping, and the device's clock must do.
-                else if (outcome.Kind == OutcomeKind.Rejected) Add(tripMs, DeviceMs - nowMs);
                 _askAtMs = nowMs + (_samples.Count < FirstSamples ? FirstEveryMs : EveryMs);
             });
         }

@@ -25,7 +25,7 @@ namespace BlueMarble
             return addresses.SelectMany(ToDial).ToList();
         }
 
-        /// <summary>A path that ends in a slash is a prefix. Releases before 0.4.0 dialled it as it is, so that comes second.</summary>
+        /// <summary>A path that ends in a slash is a prefix. A proxy may serve the gateway at that very path, so that comes second.</summary>
         public static Uri[] ToDial(string address)
         {
             Uri whole = Parse(address);

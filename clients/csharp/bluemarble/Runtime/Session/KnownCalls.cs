@@ -15,13 +15,13 @@ namespace BlueMarble
 
         /// <summary>For a call by name alone. Only a description says whether it may be repeated.</summary>
         public static readonly Outcome Undescribed =
-            Outcome.Unavailable(UpgradingRetryMs, "no gateway has described the world's calls yet: await the log-in, or use generated types with an older world");
+            Outcome.Unavailable(UpgradingRetryMs, "no gateway has described the world's calls yet: await the log-in");
 
         private static readonly string[] Guarantees = { "linearizable", "regional", "tunable", "convergent", "ephemeral" };
 
         private Dictionary<string, CallFacts> _calls = new Dictionary<string, CallFacts>();
 
-        /// <summary>Empty before the first description. Gateways of the first releases send none.</summary>
+        /// <summary>Empty before the first description.</summary>
         public string Version { get; private set; } = "";
 
         /// <summary>The rows of these tables move with their players.</summary>

@@ -44,7 +44,7 @@ namespace BlueMarble
 
         public double ProvenAtMs { get; private set; } = Never;
 
-        /// <summary>The gateway has sent a list. Released gateways never do, and would close the connection for one.</summary>
+        /// <summary>The gateway has sent a list. Only then may the client send one.</summary>
         public bool TakesLists { get; set; }
 
         public void Send(JsonValue frame)

@@ -1,7 +1,7 @@
 // The text in a device's store: the players whom the device remembers, with the keys of each.
 //
 // `DeviceKeys` reads and writes it. `bluemarble/client` has the same text.
-// 1. The latest player stands at the top, where earlier releases keep their only one. The rest stand in `others`.
+// 1. The latest player stands at the top. The rest stand in `others`.
 // 2. Only a key proves a guest, so no limit drops it. Worlds on this machine are the exception: developers make many.
 // 3. A store that can't be read is never taken for an empty one: a new guest would overwrite the player.
 using System;
@@ -29,7 +29,7 @@ namespace BlueMarble
         /// <summary>The last one first.</summary>
         public List<string> Older;
         public bool IsGuest;
-        /// <summary>The gateways at which the key has worked. Earlier releases saved none.</summary>
+        /// <summary>The gateways at which the key has worked. An old record has none.</summary>
         public List<string> Addresses;
 
         public bool IsDispensable => Player == 0 || !IsGuest || (Addresses.Count > 0 && Addresses.TrueForAll(Gateways.IsOnThisMachine));

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { MemoryCache } from '../../../src/services/cache/memory-cache.ts';
-import { NEWCOMERS, Newcomers, REPORTED_MS } from '../../../src/services/gateway/newcomers.ts';
+import { NEWCOMERS, Newcomers, REPORTED_MS } from '../../../src/services/log-ins/newcomers.ts';
 import { TinyWorld } from '../../support/tiny-world.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 

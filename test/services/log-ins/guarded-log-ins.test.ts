@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Cache } from '../../../src/runtime/ports.ts';
 import { MemoryCache } from '../../../src/services/cache/memory-cache.ts';
-import { NEWCOMERS, Newcomers } from '../../../src/services/gateway/newcomers.ts';
+import { NEWCOMERS, Newcomers } from '../../../src/services/log-ins/newcomers.ts';
 import { type Json, plainSecrets, TinyWorld } from '../../support/tiny-world.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 

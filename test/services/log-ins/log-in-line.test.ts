@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Outcome } from '../../../src/base/errors.ts';
 import { takeReachedLimits } from '../../../src/base/reached-limits.ts';
-import { type Caller, KEPT_MS, LogInLine } from '../../../src/services/gateway/log-in-line.ts';
+import { type Caller, KEPT_MS, LogInLine } from '../../../src/services/log-ins/log-in-line.ts';
 import { timesReached } from '../../support/reached-limits.ts';
 import { plainSecrets } from '../../support/tiny-world.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';

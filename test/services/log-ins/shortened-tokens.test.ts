@@ -1,7 +1,7 @@
 // A character's token ends with its account's, and still says when its own session opened.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { issueToken, readTokenSince } from '../../../src/services/gateway/token.ts';
+import { issueToken, readTokenSince } from '../../../src/services/log-ins/token.ts';
 import type { Rewind } from '../../../src/services/topology/rewind.ts';
 import { SESSION_OPEN_MS } from '../../../src/system/accounts.ts';
 import { plainSecrets } from '../../support/tiny-world.ts';

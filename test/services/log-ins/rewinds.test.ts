@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { RewindGuard, type RewindGuardOptions } from '../../../src/services/gateway/rewind-guard.ts';
-import { issueToken, withHome } from '../../../src/services/gateway/token.ts';
+import { RewindGuard, type RewindGuardOptions } from '../../../src/services/log-ins/rewind-guard.ts';
+import { issueToken, withHome } from '../../../src/services/log-ins/token.ts';
 import { withHistory } from '../../../src/services/topology/lineage.ts';
 import { laterRewind, type Rewind, rewindByLoss, rewindToBackup } from '../../../src/services/topology/rewind.ts';
 import { parseTopology, seedTopology } from '../../../src/services/topology/topology.ts';
@@ -88,13 +88,13 @@ test('a machine that restores its backup after the others have accepted a loss t
 });
 
 /** A guard whose log answers when the test says so. */
-function guarded(isInForce: boolean) {
+function guarded(hasStock: boolean) {
   const known = groupCalls(seedTopology({ world: 'one' }), stockFeatures);
   const asked: { readonly name: string; settle(outcome: Outcome<never>): void }[] = [];
   const now: { rewind?: Rewind } = {};
   const calls: RewindGuardOptions['calls'] = {
     find: (name) => known.get(name),
-    isInForce: () => isInForce,
+    hasStock: () => isInForce,
     serve: (name, _shape, _args, settle) => void asked.push({ name, settle }),
   };
   const guard = new RewindGuard({ calls, clock: new TinyWorld().clock, rewind: () => now.rewind });

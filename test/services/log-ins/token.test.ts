@@ -3,7 +3,7 @@ import test from 'node:test';
 
 import fc from 'fast-check';
 
-import { issueToken, readToken } from '../../../src/services/gateway/token.ts';
+import { issueToken, readToken } from '../../../src/services/log-ins/token.ts';
 import { plainSecrets } from '../../support/tiny-world.ts';
 
 const secrets = plainSecrets();
@@ -11,10 +11,7 @@ const session = { player: 7, session: 1_234_567, expiresAtMs: 1_800_000_000_000 
 
 test('a token gives back the session it was made for', () => {
   const count = fc.integer({ min: 0, max: Number.MAX_SAFE_INTEGER });
-  const sessions = fc.record(
-    { player: count, session: count, expiresAtMs: count },
-    { noNullPrototype: true },
-  );
+  const sessions = fc.record({ player: count, session: count, expiresAtMs: count }, { noNullPrototype: true });
   fc.assert(
     fc.property(sessions, (given) => {
       const token = issueToken(secrets, given);

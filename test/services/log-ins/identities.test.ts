@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { type Outcome, rejected } from '../../../src/base/errors.ts';
 import type { Identity } from '../../../src/runtime/ports.ts';
-import { Identities } from '../../../src/services/gateway/identities.ts';
+import { Identities } from '../../../src/services/log-ins/identities.ts';
 import { type LogIns, readLogIns } from '../../../src/wire/accounts/log-ins.ts';
 import { memoryLogger, plainSecrets } from '../../support/tiny-world.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
