@@ -45,7 +45,7 @@ interface Speed {
   readonly seeds: number;
 }
 
-/** The runs of all seeds of this kind, as `bluemarble sim` draws them. */
+/** The runs of all seeds of this kind, as `bluemarble fault sim` draws them. */
 function* plansOf(
   world: WorldUnderTest,
   o: { readonly isCalm?: boolean; readonly isQuiet?: boolean; readonly regions?: boolean } = {},

@@ -86,7 +86,9 @@ async function startOnce(side: Side): Promise<Round> {
     await sleep(IDLE_MS);
     const statuses = await statusesOf();
     const types = join(folder, 'World.cs');
-    execFileSync(process.execPath, [program, 'types', '--csharp', '--out', types, ...data], { stdio: 'ignore' });
+    execFileSync(process.execPath, [program, 'feature', 'types', '--csharp', '--out', types, ...data], {
+      stdio: 'ignore',
+    });
     await exited;
     const report = JSON.parse((await output).trimEnd().split('\n').at(-1) ?? '') as Report;
     mustEqual('the number of idle nodes that are ready', statuses.filter(({ ready }) => ready).length, NODES);

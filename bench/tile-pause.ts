@@ -41,7 +41,9 @@ export async function benchTilePause(rounds: number): Promise<void> {
     await until(world, allUp);
     await run(world, 'node', 'add', 'eu-2', '--kind', 'region');
     const summoned = JSON.stringify({ place: northOfEdge(5), health: HEALTH });
-    const boss = Number(/\d+/.exec(await run(world, 'call', 'raid.summon', summoned, '--region', 'eu'))?.[0]);
+    const boss = Number(
+      /\d+/.exec(await run(world, 'feature', 'call', 'raid.summon', summoned, '--region', 'eu'))?.[0],
+    );
     const fight: Fight = { strikes: 0, longestMs: 0, isOver: false };
     const url = urlOf(port + GATEWAY);
     const fighting = Promise.all([15, 12, -15, -12].map((metres) => strikeOn(fight, { url, metres, boss })));

@@ -148,7 +148,7 @@ async function undoInWorld(): Promise<void> {
     const number = String(found.plan);
     if (verdicts.length > 0) await world.jsonOf(number, '--judge', verdicts.join());
     process.stdout.write(
-      `${(await world.run('undo', number).ran).out}\n\n${(await world.run('undo', number, '--preview').ran).out}\n\n`,
+      `${(await world.run('world', 'undo', number).ran).out}\n\n${(await world.run('world', 'undo', number, '--preview').ran).out}\n\n`,
     );
     const { waitsFor } = await world.jsonOf<{ readonly waitsFor: number }>(number, '--do', '--why', 'a bench');
     await world.confirm(waitsFor);

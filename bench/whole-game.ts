@@ -1,6 +1,6 @@
 // The headline: bots play `examples/quest`, by turns with another checkout and with Colyseus.
 //
-// It measures as `bluemarble load` does. A run with a problem gives no figures, and makes the benchmark fail.
+// It measures as `bluemarble world load` does. A run with a problem gives no figures, and makes the benchmark fail.
 import { systemClock as clock } from '../src/adapters/node/clock.ts';
 import { StartError } from '../src/adapters/node/start-error.ts';
 import { freeBasePort } from '../src/host/core/free-base-port.ts';

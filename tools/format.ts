@@ -10,8 +10,6 @@ import { changedSince } from './changed-files.ts';
 /** The last commit without a formatter. */
 const LAST_UNFORMATTED = '418a08bb';
 const CODE = /\.(?:[cm]?[jt]s|[jt]sx)$/;
-/** Programs of releases stay as they were written. */
-const FROZEN = 'test/released/programs/';
 const ROOT = join(import.meta.dirname, '..');
 const FORMATTER = join(ROOT, 'node_modules/oxfmt/bin/oxfmt');
 
@@ -19,9 +17,7 @@ export const NO_HISTORY = `git doesn't know commit ${LAST_UNFORMATTED} here. Use
 
 /** Returns `undefined` where git or the history is missing, as in an archive or a shallow clone. */
 export function changedCodeFiles(): readonly string[] | undefined {
-  return changedSince(LAST_UNFORMATTED)?.filter(
-    (path) => CODE.test(path) && !path.startsWith(FROZEN) && existsSync(join(ROOT, path)),
-  );
+  return changedSince(LAST_UNFORMATTED)?.filter((path) => CODE.test(path) && existsSync(join(ROOT, path)));
 }
 
 /** Runs the formatter. With `--list-different` it only prints the files that it would change. */

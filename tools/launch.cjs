@@ -67,7 +67,7 @@ function targetOf(words) {
   const rest = words.slice(1);
   const main = 'src/cli/main.ts';
   if (words[0] === 'start') return { file: main, words: ['up', '--default-world', DEMO].concat(rest), isBuilt: true };
-  const name = rest[rest[0] === 'fault' ? 1 : 0];
+  const name = rest[0] === 'fault' ? rest[1] : '';
   if (words[0] === 'command') return { file: main, words: rest, isBuilt: DRILLS.indexOf(name) === -1 };
   if (words[0] === 'test') return { file: 'tools/test.ts', words: rest, isBuilt: false };
   if (words[0] === 'prepare') {

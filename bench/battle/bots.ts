@@ -1,4 +1,4 @@
-// The battle's bots, as `bluemarble load` takes them.
+// The battle's bots, as `bluemarble world load` takes them.
 import { sleep, untilDone } from '../../examples/quest/bots/bot.ts';
 import type { Entrance } from '../../src/client/index.ts';
 import { judge, unsettled } from './books.ts';

@@ -1,4 +1,4 @@
-// The benchmark's bots, as `bluemarble load` takes them. They fight, trade and raid with the code of the game's own bots.
+// The benchmark's bots, as `bluemarble world load` takes them. They fight, trade and raid with the code of the game's own bots.
 //
 // They rest less than those, and begin spread over their day. So a short run measures the same mix as a long one.
 import { anyOf, type Me, sleep, untilDone } from '../../examples/quest/bots/bot.ts';

@@ -1,9 +1,8 @@
-// Prepares a command line for the parser: the default command, released spellings, `help`, and mistyped commands.
+// Prepares a command line for the parser: the default command, `help`, and mistyped commands.
 //
-// `main.ts` calls it. The parser alone would suggest only a command of the same group, and no released one.
+// `main.ts` calls it. The parser alone would suggest only a command of the same group.
 import type { Command } from 'commander';
 import { commandAt, commandsBelow, spellingOf, wordsAfter } from './command-tree.ts';
-import { inCurrentSpelling, RELEASED_SPELLINGS } from './released-spellings.ts';
 
 const PROGRAM_OPTIONS = ['-h', '--help', '-V', '--version'];
 /** A word that needs more edits is another word. */
@@ -21,19 +20,14 @@ export function wordsToParse(program: Command, typed: readonly string[]): readon
   const [first, ...others] = typed;
   // Without a command, `up` runs, also when its options follow.
   if (first === undefined || first.startsWith('-'))
-    return PROGRAM_OPTIONS.includes(first ?? '') ? typed : inCurrentSpelling(['up', ...typed]);
+    return PROGRAM_OPTIONS.includes(first ?? '') ? typed : ['up', ...typed];
   const isHelp = first === 'help';
-  const asked = isHelp ? others : typed;
-  const words = inCurrentSpelling(asked);
+  const words = isHelp ? others : typed;
   const { command, rest } = commandAt(program, words);
   const named = words.slice(0, words.length - rest.length);
   if (!isHelp && isGroup(command) && rest[0] === 'help')
     return wordsToParse(program, ['help', ...named, ...rest.slice(1)]);
-  // If the second word has named a command, the first two are right.
-  const meant = rest.length < asked.length - 1 ? [] : meantByPair(program, asked);
-  refuseMistyped(program, command, rest[0], meant);
-  // `ban player` is valid if that is a player's name. So the hint appears only if the parser refuses the line.
-  if (meant.length > 0) command.showHelpAfterError(hintFor(meant));
+  refuseMistyped(program, command, rest[0], command === program ? meantByPair(program, words) : []);
   // `node` also runs a node, so the parser would ask for its options.
   if (!isHelp && command !== program && isGroup(command) && rest.length === 0) command.help({ error: true });
   if (!isHelp) return words;
@@ -49,10 +43,10 @@ function refuseMistyped(program: Command, command: Command, word: string | undef
   const expected = wordsAfter(command);
   if (word === undefined || word === 'help' || word.startsWith('-') || expected.includes(word)) return;
   const own = expected.map((name) => ({ name, spelling: `${spellingOf(command)} ${name}`.trimStart() }));
-  const near = nearestSpellings(word, own, isGroup(command) ? allSpellings(program) : []);
+  const near = nearestSpellings(word, own, isGroup(command) ? candidatesIn(program) : []);
   // The parser deals with a free argument, and lists the choices for a word that is near none of them.
   if (near.length === 0 && !isGroup(command)) return;
-  const nearest = command === program && meant.length > 0 ? meant : near;
+  const nearest = meant.length > 0 ? meant : near;
   const unknown = `${spellingOf(command)} ${word}`.trimStart();
   const hint = nearest.length === 0 ? '' : `\n${hintFor(nearest)}`;
   command.error(`error: unknown command '${unknown}'${hint}`, { code: 'commander.unknownCommand' });
@@ -77,19 +71,28 @@ interface Candidate {
   readonly spelling: string;
 }
 
-function allSpellings(program: Command): readonly Candidate[] {
-  return [
-    ...USUAL_WORDS,
-    ...commandsBelow(program).map((each) => ({ name: each.name(), spelling: spellingOf(each) })),
-    ...[...RELEASED_SPELLINGS].map(([name, words]) => ({ name, spelling: words.join(' ') })),
-  ];
+/** Returns the commands of the whole tree: first by their names, then by the other words that may mean them. */
+function candidatesIn(program: Command): readonly (readonly Candidate[])[] {
+  const commands = commandsBelow(program);
+  const byName = commands.map((each) => ({ name: each.name(), spelling: spellingOf(each) }));
+  const byWord = commands.flatMap((each) => wordsFor(each).map((name) => ({ name, spelling: spellingOf(each) })));
+  return [[...USUAL_WORDS, ...byName], byWord];
 }
 
-/** If candidates are equally near, those of the typed group win. */
-function nearestSpellings(word: string, own: readonly Candidate[], others: readonly Candidate[]): readonly string[] {
+/** `reset` may mean `player reset-password`, and `realms` may mean `realm list`. */
+function wordsFor(command: Command): readonly string[] {
+  return command.name() === 'list' ? [`${command.parent?.name()}s`] : command.name().split('-');
+}
+
+/** If candidates are equally near, those of the typed group win, and then those of the earlier list. */
+function nearestSpellings(
+  word: string,
+  own: readonly Candidate[],
+  others: readonly (readonly Candidate[])[],
+): readonly string[] {
   const typed = word.toLowerCase();
   for (let edits = 0; edits <= Math.min(EDITS_MAX, (typed.length + 1) / 3); edits++) {
-    for (const candidates of [own, others]) {
+    for (const candidates of [own, ...others]) {
       const near = candidates.filter(({ name }) => editsBetween(typed, name) === edits);
       if (near.length > 0) return [...new Set(near.map(({ spelling }) => spelling))];
     }

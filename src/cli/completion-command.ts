@@ -5,7 +5,6 @@ import { Argument, type Command, type Option } from 'commander';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import { commandsBelow, spellingOf, wordsAfter } from './command-tree.ts';
 import { EXIT_HELP } from './options.ts';
-import { RELEASED_SPELLINGS } from './released-spellings.ts';
 
 /** Where we offer nothing, both shells complete file names. */
 const HOOKS = {
@@ -82,13 +81,10 @@ ${EXIT_HELP}`,
 
 export function completionScript(program: Command, shell: Shell): string {
   const commands = [program, ...commandsBelow(program)];
-  const released = [...RELEASED_SPELLINGS].map(
-    ([word, now]) => `    ${word}) _bluemarble_command '${now.join(' ')}' ;;`,
-  );
   return `# Tab completion for ${shell}, written by \`bluemarble completion ${shell}\`.
 _bluemarble_command() {
   case "$1" in
-${[...commands.map(commandCase), ...released].join('\n')}
+${commands.map(commandCase).join('\n')}
     *) return 1 ;;
   esac
 }

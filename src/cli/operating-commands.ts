@@ -162,7 +162,6 @@ interface NodeOptions {
   readonly code?: string;
   readonly tap?: string;
   readonly openLinks: boolean;
-  readonly allowPlaintext: boolean;
   readonly playersPort?: number;
   readonly trustProxy?: readonly string[];
   readonly regionHistory?: number;
@@ -204,19 +203,10 @@ Example:
 Exit codes: 0 it was stopped; 1 it didn't stop in order within 3 s; 2 it can't start until you fix what the
 message says; 70 a failed disk or a bug: restart it.`,
     )
-    .action(
-      async ({
-        allowPlaintext,
-        apart: isApart,
-        openLinks,
-        topology: topologyFile,
-        world: worldFile,
-        ...rest
-      }: NodeOptions) => {
-        requireOptions(node, ['topology', 'name', 'data']);
-        const { runNode } = await import('./node.ts');
-        await runNode({ ...rest, topologyFile, worldFile, isApart, letsOpenLinks: openLinks || allowPlaintext });
-      },
-    );
+    .action(async ({ apart: isApart, openLinks, topology: topologyFile, world: worldFile, ...rest }: NodeOptions) => {
+      requireOptions(node, ['topology', 'name', 'data']);
+      const { runNode } = await import('./node.ts');
+      await runNode({ ...rest, topologyFile, worldFile, isApart, letsOpenLinks: openLinks });
+    });
   return node;
 }

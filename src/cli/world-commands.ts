@@ -56,7 +56,6 @@ interface UpOptions extends AskOptions, PageOptions {
   readonly url?: string;
   readonly playersMax?: number;
   readonly openLinks: boolean;
-  readonly allowPlaintext: boolean;
   readonly playersPort?: number;
   readonly trustProxy?: readonly string[];
   readonly world?: string;
@@ -81,8 +80,7 @@ interface UpOptions extends AskOptions, PageOptions {
 /** Adds the options that say who may connect to a node. `condition` begins the help of `--open-links`. */
 export function withLinkOptions(command: Command, condition: string = ''): Command {
   return command
-    .option('--open-links', `${condition}also accept nodes without certificates; also --allow-plaintext`, false)
-    .addOption(new Option('--allow-plaintext').default(false).hideHelp())
+    .option('--open-links', `${condition}also accept nodes without certificates`, false)
     .option(
       '--players-port <n>',
       'let players connect at this port, the only one that may be public',
@@ -202,7 +200,7 @@ async function start(options: UpOptions, script: string): Promise<void> {
     forMs,
     startMs: options.startLimit,
     isWan,
-    letsOpenLinks: options.openLinks || options.allowPlaintext,
+    letsOpenLinks: options.openLinks,
     playersPort,
     trustProxy,
     acceptsLossOf: options.acceptLoss,

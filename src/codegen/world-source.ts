@@ -9,7 +9,7 @@ import { LIBRARY } from './held-value.ts';
 import { block, docLine, INHERITED, pascalCase, Scope } from './spelling.ts';
 
 /** Marks a file that the command may replace. */
-export const GENERATED_MARK = '// Written by `bluemarble types --csharp`.';
+export const GENERATED_MARK = '// Written by `bluemarble feature types --csharp`.';
 
 /**
  * A class with one of these names would be ambiguous in a game's scripts, or hide a namespace. So it gets the suffix

@@ -62,7 +62,7 @@ export function craftingBy(rules: CraftingRules): Crafting {
     table: 'workshops',
     holds: ({ jobs }: Workshop) => jobs.some(hasRareItem),
     goods: ['rare items in 1 workshop', 'rare items in # workshops'],
-    advice: 'Run `bluemarble close crafting.start --why closing`, and have the players collect their jobs',
+    advice: 'Run `bluemarble feature close crafting.start --why closing`, and have the players collect their jobs',
     needsOwners: true,
   });
   return {

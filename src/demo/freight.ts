@@ -124,7 +124,7 @@ export const freight: StockFeature<typeof calls> = {
     heldGoods: goodsInRows({
       table: 'berths',
       goods: ['1 item in a stash', '# items in stashes'],
-      advice: 'Run `bluemarble close freight.store --why closing`, and have the players empty their stashes',
+      advice: 'Run `bluemarble feature close freight.store --why closing`, and have the players empty their stashes',
       needsOwners: true,
     }),
   },

@@ -116,7 +116,7 @@ export const stash: StockFeature<typeof calls> = {
     heldGoods: goodsInRows({
       table: 'stashes',
       goods: ['items of 1 player', 'items of # players'],
-      advice: 'Run `bluemarble close freight.store --why closing`, and have the players empty their stashes',
+      advice: 'Run `bluemarble feature close freight.store --why closing`, and have the players empty their stashes',
       needsOwners: true,
     }),
     personal: { tables: { stashes: { marks: { player: PLAYER_MARK } } } },

@@ -265,7 +265,7 @@ function auctionsOf(goods: CarriedGoods): StockFeature<Calls> {
       heldGoods: goodsInRows({
         table: 'auctions',
         goods: ['the goods of 1 lot', 'the goods of # lots'],
-        advice: 'Run `bluemarble close auctions.open --why closing`, and wait until the lots have ended',
+        advice: 'Run `bluemarble feature close auctions.open --why closing`, and wait until the lots have ended',
       }),
       locks(state, player) {
         const lots = tableNamed<KeptLot>(state, 'auctions');

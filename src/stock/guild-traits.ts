@@ -25,7 +25,7 @@ export const guildTraits: StockTraits = {
     table: 'guilds',
     holds: ({ treasury }: { readonly treasury: Treasury }) => sumOf(treasury) > 0,
     goods: ['gold in 1 treasury', 'gold in # treasuries'],
-    advice: 'Run `bluemarble close guilds.deposit --why closing`, and have the guilds withdraw their gold',
+    advice: 'Run `bluemarble feature close guilds.deposit --why closing`, and have the guilds withdraw their gold',
     needsOwners: true,
   }),
   skipsLostNumbers: true,

@@ -187,7 +187,8 @@ function mailOf(goods: CarriedGoods): StockFeature<Calls> {
         table: 'mail',
         holds: hasGoods,
         goods: ['gold or items in 1 letter', 'gold or items in # letters'],
-        advice: 'Run `bluemarble close mail.send --why closing`, and wait until the letters are taken or have expired',
+        advice:
+          'Run `bluemarble feature close mail.send --why closing`, and wait until the letters are taken or have expired',
       }),
       locks: (state, player) => tableNamed<Sent>(state, 'mail').by('from', player).map(lockOf),
       withdraw(state, { player, isAll, tell }) {

@@ -6,14 +6,11 @@ import test from 'node:test';
 import type { Command } from 'commander';
 import { commandAt } from '../../src/cli/command-tree.ts';
 import { makeProgram } from '../../src/cli/commands.ts';
-import { inCurrentSpelling } from '../../src/cli/released-spellings.ts';
-import { type Advice, adviceIn, HOLE, keepsReleasedSpelling, messagesIn } from '../support/advised-commands.ts';
+import { type Advice, adviceIn, HOLE, messagesIn } from '../support/advised-commands.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 /** These files use the program's name in hashes. */
 const NO_MESSAGES = /adapters.node.(?:keys.(?:world-key|secrets)|peers.peer-handshake)/;
-/** Logs have stored this reply, so its words can't change. */
-const STORED_REPLY = /^the world can't get maps while zones have tiles/;
 const PLACEHOLDER = new RegExp(`${HOLE}|…|\\b[A-Z]+\\b`);
 const TIMED_REPEAT = new RegExp(`(?:again|repeat\\b[^.]*) in (?:a few|a|\\d+|${HOLE}) (?:s|seconds?)\\b`, 'i');
 
@@ -60,14 +57,12 @@ function faultOf({ words, isOrder }: Advice): string | undefined {
   return faults.includes(undefined) ? undefined : faults[0];
 }
 
-test("the program's parser takes each command in a message, a help text or a generated file, so none has a hidden spelling", () => {
+test("the program's parser takes each command in a message, a help text or a generated file", () => {
   const advised = messagesWith(/bluemarble |toType/, 'src/**/*.{ts,tsx}').flatMap(([path, message]) =>
-    (STORED_REPLY.test(message) ? [] : adviceIn(message)).map((advice) => ({
+    adviceIn(message).map((advice) => ({
       path,
       command: advice.words.join(' '),
-      fault: faultOf(
-        keepsReleasedSpelling(path, message) ? { ...advice, words: inCurrentSpelling(advice.words) } : advice,
-      ),
+      fault: faultOf(advice),
     })),
   );
   assert.ok(advised.length > 400, `${advised.length} commands`);

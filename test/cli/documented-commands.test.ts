@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { type Command, CommanderError } from 'commander';
 import { makeProgram } from '../../src/cli/commands.ts';
-import { inCurrentSpelling, RELEASED_SPELLINGS } from '../../src/cli/released-spellings.ts';
 import { readTree } from '../../tools/tree.ts';
 import { wordsOf } from '../support/advised-commands.ts';
+import { FORMER_SPELLINGS } from '../support/former-spellings.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 const MANUAL =
@@ -19,12 +19,12 @@ const IN_TEXT = /(?<!\/)\\?`(?:npx |npm run )?bluemarble(?: --)? ([a-z-]+[^`\\&]
 /** A page may leave out the program's name. `node` is also the command of Node.js. */
 const BARE = /`((?!node (?:--|bin))[a-z-]+ (?:[^`\n]* )?--[a-z][^`\n]*)`/g;
 const LONE_OPTION = /`(--[a-z-]+)` is (?:the|an) option of `(?:bluemarble )?([a-z -]+)`/g;
-const COMMANDS = [...makeProgram('').commands.map((each) => each.name()), ...RELEASED_SPELLINGS.keys()];
+const COMMANDS = [...makeProgram('').commands.map((each) => each.name()), ...FORMER_SPELLINGS.keys()];
 /** These pages describe released versions, with the spellings of then. */
 const OF_RELEASES = /^CHANGELOG\.md$|^docs\/upgrade\/0\.[23]\.0\.md$/;
-/** A released word with arguments, or one that can only mean a command. */
-const HIDDEN_SPELLING = new RegExp(
-  `(?<=^|[ (\\[])\`(?!export const|kill -9)(?:(?:${[...RELEASED_SPELLINGS.keys()].join('|')}) [^\`]+|sim|chaos|certs|move-log|replace-key|end-sessions|remove-guests|sign-out)\``,
+/** A former word with arguments, or one that can only mean a command. */
+const FORMER_SPELLING = new RegExp(
+  `(?<=^|[ (\\[])\`(?!export const|kill -9)(?:(?:${[...FORMER_SPELLINGS.keys()].join('|')}) [^\`]+|sim|chaos|certs|move-log|replace-key|end-sessions|remove-guests|sign-out)\``,
   'gm',
 );
 
@@ -98,19 +98,18 @@ test('each command of the manual and of messages is one that the program takes',
   });
   assert.ok(named.length > 200, `${named.length} commands are named`);
   const faults = named.flatMap(({ where, words, isMessage }) => {
-    // `advice.test.ts` checks the spelling of messages.
-    const mayBeReleased = where.startsWith('src/') || OF_RELEASES.test(where);
-    const fault = faultOf(makeProgram(''), mayBeReleased ? inCurrentSpelling(words) : words, isMessage);
+    const today = OF_RELEASES.test(where) ? FORMER_SPELLINGS.get(words[0] ?? '') : undefined;
+    const fault = faultOf(makeProgram(''), today ? [...today.split(' '), ...words.slice(1)] : words, isMessage);
     return fault === undefined ? [] : [`${where}: bluemarble ${words.join(' ')}: ${fault}`];
   });
   assert.deepEqual(faults, []);
 });
 
-test('the manual names no hidden spelling, also without the name of the program', () => {
-  assert.equal('Run `ban ada`, `sim` or `player ban ada`.'.match(HIDDEN_SPELLING)?.length, 2);
+test('the manual names no former spelling, also without the name of the program', () => {
+  assert.equal('Run `ban ada`, `sim` or `player ban ada`.'.match(FORMER_SPELLING)?.length, 2);
   const pages = [...readTree(ROOT)].filter(([path]) => MANUAL.test(path) && !OF_RELEASES.test(path));
   assert.deepEqual(
-    pages.flatMap(([path, text]) => text.match(HIDDEN_SPELLING)?.map((found) => `${path}: ${found}`) ?? []),
+    pages.flatMap(([path, text]) => text.match(FORMER_SPELLING)?.map((found) => `${path}: ${found}`) ?? []),
     [],
   );
 });

@@ -1,4 +1,4 @@
-// `bluemarble gift` is run a second time, against a world in this process.
+// `bluemarble player gift` is run a second time, against a world in this process.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, holdings, world as studioWorld } from 'bluemarble';

@@ -8,16 +8,6 @@ export const HOLE = '\u2400';
 const ADVICE =
   /`(?:npx )?bluemarble ([^`]+)`|(?<![`\w/.-]|`npx )bluemarble (?=[a-z])((?:"[^"\n]*"|'[^'\n]*'|(?! {2}|[.,:](?:\s|$))[^\n#>|&;)`])+)/g;
 
-/** Logs store these texts or return them in replies, and old entries must replay with the same bytes. */
-const STORED_TEXTS = /^src.(?:world|authoring|system|stock|demo)\b/;
-/** The generator knows its own C# files by their first line. */
-const GENERATED_MARK = /Written by `bluemarble types/;
-
-/** Whether a text in this source file may name a command by its hidden, released spelling. */
-export function keepsReleasedSpelling(path: string, text: string): boolean {
-  return STORED_TEXTS.test(path) || GENERATED_MARK.test(text);
-}
-
 export interface Advice {
   readonly words: readonly string[];
   /** The message says to run it, and doesn't just mean an earlier command of the operator. */

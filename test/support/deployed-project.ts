@@ -1,4 +1,4 @@
-// Makes a small project for `bluemarble deploy`, and runs that command in it.
+// Makes a small project for `bluemarble world deploy`, and runs that command in it.
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -25,5 +25,5 @@ export function linkedProject(t: Ending, dependencies = {}): string {
 }
 
 export function deploy(project: string, ...words: readonly string[]) {
-  return spawnSync(process.execPath, [...PROGRAM, 'deploy', ...words], { cwd: project, encoding: 'utf8' });
+  return spawnSync(process.execPath, [...PROGRAM, 'world', 'deploy', ...words], { cwd: project, encoding: 'utf8' });
 }

@@ -56,7 +56,7 @@ export class InvitedWorld {
 
   /** Returns the words of each printed line that follow its data folder. */
   async invite(machine: number, ...words: string[]): Promise<readonly string[][]> {
-    const lines = (await this.run(machine, 'invite', ...words)).matchAll(/npx bluemarble up --data \S+ (.+)/g);
+    const lines = (await this.run(machine, 'world', 'invite', ...words)).matchAll(/npx bluemarble up --data \S+ (.+)/g);
     return [...lines].map(([, rest = '']) => rest.split(' '));
   }
 

@@ -129,7 +129,7 @@ export async function loopbackWorld(
     return computer;
   };
   const operator = another();
-  const made = await operator.run('certs', '--topology', 'my.json');
+  const made = await operator.run('world', 'certs', '--topology', 'my.json');
   assert.equal(made.code, 0, made.err);
   const machines = [another(), another(), another()] as const;
   for (const [place, { data }] of machines.entries()) {

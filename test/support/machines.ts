@@ -167,12 +167,12 @@ export function openMachines(
   };
 }
 
-/** Puts the topology's file, and what `bluemarble certs` makes of it, into the folder; the file. */
+/** Puts the topology's file, and what `bluemarble world certs` makes of it, into the folder; the file. */
 export async function prepare(machines: Machines, topology: Topology): Promise<string> {
   const { folder } = machines;
   const file = join(folder, 'topology.json');
   writeFileSync(file, JSON.stringify(topology));
-  const made = await machines.run(1, 'certs', '--topology', file, '--out', join(folder, 'keys'));
+  const made = await machines.run(1, 'world', 'certs', '--topology', file, '--out', join(folder, 'keys'));
   if (made.code !== 0) throw new Error(made.err);
   return file;
 }

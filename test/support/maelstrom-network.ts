@@ -53,7 +53,7 @@ export class MaelstromNetwork extends MaelstromWires {
   /** Starts a process that does not yet know who it is. */
   launch(name: string): ChildProcess {
     const { workload, words = [] } = this.#options;
-    const args = [...PROGRAM, 'maelstrom', workload, ...words];
+    const args = [...PROGRAM, 'fault', 'maelstrom', workload, ...words];
     const child = spawn(process.execPath, args, { stdio: 'pipe' });
     child.stderr.on('data', (chunk) => {
       this.#words = (this.#words + String(chunk)).slice(-WORDS_LENGTH_MAX);

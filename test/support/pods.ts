@@ -82,7 +82,7 @@ export class Pods {
     const words = wordsAfter('npx bluemarble world certs', folder, this.#deploy).map((word) =>
       word === 'topology.json' ? topology : word,
     );
-    const made = await this.machines.run(1, 'certs', ...words, ...more, '--out', keys);
+    const made = await this.machines.run(1, 'world', 'certs', ...words, ...more, '--out', keys);
     assert.equal(made.code, 0, made.err);
     for (const word of wordsAfter('kubectl create secret generic bluemarble-keys', folder, this.#deploy)) {
       const file = word.replace('--from-file=', '');

@@ -1,4 +1,4 @@
-// The steps of `bluemarble undo` in a staffed world.
+// The steps of `bluemarble world undo` in a staffed world.
 import assert from 'node:assert/strict';
 import type { CauseOptions } from '../../src/host/staff/undo/cause.ts';
 import { investigate } from '../../src/host/staff/undo/investigation.ts';

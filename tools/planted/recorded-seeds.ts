@@ -9,7 +9,7 @@ import type { Worlds } from './fault.ts';
 import { hasNewCode, type Plan } from '../../src/sim/plan/plan.ts';
 
 const FILE = fileURLToPath(new URL('seeds.txt', import.meta.url));
-const HEAD = '# By planted fault the seed that found it last. To write it anew: sim --planted --record\n';
+const HEAD = '# By planted fault the seed that found it last. To write it anew: fault sim --planted --record\n';
 
 /** By the name of the fault. */
 export function recordedSeeds(): Map<string, number> {

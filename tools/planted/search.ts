@@ -1,6 +1,6 @@
 // The proof that the net holds: every planted fault through the simulator, and a table of what found it.
 //
-// `bluemarble sim --planted` runs it, in a clone only: it changes the sources as they are written.
+// `bluemarble fault sim --planted` runs it, in a clone only: it changes the sources as they are written.
 import type { Terminal } from '../../src/adapters/node/terminal.ts';
 import { StartError } from '../../src/adapters/node/start-error.ts';
 import { plantedFaults } from './all.ts';

@@ -223,7 +223,7 @@ export interface Feature<
     options?: PerZone,
   ): Feature<K, P, C, Q, O>;
   /**
-   * Adds commands for operators (`bluemarble call`), or also for your own services with a key (`bluemarble key`). A
+   * Adds commands for operators (`bluemarble feature call`), or also for your own services with a key (`bluemarble access service-key`). A
    * player who calls one gets `not-allowed`. Their context has no `player`.
    */
   commandsBy<More extends Calls<DueContext<K, P>>>(

@@ -1,6 +1,6 @@
 // The tables of a feature as others see them.
 //
-// Gateways describe them. Operators look into them: `bluemarble call auction.rows-of '{"table":"lots"}'`, and how many rows
+// Gateways describe them. Operators look into them: `bluemarble feature call auction.rows-of '{"table":"lots"}'`, and how many rows
 // there are, which `/v1/audit` shows of each copy.
 import { type Decision, done, InvalidInputError, rejected } from '../../base/errors.ts';
 import { formOf, type Infer, integer, nothing, nullable, object, type Schema, text } from '../../wire/schema.ts';

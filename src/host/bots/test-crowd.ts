@@ -29,7 +29,7 @@ export function letCrowdIn(
   { clock, show, isEnding, start }: CrowdPorts,
 ): CrowdProcess | undefined {
   if (players === 0) return undefined;
-  const words = ['players', '--data', folder, '--players', String(players), '--seed', String(seed)];
+  const words = ['world', 'players', '--data', folder, '--players', String(players), '--seed', String(seed)];
   const crowd = new CrowdProcess(clock, (listener) => start(words, listener));
   show.event(`${players} test players are logging in`);
   void crowd.gathered.then((isDone) => {

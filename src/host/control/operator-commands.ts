@@ -18,6 +18,9 @@ import { ask, refuse } from './ask-supervisor.ts';
 import { notThere } from '../core/refusals.ts';
 import { realmList } from '../status/realm-lines.ts';
 
+/** A supervisor of 0.4.0 reports this while another machine doesn't answer. */
+const OLDEST_SHOWN_LEVEL = 3;
+
 /** Asks the world, and shows what it answers; 1 also where a node was in no state for what it was to do. */
 export async function askAndShow(question: Question, options: AskOptions, terminal: Terminal): Promise<number> {
   const once = (isRepeat: boolean) => ask(options, isRepeat ? { ...question, isRepeat } : question, terminal);
@@ -25,7 +28,7 @@ export async function askAndShow(question: Question, options: AskOptions, termin
   const answer = await (question.kind === 'status'
     ? once(false)
     : askPatiently(once, { terminal, clock: systemClock }));
-  const misuse = unknownRealm(question, answer);
+  const misuse = tooOld(answer) ?? unknownRealm(question, answer);
   if (misuse !== undefined) return refuse({ kind: 'refused', sentence: misuse, isUsage: true }, terminal);
   const shown = answer && shownOf(answer, question, terminal);
   if (shown === undefined) return refuse(answer, terminal);
@@ -35,6 +38,12 @@ export async function askAndShow(question: Question, options: AskOptions, termin
       `This lists the ${NAMES_SHOWN_MAX} locks with the longest queues. To see another one, give its name.\n`,
     );
   return shown.isDone === false ? EXIT_NOT_DONE : 0;
+}
+
+/** The status of such a supervisor lacks fields that the screen needs. */
+function tooOld(answer: Answer | undefined): string | undefined {
+  if (answer?.kind !== 'status' || (answer.apiLevel ?? 0) >= OLDEST_SHOWN_LEVEL) return undefined;
+  return 'This world still runs an old release. Stop it with `bluemarble down`, and start it again with this one.';
 }
 
 function unknownRealm(question: Question, answer: Answer | undefined): string | undefined {

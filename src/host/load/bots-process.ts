@@ -39,7 +39,7 @@ export class BotsProcess {
   constructor({ program, bots, gateways }: BotsStart, clock: Clock) {
     this.#clock = clock;
     this.#process = startSideProcess({
-      words: [...program, 'load', '--bots', bots, '--as-bots'],
+      words: [...program, 'world', 'load', '--bots', bots, '--as-bots'],
       environment: { BLUEMARBLE_URL: gateways.join() },
       message: (message) => this.#heard(message as BotsMessage),
     });

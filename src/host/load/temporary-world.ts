@@ -1,6 +1,6 @@
 // Runs a world of real processes in a temporary folder, and reads what it uses.
 //
-// A load test plays in it, so bots never reach a studio's data. It uses only released commands and routes, so the
+// A load test plays in it, so bots never reach a studio's data. It uses only public commands and routes, so the
 // benchmark can also run another checkout.
 import { auditLogBytes } from '../../adapters/node/audit/audit-log-file.ts';
 import { makeTempFolder } from '../../adapters/node/files/drill-files.ts';
@@ -110,7 +110,16 @@ export class TemporaryWorld implements LoadedServers {
 
   /** Bots can then trade as guests, who log in without a costly password hash. */
   async #letGuestsGive(): Promise<void> {
-    const words = ['call', 'proofs.letGuestsGive', '{"may":true}', '--why', 'a load test', '--data', this.folder];
+    const words = [
+      'feature',
+      'call',
+      'proofs.letGuestsGive',
+      '{"may":true}',
+      '--why',
+      'a load test',
+      '--data',
+      this.folder,
+    ];
     const call = startSideProcess({ words: [...this.#program, ...words] });
     if ((await call.ended) !== 0)
       throw new LoadError(`The world didn't let guests trade. Run the test again.\n${lastLines(call)}`);

@@ -43,7 +43,7 @@ export type Answer =
   | {
       readonly kind: 'status';
       readonly view: WorldView;
-      /** Only `publish` of 0.4.0 reads it. */
+      /** `publish` of 0.4.0 needs it. A low number shows that the supervisor is too old. */
       readonly apiLevel?: number;
       /** Whether the last node has been upgraded to the supervisor's release. A supervisor of 0.4.0 doesn't say. */
       readonly isUpgraded?: boolean;

@@ -19,6 +19,9 @@ import { describedIn, descriptionUrl, isAddress, servedAt } from './description-
 import { type ReadDescription, readDescription } from '../../codegen/read-description.ts';
 import { GENERATED_MARK, worldSource } from '../../codegen/world-source.ts';
 
+/** Files that 0.4.0 and earlier releases wrote have this mark. It alone doesn't make such a file outdated. */
+const FORMER_MARK = /\/\/ Written by `bluemarble types --csharp`\./;
+
 const EXIT_NOT_DONE = 1;
 
 export interface TypesOptions {
@@ -50,7 +53,7 @@ export async function writeTypes(o: TypesOptions, terminal: Terminal): Promise<n
   const text = worldSource(features, o.namespace);
   const { file } = o.out;
   // Git on Windows changes line endings, and some editors add a byte order mark.
-  const before = readTextFile(file)?.replaceAll('\r\n', '\n');
+  const before = readTextFile(file)?.replaceAll('\r\n', '\n').replace(FORMER_MARK, GENERATED_MARK);
   const state = before === text ? 'unchanged' : o.isCheck ? (before === undefined ? 'missing' : 'outdated') : 'written';
   if (state === 'written') replaceFile(o.out, before, text);
 

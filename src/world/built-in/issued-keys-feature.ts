@@ -1,4 +1,4 @@
-// Keeps a digest of each service key that `bluemarble key` has issued, so that these keys outlast a drain.
+// Keeps a digest of each service key that `bluemarble access service-key` has issued, so that these keys outlast a drain.
 //
 // The feature joins the log of the group `world` with the first such key. `services/outside/issued-keys.ts` asks it.
 import { readList } from '../../base/bytes.ts';

@@ -52,7 +52,7 @@ export function takenOverBy(wanted: FeatureVersions, parts: RunningFeatures, rul
 
 function adviceFor(feature: string, { advice, needsOwners }: HeldGoods, here: Surroundings): string {
   if (needsOwners !== true) return advice;
-  return `${advice}. Then run \`bluemarble call ${feature}.returnGoods --region ${here.name} --why closing\``;
+  return `${advice}. Then run \`bluemarble feature call ${feature}.returnGoods --region ${here.name} --why closing\``;
 }
 
 function sharedNameText(name: string): string {

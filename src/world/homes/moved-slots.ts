@@ -13,7 +13,7 @@ import { reach } from './letters.ts';
 const COPY_MS = 60_000;
 /** A home looks for the hub's answer this soon, because its copy may hold an erased player's texts. */
 const ANSWER_MS = 2_000;
-/** `bluemarble erasures` waits a day longer than it must, which covers all younger copies. */
+/** `bluemarble player erasures` waits a day longer than it must, which covers all younger copies. */
 export const OLD_COPY_MS: number = 6 * 3_600_000;
 
 /** Notes a slot that leaves the hub. A copy without a time has had its last loan. */

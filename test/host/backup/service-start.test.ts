@@ -4,7 +4,6 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { inCurrentSpelling } from '../../../src/cli/released-spellings.ts';
 import { DRAFT, WHOLE } from '../../../src/host/backup/contents.ts';
 import { type ServiceLine, serviceStart } from '../../../src/host/backup/service-start.ts';
 import { publishWorld } from '../../../src/host/core/world-folder.ts';
@@ -70,10 +69,4 @@ test("a folder without its nodes' data continues only as an interrupted first st
   assert.equal(serviceStart(line).kind, 'continue');
   for (const more of [{ isExisting: true }, { address }])
     assert.throws(() => serviceStart({ ...line, ...more }), /no node's data/);
-});
-
-test('--service with a value still names an engine', () => {
-  const spelled = (line: string): string => inCurrentSpelling(line.split(' ')).join(' ');
-  assert.equal(spelled('up --service log=a --service=archive=b'), 'up --engine log=a --engine=archive=b');
-  assert.equal(spelled('up --service --data=a --service'), 'up --service --data=a --service');
 });

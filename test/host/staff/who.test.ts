@@ -1,4 +1,4 @@
-// What `bluemarble who` says of a player, for people.
+// What `bluemarble player who` says of a player, for people.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { linesOf } from '../../../src/host/staff/who.ts';

@@ -29,7 +29,15 @@ test('a device remembers its guest while a server dies, and support lets in who 
   assert.equal(again.session.player, player);
   again.session.close();
 
-  const reset = await bluemarble('reset', `#${player}`, '--data', world.folder, '--why', 'ticket 812');
+  const reset = await bluemarble(
+    'player',
+    'reset-password',
+    `#${player}`,
+    '--data',
+    world.folder,
+    '--why',
+    'ticket 812',
+  );
   assert.equal(reset.code, 0, reset.err);
   const [code] = reset.out.split('\n');
   assert.match(code ?? '', new RegExp(`^${player}(-[0-9A-Z]{4}){4}$`));
@@ -40,9 +48,9 @@ test('a device remembers its guest while a server dies, and support lets in who 
   const known = await entrance().enter({ name: 'ann', password: 'correct horse' });
   assert.equal(known.session.player, player);
   known.session.close();
-  const audit = await bluemarble('audit', 'staff', '--data', world.folder);
+  const audit = await bluemarble('world', 'audit', 'staff', '--data', world.folder);
   assert.match(audit.out, /proofs\.addCode.*ticket 812/);
   assert.ok(!audit.out.includes(code ?? ''), 'the code is in no log');
   assert.ok(!readFileSync(file, 'utf8').includes('horse'));
-  assert.equal((await bluemarble('reset', 'nobody-of-this-name', '--data', world.folder)).code, 2);
+  assert.equal((await bluemarble('player', 'reset-password', 'nobody-of-this-name', '--data', world.folder)).code, 2);
 });

@@ -38,18 +38,26 @@ test('a running world gains characters, and staff reach all of them', { skip: un
   });
 
   assert.match((await run('publish', WITHOUT)).err, /has characters, and .* lacks that option/);
-  assert.match(await printed('who', 'Annika', '--why', 'a ticket'), /characters +#1, #2; #1 has the account's log-ins/);
-  assert.match(await printed('reset', 'Annika', '--why', 'a ticket'), /^1-/);
-  const exported = JSON.parse(await printed('export', 'ann', '--why', 'a request'));
+  assert.match(
+    await printed('player', 'who', 'Annika', '--why', 'a ticket'),
+    /characters +#1, #2; #1 has the account's log-ins/,
+  );
+  assert.match(await printed('player', 'reset-password', 'Annika', '--why', 'a ticket'), /^1-/);
+  const exported = JSON.parse(await printed('player', 'export', 'ann', '--why', 'a request'));
   assert.deepEqual(exported.characters, [1, 2]);
   assert.match(JSON.stringify(exported.rows), /Annika[^{]*"character":2/);
 
-  const { staffCall } = JSON.parse(await printed('erase', 'ann', '--in', '0', '--why', 'a request', '--json'));
-  const key = await printed('staff', 'add', 'lena', '--role', 'lead');
+  const { staffCall } = JSON.parse(
+    await printed('player', 'erase', 'ann', '--in', '0', '--why', 'a request', '--json'),
+  );
+  const key = await printed('access', 'staff', 'add', 'lena', '--role', 'lead');
   const lena = { BLUEMARBLE_STAFF_KEY: key, BLUEMARBLE_STAFF_URL: `http://127.0.0.1:${basePort + 4}` };
-  const confirmed = await runCommand(['confirm', String(staffCall), '--data', world.folder], lena);
+  const confirmed = await runCommand(['access', 'confirm', String(staffCall), '--data', world.folder], lena);
   assert.equal(confirmed.code, 0, confirmed.err);
-  await waitUntil('the character has no name', async () => (await run('who', 'Annika', '--why', 'a check')).code === 2);
+  await waitUntil(
+    'the character has no name',
+    async () => (await run('player', 'who', 'Annika', '--why', 'a check')).code === 2,
+  );
   await waitUntil('the character is logged out', () => me.session.state === 'logged-out');
 });
 
@@ -95,7 +103,7 @@ test(
     const golds = await Promise.all(all.map(async (each) => (await each.holdings.mine().orThrow()).gold));
     assert.deepEqual(golds, [10, 7, 13]);
     const ben = await enter('ben');
-    await printed('hold', 'Annika', '--for', 'good', '--reason', 'a look');
+    await printed('player', 'hold', 'Annika', '--for', 'good', '--reason', 'a look');
     for (const each of all) {
       const isHeld = async (): Promise<boolean> => {
         const given = await each.trade.give({ ...gift(ben.session.player), gold: 1 });
@@ -103,17 +111,19 @@ test(
       };
       await waitUntil("the character's shard knows the hold", isHeld);
     }
-    const { rows } = JSON.parse(await printed('export', 'ann', '--why', 'a request')) as {
+    const { rows } = JSON.parse(await printed('player', 'export', 'ann', '--why', 'a request')) as {
       readonly rows: readonly { readonly log: string; readonly of: string; readonly character: number }[];
     };
     const purses = rows.filter(({ of, log }) => of === 'balances' && log.startsWith('economy'));
     assert.deepEqual([...new Set(purses.map(({ character }) => character))], [1, 2, 3], JSON.stringify(rows));
     assert.equal(new Set(purses.map(({ log }) => log)).size, 1, 'the hub gathers all characters');
 
-    const { staffCall } = JSON.parse(await printed('erase', 'ann', '--in', '0', '--why', 'a request', '--json'));
-    const key = await printed('staff', 'add', 'lena', '--role', 'lead');
+    const { staffCall } = JSON.parse(
+      await printed('player', 'erase', 'ann', '--in', '0', '--why', 'a request', '--json'),
+    );
+    const key = await printed('access', 'staff', 'add', 'lena', '--role', 'lead');
     const lena = { BLUEMARBLE_STAFF_KEY: key, BLUEMARBLE_STAFF_URL: `http://127.0.0.1:${basePort + 4}` };
-    assert.equal((await runCommand(['confirm', String(staffCall), '--data', folder], lena)).code, 0);
+    assert.equal((await runCommand(['access', 'confirm', String(staffCall), '--data', folder], lena)).code, 0);
     const nameOf = async () => (await ben.names.of({ player: 2 }).orThrow()).name;
     await waitUntil('the character has no name', async () => (await nameOf()) !== 'Annika');
     await waitUntil('all characters are logged out', () => all.every(({ session }) => session.state === 'logged-out'));

@@ -54,7 +54,7 @@ test('a player recovers a password by a real mail, and logs out at every gateway
     });
   }
 
-  assert.match((await run('export', '#1', '--why', 'a request')).out, /ann@example\.com/);
+  assert.match((await run('player', 'export', '#1', '--why', 'a request')).out, /ann@example\.com/);
   assert.match((await run('publish', WITHOUT)).err, /has the option email/);
   for (const file of readdirSync(world.folder, { recursive: true, withFileTypes: true })) {
     const text = file.isFile() ? readFileSync(join(file.parentPath, file.name), 'latin1') : '';

@@ -37,5 +37,5 @@ test('a running world gains parties, matches three players, and exports a party'
   for (const each of [ann, cyd]) await each.parties.queue({ name: 'vault' }).orThrow();
   await waitUntil('all three have begun the run', () => runs.length === 3 && members.length === 3);
   assert.equal(new Set(runs).size, 1);
-  assert.match(await printed('export', 'ben', '--why', 'a request'), /parties\.members/);
+  assert.match(await printed('player', 'export', 'ben', '--why', 'a request'), /parties\.members/);
 });

@@ -42,25 +42,29 @@ test('staff unlink, shorten only on request, and see a gateway that is cut off',
   const ann = await game().enter(ANN);
   for (const steam of ['own', 'thief']) await ann.account.link({ steam }).orThrow();
   ann.session.close();
-  assert.match(await run('unlink', 'ann'), /^0 \S*steam own\n\S*steam thief$/);
-  assert.match(await run('unlink', 'ann', 'thief'), /^2 Nothing was done/);
-  const [{ issuer }] = JSON.parse((await run('unlink', 'ann', '--json')).slice(2)).identities as [{ issuer: string }];
-  assert.match(await run('unlink', 'ann', issuer, '--why', 'theft'), /^2 .* fits several linked accounts/);
-  assert.match(await run('unlink', 'ann', 'thief', '--why', 'theft'), /^0 \S*steam thief is unlinked/);
-  assert.match(await run('unlink', 'ann', 'thief', '--why', 'theft'), /^1 "thief" fits no linked account/);
+  assert.match(await run('player', 'unlink', 'ann'), /^0 \S*steam own\n\S*steam thief$/);
+  assert.match(await run('player', 'unlink', 'ann', 'thief'), /^2 Nothing was done/);
+  const [{ issuer }] = JSON.parse((await run('player', 'unlink', 'ann', '--json')).slice(2)).identities as [
+    { issuer: string },
+  ];
+  assert.match(await run('player', 'unlink', 'ann', issuer, '--why', 'theft'), /^2 .* fits several linked accounts/);
+  assert.match(await run('player', 'unlink', 'ann', 'thief', '--why', 'theft'), /^0 \S*steam thief is unlinked/);
+  assert.match(await run('player', 'unlink', 'ann', 'thief', '--why', 'theft'), /^1 "thief" fits no linked account/);
 
   for (const kind of ['mute', 'ban']) {
-    assert.match(await run(kind, 'ann', '--for', 'good', '--reason', 'first'), /^0 .*for good: first$/);
+    assert.match(await run('player', kind, 'ann', '--for', 'good', '--reason', 'first'), /^0 .*for good: first$/);
     const short = [kind, 'ann', '--for', '1h', '--reason', 'second'];
     assert.match(await run(...short), /^0 .*for good: first\n.*add --shorten\.$/);
     assert.match(await run(...short, '--shorten'), /^0 .*UTC: second$/);
   }
 
-  const { code } = JSON.parse((await run('reset', 'ann', '--json')).slice(2)) as { code: string };
+  const { code } = JSON.parse((await run('player', 'reset-password', 'ann', '--json')).slice(2)) as { code: string };
   (await game().enter({ code, password: 'another horse' })).session.close();
-  assert.equal(await run('unlink', 'ann'), '0 Player 1 has no linked account.');
+  assert.equal(await run('player', 'unlink', 'ann'), '0 Player 1 has no linked account.');
   await assert.rejects(game().enter({ steam: 'own' }), { reason: 'identity-banned', message: /still banned/ });
 
   await order(world, { kind: 'partition', sides: 'west / rest', fault: { ...HEALTHY, cut: 'silent' } });
-  await waitUntil('sanctions warns', async () => (await run('sanctions')).includes('Gateway west is cut off'));
+  await waitUntil('sanctions warns', async () =>
+    (await run('player', 'sanctions')).includes('Gateway west is cut off'),
+  );
 });

@@ -1,4 +1,4 @@
-// `bluemarble who` calls a player offline only if every gateway has answered.
+// `bluemarble player who` calls a player offline only if every gateway has answered.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
@@ -10,7 +10,8 @@ import { waitUntil } from '../../support/wait-until.ts';
 test("a player whose gateway doesn't answer isn't called offline", async (t) => {
   const { world, basePort } = await upSmall(t);
   const { nodes } = await until(world, allUp);
-  const who = async (...words: string[]) => (await runCommand(['who', 'ann', ...words, '--data', world.folder])).out;
+  const who = async (...words: string[]) =>
+    (await runCommand(['player', 'who', 'ann', ...words, '--data', world.folder])).out;
   const ann = await player(t, { name: 'ann', ports: [basePort + 5] });
   await waitUntil('no gateway sees her', async () => (await who()).includes('offline'));
   valueOf(await ann.enter({ lat: 488_566_000, lon: 23_522_000 }));

@@ -40,7 +40,7 @@ await withEngine(postgres, (started) => {
       await until(world, allUp);
       assert.equal(await end(world, 'SIGTERM'), 0);
 
-      const [item] = JSON.parse(bluemarble('archive', '--data', world.folder, '--json')) as readonly unknown[];
+      const [item] = JSON.parse(bluemarble('world', 'archive', '--data', world.folder, '--json')) as readonly unknown[];
       assert.ok(item !== undefined);
       const client = new pg.Client(address);
       await client.connect();
@@ -52,7 +52,7 @@ await withEngine(postgres, (started) => {
       assert.equal(sums.rows[0]?.sum, 0);
       const id = Number(rows[0]?.item);
       const story = JSON.parse(
-        bluemarble('audit', 'item', `${id}`, '--data', world.folder, '--json'),
+        bluemarble('world', 'audit', 'item', `${id}`, '--data', world.folder, '--json'),
       ) as readonly GroupAuditLine[];
       assert.deepEqual(story, storyOf({ kind: 'item', id }, linesOfNodes(folders)));
       assert.ok(story.length > 1);

@@ -18,7 +18,17 @@ test(
     const { machines, worlds, asked } = await beginOnMachines(t);
     const [first, second, third] = worlds;
     const play = async (folder: string, span: string): Promise<void> => {
-      const { code, out, err } = await machines.run(1, 'players', '--data', folder, '--players', '6', '--for', span);
+      const { code, out, err } = await machines.run(
+        1,
+        'world',
+        'players',
+        '--data',
+        folder,
+        '--players',
+        '6',
+        '--for',
+        span,
+      );
       assert.equal(code, 0, out + err);
     };
     await play(first.folder, '5s');
@@ -39,7 +49,7 @@ test(
     t.diagnostic(`all nodes stood still for ${heldMs} ms`);
     assert.match((await asked('backup', backup, '--check')).out, /is whole: small/);
     await played;
-    const before = (await asked('audit', 'player', '1')).out;
+    const before = (await asked('world', 'audit', 'player', '1')).out;
     await asked('down', '--all');
     for (const { process } of [first, second])
       await waitUntil('its supervisor has ended', () => process.exitCode !== null);
@@ -51,7 +61,7 @@ test(
       return machines.start(machine, furnish(machines, machine), '--backup', backup, '--only', ONLY[machine]);
     });
     for (const world of again) await until(world, isWhole);
-    const story = (await asked('audit', 'player', '1')).out.split('\n');
+    const story = (await asked('world', 'audit', 'player', '1')).out.split('\n');
     assert.ok(
       story.length > 1 && before.startsWith(story.slice(0, 2).join('\n')),
       'what happened before the backup is known',

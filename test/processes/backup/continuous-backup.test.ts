@@ -28,7 +28,7 @@ test('a world returns from S3 with its published code, its new key and its audit
   let world = up(t, folder, '--topology', 'small', '--world', file, '--port', String(await freeBasePort()));
   const ann = await speaker(t, await gatewaysOf(world));
   await ann('shared.say');
-  await run(folder, 'call', 'proofs.letGuestsGive', '{"may":true}', '--why', 'before the backup');
+  await run(folder, 'feature', 'call', 'proofs.letGuestsGive', '{"may":true}', '--why', 'before the backup');
 
   const wrong = await runCommand([
     'backup',
@@ -45,7 +45,7 @@ test('a world returns from S3 with its published code, its new key and its audit
   }
   assert.match(await run(folder, 'status'), /BACKUP +[\d.]+ s old, keeps 2d in s3:/);
 
-  await run(folder, 'call', 'proofs.letGuestsGive', '{"may":false}', '--why', 'during the backup');
+  await run(folder, 'feature', 'call', 'proofs.letGuestsGive', '{"may":false}', '--why', 'during the backup');
   writeFileSync(file, hangingWorld(CORRECTED).replace('count: 1 }', 'count: 7 }'));
   await run(folder, 'publish', file, '--no-simulation');
   assert.equal(await ann('shared.say'), 8);
@@ -56,7 +56,7 @@ test('a world returns from S3 with its published code, its new key and its audit
   await untilBackedUp(world);
 
   await end(world, 'SIGTERM');
-  await run(folder, 'replace-key');
+  await run(folder, 'access', 'replace-key');
   const key = readFileSync(join(folder, 'world.key'));
   await untilBackedUp((world = up(t, folder)));
   await end(world, 'SIGTERM');
@@ -66,9 +66,9 @@ test('a world returns from S3 with its published code, its new key and its audit
   world = up(t, folder, '--backup', to);
   assert.equal(await (await speaker(t, await gatewaysOf(world)))('shared.say'), 7);
   assert.deepEqual(readFileSync(join(folder, 'world.key')), key);
-  const history = await run(folder, 'audit', 'staff');
+  const history = await run(folder, 'world', 'audit', 'staff');
   assert.deepEqual(history.match(/\w+ the backup/g)?.toSorted(), ['before the backup', 'during the backup']);
-  assert.match(await run(folder, 'export', '1', '--why', 'a request'), /"count": ?15/);
+  assert.match(await run(folder, 'player', 'export', '1', '--why', 'a request'), /"count": ?15/);
   await untilBackedUp(world);
   assert.match(await run(folder, 'backup', '--stop'), /is off/);
   assert.equal(await end(world, 'SIGTERM'), 0);
@@ -82,13 +82,16 @@ test(
     const world = up(t, folderOf(t), '--topology', 'small', '--world', worldFile(t), '--port', port);
     await speaker(t, await gatewaysOf(world));
     const { newestAtMs } = JSON.parse(await run(world.folder, 'backup', '--to', to, '--json'));
-    await run(world.folder, 'call', 'proofs.signOut', '{"player":1}', '--why', 'stolen');
+    await run(world.folder, 'feature', 'call', 'proofs.signOut', '{"player":1}', '--why', 'stolen');
     await run(world.folder, 'backup', '--keep', '2d', '--max-loss', '12s');
     await untilBackedUp(world);
     await end(world, 'SIGTERM');
     const restored = up(t, folderOf(t), '--backup', to, '--at', new Date(newestAtMs).toISOString());
     await gatewaysOf(restored);
-    assert.match(await run(restored.folder, 'call', 'moderation.list', '{"player":1}'), /signed-out.*"restore"/);
+    assert.match(
+      await run(restored.folder, 'feature', 'call', 'moderation.list', '{"player":1}'),
+      /signed-out.*"restore"/,
+    );
     assert.match(await run(restored.folder, 'status'), /keeps 2d.*\n.*may lose 12s/);
     assert.equal(await end(restored, 'SIGTERM'), 0);
   },
@@ -98,7 +101,16 @@ test('nodes without a supervisor take only signed orders, and back up the code o
   const [file, folder, to, port] = [worldFile(t), folderOf(t), folderOf(t), await freeBasePort()];
   const topology = join(folder, 'topology.json');
   mkdirSync(folder);
-  const printed = await runCommand(['topology', '--topology', 'small', '--world', file, '--port', String(port)]);
+  const printed = await runCommand([
+    'world',
+    'topology',
+    '--topology',
+    'small',
+    '--world',
+    file,
+    '--port',
+    String(port),
+  ]);
   writeFileSync(topology, printed.out);
   const key = loadOrCreateWorldKey(join(folder, 'world.key'));
   const nodes = ['node-1', 'node-2', 'node-3'].map((name) => {
@@ -121,7 +133,7 @@ test('nodes without a supervisor take only signed orders, and back up the code o
     rmSync(file);
     const world = up(t, folderOf(t), '--backup', to);
     await gatewaysOf(world);
-    assert.match(await run(world.folder, 'export', '1', '--why', 'a request'), /"count": ?1\b/);
+    assert.match(await run(world.folder, 'player', 'export', '1', '--why', 'a request'), /"count": ?1\b/);
     assert.equal(await end(world, 'SIGTERM'), 0);
   });
 });

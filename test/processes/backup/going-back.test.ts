@@ -107,7 +107,7 @@ class Studio {
   /** A second person confirms the call that a command's output names. */
   async confirm(world: Up, output: string): Promise<void> {
     const [, call] = /confirm (\d+)/.exec(output) ?? assert.fail(output);
-    const key = (await this.start(['key', 'ole', '--all', '--data', world.folder]).out).trim();
+    const key = (await this.start(['access', 'service-key', 'ole', '--all', '--data', world.folder]).out).trim();
     const url = `http://127.0.0.1:${portOf(world)}/v1/call/staff.confirm?confirms=${call}`;
     assert.ok((await fetch(url, { method: 'POST', headers: { authorization: `Bearer ${key}` } })).ok);
   }
@@ -135,7 +135,7 @@ async function playUntilBadPublish(studio: Studio): Promise<Up> {
   await studio.run(['backup', '--to', studio.bucket]);
   const at = `${IN_ZONE.lat / 1e7},${IN_ZONE.lon / 1e7}`;
   await studio.run(['node', 'add', 'eu-2', '--kind', 'region']);
-  await studio.run(['zone', 'split', 'eu', '--at', at, '--km', '1', '--no-simulation']);
+  await studio.run(['region', 'zone', 'split', 'eu', '--at', at, '--km', '1', '--no-simulation']);
   const [ann, bob] = [await studio.player(live, 'ann'), await studio.player(live, 'bob')];
   for (const [me, motto] of [
     [ann, 'ann was here'],
@@ -152,7 +152,7 @@ async function playUntilBadPublish(studio: Studio): Promise<Up> {
   assert.equal(await ann.farm.harvest({ fields: 1 }).orThrow(), 102);
   await assert.rejects(ann.farm.harvest({ fields: 9 }).orThrow(), { reason: 'faulty-call' });
   for (const me of [ann, bob]) me.session.close();
-  await studio.confirm(live, await studio.run(['erase', 'bob', '--in', '0', '--why', 'asked']));
+  await studio.confirm(live, await studio.run(['player', 'erase', 'bob', '--in', '0', '--why', 'asked']));
   await studio.backedUp();
   return live;
 }
@@ -164,7 +164,9 @@ async function assertRestored(studio: Studio, world: Up, harvests: number): Prom
   assert.equal(await ann.cards.of({ owner: 2 }).orThrow(), '-');
   await ann.bell.pull().orThrow();
   const mottoes = async (player: string) =>
-    (await studio.run(['export', player, '--why', 'a test', '--data', world.folder])).match(/\w+ was here/g) ?? [];
+    (await studio.run(['player', 'export', player, '--why', 'a test', '--data', world.folder])).match(
+      /\w+ was here/g,
+    ) ?? [];
   assert.deepEqual(await mottoes('2'), []);
   assert.ok((await mottoes('1')).length >= 2);
   assert.equal(await ann.farm.harvest({ fields: 1 }).orThrow(), harvests + 1);
@@ -278,7 +280,7 @@ async function loseAllDisks(studio: Studio, world: Up): Promise<void> {
   assert.match(await studio.run(forgotten, 2), /already restored with --at .* add --again \d+-\w+/);
   const back = studio.start(studio.words('up --backup s3://my-bucket/my-game --data restored'), 'restored');
   await assertRestored(studio, back, 4);
-  const history = await studio.run(['audit', 'player', '1', '--data', 'restored']);
+  const history = await studio.run(['world', 'audit', 'player', '1', '--data', 'restored']);
   assert.equal(history.match(/farm\.harvest/g)?.length, 4, history);
   await undoAfterRestore(studio, back);
   await studio.run(['backup', 'once', '--data', 'restored']);
@@ -290,11 +292,15 @@ async function loseAllDisks(studio: Studio, world: Up): Promise<void> {
 async function undoAfterRestore(studio: Studio, world: Up): Promise<void> {
   const data = ['--data', world.folder];
   const gold = async (): Promise<number> =>
-    Number(/"gold":\s*(\d+)/.exec(await studio.run(['call', 'holdings.of', '{"player":1}', '--json', ...data]))?.[1]);
+    Number(
+      /"gold":\s*(\d+)/.exec(
+        await studio.run(['feature', 'call', 'holdings.of', '{"player":1}', '--json', ...data]),
+      )?.[1],
+    );
   const before = await gold();
-  const found = await studio.run(['undo', 'farm.harvest', '--from', '1h ago', '--rightful', '40', ...data]);
+  const found = await studio.run(['world', 'undo', 'farm.harvest', '--from', '1h ago', '--rightful', '40', ...data]);
   const plan = /bluemarble world undo (\d+) --do/.exec(found)?.[1] ?? assert.fail(found);
-  const carryOut = ['undo', plan, '--do', '--why', 'paid too much', ...data];
+  const carryOut = ['world', 'undo', plan, '--do', '--why', 'paid too much', ...data];
   const asked = studio.start(carryOut);
   await studio.confirm(world, (await asked.out) + (await asked.err));
   const report = await studio.run(carryOut);

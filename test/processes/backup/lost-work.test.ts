@@ -35,12 +35,16 @@ test('a restore lists the purchases that it takes back, without erased players',
     work.filter(({ call }) => call === 'shop.verify').map(({ input }) => input as { token: string } | null);
   const erase = async (world: Up, name: string): Promise<void> => {
     const [{ folder }, [gateway = '']] = [world, await gatewaysOf(world)];
-    const { staffCall } = JSON.parse(await run(folder, 'erase', name, '--in', '0', '--why', 'a request', '--json'));
-    const key = (await run(folder, 'staff', 'add', `lead-of-${name}`, '--role', 'lead')).trim();
+    const { staffCall } = JSON.parse(
+      await run(folder, 'player', 'erase', name, '--in', '0', '--why', 'a request', '--json'),
+    );
+    const key = (await run(folder, 'access', 'staff', 'add', `lead-of-${name}`, '--role', 'lead')).trim();
     const lead = { BLUEMARBLE_STAFF_KEY: key, BLUEMARBLE_STAFF_URL: `http://${new URL(gateway).host}` };
-    assert.partialDeepStrictEqual(await runCommand(['confirm', String(staffCall)], lead), { code: 0 });
+    assert.partialDeepStrictEqual(await runCommand(['access', 'confirm', String(staffCall)], lead), { code: 0 });
     await waitUntil('the erasure has begun', async () => {
-      const erasures: { player: number; number: number }[] = JSON.parse(await run(folder, 'erasures', '--json'));
+      const erasures: { player: number; number: number }[] = JSON.parse(
+        await run(folder, 'player', 'erasures', '--json'),
+      );
       return erasures.some((each) => each.player === NAMES.indexOf(name) + 1 && each.number > 0);
     });
   };
@@ -74,9 +78,11 @@ test('a restore lists the purchases that it takes back, without erased players',
   assert.partialDeepStrictEqual(others, [null, { player: 3, token: 'token-of-cem' }]);
   assert.equal(list.unknown.at(-1)?.toMs, null);
   for (const _ of [1, 2])
-    await run(restored.folder, 'call', 'shop.deliver', JSON.stringify(receipt), '--why', 'restore');
+    await run(restored.folder, 'feature', 'call', 'shop.deliver', JSON.stringify(receipt), '--why', 'restore');
   await waitUntil('both deliveries have ended', async () =>
-    (await run(restored.folder, 'call', 'shop.delivery', '{"token":"token-of-ann"}')).includes('already-redeemed'),
+    (await run(restored.folder, 'feature', 'call', 'shop.delivery', '{"token":"token-of-ann"}')).includes(
+      'already-redeemed',
+    ),
   );
   assert.partialDeepStrictEqual(valueOf(await ann.ask('holdings.mine', null)), { gold: 100 });
   ann.close();

@@ -96,7 +96,7 @@ test('a backup is rehearsed, and its restore resumes', { skip: untilNight }, asy
     s3.meddle = () => false;
     const resumed = up(t, killed.folder, ...words);
     await gatewaysOf(resumed);
-    assert.match(await run(resumed.folder, 'export', '1', '--why', 'a request'), /"count": ?1\b/);
+    assert.match(await run(resumed.folder, 'player', 'export', '1', '--why', 'a request'), /"count": ?1\b/);
     const fetched = s3.requests.flatMap(({ kind, key }) => (kind === 'GET' && key.includes('/logs/') ? key : []));
     assert.deepEqual(fetched, [...new Set(fetched)]);
     assert.equal(existsSync(join(resumed.folder, '.from-backup.downloads')), false);

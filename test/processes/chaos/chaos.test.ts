@@ -52,7 +52,7 @@ async function impatient(t: TestContext, { session }: Client, port: number): Pro
 
 /** Runs `chaos` to its end, with all temporary files below `parent`. */
 async function drilled(t: TestContext, parent: string, ...words: readonly string[]): Promise<Verdict & Traces> {
-  const drill = spawn(process.execPath, [...process.execArgv, MAIN, 'chaos', ...words], {
+  const drill = spawn(process.execPath, [...process.execArgv, MAIN, 'fault', 'chaos', ...words], {
     stdio: ['ignore', 'pipe', 'pipe'],
     env: { ...process.env, TMPDIR: parent },
   });
@@ -128,7 +128,7 @@ test(
       [['--for', '2s', '--world', file], /file can't be loaded/],
       [['--for', '2s', '--publish', first], /Name the file that the world begins with/],
     ] as const) {
-      const drill = spawnSync(process.execPath, [...PROGRAM, 'chaos', ...words], {
+      const drill = spawnSync(process.execPath, [...PROGRAM, 'fault', 'chaos', ...words], {
         encoding: 'utf8',
         cwd: parent,
         env: { ...process.env, TMPDIR: parent },
@@ -149,7 +149,7 @@ test(
     const out = join(parent, 'out');
     const port = String(await freeBasePort());
     const words = ['--for', '2h', '--seed', '3', '--clients', '4', '--out', out, '--port', port];
-    const drill = spawn(process.execPath, [...process.execArgv, MAIN, 'chaos', ...words], {
+    const drill = spawn(process.execPath, [...process.execArgv, MAIN, 'fault', 'chaos', ...words], {
       stdio: ['ignore', 'pipe', 'pipe'],
       env: { ...process.env, TMPDIR: parent },
     });
@@ -177,7 +177,7 @@ test('a drill that is stopped while its players come gives no verdict', { skip: 
   const parent = mkdtempSync(join(tmpdir(), 'bm-drill-'));
   t.after(() => rmSync(parent, { recursive: true, force: true }));
   const words = ['--out', join(parent, 'out'), '--port', String(await freeBasePort())];
-  const drill = spawn(process.execPath, [...process.execArgv, MAIN, 'chaos', ...words], {
+  const drill = spawn(process.execPath, [...process.execArgv, MAIN, 'fault', 'chaos', ...words], {
     stdio: ['ignore', 'pipe', 'inherit'],
     env: { ...process.env, TMPDIR: parent },
   });
@@ -210,7 +210,7 @@ test(
     const judged = verdict.files
       .filter((path) => /-(?:regions|own|store)\.jsonl$/.test(path))
       .map((path) => {
-        const verify = [...PROGRAM, 'verify', path];
+        const verify = [...PROGRAM, 'fault', 'verify', path];
         const { status, stdout } = spawnSync(process.execPath, verify, { encoding: 'utf8' });
         assert.equal(status, 0, `${path}: ${stdout}`);
         return stdout;
@@ -308,7 +308,7 @@ test(
     const words = ['--for', '3s', '--seed', '3', '--clients', '2', '--out', join(parent, 'out')];
     const drill = spawn(
       process.execPath,
-      [...process.execArgv, MAIN, 'chaos', ...words, '--nemesis', 'kill', '--world', FORGETFUL],
+      [...process.execArgv, MAIN, 'fault', 'chaos', ...words, '--nemesis', 'kill', '--world', FORGETFUL],
       { stdio: ['ignore', 'pipe', 'pipe'], env: { ...process.env, TMPDIR: parent } },
     );
     t.after(() => drill.kill('SIGKILL'));

@@ -28,7 +28,7 @@ const skip = whyNotHere();
 function drill(t: TestContext, ...words: string[]) {
   const parent = mkdtempSync(join(tmpdir(), 'bm-kernel-'));
   t.after(() => rmSync(parent, { recursive: true, force: true, maxRetries: 5 }));
-  const all = ['chaos', '--kernel', '--out', join(parent, 'out'), '--clients', '6', ...words];
+  const all = ['fault', 'chaos', '--kernel', '--out', join(parent, 'out'), '--clients', '6', ...words];
   const child = spawn(process.execPath, [...process.execArgv, MAIN, ...all], {
     stdio: ['ignore', 'pipe', 'pipe'],
     env: { ...process.env, TMPDIR: parent },

@@ -59,7 +59,7 @@ function assertLinearizable(clients: MaelstromClients): void {
 }
 
 test('an unknown workload is refused with those that there are', () => {
-  const args = [...PROGRAM, 'maelstrom', 'juggling'];
+  const args = [...PROGRAM, 'fault', 'maelstrom', 'juggling'];
   const done = spawnSync(process.execPath, args, { encoding: 'utf8' });
   assert.equal(done.status, 2);
   assert.equal(done.stdout, '');
@@ -224,7 +224,7 @@ test('nodes of a counter that are cut off or killed go on, and come to agree', a
 test('what came before the end of the input is answered', () => {
   const asked: readonly Body[] = [INIT, { type: 'add', element: 1 }, { type: 'read' }];
   const lines = asked.map((body, id) => JSON.stringify({ src: 'c1', dest: 'n1', body: { ...body, msg_id: id } }));
-  const args = [...PROGRAM, 'maelstrom', 'g-set'];
+  const args = [...PROGRAM, 'fault', 'maelstrom', 'g-set'];
   const done = spawnSync(process.execPath, args, { encoding: 'utf8', input: `${lines.join('\n')}\n` });
   assert.equal(done.status, 0, done.stderr);
   const answers = done.stdout

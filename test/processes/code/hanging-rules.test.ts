@@ -60,7 +60,7 @@ async function named(world: Up, trouble: RegExp): Promise<void> {
 test('a command that hangs is named and skipped, also after a restart, and the corrected file is published', async (t) => {
   const { world: first, file, ann } = await begin(t, hangingWorld(FAULTY));
   assert.equal(await ann('shared.say'), 1);
-  assert.match(await run(first, ['skip', 'shared.say'], 1), /No node hangs in shared\.say/);
+  assert.match(await run(first, ['feature', 'skip', 'shared.say'], 1), /No node hangs in shared\.say/);
   const poisoned = ann('shared.say', POISON);
   const trouble = /shared\.say \(entry \d+ of \w+, player \d+\) doesn't return.*`bluemarble feature skip shared\.say`/;
   await named(first, trouble);
@@ -70,10 +70,10 @@ test('a command that hangs is named and skipped, also after a restart, and the c
 
   const world = up(t, first.folder);
   await named(world, trouble);
-  assert.match(await run(world, ['skip', 'shared.say']), /It has changed nothing/);
+  assert.match(await run(world, ['feature', 'skip', 'shared.say']), /It has changed nothing/);
   assert.equal(await poisoned, 'faulty-call');
   assert.equal(await ann('shared.say'), 2);
-  assert.match(await run(world, ['skip', 'shared.say']), /skipped already/);
+  assert.match(await run(world, ['feature', 'skip', 'shared.say']), /skipped already/);
 
   writeFileSync(file, hangingWorld(CORRECTED));
   await run(world, ['publish', file, '--no-simulation']);
@@ -91,7 +91,7 @@ test("a region's command, a timer, a handler and a query that hang are skipped",
   const bob = await enter(t, world);
   const said = ann('local.say', POISON);
   await named(world, /local\.say \(entry \d+ of west, player/);
-  const { skips } = JSON.parse(await run(world, ['skip', 'local.say', '--json']));
+  const { skips } = JSON.parse(await run(world, ['feature', 'skip', 'local.say', '--json']));
   // The primary hangs, and its successor may hang in the client's retry. No retry may hang after the skip.
   assert.ok(skips.length <= 2, JSON.stringify(skips));
   assert.equal(await said, 'faulty-call');
@@ -99,11 +99,11 @@ test("a region's command, a timer, a handler and a query that hang are skipped",
 
   await ann('shared.later', POISON);
   await named(world, /shared\.alarms\.at \(entry/);
-  assert.match(await run(world, ['skip', 'shared.alarms.at']), /fails every time/);
+  assert.match(await run(world, ['feature', 'skip', 'shared.alarms.at']), /fails every time/);
 
   await ann('local.shout', POISON);
   await named(world, /skip .shared on local\.shouted/);
-  await run(world, ['skip', 'shared on local.shouted']);
+  await run(world, ['feature', 'skip', 'shared on local.shouted']);
   await bob('local.shout');
   await waitUntil('the next event is handled', async () => (await bob('shared.count')) === 10);
 
@@ -150,7 +150,7 @@ test('a call that fills the heap is named while nodes restart again and again', 
   await end(first, 'SIGTERM');
   const world = up(t, first.folder);
   await until(world, ({ nodes }) => nodes.some(({ selfExits, hang }) => selfExits > 3 && hang !== undefined));
-  await run(world, ['skip', 'shared.say']);
+  await run(world, ['feature', 'skip', 'shared.say']);
   assert.equal(await poisoned, 'faulty-call');
   assert.equal(await ann('shared.say'), 1);
   await end(world, 'SIGTERM');
@@ -170,7 +170,7 @@ test(
     );
     writeFileSync(file, hangingWorld(CORRECTED));
     assert.match(await run(first, ['up', '--trial-limit', '15s'], 2), /`bluemarble feature skip shared\.say`/);
-    await run(first, ['skip', 'shared.say']);
+    await run(first, ['feature', 'skip', 'shared.say']);
     const world = up(t, first.folder);
     assert.equal(await poisoned, 'faulty-call');
     assert.equal(await ann('shared.say', POISON), 1);
@@ -189,9 +189,11 @@ test(
     );
     const place = { lat: 488_570_000, lon: 23_520_000 };
     const boss = Number(
-      /\d+/.exec(await run(world, ['call', 'raid.summon', JSON.stringify({ place }), '--region', 'east']))?.[0],
+      /\d+/.exec(
+        await run(world, ['feature', 'call', 'raid.summon', JSON.stringify({ place }), '--region', 'east']),
+      )?.[0],
     );
-    await run(world, ['zone', 'split', 'east', '--at', '48.857,2.352', '--km', '1', '--no-simulation']);
+    await run(world, ['region', 'zone', 'split', 'east', '--at', '48.857,2.352', '--km', '1', '--no-simulation']);
     const urls = (await until(world, allUp)).nodes.flatMap(({ playersAt }) => playersAt ?? []);
     const me = await connect<typeof bossWorld>(urls, { deadlineMs: PATIENCE_MS, unavailableMs: PATIENCE_MS }).enter();
     t.after(() => me.session.close());
@@ -199,10 +201,10 @@ test(
     await waitUntil('the fighter sees the boss', () => me.position.things.size > 0);
     const struck = me.raid.strike({ boss }).orThrow();
     await named(world, /raid\.bosses\.turnsAt \(entry \d+ of east-\d+\)/);
-    const skipped = await run(world, ['skip', 'raid.bosses.turnsAt']);
+    const skipped = await run(world, ['feature', 'skip', 'raid.bosses.turnsAt']);
     assert.match(skipped, /fails every time/);
     assert.equal(await struck, 99);
-    await run(world, ['zone', 'merge', /east-\d+/.exec(skipped)?.[0] ?? '']);
+    await run(world, ['region', 'zone', 'merge', /east-\d+/.exec(skipped)?.[0] ?? '']);
     const isOffInRegion = ({ about, text }: TroubleView) => about.endsWith(' in east') && /turned it off/.test(text);
     const { troubles } = await until(world, (view) => view.troubles.some(isOffInRegion));
     assert.doesNotMatch(troubles.find(isOffInRegion)?.text ?? '', /bluemarble replay/);
@@ -231,7 +233,7 @@ test(
     await named(world, /shared\.say \(entry/);
     await end(world, 'SIGTERM');
     assert.match(await run(world, ['up', '--for', '1s'], 2), /can't start: .*`bluemarble feature skip shared\.say`/);
-    await run(world, ['skip', 'shared.say']);
+    await run(world, ['feature', 'skip', 'shared.say']);
     const again = up(t, world.folder);
     assert.equal(await poisoned, 'faulty-call');
     await end(again, 'SIGTERM');
@@ -254,7 +256,7 @@ test('dev keeps its data after a hung entry is skipped', async (t) => {
   const poisoned = ann('shared.say', POISON);
   await waitUntil('dev names the command', () => text.includes("bluemarble feature skip 'shared.say' --data"));
   await kill();
-  const { out, err } = await runCommand(['skip', 'shared.say', '--data', folder]);
+  const { out, err } = await runCommand(['feature', 'skip', 'shared.say', '--data', folder]);
   assert.match(out + err, /Skipped shared\.say.*`bluemarble dev /s);
   const killAgain = start(CORRECTED);
   assert.equal(await poisoned, 'faulty-call');
@@ -277,21 +279,27 @@ test(
     await waitUntil('the lucky node leads', async () => {
       const { groups } = await until(one.world, allUp);
       const others = groups.filter(({ leader }) => leader !== 'global-3');
-      for (const { group } of others) await one.run('transfer', group, 'global-3');
+      for (const { group } of others) await one.run('node', 'transfer', group, 'global-3');
       return others.length === 0;
     });
     assert.equal(await ann('shared.say', POISON), 1);
     await named(three.world, /global-1, global-2: shared\.say/);
-    assert.match(await run(one.world, ['skip', 'shared.say', '--accept-loss'], 1), /global-3 finished shared\.say/);
+    assert.match(
+      await run(one.world, ['feature', 'skip', 'shared.say', '--accept-loss'], 1),
+      /global-3 finished shared\.say/,
+    );
 
     await three.stop();
-    assert.match(await run(one.world, ['skip', 'shared.say'], 1), /global-3 can't be reached.*--accept-loss/);
-    await run(two.world, ['skip', 'shared.say', '--accept-loss']);
+    assert.match(
+      await run(one.world, ['feature', 'skip', 'shared.say'], 1),
+      /global-3 can't be reached.*--accept-loss/,
+    );
+    await run(two.world, ['feature', 'skip', 'shared.say', '--accept-loss']);
     assert.equal(await ann('shared.say'), 1);
 
     start(three);
     await named(one.world, /global-3 has finished shared\.say.*`bluemarble node replace global-3`/);
-    await run(one.world, ['replace', 'global-3']);
+    await run(one.world, ['node', 'replace', 'global-3']);
     await until(one.world, isWhole);
     assert.equal(await ann('shared.say'), 2);
     await Promise.all(machines.map((machine) => machine.stop()));
@@ -308,9 +316,9 @@ test("a region's copy that finished a call and missed its skip starts empty", on
   await promote(one.world, 'west', 'spare');
   const poisoned = ann('local.say', POISON);
   await named(one.world, /west, east: local\.say/);
-  assert.match(await run(one.world, ['skip', 'local.say'], 1), /spare finished local\.say/);
+  assert.match(await run(one.world, ['feature', 'skip', 'local.say'], 1), /spare finished local\.say/);
   await three.stop();
-  await run(one.world, ['skip', 'local.say', '--accept-loss']);
+  await run(one.world, ['feature', 'skip', 'local.say', '--accept-loss']);
   await poisoned;
   assert.equal(await ann('local.say'), 1);
 

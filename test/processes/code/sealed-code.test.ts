@@ -72,7 +72,7 @@ test("tests and servers see the same land, and a package's copies of built-in fu
   assert.equal(code, 0, text);
   assert.doesNotMatch(text, /two processes/i);
   const [land = 'no land'] = /(?<=\.)[.#]{40}/.exec(text) ?? [];
-  assert.ok(run('maps').text.includes(land), land);
+  assert.ok(run('feature', 'maps').text.includes(land), land);
 });
 
 test('a secret in a row keeps a world from starting, though no answer shows it', (t) => {

@@ -15,7 +15,7 @@ const skip = untilNight || withoutMono;
 
 test('C# players pay for a wall that stops them, share a chest, and hide from strangers', { skip }, async (t) => {
   const types = join(studioFolder(t), 'World.cs');
-  const { code, err } = await runCommand(['types', '--csharp', WORLD, '--out', types]);
+  const { code, err } = await runCommand(['feature', 'types', '--csharp', WORLD, '--out', types]);
   assert.equal(code, 0, err);
   const program = await compileCSharp(t, 'fort.exe', [...librarySources(), types, PLAYER]);
 

@@ -231,7 +231,7 @@ test(
 
 test("the sample's types are those that a gateway describes", async () => {
   const words = ['--csharp', '--only', 'trade', '--namespace', 'WalkSample', '--out', join(SAMPLE, 'World.cs')];
-  const checked = bluemarble('types', urlOf((await sharedWorld()).basePort + WEST), ...words, '--check');
+  const checked = bluemarble('feature', 'types', urlOf((await sharedWorld()).basePort + WEST), ...words, '--check');
   await checked.catch(({ stderr }) =>
     assert.fail(`${stderr}\nRun: npx bluemarble feature types examples/auction.ts ${words.join(' ')}`),
   );

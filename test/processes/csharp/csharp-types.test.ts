@@ -1,4 +1,4 @@
-// `bluemarble types --csharp`: its files compile against the library with Mono, and work in a real world.
+// `bluemarble feature types --csharp`: its files compile against the library with Mono, and work in a real world.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
@@ -51,7 +51,7 @@ async function compiled(t: Ending, program: string, types: string): Promise<stri
 
 function bluemarble(cwd: string, ...words: string[]): Promise<{ code: unknown; out: string; err: string }> {
   return new Promise((resolve) => {
-    execFile(process.execPath, [...PROGRAM, 'types', '--csharp', ...words], { cwd }, (error, out, err) =>
+    execFile(process.execPath, [...PROGRAM, 'feature', 'types', '--csharp', ...words], { cwd }, (error, out, err) =>
       resolve({ code: error?.code ?? 0, out, err }),
     );
   });

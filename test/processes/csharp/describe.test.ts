@@ -1,4 +1,4 @@
-// `bluemarble describe`, and what a client in another language gets of it.
+// `bluemarble feature describe`, and what a client in another language gets of it.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -35,7 +35,7 @@ function describe(folder: string): {
   readonly stdout: string;
   readonly stderr: string;
 } {
-  const words = [...process.execArgv, join(ROOT, 'src/cli/main.ts'), 'describe'];
+  const words = [...process.execArgv, join(ROOT, 'src/cli/main.ts'), 'feature', 'describe'];
   return spawnSync(process.execPath, words, { cwd: folder, encoding: 'utf8' });
 }
 

@@ -45,14 +45,14 @@ async function checkCommands({ folder }: Up, region: string, zone: string): Prom
   };
   assert.match(await said('status'), new RegExp(`^${region} .*\n {2}${zone} +city .*\n {4}\\d+ cells?: \\d+/`, 'm'));
   await waitUntil("the player's gateway answers", async () => {
-    const who = await said('who', '1');
+    const who = await said('player', 'who', '1');
     assert.match(who, /online in (west|east)\s|may be online/);
     return who.includes('online in');
   });
-  assert.match(await said('checkpoints'), new RegExp(zone));
-  const refusal = await said('call', '$personal', '{"player":1}', '--region', 'north');
+  assert.match(await said('region', 'checkpoints'), new RegExp(zone));
+  const refusal = await said('feature', 'call', '$personal', '{"player":1}', '--region', 'north');
   assert.match(refusal, new RegExp(`name one of west, east, or a zone: ${zone}`));
-  assert.equal((await runCommand(['topology', '--check', `${folder}/topology.json`])).code, 0);
+  assert.equal((await runCommand(['world', 'topology', '--check', `${folder}/topology.json`])).code, 0);
 }
 
 /** Counts the players that the page's stream reports. */

@@ -30,7 +30,7 @@ test(
     const topology = join(machines.folder, 'topology.json');
     cpSync(join(DEPLOY, 'topology.json'), topology);
     const keys = join(machines.folder, 'keys');
-    const made = await machines.run(1, 'certs', '--topology', topology, '--out', keys);
+    const made = await machines.run(1, 'world', 'certs', '--topology', topology, '--out', keys);
     assert.equal(made.code, 0, made.err);
     const worlds = nodes.map(({ name, host }, place) => {
       const [up, data, , ...words] = services[name].command.split(' ') as readonly string[];
@@ -47,6 +47,7 @@ test(
     const [first] = worlds;
     const { code, out, err } = await machines.run(
       1,
+      'world',
       'players',
       '--data',
       first?.folder ?? '',

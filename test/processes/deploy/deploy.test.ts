@@ -1,4 +1,4 @@
-// Tests `bluemarble deploy`, and gives its files to the real systemd-analyze and nginx.
+// Tests `bluemarble world deploy`, and gives its files to the real systemd-analyze and nginx.
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -139,6 +139,7 @@ test('behind nginx, players play, log-ins return there, and a key needs TLS', { 
   assert.ok(new URL((await ask(back)).to).searchParams.has('ticket'));
 
   const shop = await runCommand([
+    'access',
     'keys',
     'add',
     'shop',

@@ -1,4 +1,4 @@
-// The files of `bluemarble deploy` keep a publish through a restart, and never run a world as root.
+// The files of `bluemarble world deploy` keep a publish through a restart, and never run a world as root.
 import assert from 'node:assert/strict';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import test from 'node:test';

@@ -280,17 +280,17 @@ test("commands in the project's folder or a subfolder find a running dev, and sa
   await countOf(await entered(t, (await next('ready')).address));
   const subfolder = join(folder, 'page', 'parts');
   mkdirSync(subfolder, { recursive: true });
-  assert.match((await bluemarble(subfolder, 'who', 'ann')).said, /player 1/i);
+  assert.match((await bluemarble(subfolder, 'player', 'who', 'ann')).said, /player 1/i);
   writeFileSync(join(subfolder, 'package.json'), '{}');
   assert.match((await bluemarble(subfolder, 'down')).said, /^No world runs in /, 'another package is another project');
   rmSync(join(subfolder, 'package.json'));
   mkdirSync(join(folder, 'page', '.bluemarble'));
   assert.match((await bluemarble(subfolder, 'down')).said, /^No world runs in /, 'a nearer project hides this one');
   const expectations: readonly (readonly [words: string, code: number, said: RegExp])[] = [
-    ['who ann', 0, /player 1/i],
-    ['shards', 0, /economy/],
-    ['types --csharp', 0, /^Wrote .*\nIt needs the C# client\..*clients.csharp.bluemarble\n/],
-    ['kill leader:economy', 1, /^`bluemarble dev` runs the world in one process/],
+    ['player who ann', 0, /player 1/i],
+    ['shard list', 0, /economy/],
+    ['feature types --csharp', 0, /^Wrote .*\nIt needs the C# client\..*clients.csharp.bluemarble\n/],
+    ['fault kill leader:economy', 1, /^`bluemarble dev` runs the world in one process/],
     ['publish world.ts', 2, /^`publish` doesn't work with `bluemarble dev`.*Save your file instead/],
     ['status --data .bluemarble', 1, /^No world runs in /],
     ['down', 0, /\.bluemarble-dev has stopped/],
@@ -329,7 +329,7 @@ test('a world with its own chat offers only what it lists, and its players start
     ['25,sword', '3,sword'],
   );
 
-  await bluemarble(folder, 'types', '--csharp');
+  await bluemarble(folder, 'feature', 'types', '--csharp');
   const generated = readFileSync(join(folder, 'World.cs'), 'utf8').matchAll(/The feature (\w+)\./g);
   assert.equal(
     [...new Set(Array.from(generated, ([, name]) => name))].join(' '),

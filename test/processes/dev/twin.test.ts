@@ -65,8 +65,11 @@ test(
     const accept = '--accept land.build,land.compare';
     await until(world, allUp);
     assert.match(await run('node add eu-2 --kind region'), /^0/);
-    assert.match(await run('zone split eu --at 49,2 --km 1 --json'), /^1 .*"refused".*twin test found a difference/s);
-    assert.match(await run(`zone split eu --at 49,2 --km 1 ${accept}`), /^0 .*apart from land\./s);
+    assert.match(
+      await run('region zone split eu --at 49,2 --km 1 --json'),
+      /^1 .*"refused".*twin test found a difference/s,
+    );
+    assert.match(await run(`region zone split eu --at 49,2 --km 1 ${accept}`), /^0 .*apart from land\./s);
     writeFileSync(file, STRICT.replace('ore: 10', 'ore: 11'));
     assert.match(await run(`publish ${file} --no-tests`), /^[12] .*Nothing was published\. The twin test/s);
     assert.match(await run(`publish ${file} --no-tests ${accept}`), /^0 .*apart from land\./s);

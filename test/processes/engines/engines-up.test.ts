@@ -1,4 +1,4 @@
-// `bluemarble engines up` as a person uses it: started, ended, started again, and one whose server dies.
+// `bluemarble world engines up` as a person uses it: started, ended, started again, and one whose server dies.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -20,9 +20,13 @@ test(
     const folder = folderOf(t);
     letServersIn(dirname(folder));
     const start = async () => {
-      const child = spawn(process.execPath, [...PROGRAM, 'engines', 'up', 'postgres', '--json', '--data', folder], {
-        stdio: ['ignore', 'pipe', 'pipe'],
-      });
+      const child = spawn(
+        process.execPath,
+        [...PROGRAM, 'world', 'engines', 'up', 'postgres', '--json', '--data', folder],
+        {
+          stdio: ['ignore', 'pipe', 'pipe'],
+        },
+      );
       t.after(() => child.kill('SIGKILL'));
       const [ended, said] = [once(child, 'exit'), text(child.stderr)];
       const [address] = await Promise.race([

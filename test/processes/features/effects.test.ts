@@ -68,8 +68,11 @@ test('no function ends a node, and a receipt pays once though its leader dies', 
   assert.equal(play.next.length, 1, 'the rehearsal asks no real service');
 
   await until(world, ({ troubles }) => JSON.stringify(troubles).includes("effect:1 can't finish"));
-  assert.match(await command('sagas', 'effect:1'), /stuck \(the leader's environment lacks TEST_UNSET_SECRET\).*key /);
-  assert.match(await command('sagas', 'effect:1', '--skip-undo', 'done by hand'), /effect:1 is over/);
+  assert.match(
+    await command('feature', 'sagas', 'effect:1'),
+    /stuck \(the leader's environment lacks TEST_UNSET_SECRET\).*key /,
+  );
+  assert.match(await command('feature', 'sagas', 'effect:1', '--skip-undo', 'done by hand'), /effect:1 is over/);
   await ended(WAYS.length + 1);
   await end(world, 'SIGTERM');
   const files = readdirSync(world.folder, { recursive: true, withFileTypes: true }).filter((each) => each.isFile());

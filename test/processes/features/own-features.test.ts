@@ -129,7 +129,7 @@ test(
       });
     }
     assert.equal(await end(second, 'SIGTERM'), 0);
-    const back = bluemarble('restore', 'asia', '--to', '1', '--data', first.folder);
+    const back = bluemarble('region', 'restore', 'asia', '--to', '1', '--data', first.folder);
     assert.equal(back.code, 0, back.err);
   },
 );
@@ -152,7 +152,7 @@ test(
     assert.equal(bluemarble('status', '--data', first.folder).code, 0);
     await end(first, 'SIGTERM');
     await refused(up(t, first.folder), /market\.ts does not exist: the world in .* put it back, or name it/);
-    const back = bluemarble('restore', 'eu', '--to', '1', '--data', first.folder);
+    const back = bluemarble('region', 'restore', 'eu', '--to', '1', '--data', first.folder);
     assert.equal(back.code, 0, back.err);
     const other = up(t, first.folder, '--world', join(home, 'waves.ts'));
     await refused(other, /has the feature "\w+", and .*waves\.ts does not/);
@@ -240,7 +240,7 @@ test('a list that no world can be made of ends with exit code 2, and leaves noth
 test('a node of a world with a studio’s features is not started without them', (t) => {
   const home = studio(t);
   const words = ['--topology', join(home, 'my.json'), '--name', 'global-1', '--data', join(home, 'global-1')];
-  const printed = bluemarble('topology', '--world', join(home, 'market.ts'));
+  const printed = bluemarble('world', 'topology', '--world', join(home, 'market.ts'));
   assert.match(printed.out, /"features":\["holdings","trade",[^\]]*"auction","waves","chest"\]/);
   writeFileSync(join(home, 'my.json'), printed.out);
   const bare = bluemarble('node', ...words);
@@ -248,7 +248,7 @@ test('a node of a world with a studio’s features is not started without them',
   assert.match(bare.err, /has the feature "auction": name the file that has it with --world/);
   const fewer = bluemarble('node', ...words, '--world', join(home, 'my-world.ts'));
   assert.match(fewer.err, /has the feature "waves", and .*my-world\.ts does not: put it back/);
-  writeFileSync(join(home, 'my.json'), bluemarble('topology').out);
+  writeFileSync(join(home, 'my.json'), bluemarble('world', 'topology').out);
   const more = bluemarble('node', ...words, '--world', join(home, 'my-world.ts'));
   assert.match(more.err, /Feature "auction" is in no group: add it to one/);
 });

@@ -75,7 +75,7 @@ async function found(t: Ending, ...words: string[]): Promise<Founded> {
     },
     until: (machine, wanted) => untilOn(machine, wanted, lost.signal),
     done: (line) => run(...line.split(' '), '--data', join(keys, 'operator')),
-    certify: async (added) => void (await run('certs', '--topology', file, '--out', keys, '--add', added)),
+    certify: async (added) => void (await run('world', 'certs', '--topology', file, '--out', keys, '--add', added)),
   };
 }
 

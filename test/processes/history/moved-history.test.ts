@@ -33,7 +33,7 @@ test(
     };
     const joining = async (host: string, ...words: string[]): Promise<Computer> => {
       const computer = another();
-      await operator.run('certs', '--topology', 'my.json', ...words);
+      await operator.run('world', 'certs', '--topology', 'my.json', ...words);
       cpSync(join(operator.project, 'keys', host), computer.data, { recursive: true });
       computer.up('--world', 'world.ts', '--join', `127.0.0.1:${findWorld(first.data)?.topology.operatorPort}`);
       return computer;
@@ -41,33 +41,36 @@ test(
     for (const machine of machines) start(machine);
     await until(first.world, isWhole);
     valueOf(await (await player('ann', {})).call('chat.say', { channel: 'region', text: 'good morning' }));
-    await done('checkpoint');
+    await done('region checkpoint');
 
     await lost.stop();
     for (const node of ['global-3', 'spare'])
-      await waitUntil(`${node} is replaced`, async () => (await run(`replace ${node} --host 127.0.0.4`)).code === 0);
+      await waitUntil(
+        `${node} is replaced`,
+        async () => (await run(`node replace ${node} --host 127.0.0.4`)).code === 0,
+      );
     const fourth = await joining('127.0.0.4');
     await until(first.world, isWhole);
     await waitUntil('the replacement has the history', () => hasGreeting(join(fourth.data, 'spare')));
-    assert.match((await lost.run('kill', 'west')).err, /certificate of global-3 was revoked/);
-    assert.match(await done('audit topology'), /topology.replace-node by /);
+    assert.match((await lost.run('fault', 'kill', 'west')).err, /certificate of global-3 was revoked/);
+    assert.match(await done('world audit topology'), /topology.replace-node by /);
 
     const fifth = await joining('127.0.0.5', '--add', 'more@127.0.0.5');
     await done('node add more --kind region --host 127.0.0.5');
     await done('node drain east');
     assert.ok(hasGreeting(join(fifth.data, 'more')));
-    assert.match(await done('export ann'), /good morning/);
+    assert.match(await done('player export ann'), /good morning/);
     await done('backup saved');
     assert.ok(hasGreeting(join(operator.project, 'saved/more')));
 
     // Without its files, a copy's history begins at its checkpoint.
-    await done('checkpoint');
-    await done('kill west spare more');
+    await done('region checkpoint');
+    await done('fault kill west spare more');
     for (const folder of [join(first.data, 'west'), join(fourth.data, 'spare'), join(fifth.data, 'more')])
       for (const name of readdirSync(folder)) if (name.startsWith('books-')) rmSync(join(folder, name));
-    await done('restart west spare more');
+    await done('node restart west spare more');
     await until(second.world, isWhole);
-    const { code, out } = await run('export ann');
+    const { code, out } = await run('player export ann');
     assert.equal(code, 1);
     assert.match(String(JSON.parse(out).incomplete), / 1 to \d+ of west/);
   },

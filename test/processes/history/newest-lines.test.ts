@@ -31,12 +31,12 @@ test('a history has the newest call, or says which nodes keep it from knowing', 
   const give = (gold: number) =>
     waitUntil('the gift is done', async () => {
       const args = JSON.stringify({ player: 1, gold });
-      return (await run('call', 'holdings.give', args, '--why', 'a test')).code === 0;
+      return (await run('feature', 'call', 'holdings.give', args, '--why', 'a test')).code === 0;
     });
   /** A slow machine may make the command refuse, but it must never leave the call out in silence. */
   const showsGift = async (gold: number): Promise<void> => {
     const { out } = await waitUntil('the history is whole', async () => {
-      const ran = await run('audit', 'player', '1');
+      const ran = await run('world', 'audit', 'player', '1');
       return ran.code === 0 && ran;
     });
     assert.match(out, new RegExp(`${gold} gold comes to`));
@@ -49,7 +49,7 @@ test('a history has the newest call, or says which nodes keep it from knowing', 
   await t.test('the console warns while all members are stalled, and a command waits for them', async () => {
     await give(321);
     signal('SIGSTOP');
-    const audit = spawn(process.execPath, [...PROGRAM, 'audit', 'player', '1', '--data', world.folder]);
+    const audit = spawn(process.execPath, [...PROGRAM, 'world', 'audit', 'player', '1', '--data', world.folder]);
     const ended = Promise.all([text(audit.stdout), once(audit, 'exit')]);
     const [note, page] = await Promise.all([
       once(audit.stderr, 'data'),
@@ -71,7 +71,7 @@ test('a history has the newest call, or says which nodes keep it from knowing', 
   });
 
   await t.test('an export of a running world is whole', async () => {
-    await waitUntil('it is done', async () => (await run('export', '#1', '--why', 'a test')).code === 0);
+    await waitUntil('it is done', async () => (await run('player', 'export', '#1', '--why', 'a test')).code === 0);
   });
 
   await t.test(
@@ -87,10 +87,10 @@ test('a history has the newest call, or says which nodes keep it from knowing', 
       // `restore` does this, even if it then refuses.
       for (const { id, name } of found.topology.nodes)
         claimDataFolder({ folder: join(world.folder, name), world: found.topology.world, node: id }).release();
-      const { code, err } = await run('audit', 'player', '1');
+      const { code, err } = await run('world', 'audit', 'player', '1');
       assert.equal(code, 1);
       assert.match(err, MAY_LACK);
-      assert.match((await run('undo', 'holdings.give', '--from', '2020-01-01T00:00Z')).err, MAY_LACK);
+      assert.match((await run('world', 'undo', 'holdings.give', '--from', '2020-01-01T00:00Z')).err, MAY_LACK);
     },
   );
 
@@ -98,7 +98,7 @@ test('a history has the newest call, or says which nodes keep it from knowing', 
     const again = up(t, world.folder);
     await until(again, allUp);
     await end(again, 'SIGTERM');
-    const { code, out, err } = await run('audit', 'player', '1');
+    const { code, out, err } = await run('world', 'audit', 'player', '1');
     assert.equal(code, 0, err);
     assert.match(out, /654 gold comes to/);
   });
@@ -108,7 +108,7 @@ test('a history has the newest call, or says which nodes keep it from knowing', 
     await until(again, allUp);
     await give(543);
     await end(again, 'SIGTERM');
-    const { code, out, err } = await run('audit', 'player', '1');
+    const { code, out, err } = await run('world', 'audit', 'player', '1');
     assert.equal(code, 0, err);
     assert.match(out, /543 gold comes to/);
   });

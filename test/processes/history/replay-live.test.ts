@@ -30,7 +30,7 @@ test('the commands that status names replay from disks, and then from the backup
   await until(world, (view) => allUp(view) && view.regions.every(({ isSought }) => !isSought));
   await run(0, 'backup', '--to', join(project, 'bucket'));
   await run(0, 'node', 'add', 'paris', '--kind', 'region');
-  await run(0, 'zone', 'split', 'eu', '--at', '48.8566,2.3522', '--on', 'paris', '--no-simulation');
+  await run(0, 'region', 'zone', 'split', 'eu', '--at', '48.8566,2.3522', '--on', 'paris', '--no-simulation');
   const ann = await connect<typeof faulty>(`ws://127.0.0.1:${port + 6}`).enter({
     name: 'ann',
     password: 'long enough',
@@ -48,15 +48,17 @@ test('the commands that status names replay from disks, and then from the backup
     await ann[board].write({ motto: 'Onward', after: 2 }).orThrow();
   }
   const printed = async (...more: string[]) => (await runCommand([...more, '--data', world.folder])).out;
-  const { staffCall } = JSON.parse(await printed('erase', 'bob', '--in', '0', '--why', 'a request', '--json'));
-  const headers = { authorization: `Bearer ${await printed('key', 'ole', '--all')}` };
+  const { staffCall } = JSON.parse(
+    await printed('player', 'erase', 'bob', '--in', '0', '--why', 'a request', '--json'),
+  );
+  const headers = { authorization: `Bearer ${await printed('access', 'service-key', 'ole', '--all')}` };
   const confirm = `http://127.0.0.1:${port + 6}/v1/call/staff.confirm?confirms=${staffCall}`;
   const confirmed = await fetch(confirm, { method: 'POST', headers });
   assert.equal(confirmed.status, 200, await confirmed.text());
-  await waitUntil('bob has no name', async () => (await printed('who', 'bob', '--why', 'a check')) === '');
+  await waitUntil('bob has no name', async () => (await printed('player', 'who', 'bob', '--why', 'a check')) === '');
   await ann.shop.buy({ count: 2, ...GIFT }).orThrow();
   await ann.field.dig({ count: 13 }).orThrow();
-  await run(0, 'checkpoint');
+  await run(0, 'region', 'checkpoint');
   await assert.rejects(async () => ann.shop.buy({ count: 13, ...GIFT }));
   await assert.rejects(async () => ann.shop.price({ count: 13 }));
   await assert.rejects(async () => ann.likes.like({ count: 13 }));
@@ -73,7 +75,7 @@ test('the commands that status names replay from disks, and then from the backup
     fromDisks.push(await run(1, 'replay', entry));
     assert.match(await run(0, 'replay', entry, '--world', fixed), /for player 1 with .*count: 13.*\n {2}printed/);
   }
-  const [, audited = ''] = /bluemarble replay (\S+)`/.exec(await run(0, 'audit', 'player', '1')) ?? [];
+  const [, audited = ''] = /bluemarble replay (\S+)`/.exec(await run(0, 'world', 'audit', 'player', '1')) ?? [];
   assert.match(await run(0, 'replay', audited), /2 gold leaves player 1/);
   await end(world, 'SIGTERM');
 

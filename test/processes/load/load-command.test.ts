@@ -1,4 +1,4 @@
-// `bluemarble load` in a studio's project, with real processes.
+// `bluemarble world load` in a studio's project, with real processes.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -27,7 +27,7 @@ async function load(t: TestContext, words: string, files: Readonly<Record<string
   // These variables name another world, which `load` must ignore.
   const other = `127.0.0.1:${port + 98}`;
   const env = { ...process.env, BLUEMARBLE_URL: `ws://${other}`, BLUEMARBLE_STAFF_URL: `http://${other}` };
-  const child = spawn(process.execPath, [...PROGRAM, 'load', '--port', String(port), ...words.split(' ')], {
+  const child = spawn(process.execPath, [...PROGRAM, 'world', 'load', '--port', String(port), ...words.split(' ')], {
     cwd,
     env,
   });

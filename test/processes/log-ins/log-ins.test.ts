@@ -121,7 +121,7 @@ test('a published file adds a service, and no secret is anywhere in the world', 
   await until(world, (view) => /log-ins by steam: its function threw Error at/.test(JSON.stringify(view)));
 
   // Players tell support the ID that they know.
-  const who = spawn(process.execPath, [...PROGRAM, 'who', '76561198000000001', '--data', world.folder], {
+  const who = spawn(process.execPath, [...PROGRAM, 'player', 'who', '76561198000000001', '--data', world.folder], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   assert.match(await text(who.stdout), /^player 2 [^]*log-ins +steam/);

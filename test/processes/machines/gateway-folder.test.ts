@@ -68,7 +68,7 @@ test("a gateway's folder serves players, can't operate the world, and is revoked
   const addressOf = (name: string) =>
     planned()?.nodes.flatMap((n) => (n.name === name ? `${n.host}:${n.httpPort}` : []))[0] ?? '';
   const certify = async (): Promise<void> => {
-    await operator.run('certs', '--topology', 'my.json', '--add', GATE);
+    await operator.run('world', 'certs', '--topology', 'my.json', '--add', GATE);
     cpSync(join(operator.project, 'keys/127.0.0.4'), gateway.data, { recursive: true });
   };
   const words = () => ['--join', `127.0.0.1:${planned()?.operatorPort}`, '--gateway', GATE];
@@ -84,11 +84,11 @@ test("a gateway's folder serves players, can't operate the world, and is revoked
   t.after(() => client.close());
   valueOf(await client.register({ name: 'ann', password: 'long enough' }));
   valueOf(await client.call('holdings.open', null));
-  const shop = await done('key shop --all');
+  const shop = await done('access service-key shop --all');
   assert.equal(await give(addressOf('gate'), shop), 'done');
   const { key: own, token } = signedIn(gateway.data);
   for (const node of ['gate', 'west']) assert.equal(await give(addressOf(node), own), 'wrong-key');
-  assert.match((await gateway.run('key', 'me', '--all')).err, /is a gateway's key/);
+  assert.match((await gateway.run('access', 'service-key', 'me', '--all')).err, /is a gateway's key/);
   assert.match((await gateway.run('node', 'set', 'west', '--url', 'ws://127.0.0.4')).err, /only lets a gateway/);
   assert.match(await askForKey(gateway.data), /only lets a gateway/);
   const saved = JSON.parse(await done('backup saved --json')) as { nodes: string[]; away: string[] };
@@ -117,9 +117,9 @@ test("a gateway's folder serves players, can't operate the world, and is revoked
   assert.equal(await resume(addressOf('gate'), signedIn(first.data).token), 'done');
 
   // A machine that stored data could make keys too. Issued keys outlast its drain.
-  const program = await done('keys add store --may holdings.give --gold-a-day 100');
+  const program = await done('access keys add store --may holdings.give --gold-a-day 100');
   const extra = another();
-  const made = await operator.run('certs', '--topology', 'my.json', '--add', 'extra@127.0.0.5');
+  const made = await operator.run('world', 'certs', '--topology', 'my.json', '--add', 'extra@127.0.0.5');
   assert.equal(made.code, 0, made.err);
   cpSync(join(operator.project, 'keys/127.0.0.5'), extra.data, { recursive: true });
   await done('node add extra --host 127.0.0.5 --kind global --no-wait');
@@ -132,12 +132,14 @@ test("a gateway's folder serves players, can't operate the world, and is revoked
   const [left] = await Promise.all([done('node drain extra --json'), once(extra.world.process, 'exit')]);
   assert.match(left, /from before 0.3.0/);
   for (const key of [before, signedIn(extra.data).key]) assert.equal(await give(addressOf('gate'), key), 'wrong-key');
-  for (const key of [program, shop, await done('key shop --all')])
+  for (const key of [program, shop, await done('access service-key shop --all')])
     assert.equal(await give(addressOf('gate'), key), 'done');
-  await done('call accounts.count');
-  assert.ok(!(await done('audit topology')).includes(planned()?.salts?.tokens ?? ''));
-  await waitUntil('the drain is in the audit log', async () => /"revoked gate"/.test(await done('audit topology')));
-  assert.match(await done('audit staff'), /topology.add-nodes by gate: .*127.0.0.4/);
+  await done('feature call accounts.count');
+  assert.ok(!(await done('world audit topology')).includes(planned()?.salts?.tokens ?? ''));
+  await waitUntil('the drain is in the audit log', async () =>
+    /"revoked gate"/.test(await done('world audit topology')),
+  );
+  assert.match(await done('world audit staff'), /topology.add-nodes by gate: .*127.0.0.4/);
 
   // The gateway joins a restored world from a new folder.
   await done('backup later');

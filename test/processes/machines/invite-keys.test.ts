@@ -143,7 +143,7 @@ test('a used folder refuses a new token, and a public address needs a firewall',
   const joining = ['--topology', 'small', '--join', '127.0.0.1', '--token', token];
   assert.match(await said('up', ...joining), /this new token wasn't used/);
   // No world runs in this folder, so the address is only read.
-  const inviting = ['invite', '10.0.0.2', '203.0.113.9', '--data', folderOf(t)];
+  const inviting = ['world', 'invite', '10.0.0.2', '203.0.113.9', '--data', folderOf(t)];
   assert.match((await runCommand(inviting)).err, /203.0.113.9 is a public address/);
   assert.match((await runCommand([...inviting, '--behind-firewall'])).err, /No world/i);
 });

@@ -65,7 +65,7 @@ test('quest goes from one machine to three, loses the first one, and gets a repl
 
   const urls = [1, 2, 3, 4].map((machine) => `ws://${hostOf(machine)}:7480`);
   const far = await world.play(OUTSIDE, 'far', ...urls);
-  const alive = await world.attempt(2, 'invite', hostOf(4), '--replace', hostOf(1));
+  const alive = await world.attempt(2, 'world', 'invite', hostOf(4), '--replace', hostOf(1));
   assert.match(alive.err, /node-1 is up/);
   world.machines.cut(1);
   const printed = await world.crash(1);
@@ -75,7 +75,7 @@ test('quest goes from one machine to three, loses the first one, and gets a repl
     ({ nodes, regions }) =>
       nodes[0]?.condition === 'away' && regions.every(({ isSought, primary }) => !isSought && primary !== 'node-1'),
   );
-  await world.run(3, 'who', '1');
+  await world.run(3, 'player', 'who', '1');
   const [fourth = []] = await world.invite(2, hostOf(4), '--replace', hostOf(1));
   world.up(4, ...fourth);
   await world.settledOn(2, 3, 4);
@@ -163,7 +163,7 @@ test("the unit's command runs three machines behind nginx, and survives a new ke
 
   await world.run(2, 'down', '--all');
   await Promise.all([1, 2, 3].map((machine) => world.crash(machine)));
-  await world.run(2, 'replace-key');
+  await world.run(2, 'access', 'replace-key');
   for (const machine of [1, 3]) cpSync(`${world.folderOf(2)}/world.key`, `${world.folderOf(machine)}/world.key`);
   assert.match((await world.attempt(2, 'up', ...third)).err, /this new token wasn't used/);
   for (const [at, line] of [first, second, third].entries()) world.up(at + 1, ...line);
@@ -180,8 +180,11 @@ test('nine nodes with shards and a zone spread through wrong tokens and crashes'
   world.up(1, ...first);
   await world.until(1, isSound);
   await world.run(1, 'node', 'add', 'vault', '--kind', 'region');
-  await world.run(1, 'zone', 'split', 'eu', '--map', 'vault', '--on', 'vault', '--no-simulation');
-  assert.match((await world.attempt(1, 'invite', '--host', hostOf(4), hostOf(2))).err, /doesn't have the address/);
+  await world.run(1, 'region', 'zone', 'split', 'eu', '--map', 'vault', '--on', 'vault', '--no-simulation');
+  assert.match(
+    (await world.attempt(1, 'world', 'invite', '--host', hostOf(4), hostOf(2))).err,
+    /doesn't have the address/,
+  );
   const [ended = []] = await world.invite(1, '--host', hostOf(1), hostOf(2));
   const [second = [], third = []] = await world.invite(1, '--host', hostOf(1), hostOf(2), hostOf(3));
   assert.match((await world.attempt(2, 'up', ...ended)).err, /wrong, used or expired/);
@@ -221,6 +224,7 @@ test('nine nodes with shards and a zone spread through wrong tokens and crashes'
   const { machines } = await world.settledOn(1, 2, 3, 4);
   const made = await world.machines.run(
     2,
+    'world',
     'certs',
     '--topology',
     `${world.folderOf(2)}/topology.json`,

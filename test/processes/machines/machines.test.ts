@@ -77,7 +77,7 @@ const processesOf = (
     .map(({ name, pid }) => [name, pid]);
 
 function trade(machines: Machines, { folder }: Up): () => Promise<void> {
-  const crowd = machines.run(1, 'players', '--data', folder, '--players', '6', '--for', '20s');
+  const crowd = machines.run(1, 'world', 'players', '--data', folder, '--players', '6', '--for', '20s');
   return async () => {
     const { code, out, err } = await crowd;
     assert.equal(code, 0, out + err);
@@ -97,17 +97,17 @@ test(
     const { machines, file, worlds } = await begin(t);
     const [first, second, third] = worlds as readonly [Up, Up, Up];
     const does = operator(machines);
-    await does('transfer economy global-3', /global-3 leads economy/);
-    await does('promote west east', /east is primary of west/);
-    await does('partition global-1 / rest --delay 5ms', /^5 ms: global-1 \/ .*until/);
-    await does('heal', /^healed: 5 ms/);
-    await does('kill spare', /spare \(process \d+\) is killed/);
+    await does('node transfer economy global-3', /global-3 leads economy/);
+    await does('node promote west east', /east is primary of west/);
+    await does('fault partition global-1 / rest --delay 5ms', /^5 ms: global-1 \/ .*until/);
+    await does('fault heal', /^healed: 5 ms/);
+    await does('fault kill spare', /spare \(process \d+\) is killed/);
     await until(first, (view) => conditionOf(view, 'spare') === 'down');
-    await does('restart spare', /spare is starting again/);
+    await does('node restart spare', /spare is starting again/);
     await until(second, isWhole);
-    await does('checkpoint', /west has saved its copies/);
-    await does('checkpoints west', /west at west\n.*entry \d+.*whole\n(.*\n)*west at spare/);
-    assert.equal((await asked(machines, 'transfer', 'nothing', 'global-1')).code, 2);
+    await does('region checkpoint', /west has saved its copies/);
+    await does('region checkpoints west', /west at west\n.*entry \d+.*whole\n(.*\n)*west at spare/);
+    assert.equal((await asked(machines, 'node', 'transfer', 'nothing', 'global-1')).code, 2);
 
     const before = await until(first, isWhole);
     const traded = await tradeOnRecord(machines, file);
@@ -117,7 +117,7 @@ test(
       await until(first, (view) => conditionOf(view, node) === 'away' && view.inHand === undefined);
       await order(first, { kind: 'replace', node, host: machines.hostOf(ELSEWHERE) });
     }
-    await machines.run(ELSEWHERE, 'certs', '--topology', file, '--out', `${machines.folder}/keys`);
+    await machines.run(ELSEWHERE, 'world', 'certs', '--topology', file, '--out', `${machines.folder}/keys`);
     const home = furnish(machines, ELSEWHERE);
     const fourth = machines.start(ELSEWHERE, home, '--topology', file, '--only', 'global-2,east');
     const after = await until(fourth, isWhole);
@@ -128,7 +128,7 @@ test(
     assert.equal(late.code, 0);
     assert.match(late.err, /All nodes of this machine have left the world/);
 
-    await does('audit player 1', /holdings\.open by player 1/);
+    await does('world audit player 1', /holdings\.open by player 1/);
     await does('down --all', /The world stops on all machines\./);
     const left = [first, third, fourth];
     for (const { process } of left) await waitUntil('its supervisor has ended', () => process.exitCode !== null);
@@ -155,7 +155,15 @@ test(
     const names = (view: WorldView): boolean =>
       view.troubles.some(({ about, node }) => about === 'replacement' && node === 'global-3');
     await until(first, names);
-    const made = await machines.run(ELSEWHERE, 'certs', '--topology', file, '--out', join(machines.folder, 'keys'));
+    const made = await machines.run(
+      ELSEWHERE,
+      'world',
+      'certs',
+      '--topology',
+      file,
+      '--out',
+      join(machines.folder, 'keys'),
+    );
     assert.equal(made.code, 0, made.err);
     machines.cut(2);
     const fourth = machines.start(
@@ -194,7 +202,7 @@ test(
     await until(first, (view) => conditionOf(view, 'global-2') === 'away');
     await order(first, { kind: 'replace', node: 'global-2' });
     await until(first, ({ inHand }) => inHand === undefined);
-    const missing = await asked(machines, 'audit', 'player', '1');
+    const missing = await asked(machines, 'world', 'audit', 'player', '1');
     assert.equal(missing.code, 1);
     assert.match(missing.err, /The data on 10\.77\.0\.2 is missing/);
     await traded();
@@ -205,13 +213,13 @@ test(
     assert.equal(topology.nodes.find(({ name }) => name === 'global-2')?.id, 7);
 
     const does = operator(machines);
-    await does('checkpoint west', /west has saved/);
-    const listed = await asked(machines, 'checkpoints', 'west', '--json');
+    await does('region checkpoint west', /west has saved/);
+    const listed = await asked(machines, 'region', 'checkpoints', 'west', '--json');
     const [{ checkpoints }] = JSON.parse(listed.out) as [{ checkpoints: readonly { sequence: number }[] }];
     const place = checkpoints.at(-1)?.sequence ?? 0;
     await trade(machines, first)();
-    assert.equal((await asked(machines, 'restore', 'west', '--to', String(place))).code, 1);
-    const restored = await asked(machines, 'restore', 'west', '--to', String(place), '--force');
+    assert.equal((await asked(machines, 'region', 'restore', 'west', '--to', String(place))).code, 1);
+    const restored = await asked(machines, 'region', 'restore', 'west', '--to', String(place), '--force');
     assert.equal(restored.code, 0, restored.err);
     assert.match(restored.out, new RegExp(`^Restored west to entry ${place} `));
     assert.match(restored.out, /Repeats of earlier staff calls to the region get `mayBeLost`/);

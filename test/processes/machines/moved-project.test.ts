@@ -46,7 +46,7 @@ test(
     writeFileSync(file, JSON.stringify({ ...before, nodes }));
     mkdirSync(keys);
     cpSync(join(data, 'world.key'), join(keys, 'world.key'));
-    const certified = await machines.run(1, 'certs', '--topology', file, '--out', keys);
+    const certified = await machines.run(1, 'world', 'certs', '--topology', file, '--out', keys);
     assert.equal(certified.code, 0, certified.err);
     const projectOf = (machine: number): string => join(folder, `machine-${machine}`, 'game');
     const worlds: Up[] = MACHINES.map((machine) => {

@@ -15,11 +15,11 @@ const skip = whyNoLoopbackMachines || untilNight;
 test('three machines survive the loss of one, report their risks, and replace only dead nodes', { skip }, async (t) => {
   const port = await freeBasePort();
   const operator = new Computer(t, {});
-  const printed = await operator.run('topology', '--hosts', HOSTS.join(), '--port', String(port));
+  const printed = await operator.run('world', 'topology', '--hosts', HOSTS.join(), '--port', String(port));
   const file = join(operator.project, 'my.json');
   assert.equal(JSON.parse(printed.out).operatorPort, port + 50);
   writeFileSync(file, printed.out);
-  await operator.run('certs', '--topology', file);
+  await operator.run('world', 'certs', '--topology', file);
   const [first, second, third] = [...printed.err.matchAll(/Start (\S+) with --only (\S+)/g)].map(
     ([, host = '', only = '']) => {
       const machine = new Computer(t, {});
@@ -38,23 +38,23 @@ test('three machines survive the loss of one, report their risks, and replace on
     machines.map(({ lossStops }) => lossStops),
     HOSTS.map(() => ({ groups: [], regions: [], store: false })),
   );
-  await does('players --players 4 --for 2s');
+  await does('world players --players 4 --for 2s');
 
-  await does(`kill ${machines[2]?.nodes.join(' ')}`);
+  await does(`fault kill ${machines[2]?.nodes.join(' ')}`);
   await third.stop();
-  await does('players --players 4 --for 2s');
+  await does('world players --players 4 --for 2s');
   assert.match(await does('status'), /RISK +Losing 127.0.0.1 would stop auth/);
   third.up();
   await until(first.world, (view) => allUp(view) && view.troubles.length === 0);
 
-  assert.match(await does('members auth global-1,global-2,global-4'), /Losing 127.0.0.1 would stop auth\./);
-  assert.doesNotMatch(await does('members all --spread'), /Losing/);
+  assert.match(await does('world members auth global-1,global-2,global-4'), /Losing 127.0.0.1 would stop auth\./);
+  assert.doesNotMatch(await does('world members all --spread'), /Losing/);
 
-  await does('kill eu');
+  await does('fault kill eu');
   await does('status');
-  await does('restart eu', second);
-  const refused = await first.run('replace', 'eu');
+  await does('node restart eu', second);
+  const refused = await first.run('node', 'replace', 'eu');
   assert.match(refused.err, /^eu is (up|starting)/);
-  await does('kill eu', second);
-  await does('replace eu');
+  await does('fault kill eu', second);
+  await does('node replace eu');
 });

@@ -91,15 +91,15 @@ test("a command ends with 2 where it names what is not there, with 1 where it ca
   await server.close();
 });
 
-test('the status of a world that version 8791e2f still runs is shown', async (t) => {
+test('the status of a world that an old release still runs gives the way forward', async (t) => {
   const around = { upMs: 9, nodes: factsOf(), leaderChanges: 0, linkFaults: [], crowd: undefined };
   const { troubles: _, ...view } = viewOf(topology, sampleOf({}), undefined, around);
   const folder = freshFolder(t);
   const server = await serveControl({ folder, inUse: '' }, () => Promise.resolve({ kind: 'status', view }));
   const shown: string[] = [];
-  const terminal: Terminal = { ...openTerminal(), print: (text) => shown.push(text) };
-  assert.equal(await askAndShow({ kind: 'status' }, { folder, isJson: false }, terminal), 0);
-  assert.match(shown.join(''), /world-test/);
+  const terminal: Terminal = { ...openTerminal(), note: (text) => shown.push(text) };
+  assert.equal(await askAndShow({ kind: 'status' }, { folder, isJson: false }, terminal), 2);
+  assert.match(shown.join(''), /old release\. Stop it with `bluemarble down`/);
   await server.close();
 });
 

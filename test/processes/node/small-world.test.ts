@@ -91,14 +91,14 @@ test(
     for (const call of ['local.say', 'shared.say']) {
       const poisoned = ann(call, POISON);
       await until(world, (view) => troublesOf(view).some((text) => text.includes(`skip ${call}`)));
-      await run(world, 'skip', call);
+      await run(world, 'feature', 'skip', call);
       assert.equal(await poisoned, 'faulty-call');
       await untilWhole(world);
     }
     writeFileSync(file, hangingWorld(CORRECTED));
     await run(world, 'publish', file, '--no-simulation');
-    await run(world, 'kill', 'node-2');
-    await run(world, 'replace', 'node-2');
+    await run(world, 'fault', 'kill', 'node-2');
+    await run(world, 'node', 'replace', 'node-2');
     await untilWhole(world);
     assert.equal(await ann('shared.say', POISON), 1);
     const backup = folderOf(t);
@@ -187,7 +187,7 @@ test('a small world that lost two nodes goes on with the data of the third', { s
   const world = up(t, first.folder, '--accept-loss', lost.join());
   const { regions } = await until(world, ({ groups }) => groups.every(({ leader }) => leader === 'node-1'));
   for (const { region } of regions) await order(world, { kind: 'promote', region, node: 'node-1', acceptLoss: true });
-  for (const name of lost) await run(world, 'replace', name);
+  for (const name of lost) await run(world, 'node', 'replace', name);
   const bob = await speaker(t, await untilWhole(world));
   assert.deepEqual([await bob('shared.say'), await bob('local.say')], [1, 1]);
   await end(world, 'SIGTERM');
@@ -206,12 +206,12 @@ test(
     for (const region of ['west', 'east']) {
       const say = await speaker(t, urls, { region });
       assert.equal(await say('local.say'), 1);
-      await run(first.world, 'checkpoint', region);
+      await run(first.world, 'region', 'checkpoint', region);
       const { regions } = await until(first.world, allUp);
       const place = String(regions.find((each) => each.region === region)?.heard);
       assert.deepEqual([await say('local.say'), await say('shared.say')], [2, 1]);
-      assert.match((await first.run('restore', region, '--to', place)).err, /the whole world may stop/);
-      await run(first.world, 'restore', region, '--to', place, '--force');
+      assert.match((await first.run('region', 'restore', region, '--to', place)).err, /the whole world may stop/);
+      await run(first.world, 'region', 'restore', region, '--to', place, '--force');
       await untilWhole(first.world);
       assert.deepEqual([await say('local.count'), await say('shared.count')], [1, 1]);
     }

@@ -45,7 +45,9 @@ test(
       assert.equal(code, 0, `${line}: ${out} ${err}`);
     };
     const light = (lat: number, lon: number, count: number): Promise<void> =>
-      run(`call camp.light ${JSON.stringify({ place: { lat: lat * 1e7, lon: lon * 1e7 }, count })} --region eu`);
+      run(
+        `feature call camp.light ${JSON.stringify({ place: { lat: lat * 1e7, lon: lon * 1e7 }, count })} --region eu`,
+      );
     const planned = async (source: string) => {
       writeFileSync(file, source);
       const [read, world] = [await readWorldFile(file), findWorld(folder)];
@@ -58,9 +60,9 @@ test(
     await light(49, 2, 1);
     await light(42, 13, 2);
     await run('node add eu-2 --kind region');
-    await run('zone split eu --at 49,2 --km 1 --no-simulation');
+    await run('region zone split eu --at 49,2 --km 1 --no-simulation');
     await run('shard add economy-2 --no-simulation');
-    await run('site add europe global-1,global-2,global-3,eu,eu-2,asia,na-east,na-west');
+    await run('world site add europe global-1,global-2,global-3,eu,eu-2,asia,na-east,na-west');
 
     const { change, copy } = await planned(CAMP.replace('[...fires].length', '[...fires].length + 1'));
     assert.deepEqual(

@@ -29,7 +29,7 @@ async function publish(machine: Computer, version: string): Promise<string> {
 }
 
 async function write(machine: Computer): Promise<unknown> {
-  const { code, out, err } = await machine.run('call', 'notes.write');
+  const { code, out, err } = await machine.run('feature', 'call', 'notes.write');
   assert.equal(code, 0, err);
   return JSON.parse(out);
 }

@@ -68,6 +68,7 @@ async function play(t: TestContext): Promise<Played> {
       const folder = join(machines.folder, `machine-${machine}`);
       const { code, out, err } = await machines.run(
         machine,
+        'feature',
         'call',
         'notes.write',
         '{"text":"note"}',

@@ -37,7 +37,7 @@ async function twoMachines(t: Ending): Promise<readonly [Computer, Computer]> {
   const files = { 'world.ts': source(), 'my.json': JSON.stringify({ ...small, nodes, operatorPort: basePort + 49 }) };
   const machines = [new Computer(t, files), new Computer(t, files)] as const;
   const [{ project }] = machines;
-  await machines[0].run('certs', '--topology', 'my.json');
+  await machines[0].run('world', 'certs', '--topology', 'my.json');
   const worlds = machines.map((machine, place) => {
     const host = `127.0.0.${2 - place}`;
     const only = nodes.flatMap((node) => (node.host === host ? node.name : []));

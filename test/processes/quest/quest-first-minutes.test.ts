@@ -40,7 +40,7 @@ test('a newcomer plays quest', { skip: untilNight || withoutBrowser }, async (t)
   const words = ['--world', join(GAME, 'world.ts'), '--page', join(GAME, 'page'), '--kill-button', '--json'];
   const { world } = await upSmall(t, ...words);
   await until(world, allUp);
-  const printed = (await runCommand(['dashboard', '--game', '--data', world.folder])).out.trim();
+  const printed = (await runCommand(['world', 'dashboard', '--game', '--data', world.folder])).out.trim();
   const [address = '', key = ''] = printed.split('#');
   const { page } = await openGame(t, address);
   let hasStruck = false;

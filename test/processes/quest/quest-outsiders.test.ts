@@ -101,7 +101,7 @@ async function race(t: TestContext, town: Town, name: string, trick: (typeof TRI
 
 async function playInCSharp(t: TestContext, url: string): Promise<void> {
   const types = join(studioFolder(t), 'World.cs');
-  const { code, err } = await runCommand(['types', '--csharp', WORLD, '--out', types]);
+  const { code, err } = await runCommand(['feature', 'types', '--csharp', WORLD, '--out', types]);
   assert.equal(code, 0, err);
   const bot = await compileCSharp(t, 'bot.exe', [...librarySources(), types, join(CSHARP, 'tests/types/QuestBot.cs')]);
   assert.deepEqual((await runMono(bot, url)).trim().split('\n'), [

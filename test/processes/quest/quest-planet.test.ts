@@ -25,7 +25,7 @@ test('a hero plays quest on two continents', { skip: untilNight || withoutBrowse
   const run = async (...words: string[]) => (await runCommand([...words, '--data', world.folder])).out.trim();
   await until(world, (view) => allUp(view) && view.realms?.every(({ players }) => players === 6) === true);
   await run('realm', 'set', 'eu', '--players-max', '6');
-  const { page } = await openGame(t, await run('dashboard', '--game'));
+  const { page } = await openGame(t, await run('world', 'dashboard', '--game'));
 
   await sees(page, 'first-realm', /eu: full.*asia: 6 online/);
   await page.locator('#first-realm').selectOption('eu');

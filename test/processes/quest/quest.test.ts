@@ -86,7 +86,7 @@ test('bots beat the boss in a zone that is merged during the fight', { skip: unt
     assert.equal(code, 0, err);
   };
   await operate('node', 'add', 'vault', '--kind', 'region');
-  await operate('zone', 'split', 'east', '--map', 'vault', '--on', 'vault');
+  await operate('region', 'zone', 'split', 'east', '--map', 'vault', '--on', 'vault');
   // The region and its zone get instances by turns, and the region gets the first.
   for (const { me } of await raid(t, basePort, 'ie')) me.session.close();
   const bots = await raid(t, basePort);
@@ -97,7 +97,7 @@ test('bots beat the boss in a zone that is merged during the fight', { skip: unt
   });
   const runs = Promise.all(bots.map((bot) => clearVault(bot, bots)));
   await waitUntil('the boss is wounded', () => Number(bossOf(bots[0])?.['hp']) < 700);
-  await operate('zone', 'merge', zone);
+  await operate('region', 'zone', 'merge', zone);
   await runs;
   await assertRewarded(bots);
 });

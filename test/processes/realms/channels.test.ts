@@ -47,15 +47,15 @@ test('channels return with a checkpoint, a split divides them, and a party meets
   const [ann, bob, cid] = [await enter(), await enter(), await enter()];
   await untilSeated([ann, bob, cid], '001', '221');
 
-  await run(world, 'checkpoint', 'eu');
-  const listed = JSON.parse(await run(world, 'checkpoints', 'eu', '--json')) as {
+  await run(world, 'region', 'checkpoint', 'eu');
+  const listed = JSON.parse(await run(world, 'region', 'checkpoints', 'eu', '--json')) as {
     checkpoints: { sequence: number }[];
   }[];
   const saved = Math.max(...listed.flatMap(({ checkpoints }) => checkpoints.map(({ sequence }) => sequence)));
   await cid.field.mark().orThrow();
   await ann.field.go({ to: 'meadow' }).orThrow();
   await untilSeated([ann, bob, cid], '012', '022');
-  await run(world, 'restore', 'eu', '--to', String(saved), '--force');
+  await run(world, 'region', 'restore', 'eu', '--to', String(saved), '--force');
   await until(world, allUp);
   await untilSeated([ann, bob, cid], '001', '221');
   const all = [ann, bob, cid, await enter()];
@@ -64,7 +64,7 @@ test('channels return with a checkpoint, a split divides them, and a party meets
   await ann.parties.invite({ player: cid.session.player }).orThrow();
   await cid.parties.accept({ from: ann.session.player }).orThrow();
   await run(world, 'node', 'add', 'spare', '--kind', 'region');
-  await run(world, 'zone', 'split', 'eu', '--no-simulation');
+  await run(world, 'region', 'zone', 'split', 'eu', '--no-simulation');
   assert.notEqual(await ann.field.mark().orThrow(), await cid.field.mark().orThrow());
   await untilSeated(all, '0011', '3333');
   for (const { field } of [cid, ann]) await field.go({ to: 'meadow' }).orThrow();

@@ -109,6 +109,7 @@ async function enter(
 
 async function plantHerb(world: Up): Promise<void> {
   const grow = [
+    'feature',
     'call',
     'wilds.grow',
     JSON.stringify({ finds: [HERB], beasts: [] }),

@@ -55,16 +55,16 @@ test('the advice of commands works', async (t) => {
       ['field.pick', 'shop.loot', 'close'],
       ['field.win', 'field.won', undefined],
     ] as const) {
-      await follow(await run(`undo ${cause} --from 1h`), only);
+      await follow(await run(`world undo ${cause} --from 1h`), only);
       await waitUntil(`${call} is closed`, async () => JSON.stringify(await ann.ask(call)).includes('call-closed'));
     }
   });
 
   await t.test("a checkpoint has the region's zone, and a second area needs a merge first", async () => {
-    const split = 'zone split west --no-simulation --on node-2 --km 1 --at';
+    const split = 'region zone split west --no-simulation --on node-2 --km 1 --at';
     await run(`${split} 48.857,2.352`);
     assert.match(
-      await run('checkpoint west'),
+      await run('region checkpoint west'),
       /node-2 has saved its copies of west, west-102[^]* of 6 copies have saved/,
     );
     await follow(await run(`${split} 52.52,13.405`, 1));
@@ -72,12 +72,12 @@ test('the advice of commands works', async (t) => {
 
   await t.test('after the loss of most nodes, promote waits until they count as failed', async () => {
     await order(world, { kind: 'kill', nodes: ['node-1', 'node-2'] });
-    await run('promote economy node-3 --accept-loss');
-    await run('promote west-102 node-3 --accept-loss');
-    await follow(await run('promote west node-3 --accept-loss'), 'replace');
+    await run('node promote economy node-3 --accept-loss');
+    await run('node promote west-102 node-3 --accept-loss');
+    await follow(await run('node promote west node-3 --accept-loss'), 'replace');
     await until(world, allUp);
   });
 
   await end(world, 'SIGTERM');
-  assert.match(await run('checkpoint --json', 1), /^\[\{"node":"supervisor","done":false,"text":"No world runs/);
+  assert.match(await run('region checkpoint --json', 1), /^\[\{"node":"supervisor","done":false,"text":"No world runs/);
 });

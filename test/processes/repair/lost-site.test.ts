@@ -17,13 +17,13 @@ test('a new site starts again on other nodes, and its lost founders are drained'
   const { regions } = await until(world, allUp);
   for (const name of FOUNDERS) await run('node', 'add', name, '--kind', 'global');
   await until(world, allUp);
-  await run('site', 'add', 'europe', FOUNDERS.join());
+  await run('world', 'site', 'add', 'europe', FOUNDERS.join());
   await until(world, ({ groups }) => groups.some(({ group, leader }) => group === 'site-europe' && leader));
-  for (const name of FOUNDERS) await run('kill', name);
-  await run('site', 'add', 'europe', regions[0]?.copies.map(({ name }) => name).join() ?? '', '--no-wait');
+  for (const name of FOUNDERS) await run('fault', 'kill', name);
+  await run('world', 'site', 'add', 'europe', regions[0]?.copies.map(({ name }) => name).join() ?? '', '--no-wait');
   await until(world, (view) => troublesOf(view).join().includes('site add europe NODES --accept-loss'));
 
-  await run('site', 'add', 'europe', 'global-1,global-2,global-3', '--accept-loss');
+  await run('world', 'site', 'add', 'europe', 'global-1,global-2,global-3', '--accept-loss');
   await run('node', 'drain', ...FOUNDERS);
   await until(world, (view) => troublesOf(view).length === 0 && view.unfinished?.length === 0);
 });

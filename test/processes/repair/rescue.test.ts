@@ -53,18 +53,18 @@ test('the last of three machines goes on at a word, and gets new companions', { 
     );
   });
 
-  const reported = await asked('promote', 'economy', 'global-1');
+  const reported = await asked('node', 'promote', 'economy', 'global-1');
   assert.equal(reported.code, 1);
   for (const group of GROUPS)
     assert.match(reported.err, new RegExp(`^${group}: 1 of 3 members answers; global-1 has all up to`, 'm'));
   assert.match(reported.err, /Nothing is changed\. Bring global-2 or global-3 back/);
   const beganMs = performance.now();
-  const done = await asked('promote', 'economy', 'global-1', '--accept-loss');
+  const done = await asked('node', 'promote', 'economy', 'global-1', '--accept-loss');
   t.diagnostic(`groups answer ${Math.round(performance.now() - beganMs)} ms after the command was typed`);
   assert.equal(done.code, 0, done.err);
   for (const group of GROUPS) assert.match(done.out, new RegExp(`^global-1 leads ${group}`, 'm'));
   assert.match(
-    (await asked('promote', 'economy', 'global-1', '--accept-loss')).err,
+    (await asked('node', 'promote', 'economy', 'global-1', '--accept-loss')).err,
     /economy has a leader, global-1, so you don't need to lose anything/,
   );
   for (const region of ['west', 'east']) {
@@ -87,7 +87,7 @@ test('the last of three machines goes on at a word, and gets new companions', { 
     await order(first, { kind: 'replace', node, host: machines.hostOf(ELSEWHERE) });
     await until(first, ({ inHand }) => inHand === undefined);
   }
-  await machines.run(ELSEWHERE, 'certs', '--topology', file, '--out', `${machines.folder}/keys`);
+  await machines.run(ELSEWHERE, 'world', 'certs', '--topology', file, '--out', `${machines.folder}/keys`);
   const fourth = machines.start(ELSEWHERE, furnish(machines, ELSEWHERE), '--topology', file, '--only', 'global-2,east');
   await until(fourth, isWhole);
   const { longestMs, done: answered } = await traded();
@@ -95,7 +95,7 @@ test('the last of three machines goes on at a word, and gets new companions', { 
   // The group has its full size: it can do without the survivor.
   first.process.kill('SIGKILL');
   await until(fourth, ({ groups }) => groups.every(({ leader }) => leader !== undefined && leader !== 'global-1'));
-  await waitUntil('players are answered', async () => (await asked('audit', 'player', '1')).out !== '');
+  await waitUntil('players are answered', async () => (await asked('world', 'audit', 'player', '1')).out !== '');
 });
 
 test(

@@ -68,21 +68,21 @@ async function lose(machine: Computer): Promise<void> {
 
 async function lookAfterPlayers(operator: Operator, bob: Client): Promise<void> {
   const { runbook } = operator;
-  assert.match(await operator.run(['who', 'bob']), new RegExp(`^player ${bob.player} `));
+  assert.match(await operator.run(['player', 'who', 'bob']), new RegExp(`^player ${bob.player} `));
   assert.match(
     await operator.run(runbook.words('world audit player NUMBER', { NUMBER: `${bob.player}` })),
     /tips\.give/,
   );
-  await operator.run(['ban', 'cid', '--for', '1d', '--reason', 'insults']);
-  await operator.run(['close', 'tips.give', '--why', 'pays too much']);
+  await operator.run(['player', 'ban', 'cid', '--for', '1d', '--reason', 'insults']);
+  await operator.run(['feature', 'close', 'tips.give', '--why', 'pays too much']);
   assert.match(await operator.run(runbook.words('player sanctions')), /closed +tips\.give/);
-  await operator.run(['hold', 'bob', '--for', '1d', '--reason', 'goods in doubt']);
+  await operator.run(['player', 'hold', 'bob', '--for', '1d', '--reason', 'goods in doubt']);
   await operator.run([...runbook.words('player release'), 'bob', '--why', 'checked']);
-  await operator.run(['open', 'tips.give', '--why', 'fixed']);
-  await operator.run(['staff', 'add', 'mara', '--role', 'support']);
-  assert.match(await operator.run(['staff']), /^mara +support/);
-  assert.match(await operator.run(['key', 'shop', 'holdings.give']), /^\S{20,}\n$/);
-  assert.match(await operator.run(['erasures']), /No player is erased/);
+  await operator.run(['feature', 'open', 'tips.give', '--why', 'fixed']);
+  await operator.run(['access', 'staff', 'add', 'mara', '--role', 'support']);
+  assert.match(await operator.run(['access', 'staff']), /^mara +support/);
+  assert.match(await operator.run(['access', 'service-key', 'shop', 'holdings.give']), /^\S{20,}\n$/);
+  assert.match(await operator.run(['player', 'erasures']), /No player is erased/);
   await operator.run(runbook.words('player reset-password ann'));
   await operator.run(runbook.words('access confirm'));
   // No saga is stuck here, because that takes 15 minutes.
@@ -139,9 +139,9 @@ async function loseMost(operator: Operator, { machines, start }: LoopbackWorld, 
   const promote = runbook.words('node promote eu eu --accept-loss', { eu: 'west' });
   for (const region of ['west', 'east']) await operator.repeat(promote.with(2, region), /^0 |already/);
   await operator.repeat(runbook.words('node replace global-2'));
-  await operator.repeat(['replace', 'east']);
+  await operator.repeat(['node', 'replace', 'east']);
   await startAsNew(operator, fourth);
-  for (const node of ['global-3', 'spare']) await operator.repeat(['replace', node]);
+  for (const node of ['global-3', 'spare']) await operator.repeat(['node', 'replace', node]);
   operator.furnish(third, '127.0.0.3');
   start(third);
   await until(first.world, isWhole);

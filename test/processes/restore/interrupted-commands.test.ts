@@ -78,7 +78,7 @@ test(
     const asides = (): number =>
       readdirSync(join(world.folder, 'west', 'regions')).filter((name) => name.includes('aside')).length;
     const restore = (place: number): ChildProcess => {
-      const words = ['restore', 'west', '--to', String(place), '--force', '--data', world.folder];
+      const words = ['region', 'restore', 'west', '--to', String(place), '--force', '--data', world.folder];
       return spawn(process.execPath, [...PROGRAM, ...words], { stdio: 'ignore', detached: true });
     };
     for (const [before, signal] of (['SIGINT', 'SIGKILL'] as const).entries()) {

@@ -33,12 +33,12 @@ function bluemarble(...words: string[]): { code: number | null; out: string; err
 }
 
 function listed(folder: string): readonly Listed[] {
-  return JSON.parse(bluemarble('checkpoints', 'west', '--json', '--data', folder).out) as Listed[];
+  return JSON.parse(bluemarble('region', 'checkpoints', 'west', '--json', '--data', folder).out) as Listed[];
 }
 
 /** Leaves all as a restore that is cut off before the last copy takes its place; where that copy lies. */
 function cutOff(folder: string): string {
-  assert.equal(bluemarble('restore', 'west', '--to', String(endOf(folder)), '--data', folder).code, 0);
+  assert.equal(bluemarble('region', 'restore', 'west', '--to', String(endOf(folder)), '--data', folder).code, 0);
   const last = join(folder, 'spare', 'regions');
   renameSync(join(last, 'west'), join(last, 'west.restored'));
   renameSync(join(last, 'west.aside-2'), join(last, 'west'));
@@ -60,7 +60,7 @@ async function notify(words: readonly string[], wanted: RegExp): Promise<void> {
 
 /** The entry at which the log of `west` ends, as a vain restore tells. */
 function endOf(folder: string): number {
-  const { err } = bluemarble('restore', 'west', '--to', '99999999', '--data', folder);
+  const { err } = bluemarble('region', 'restore', 'west', '--to', '99999999', '--data', folder);
   return Number(/ends at entry (\d+)/.exec(err)?.[1]);
 }
 
@@ -77,7 +77,7 @@ async function history(client: Client): Promise<readonly string[]> {
 /** Has the copies save until all three have done so at the same new place; that place. */
 function checkpointed(folder: string, than: number): Promise<number> {
   return waitUntil('the copies have saved a common place', () => {
-    bluemarble('checkpoint', 'west', '--data', folder);
+    bluemarble('region', 'checkpoint', 'west', '--data', folder);
     const newest = listed(folder).map(({ checkpoints }) => checkpoints.at(-1)?.sequence ?? 0);
     return newest.every((sequence) => sequence > than && sequence === newest[0]) && newest[0];
   });
@@ -96,19 +96,19 @@ test(
     await say(ada, 'late');
     await checkpointed(folder, early);
     assert.deepEqual(await history(ada), ['early', 'late']);
-    const refused = bluemarble('restore', 'west', '--to', String(early), '--data', folder);
+    const refused = bluemarble('region', 'restore', 'west', '--to', String(early), '--data', folder);
     assert.equal(refused.code, 1);
     assert.match(refused.err, /is running\. Stop it first with .*With --force, west, east, spare restart/);
     ada.close();
 
     const pids = pidsOf(await until(world, allUp));
     for (const place of ['0', '99999999', '2126-01-01']) {
-      const vain = bluemarble('restore', 'west', '--to', place, '--force', '--data', folder);
+      const vain = bluemarble('region', 'restore', 'west', '--to', place, '--force', '--data', folder);
       assert.equal(vain.code, 1, place);
       assert.match(vain.err, /Nothing of west is that old|The log of west ends at entry/);
     }
     assert.deepEqual(pidsOf(await until(world, allUp)), pids, 'nobody was ended in vain');
-    const forced = bluemarble('restore', 'west', '--to', String(early), '--force', '--data', folder);
+    const forced = bluemarble('region', 'restore', 'west', '--to', String(early), '--force', '--data', folder);
     assert.equal(forced.code, 0, forced.err);
     await until(world, allUp);
     const bob = await player(t, { name: 'bob', ports: [basePort + 4] });
@@ -120,7 +120,7 @@ test(
       assert.ok(readdirSync(join(folder, node, 'regions')).includes('west.aside-1'), node);
     }
     assert.equal(await end(world, 'SIGTERM'), 0);
-    const nowhere = bluemarble('restore', 'nowhere', '--to', '1', '--data', folder);
+    const nowhere = bluemarble('region', 'restore', 'nowhere', '--to', '1', '--data', folder);
     assert.equal(nowhere.code, 2);
     assert.match(nowhere.err, /There is no region "nowhere"/);
 
@@ -133,7 +133,7 @@ test(
     const bytes = readFileSync(join(copy, file));
     bytes[bytes.length - 6] = (bytes[bytes.length - 6] ?? 0) ^ 1;
     writeFileSync(join(copy, file), bytes);
-    const damaged = bluemarble('checkpoints', 'west', '--data', folder);
+    const damaged = bluemarble('region', 'checkpoints', 'west', '--data', folder);
     assert.equal(damaged.code, 1);
     assert.match(damaged.out, /damaged: its checksum is wrong/);
     const second = up(t, folder);
@@ -171,13 +171,13 @@ test(
       before.some(({ path }) => err.includes(path)),
       err,
     );
-    const vain = bluemarble('restore', 'west', '--to', '5', '--data', folder);
+    const vain = bluemarble('region', 'restore', 'west', '--to', '5', '--data', folder);
     assert.equal(vain.code, 1);
     assert.ok(
       before.some(({ path }) => vain.err.startsWith(path)),
       vain.err,
     );
-    const list = bluemarble('checkpoints', 'west', '--data', folder);
+    const list = bluemarble('region', 'checkpoints', 'west', '--data', folder);
     assert.equal(list.code, 1);
     assert.match(list.out, /^ {2}foreign: it has format \d+, this program knows \d+ \(\S+, [\d,]+ B\)$/m);
     assert.equal(list.out.split('spare')[1]?.split(basename(newest)).length, 2, 'a file is named once');
@@ -216,7 +216,7 @@ test(
     moved('west', 'west.away');
     const without = up(t, folder);
     await until(without, allUp);
-    await notify(['promote', 'west', 'east', '--data', folder], /--accept-loss.*all data of west is lost/);
+    await notify(['node', 'promote', 'west', 'east', '--data', folder], /--accept-loss.*all data of west is lost/);
     assert.equal(await end(without, 'SIGTERM'), 0);
 
     moved('west', 'west.empty');
@@ -231,7 +231,7 @@ test(
     moved('west', 'west.away');
     const lost = up(t, folder);
     await until(lost, allUp);
-    await notify(['promote', 'west', 'east', '--accept-loss', '--data', folder], /east is primary of west/);
+    await notify(['node', 'promote', 'west', 'east', '--accept-loss', '--data', folder], /east is primary of west/);
     await until(lost, isLevel);
     const cleo = await player(t, { name: 'cleo', ports: [basePort + 4] });
     assert.deepEqual(await history(cleo), []);
@@ -242,10 +242,10 @@ test(
 
 test('a folder without a world and a time that is none are refused', (t) => {
   const folder = folderOf(t);
-  const none = bluemarble('restore', 'west', '--to', '1', '--data', folder);
+  const none = bluemarble('region', 'restore', 'west', '--to', '1', '--data', folder);
   assert.equal(none.code, 2);
   assert.match(none.err, /There is no world in/);
-  const wrong = bluemarble('restore', 'west', '--to', 'yesterday', '--data', folder);
+  const wrong = bluemarble('region', 'restore', 'west', '--to', 'yesterday', '--data', folder);
   assert.equal(wrong.code, 2);
   assert.match(wrong.err, /a log position such as 1234, or a time such as/);
 });

@@ -20,10 +20,11 @@ test(
       assert.equal(code, 0, err);
       return out;
     };
-    await printed('checkpoint', 'west');
-    const [{ checkpoints }] = JSON.parse(await printed('checkpoints', 'west', '--json'));
+    await printed('region', 'checkpoint', 'west');
+    const [{ checkpoints }] = JSON.parse(await printed('region', 'checkpoints', 'west', '--json'));
     const stall = JSON.stringify({ kind: 'rope', place: { lat: 0, lon: 0 }, left: 1 });
     const open = (id: string, region = 'west') => [
+      'feature',
       'call',
       'town.open',
       stall,
@@ -37,7 +38,9 @@ test(
     await printed(...open('lost'));
     const elsewhere = await printed(...open('elsewhere', 'east'));
     await end(world, 'SIGINT');
-    const restored = JSON.parse(await printed('restore', 'west', '--to', String(checkpoints[0].sequence), '--json'));
+    const restored = JSON.parse(
+      await printed('region', 'restore', 'west', '--to', String(checkpoints[0].sequence), '--json'),
+    );
     assert.equal(restored.requests, 0);
 
     await until(up(t, world.folder), allUp);

@@ -58,11 +58,11 @@ async function keepsKeys(world: Up): Promise<void> {
   const paused = ({ troubles }: WorldView) => troubles.filter(({ about }) => about === 'keys');
   const view = await until(world, (each) => paused(each).length === 2);
   assert.match(JSON.stringify(paused(view)), /paused 1 key.*keys keep NAME.*staff keep NAME/);
-  assert.match(await succeeds(world, 'staff'), /mara .* paused/);
-  await succeeds(world, 'staff', 'remove', 'mara');
-  assert.match((await bluemarble(world, 'staff', 'keep', 'mara')).said, /has no key that can go on/);
-  for (let round = 0; round < 2; round++) await succeeds(world, 'keys', 'keep', 'shop');
-  assert.match(await succeeds(world, 'keys'), /shop .* until/);
+  assert.match(await succeeds(world, 'access', 'staff'), /mara .* paused/);
+  await succeeds(world, 'access', 'staff', 'remove', 'mara');
+  assert.match((await bluemarble(world, 'access', 'staff', 'keep', 'mara')).said, /has no key that can go on/);
+  for (let round = 0; round < 2; round++) await succeeds(world, 'access', 'keys', 'keep', 'shop');
+  assert.match(await succeeds(world, 'access', 'keys'), /shop .* until/);
   await until(world, (each) => paused(each).length === 0);
 }
 
@@ -72,12 +72,12 @@ test('after two restores of one backup, nothing from before names a newcomer', {
   await until(first, allUp);
   const known = [await registered(port, 'ada')];
   const backup = `${first.folder}-backup`;
-  await succeeds(first, 'keys', 'add', 'shop', '--may', 'holdings.give');
-  await succeeds(first, 'staff', 'add', 'mara', '--role', 'lead');
+  await succeeds(first, 'access', 'keys', 'add', 'shop', '--may', 'holdings.give');
+  await succeeds(first, 'access', 'staff', 'add', 'mara', '--role', 'lead');
   await succeeds(first, 'backup', backup);
-  await succeeds(first, 'staff', 'remove', 'mara');
+  await succeeds(first, 'access', 'staff', 'remove', 'mara');
   known.push(await registered(port, 'ben'));
-  await succeeds(first, 'archive');
+  await succeeds(first, 'world', 'archive');
   let world = first;
   for (const name of ['cat', 'dan']) {
     await end(world, 'SIGINT');
@@ -93,30 +93,30 @@ test('after two restores of one backup, nothing from before names a newcomer', {
   }
   const isStale = ({ text: said }: { readonly text: string }): boolean => said.includes('that this world has lost');
   await until(world, ({ troubles }) => troubles.some(isStale));
-  await succeeds(world, 'archive', '--rebuild');
+  await succeeds(world, 'world', 'archive', '--rebuild');
   await until(world, ({ troubles }) => !troubles.some(isStale));
   assert.match(
-    await succeeds(world, 'gift', '--to', 'all', '--gold', '1', '--why', 'sorry', '--text', 'Sorry'),
+    await succeeds(world, 'player', 'gift', '--to', 'all', '--gold', '1', '--why', 'sorry', '--text', 'Sorry'),
     /\b2 players/,
   );
 
   await keepsKeys(world);
 
   const eve = await registered(port, 'eve');
-  await succeeds(world, 'end-sessions', '--why', 'a leak');
+  await succeeds(world, 'access', 'end-sessions', '--why', 'a leak');
   await waitUntil('the token has ended', async () => !(await resumes(port, eve)));
   const fay = await registered(port, 'fay');
   assert.ok(await resumes(port, fay));
-  assert.match((await bluemarble(world, 'replace-key')).said, /is running/);
+  assert.match((await bluemarble(world, 'access', 'replace-key')).said, /is running/);
   await end(world, 'SIGINT');
-  await succeeds(world, 'replace-key');
+  await succeeds(world, 'access', 'replace-key');
   await until(up(t, world.folder), allUp);
   assert.equal(await resumes(port, fay), false);
 });
 
 /** On a busy machine, the survivor may miss the supervisor's look. Then no group shows a leader, and the command refuses. */
 async function acceptsLoss(world: Up): Promise<void> {
-  const promote = () => bluemarble(world, 'promote', 'auth', 'global-1', '--accept-loss');
+  const promote = () => bluemarble(world, 'node', 'promote', 'auth', 'global-1', '--accept-loss');
   const { nodes } = await until(world, () => true);
   const pid = nodes.find(({ name }) => name === 'global-1')?.pid ?? assert.fail('global-1 runs');
   process.kill(pid, 'SIGSTOP');
@@ -144,9 +144,12 @@ test('a lone primary and a lone member go on, and the loss ends all tokens', { s
   );
   await order(world, { kind: 'kill', nodes: ['east', 'spare'] });
   await until(world, ({ troubles }) => troubles.some(({ about }) => about === 'copies of west'));
-  assert.match(await succeeds(world, 'promote', 'west', 'west', '--accept-loss'), /`bluemarble node replace east`/);
-  await succeeds(world, 'promote', 'east', 'west', '--accept-loss');
-  await succeeds(world, 'replace', 'east');
+  assert.match(
+    await succeeds(world, 'node', 'promote', 'west', 'west', '--accept-loss'),
+    /`bluemarble node replace east`/,
+  );
+  await succeeds(world, 'node', 'promote', 'east', 'west', '--accept-loss');
+  await succeeds(world, 'node', 'replace', 'east');
   await until(world, ({ inHand, troubles }) => !inHand && troubles.every(({ about }) => about !== 'copies of west'));
   valueOf(await ada.call('chat.say', { channel: 'region', text: 'back' }, { region: 'west', ack: 'quorum' }));
 

@@ -45,7 +45,7 @@ test('a banned player is stopped in every log, also at a gateway that reaches no
   await order(world, { kind: 'transfer', group: 'auth', node: other }, (view) => leads(view, 'auth') === other);
   await order(world, { kind: 'partition', sides: `west / ${other}`, fault: { ...HEALTHY, cut: 'silent' } });
   assert.match(
-    await run('ban', 'ann', '--for', '7d', '--reason', 'sold gold'),
+    await run('player', 'ban', 'ann', '--for', '7d', '--reason', 'sold gold'),
     /^ann \(player 1\) is banned, until \d{4}-\d\d-\d\d \d\d:\d\d UTC: sold gold$/,
   );
   await waitUntil('ann can give nothing', async () => (await give()) === 'player-banned');
@@ -59,37 +59,41 @@ test('a banned player is stopped in every log, also at a gateway that reaches no
   );
 
   await order(world, { kind: 'kill', nodes: ['leader:auth'] });
-  await run('unban', 'ann', '--why', 'a mistake');
+  await run('player', 'unban', 'ann', '--why', 'a mistake');
   await waitUntil('ann plays again', async () => (await give()) === 'done' && (await say()) === 'done');
-  assert.equal(await run('sanctions'), 'Nobody is banned, muted or held, and no call is closed.');
+  assert.equal(await run('player', 'sanctions'), 'Nobody is banned, muted or held, and no call is closed.');
   assert.match(
-    await run('hold', 'ann', '--for', 'good', '--reason', 'a look'),
+    await run('player', 'hold', 'ann', '--for', 'good', '--reason', 'a look'),
     /^ann \(player 1\) is held: nothing leaves their holdings, for good: a look$/,
   );
   await waitUntil('ann gives nothing', async () => (await give()) === 'goods-held');
-  assert.match(await run('sanctions'), /^hold {2}player 1, for good {2}by \S+: a look$/);
-  await run('release', 'ann', '--why', 'looked');
+  assert.match(await run('player', 'sanctions'), /^hold {2}player 1, for good {2}by \S+: a look$/);
+  await run('player', 'release', 'ann', '--why', 'looked');
   await waitUntil('ann gives again', async () => (await give()) === 'done');
 
-  await run('close', 'trade', '--why', 'gold out of nothing');
+  await run('feature', 'close', 'trade', '--why', 'gold out of nothing');
   await waitUntil('nobody trades', async () => (await give()) === 'call-closed');
   for (const [words, code, message] of [
-    [['close', 'account', '--why', 'no'], 1, /^account can't be closed/],
-    [['close', 'trade.gift', '--why', 'no'], 2, /no call "trade\.gift", so nothing was done\. .*trade\.give/],
-    [['unban', 'ann', '--why', 'no'], 1, /^ann \(player 1\) isn't banned\.$/],
-    [['ban', 'nobody', '--for', '1d', '--reason', 'no'], 2, /^Nobody is called "nobody"/],
-    [['ban', 'ann', '--for', 'ever', '--reason', 'no'], 2, /such as 30m, 12h or 7d/],
+    [['feature', 'close', 'account', '--why', 'no'], 1, /^account can't be closed/],
+    [
+      ['feature', 'close', 'trade.gift', '--why', 'no'],
+      2,
+      /no call "trade\.gift", so nothing was done\. .*trade\.give/,
+    ],
+    [['player', 'unban', 'ann', '--why', 'no'], 1, /^ann \(player 1\) isn't banned\.$/],
+    [['player', 'ban', 'nobody', '--for', '1d', '--reason', 'no'], 2, /^Nobody is called "nobody"/],
+    [['player', 'ban', 'ann', '--for', 'ever', '--reason', 'no'], 2, /such as 30m, 12h or 7d/],
   ] as const) {
     const said = await bluemarble(...words, '--data', world.folder);
     assert.deepEqual([said.code, message.test(said.err)], [code, true], said.err);
   }
   // As if the command had been stopped after the first of them, and run again.
-  const again = await bluemarble('open', 'mail.send', 'trade', '--why', 'fixed', '--data', world.folder);
+  const again = await bluemarble('feature', 'open', 'mail.send', 'trade', '--why', 'fixed', '--data', world.folder);
   assert.deepEqual([again.code, again.out], [1, 'trade is open again.'], again.err);
   await waitUntil('all trade again', async () => (await give()) === 'done');
 
   // Her game still has the password in memory.
-  await run('sign-out', 'ann', '--why', 'a stolen laptop');
+  await run('player', 'sign-out', 'ann', '--why', 'a stolen laptop');
   await waitUntil('ann is out', async () => (await give()) === 'not-logged-in');
   assert.equal(ann.state, 'logged-out');
 });

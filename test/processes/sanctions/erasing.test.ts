@@ -36,7 +36,7 @@ test('a player gets all data, and is forgotten in every log, whoever dies meanwh
   valueOf(await ann.call('names.claim', { name: 'Zanzibar' }));
   valueOf(await ann.call('chat.say', { channel: 'region', text: 'the parrot is mine' }));
   const exported = async (who: string): Promise<Export> => {
-    const ran = await bluemarble('export', who);
+    const ran = await bluemarble('player', 'export', who);
     assert.deepEqual([ran.code, ran.err], [0, '']);
     return JSON.parse(ran.out) as Export;
   };
@@ -54,10 +54,10 @@ test('a player gets all data, and is forgotten in every log, whoever dies meanwh
 
   const beforeErasure = new Date().toISOString();
   const asked = JSON.parse(
-    (await bluemarble('erase', 'Zanzibar', '--in', '0', '--why', 'asked on Monday', '--json')).out,
+    (await bluemarble('player', 'erase', 'Zanzibar', '--in', '0', '--why', 'asked on Monday', '--json')).out,
   ) as { readonly kind: string; readonly staffCall: number };
   assert.equal(asked.kind, 'waiting');
-  const ole = (await bluemarble('key', 'ole', '--all')).out;
+  const ole = (await bluemarble('access', 'service-key', 'ole', '--all')).out;
   const confirmed = await fetch(`http://127.0.0.1:${ports[0]}/v1/call/staff.confirm?confirms=${asked.staffCall}`, {
     method: 'POST',
     headers: { authorization: `Bearer ${ole}` },
@@ -73,14 +73,14 @@ test('a player gets all data, and is forgotten in every log, whoever dies meanwh
   await until(world, allUp);
 
   const isErased = async (): Promise<boolean> => {
-    const { code, out } = await bluemarble('erasures', '--json');
+    const { code, out } = await bluemarble('player', 'erasures', '--json');
     return code === 0 && (JSON.parse(out) as readonly { readonly state: string }[])[0]?.state === 'in old files';
   };
   await waitUntil('every log has forgotten the player', isErased);
   const list = join(world.folder, '..', 'erased.json');
-  writeFileSync(list, (await bluemarble('erasures', '--json')).out);
+  writeFileSync(list, (await bluemarble('player', 'erasures', '--json')).out);
   assert.match(
-    (await bluemarble('erasures', '--repeat', list)).err,
+    (await bluemarble('player', 'erasures', '--repeat', list)).err,
     /^This needs a second person.* `bluemarble access confirm \d+`\.$/,
   );
   const left = await exported(String(all.player));
@@ -98,11 +98,11 @@ test('a player gets all data, and is forgotten in every log, whoever dies meanwh
     'a restore brings the text back, and `erasures` says so until it is gone',
     { skip: untilNight },
     async () => {
-      const restored = await bluemarble('restore', 'east', '--to', beforeErasure, '--force');
+      const restored = await bluemarble('region', 'restore', 'east', '--to', beforeErasure, '--force');
       assert.equal(restored.code, 0, restored.err);
       await until(world, allUp);
       await waitUntil('the region has forgotten the player again', isErased);
-      assert.match((await bluemarble('call', 'erased.upTo', '{}', '--region', 'east')).out, /"upTo": ?1/);
+      assert.match((await bluemarble('feature', 'call', 'erased.upTo', '{}', '--region', 'east')).out, /"upTo": ?1/);
       assert.doesNotMatch(JSON.stringify((await exported(String(all.player))).rows), /the parrot is mine/);
     },
   );

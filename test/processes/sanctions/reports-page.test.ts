@@ -50,7 +50,7 @@ test(
     // Somebody else than the person at the page has muted him.
     const key = execFileSync(
       process.execPath,
-      [...PROGRAM, 'staff', 'add', 'mara', '--role', 'moderator', '--data', world.folder],
+      [...PROGRAM, 'access', 'staff', 'add', 'mara', '--role', 'moderator', '--data', world.folder],
       { encoding: 'utf8', stdio: 'pipe' },
     ).trim();
     const muted = await fetch(`http://127.0.0.1:${basePort + 5}/v1/calls/moderation.mute`, {

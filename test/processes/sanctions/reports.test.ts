@@ -33,7 +33,7 @@ test(
       assert.equal(code, 0, err);
       return out;
     };
-    assert.equal(await run('reports'), 'There are no open reports.');
+    assert.equal(await run('player', 'reports'), 'There are no open reports.');
     for (const said of ['good morning', 'you \u001b[2J fool']) {
       // A terminal would take the second one for an order.
       const outcome = await ben.call('chat.say', { channel: 'region', text: said });
@@ -44,16 +44,16 @@ test(
     valueOf(await ann.ask('reports.message', { region, number, why: 'insult', text: 'Every day.' }));
 
     const found = await waitUntil('the report is on the list', async () => {
-      const listed = JSON.parse(await run('reports', '--json')) as { readonly cases: readonly ShownCase[] };
+      const listed = JSON.parse(await run('player', 'reports', '--json')) as { readonly cases: readonly ShownCase[] };
       return listed.cases[0];
     });
     assert.deepEqual([found.player, found.message, found.reports], [ben.player, 'you fool', 1]);
-    const shown = await run('reports', String(found.case));
+    const shown = await run('player', 'reports', String(found.case));
     assert.match(shown, /^ {2}\S+ {2}player \d+: good morning\n> \S+ {2}player \d+: you fool$/m);
     assert.match(shown, /^Reported by player \d+ for insult: Every day\.$/m);
 
     // People have keys of their own, and may do what their role says.
-    const keyOf = (name: string, role: string): Promise<string> => run('staff', 'add', name, '--role', role);
+    const keyOf = (name: string, role: string): Promise<string> => run('access', 'staff', 'add', name, '--role', role);
     const [mara, lena] = [await keyOf('mara', 'support'), await keyOf('lena', 'lead')];
     // They need no folder of the world, and here there is none.
     const by = (key: string, ...words: readonly string[]): Promise<Ran> =>
@@ -65,23 +65,23 @@ test(
         // As slow machines answer.
         return !/ has not happened| may have happened/.test(ran.err) && ran;
       });
-    const close = ['reports', String(found.case), '--close', 'warned', '--acted'] as const;
+    const close = ['player', 'reports', String(found.case), '--close', 'warned', '--acted'] as const;
     const refused = await by(mara, ...close);
     assert.deepEqual([refused.code, /cases\.get needs the role moderator/.test(refused.err)], [1, true], refused.err);
-    assert.match((await by(mara, 'reports')).err, /needs the role moderator/);
-    assert.match((await by(lena, 'reports')).out, /you fool/);
+    assert.match((await by(mara, 'player', 'reports')).err, /needs the role moderator/);
+    assert.match((await by(lena, 'player', 'reports')).out, /you fool/);
     await by(lena, ...close);
-    const { case: closed } = JSON.parse(await run('reports', String(found.case), '--json')) as FoundCase;
+    const { case: closed } = JSON.parse(await run('player', 'reports', String(found.case), '--json')) as FoundCase;
     assert.deepEqual([closed.isOpen, closed.closedBy, closed.note], [false, 'lena', 'warned']);
     const mine = valueOf(await ann.ask('cases.mine', null)) as readonly { readonly isLookedAt: boolean }[];
     assert.deepEqual(
       mine.map(({ isLookedAt }) => isLookedAt),
       [true],
     );
-    assert.match(await run('staff'), /^lena {2}lead {2}today 1 calls/m);
+    assert.match(await run('access', 'staff'), /^lena {2}lead {2}today 1 calls/m);
 
     // Who banned is whoever runs the tests, so somebody else decides.
-    await run('ban', String(ben.player), '--for', '7d', '--reason', 'again');
+    await run('player', 'ban', String(ben.player), '--for', '7d', '--reason', 'again');
     const talk = () => ben.call('chat.say', { channel: 'region', text: 'hello' });
     await waitUntil('the ban is known everywhere', async () => (await talk()).kind === 'rejected');
     const [ban] = valueOf(await ben.ask('moderation.mine', null)) as readonly {
@@ -90,20 +90,20 @@ test(
     }[];
     assert.equal(ban?.reason, 'again');
     valueOf(await ben.ask('moderation.appeal', { number: ban.number, text: 'It was my brother.' }));
-    const { appeals } = JSON.parse(await run('appeals', '--json')) as {
+    const { appeals } = JSON.parse(await run('player', 'appeals', '--json')) as {
       readonly appeals: readonly { readonly appeal: number; readonly text: string }[];
     };
     assert.deepEqual(
       appeals.map(({ text: said }) => said),
       ['It was my brother.'],
     );
-    const accept = ['appeals', String(appeals[0]?.appeal), '--accept', 'We believe you.'] as const;
+    const accept = ['player', 'appeals', String(appeals[0]?.appeal), '--accept', 'We believe you.'] as const;
     assert.match((await bluemarble([...accept, '--data', world.folder])).err, /somebody else has to decide/);
     await by(lena, ...accept);
     await waitUntil('the ban is over everywhere', async () => (await talk()).kind === 'done');
 
-    await run('staff', 'remove', 'lena');
-    assert.match((await by(lena, 'reports')).err, /the key of lena was revoked or has ended/);
+    await run('access', 'staff', 'remove', 'lena');
+    assert.match((await by(lena, 'player', 'reports')).err, /the key of lena was revoked or has ended/);
 
     const again = await bluemarble([...close, '--data', world.folder]);
     assert.deepEqual([again.code, /is closed already/.test(again.err)], [1, true], again.err);

@@ -24,7 +24,7 @@ const AUTHORING: string = import.meta.resolve('../../../src/index.ts');
 function sim(...words: readonly string[]): { code: number | null; out: string; err: string } {
   const { status, stdout, stderr } = spawnSync(
     process.execPath,
-    ['--conditions=bm-source', join(root, 'src/cli/main.ts'), 'sim', ...words],
+    ['--conditions=bm-source', join(root, 'src/cli/main.ts'), 'fault', 'sim', ...words],
     { encoding: 'utf8', cwd: root },
   );
   return { code: status, out: stdout, err: stderr };
@@ -35,7 +35,7 @@ async function stopped(
   waitMs: number,
   ...words: readonly string[]
 ): Promise<{ readonly code: unknown; readonly out: string }> {
-  const command = ['--conditions=bm-source', join(root, 'src/cli/main.ts'), 'sim', ...words];
+  const command = ['--conditions=bm-source', join(root, 'src/cli/main.ts'), 'fault', 'sim', ...words];
   const child = spawn(process.execPath, command, { cwd: root, stdio: ['ignore', 'pipe', 'inherit'] });
   const ended = once(child, 'close');
   let out = '';
@@ -205,7 +205,7 @@ test("options that contradict each other, and folders that can't be made, are re
     ['--planted', '--chaos', '3s'],
     ['--seeds', '1', '--before', file],
   ]) {
-    assert.match(await refusalOf('sim', ...words), /^error: /, words.join(' '));
+    assert.match(await refusalOf('fault', 'sim', ...words), /^error: /, words.join(' '));
   }
   for (const words of [
     ['--planted', 'no-such-fault'],

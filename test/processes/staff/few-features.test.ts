@@ -68,40 +68,47 @@ test(
 );
 
 async function testLookingUp(world: Up, basePort: number): Promise<void> {
-  const shown = await run(world, 'who', 'ann');
+  const shown = await run(world, 'player', 'who', 'ann');
   assert.match(shown, /^player \d+ .*\n {2}holdings +0 gold, 0 items\n {2}log-ins +password$/);
   // A person with a staff key has no folder that names the studio's features.
-  const { out: key } = await bluemarble(world, ['staff', 'add', 'mara', '--role', 'moderator']);
-  const { out, err } = await bluemarble({ ...world, folder: join(world.folder, 'none') }, ['who', 'ann', '--json'], {
-    BLUEMARBLE_STAFF_KEY: key,
-    BLUEMARBLE_STAFF_URL: `http://127.0.0.1:${basePort + 4}`,
-  });
+  const { out: key } = await bluemarble(world, ['access', 'staff', 'add', 'mara', '--role', 'moderator']);
+  const { out, err } = await bluemarble(
+    { ...world, folder: join(world.folder, 'none') },
+    ['player', 'who', 'ann', '--json'],
+    {
+      BLUEMARBLE_STAFF_KEY: key,
+      BLUEMARBLE_STAFF_URL: `http://127.0.0.1:${basePort + 4}`,
+    },
+  );
   const { isRegionUnknown, ...fields } = JSON.parse(out || assert.fail(err));
   assert.equal(isRegionUnknown, fields.region === null, 'a staff key reaches only one gateway');
   assert.deepEqual(Object.keys(fields).slice(5), ['holdings', 'bans', 'log-ins']);
-  const { rows, purposes } = JSON.parse(await run(world, 'export', 'ann'));
+  const { rows, purposes } = JSON.parse(await run(world, 'player', 'export', 'ann'));
   assert.equal(rows.find(({ of }: { of: string }) => of === 'chat.lines').row.words, 'good morning');
   assert.match(purposes['chat.lines'].why, /studio's privacy notice/);
 }
 
 async function testMissing(world: Up): Promise<void> {
-  for (const feature of ['reports', 'locks']) {
-    const { code, err } = await bluemarble(world, [feature]);
+  for (const [noun, feature] of [
+    ['player', 'reports'],
+    ['feature', 'locks'],
+  ] as const) {
+    const { code, err } = await bluemarble(world, [noun, feature]);
     assert.equal(code, 1);
     assert.ok(err.includes(`{ stock: [${feature}] }`), err);
   }
-  const { err } = await bluemarble(world, ['call', 'auctions.search']);
+  const { err } = await bluemarble(world, ['feature', 'call', 'auctions.search']);
   assert.ok(err.includes('{ stock: [auctions] }'), err);
 }
 
 async function testStaff(world: Up): Promise<void> {
-  await run(world, 'call', 'holdings.give', '{"player":1,"gold":5}', '--why', 'ticket 1');
-  assert.match(await run(world, 'audit', 'player', 'ann'), /5 gold comes to player 1/);
-  assert.match(await run(world, 'gift', '--to', 'all', '--gold', '1', '--why', 'outage'), /confirm \d+/);
-  assert.match(await run(world, 'undo', 'holdings.give', '--from', '2020-01-01T00:00Z'), /5 gold/);
-  assert.match(await run(world, 'mute', 'ann', '--for', '1h', '--reason', 'rude'), /is muted/);
-  assert.equal(await run(world, 'appeals'), 'There are no open appeals.');
-  assert.match(await run(world, 'remove-guests'), /never played: 0/);
+  await run(world, 'feature', 'call', 'holdings.give', '{"player":1,"gold":5}', '--why', 'ticket 1');
+  assert.match(await run(world, 'world', 'audit', 'player', 'ann'), /5 gold comes to player 1/);
+  assert.match(await run(world, 'player', 'gift', '--to', 'all', '--gold', '1', '--why', 'outage'), /confirm \d+/);
+  assert.match(await run(world, 'world', 'undo', 'holdings.give', '--from', '2020-01-01T00:00Z'), /5 gold/);
+  assert.match(await run(world, 'player', 'mute', 'ann', '--for', '1h', '--reason', 'rude'), /is muted/);
+  assert.equal(await run(world, 'player', 'appeals'), 'There are no open appeals.');
+  assert.match(await run(world, 'player', 'remove-guests'), /never played: 0/);
 }
 
 async function testStatus(world: Up, basePort: number): Promise<void> {
@@ -156,10 +163,11 @@ async function testDashboard(t: test.TestContext, world: Up): Promise<void> {
 }
 
 async function testErasure(world: Up, basePort: number): Promise<void> {
-  const [, call = ''] = /confirm (\d+)/.exec(await run(world, 'erase', 'ann', '--in', '0', '--why', 'asked')) ?? [];
-  const { out: key } = await bluemarble(world, ['staff', 'add', 'lena', '--role', 'lead']);
+  const [, call = ''] =
+    /confirm (\d+)/.exec(await run(world, 'player', 'erase', 'ann', '--in', '0', '--why', 'asked')) ?? [];
+  const { out: key } = await bluemarble(world, ['access', 'staff', 'add', 'lena', '--role', 'lead']);
   const lena = { BLUEMARBLE_STAFF_KEY: key, BLUEMARBLE_STAFF_URL: `http://127.0.0.1:${basePort + 4}` };
-  const confirmed = await bluemarble(world, ['confirm', call], lena);
+  const confirmed = await bluemarble(world, ['access', 'confirm', call], lena);
   assert.equal(confirmed.code, 0, confirmed.err);
   await waitUntil('the line is blank', () => !inArchive(world, ARCHIVED_WORDS).includes('good morning'));
 }
@@ -167,11 +175,11 @@ async function testErasure(world: Up, basePort: number): Promise<void> {
 async function testRestore(world: Up): Promise<void> {
   const backup = join(world.folder, '..', 'backup');
   await run(world, 'backup', backup);
-  await run(world, 'checkpoint', 'west');
-  const [{ checkpoints }] = JSON.parse(await run(world, 'checkpoints', 'west', '--json'));
+  await run(world, 'region', 'checkpoint', 'west');
+  const [{ checkpoints }] = JSON.parse(await run(world, 'region', 'checkpoints', 'west', '--json'));
   assert.equal(await end(world, 'SIGINT'), 0);
   assert.match(await world.out, /No problems found/);
-  await run(world, 'archive', '--in', 'sqlite:other.db');
+  await run(world, 'world', 'archive', '--in', 'sqlite:other.db');
   assert.deepEqual(inArchive(world, TABLES, 'other.db'), inArchive(world, TABLES));
-  assert.doesNotMatch(await run(world, 'restore', 'west', '--to', String(checkpoints[0].sequence)), /job/);
+  assert.doesNotMatch(await run(world, 'region', 'restore', 'west', '--to', String(checkpoints[0].sequence)), /job/);
 }

@@ -23,10 +23,10 @@ type Run = (...words: string[]) => Promise<Ran>;
 /** The world has ann and bob, who are players 1 and 2. */
 async function refusesUnclearLists(bluemarble: Run, file: string): Promise<void> {
   writeFileSync(file, `\ufeffsep=;\r\n${'A long title '.repeat(7)}\r\n\r\nId;Name\r\n1;bob\r\n`, 'utf16le');
-  const unclear = await bluemarble('gift', '--to', file, '--gold', '5', '--why', 'contest');
+  const unclear = await bluemarble('player', 'gift', '--to', file, '--gold', '5', '--why', 'contest');
   assert.equal(unclear.code, 2);
   assert.match(unclear.err, /line 5, bob: isn't the player with the number "1".* --column/);
-  const preview = await bluemarble('gift', '--to', file, '--column', 'name', '--preview');
+  const preview = await bluemarble('player', 'gift', '--to', file, '--column', 'name', '--preview');
   assert.match(preview.out, /for 1 player [^]*\(log-in bob\)\nNothing was sent\.$/, preview.err);
 }
 
@@ -44,7 +44,7 @@ test(
 
     const file = join(world.folder, '..', 'winners.csv');
     writeFileSync(file, '\ufeffrank;player\r\n1;ann\r\n2;Nobody\r\n3;99\r\n');
-    const unknown = await bluemarble('gift', '--to', file, '--gold', '5', '--why', 'contest');
+    const unknown = await bluemarble('player', 'gift', '--to', file, '--gold', '5', '--why', 'contest');
     assert.equal(unknown.code, 2);
     assert.match(
       unknown.err,
@@ -53,7 +53,7 @@ test(
 
     await refusesUnclearLists(bluemarble, file);
 
-    const ole = (await bluemarble('key', 'ole', '--all')).out;
+    const ole = (await bluemarble('access', 'service-key', 'ole', '--all')).out;
     const asOle = (call: string, args: object | null): Promise<Response> =>
       fetch(`http://127.0.0.1:${ports[0]}/v1/call/${call}`, {
         method: 'POST',
@@ -67,6 +67,7 @@ test(
       return value?.parts.reduce((sum, { players }) => sum + countPlayers(fromBase64Url(players)), 0) === 2;
     });
     const send = [
+      'player',
       'gift',
       '--to',
       'online today',
@@ -89,7 +90,7 @@ test(
     };
     assert.equal(sent.players, 2);
     const { gift, staffCall } = sent;
-    const toAll = ['gift', '--to', 'all', '--gold', '7', '--why', 'outage'];
+    const toAll = ['player', 'gift', '--to', 'all', '--gold', '7', '--why', 'outage'];
     const began = await bluemarble(...toAll);
     assert.match(began.err, /for 2 players \(everybody\):[^]*log-in ann/);
     const [, allGift, allCall] = /^Gift (\d+)[^]*confirm (\d+)/.exec(began.out) ?? [];
@@ -101,7 +102,7 @@ test(
     );
     assert.deepEqual(JSON.parse((await bluemarble(...send)).out), sent);
     for (const client of clients) assert.deepEqual(valueOf(await client.ask('gifts.mine')), []);
-    assert.match((await bluemarble('confirm', String(staffCall))).err, /same-person/);
+    assert.match((await bluemarble('access', 'confirm', String(staffCall))).err, /same-person/);
     const confirmed = await asOle(`staff.confirm?confirms=${staffCall}`, null);
     assert.equal(confirmed.status, 200, await confirmed.text());
     assert.match((await bluemarble(...send)).err, /It was sent before, so nothing was done now/);
@@ -114,8 +115,8 @@ test(
     );
     assert.equal((valueOf(await clients[0].ask('gifts.take', { gift })) as HoldingsView).gold, 100);
     assert.equal((valueOf(await clients[0].ask('holdings.mine')) as HoldingsView).gold, 1_100);
-    assert.match((await bluemarble('gift')).out, /100 gold, crown and a letter {2}taken by 1 of 2 players/);
-    assert.equal((await bluemarble('gift', '--withdraw', String(gift), '--why', 'too much')).code, 0);
+    assert.match((await bluemarble('player', 'gift')).out, /100 gold, crown and a letter {2}taken by 1 of 2 players/);
+    assert.equal((await bluemarble('player', 'gift', '--withdraw', String(gift), '--why', 'too much')).code, 0);
     const late = await clients[1].ask('gifts.take', { gift });
     assert.equal(late.kind === 'rejected' && late.reason, 'no-such-gift');
 

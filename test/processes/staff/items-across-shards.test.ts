@@ -41,15 +41,15 @@ async function goodsOf(client: Client): Promise<string> {
 }
 
 /** Runs a command that must succeed, and returns what it printed. */
-async function printed(world: ExploitedWorld, command: string, ...words: string[]): Promise<string> {
-  const { code, out, err } = await world.run(command, ...words).ran;
+async function printed(world: ExploitedWorld, ...words: string[]): Promise<string> {
+  const { code, out, err } = await world.run(...words).ran;
   assert.equal(code, 0, err);
   return out;
 }
 
 /** Runs a command that waits for a second person, and confirms it. */
-async function confirmed(world: ExploitedWorld, command: string, ...words: string[]): Promise<void> {
-  const { out, err } = await world.run(command, ...words, '--why', 'ticket 9').ran;
+async function confirmed(world: ExploitedWorld, ...words: string[]): Promise<void> {
+  const { out, err } = await world.run(...words, '--why', 'ticket 9').ran;
   const [, staffCall] = /bluemarble access confirm (\d+)/.exec(out + err) ?? assert.fail(out + err);
   await world.confirm(Number(staffCall));
 }
@@ -59,7 +59,9 @@ const hasGoods = (client: Client, goods: string) =>
 
 /** Returns the player's items and stacks in an export, and the texts of their letters. */
 async function exported(world: ExploitedWorld, player: string): Promise<readonly string[]> {
-  const { rows } = JSON.parse(await printed(world, 'export', player)) as { rows: (PersonalRow & { log: string })[] };
+  const { rows } = JSON.parse(await printed(world, 'player', 'export', player)) as {
+    rows: (PersonalRow & { log: string })[];
+  };
   return rows.flatMap(({ log, of, row }) => {
     if (of === 'items') return `${log}: ${JSON.stringify(row['props'])} in ${row['slot'] ?? 'bag'}`;
     if (of === 'stacks') return `${log}: ${row['count']} ${row['kind']}, ${row['locked']} locked`;
@@ -88,14 +90,17 @@ test('staff commands cover stacks and properties in all shards', { skip: untilNi
   valueOf(await friend.ask('mail.send', sent));
 
   await t.test('`who`, `export` and `audit item` show them', async () => {
-    assert.match(await printed(world, 'who', 'cheat-0'), /properties: sword \d+ \(bonus 9\), sword \d+ \(bonus 8\)/);
+    assert.match(
+      await printed(world, 'player', 'who', 'cheat-0'),
+      /properties: sword \d+ \(bonus 9\), sword \d+ \(bonus 8\)/,
+    );
     assert.deepEqual(await exported(world, 'friend-0'), [
       'economy: {"bonus":0} in bag',
       'economy: {"bonus":9} in bag',
       'economy: 17 gems, 3 locked',
       'economy: letter "my secret"',
     ]);
-    const story = await printed(world, 'audit', 'item', String(given));
+    const story = await printed(world, 'world', 'audit', 'item', String(given));
     const changes = story.split('\n').map((line) => line.split(`sword ${given} `)[1]);
     const made = ['comes to player 1', 'now has {"bonus":8}'];
     assert.deepEqual(changes, [...made, 'now has {"bonus":9}', 'from player 1 to player 2']);
@@ -108,9 +113,12 @@ test('staff commands cover stacks and properties in all shards', { skip: untilNi
     const fleeing = { ...sent, text: 'hide it' };
     assert.partialDeepStrictEqual(await friend.ask('mail.send', fleeing), { reason: 'goods-held' });
     await world.jsonOf(number, '--judge', '2=guilty');
-    await confirmed(world, 'undo', number, '--do');
+    await confirmed(world, 'world', 'undo', number, '--do');
     await ask(world.up, { kind: 'kill', nodes: ['leader:economy-2'] });
-    await waitUntil('the plan is carried out', async () => (await world.run('undo', number, '--do').ran).code === 0);
+    await waitUntil(
+      'the plan is carried out',
+      async () => (await world.run('world', 'undo', number, '--do').ran).code === 0,
+    );
     await world.jsonOf(number, '--do');
     await Promise.all([hasGoods(cheat, '+0, 15 gems'), hasGoods(friend, '+0, 17 gems')]);
     await world.jsonOf(number, '--give-back', 'cheat-0', '--why', 'they knew nothing');
@@ -118,11 +126,11 @@ test('staff commands cover stacks and properties in all shards', { skip: untilNi
   });
 
   await t.test('`gift` sends gems, and `erase` blanks a text and keeps the goods', async () => {
-    await confirmed(world, 'gift', '--to', 'all', '--stacks', 'gems=50');
-    const [gift] = JSON.parse(await printed(world, 'gift', '--json')) as readonly { readonly gift: number }[];
+    await confirmed(world, 'player', 'gift', '--to', 'all', '--stacks', 'gems=50');
+    const [gift] = JSON.parse(await printed(world, 'player', 'gift', '--json')) as readonly { readonly gift: number }[];
     valueOf(await cheat.ask('gifts.take', { gift: gift?.gift }));
     await hasGoods(cheat, '+0, +8, +8, +9, 50 gems');
-    await confirmed(world, 'erase', 'friend-0', '--in', '0');
+    await confirmed(world, 'player', 'erase', 'friend-0', '--in', '0');
     await waitUntil(
       'the letter is blank',
       async () => !JSON.stringify(await cheat.ask('mail.mine')).includes('secret'),
@@ -130,7 +138,7 @@ test('staff commands cover stacks and properties in all shards', { skip: untilNi
     const kept = ['economy: {"bonus":0} in bag', 'economy: 17 gems, 3 locked', 'economy: letter ""'];
     assert.deepEqual(await exported(world, '#2'), kept);
     await waitUntil('no shard has an older copy of a slot', async () =>
-      (await printed(world, 'erasures', '--json')).includes('in old files'),
+      (await printed(world, 'player', 'erasures', '--json')).includes('in old files'),
     );
   });
 });

@@ -37,7 +37,7 @@ test('operators and services make their calls, once each, also while the leader 
   const playersPort = (await freeBasePort()) + 1;
   const { world } = await upSmall(t, '--world', file, '--players-port', `${playersPort}`);
   const { nodes } = await until(world, allUp);
-  const call = (...words: string[]): Promise<Ran> => bluemarble('call', '--data', world.folder, ...words);
+  const call = (...words: string[]): Promise<Ran> => bluemarble('feature', 'call', '--data', world.folder, ...words);
   const order = JSON.stringify({ player: 7, gold: 50 });
 
   const first = await call('shop.grant', order, '--id', 'order-1');
@@ -49,9 +49,18 @@ test('operators and services make their calls, once each, also while the leader 
   assert.equal((JSON.parse(whole.out) as { value: number }).value, 100);
 
   // A service has a key of its own, and needs nothing but HTTP, at the port that may be public.
-  const made = await bluemarble('key', '--data', world.folder, 'web-shop', 'shop.grant', '--days', '1');
+  const made = await bluemarble(
+    'access',
+    'service-key',
+    '--data',
+    world.folder,
+    'web-shop',
+    'shop.grant',
+    '--days',
+    '1',
+  );
   assert.equal(made.code, 0, made.err);
-  assert.equal((await bluemarble('key', '--data', world.folder, 'web-shop')).code, 2);
+  assert.equal((await bluemarble('access', 'service-key', '--data', world.folder, 'web-shop')).code, 2);
   assert.deepEqual(
     nodes.flatMap(({ playersAt = [] }) => playersAt),
     [0, 1, 2].map((place) => `ws://127.0.0.1:${playersPort + place}/v1/ws`),

@@ -25,14 +25,14 @@ test('rows come back from before a split, and staff correct them', { skip: until
   const rowsOf = async (words: string): Promise<Loose[]> => JSON.parse(await run(`rows find ${words} --json`)).rows;
   await until(world, allUp);
   await run('backup --to', join(world.folder, '..', 'bucket'));
-  await run('call farm.write', JSON.stringify(steps(['crops', 'put', { player: 1, field: 1, kind: 'rye' }])));
+  await run('feature call farm.write', JSON.stringify(steps(['crops', 'put', { player: 1, field: 1, kind: 'rye' }])));
   const tents = [1, 2].map((size) => ['tents', 'insert', { place: PARIS, size }]);
-  await run('call camp.write --region eu', JSON.stringify(steps(...tents)));
+  await run('feature call camp.write --region eu', JSON.stringify(steps(...tents)));
   const writtenMs = Date.now();
   const { backup } = await until(world, (view) => (view.backup?.newestAtMs ?? 0) > writtenMs + 2_000);
   const at = new Date(backup?.newestAtMs ?? 0).toISOString();
   await run('node add paris --kind region');
-  await run('zone split eu --at 48.857,2.352 --km 15 --no-simulation');
+  await run('region zone split eu --at 48.857,2.352 --km 15 --no-simulation');
   await run('rows delete camp.tents size=1 --why test');
   await run('rows set camp.tents size=2 --to size=9 --why test');
   await run('rows set farm.crops player=1 --to kind=weed --why test');
@@ -51,7 +51,7 @@ test('rows come back from before a split, and staff correct them', { skip: until
   assert.equal((await rowsOf('farm.crops player=1'))[0].row.kind, 'rye');
 
   await t.test('the dashboard opens on the rows, finds one and corrects it', { skip: withoutBrowser }, async () => {
-    const [address = ''] = /http\S+#\S+/.exec(await run('dashboard')) ?? [];
+    const [address = ''] = /http\S+#\S+/.exec(await run('world', 'dashboard')) ?? [];
     const { page } = await openWindow(await openBrowser(t), address, { isPlain: true });
     await page.getByRole('tab', { name: 'Features' }).click();
     const table = page.locator('figure.table', { hasText: 'tents' });

@@ -37,6 +37,7 @@ test('a shop that repeats its orders delivers each once, whoever dies meanwhile'
   valueOf(await ann.ask('holdings.open'));
   const key = await bluemarble(
     world.folder,
+    'access',
     'keys',
     'add',
     'shop',
@@ -92,6 +93,6 @@ test('a shop that repeats its orders delivers each once, whoever dies meanwhile'
   const { gold } = valueOf(await ann.ask('holdings.mine')) as HoldingsView;
   assert.equal(gold, 1_000 + ORDERS * GOLD);
   await assert.rejects(deliver(ORDERS, 1), /over-limit/);
-  await bluemarble(world.folder, 'keys', 'revoke', 'shop');
+  await bluemarble(world.folder, 'access', 'keys', 'revoke', 'shop');
   await assert.rejects(deliver(0), /wrong-key/);
 });

@@ -168,7 +168,7 @@ test('what pnpm installs from git is built, too', { skip: untilNight || !existsS
   run('npx', '--yes', 'pnpm@12', '--dir', project, 'add', address);
   cpSync(join(root, 'bin/new-game'), join(project, 'game'), { recursive: true });
   assert.match(
-    run(join(project, 'node_modules/.bin/bluemarble'), 'topology', '--world', join(project, 'game/world.ts')),
+    run(join(project, 'node_modules/.bin/bluemarble'), 'world', 'topology', '--world', join(project, 'game/world.ts')),
     /"waves"/,
   );
 });
@@ -202,7 +202,7 @@ console.log(found.has('InvalidInputError'), ...[...found].filter(([, copies]) =>
   const faulty = `import { InvalidInputError } from 'bluemarble/feature';
 export default [{ get name() { throw new InvalidInputError('thrown by the studio'); } }];`;
   writeFileSync(join(user, 'faulty.mjs'), faulty);
-  const words = [join(installed, 'bin/bluemarble.js'), 'topology', '--world', './faulty.mjs'];
+  const words = [join(installed, 'bin/bluemarble.js'), 'world', 'topology', '--world', './faulty.mjs'];
   const { status, stderr } = spawnSync(process.execPath, words, { cwd: user, encoding: 'utf8', env: environment });
   assert.deepEqual([status, stderr.includes("faulty.mjs can't be run: thrown by the studio")], [2, true], stderr);
 });
@@ -315,7 +315,7 @@ test('the feature of docs/reference/feature-interface.md is checked strictly', a
   for (const [, name = '', source = ''] of listed) writeFileSync(join(user, name), source);
   checkTypes(['my-world.ts', 'play.ts', 'eggs.ts'], '--allowImportingTsExtensions', '--verbatimModuleSyntax');
   await t.test('and keeps its promise when simulated', { skip: untilNight }, () => {
-    const words = ['sim', '--world', './my-world.ts', '--seeds', '1', '--chaos', '3s'];
+    const words = ['fault', 'sim', '--world', './my-world.ts', '--seeds', '1', '--chaos', '3s'];
     const said = run(process.execPath, join(installed, 'bin/bluemarble.js'), ...words);
     assert.match(said, /every guarantee was kept\ndecided calls of your features: auction [1-9]\d*\n$/);
   });
@@ -325,7 +325,7 @@ test('the feature of the README is checked strictly and sells torches when simul
   const [, source = ''] = /^```ts\n([^]*?)^```$/m.exec(readFileSync(join(installed, 'README.md'), 'utf8')) ?? [];
   writeFileSync(join(user, 'shop.ts'), source);
   checkTypes(['shop.ts'], '--verbatimModuleSyntax');
-  const words = ['sim', '--world', './shop.ts', '--seeds', '1', '--chaos', '3s'];
+  const words = ['fault', 'sim', '--world', './shop.ts', '--seeds', '1', '--chaos', '3s'];
   const said = run(process.execPath, join(installed, 'bin/bluemarble.js'), ...words);
   assert.match(said, /every guarantee was kept\ndecided calls of your features: shop [1-9]\d*\n$/);
 });

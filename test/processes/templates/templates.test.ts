@@ -40,7 +40,7 @@ async function runProject(t: TestContext, template: keyof typeof TESTS, from: st
   const world = upBy(program, t, join(game, '.bluemarble'), [...words.slice(2), '--port', `${await freeBasePort()}`]);
   await until(world, (view) => allUp(view) && view.nodes.length === 3);
   if (template !== 'waves') await until(world, ({ regions }) => regions.some(({ players }) => players > 0));
-  const { out: page } = await runCommand(['dashboard', '--game', '--data', world.folder]);
+  const { out: page } = await runCommand(['world', 'dashboard', '--game', '--data', world.folder]);
   for (const path of ['', 'main.ts', 'bluemarble/client/index.js', 'bluemarble/client/stores/index.js'])
     assert.ok((await fetch(page + path)).ok, path);
   await end(world, 'SIGINT');

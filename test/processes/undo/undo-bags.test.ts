@@ -19,8 +19,8 @@ const COMMANDS = ['bank.build', 'bank.dig', 'bank.store', 'bank.fetch'];
 test('all stone of an exploit is taken from the cheat, a vault and a third player', { skip: untilNight }, async (t) => {
   const world = await ExploitedWorld.openWith(t, BANK, '--engine', 'archive=sqlite:');
   const [cheat, third] = (await world.enter('player', 2, COMMANDS)) as [Client, Client];
-  const printed = async (command: string, ...words: string[]): Promise<string> => {
-    const { code, out, err } = await world.run(command, ...words).ran;
+  const printed = async (...words: string[]): Promise<string> => {
+    const { code, out, err } = await world.run(...words).ran;
     assert.equal(code, 0, out + err);
     return out;
   };
@@ -30,26 +30,35 @@ test('all stone of an exploit is taken from the cheat, a vault and a third playe
   valueOf(await third.ask('bank.fetch', { id, stone: 70 }));
 
   const { plan } = await waitUntil('the audit log has the last move', async () => {
-    const { code, out } = await world.run('undo', 'bank.dig', '--from', '1h', '--json').ran;
+    const { code, out } = await world.run('world', 'undo', 'bank.dig', '--from', '1h', '--json').ran;
     const found = code === 0 && (JSON.parse(out) as Found);
     return found && found.players.length === 3 && found;
   });
   const number = String(plan);
-  assert.match(await printed('undo', number, '--judge', 'others=guilty'), /\(a bag\) +guilty +50 × stone/);
-  await printed('undo', number, '--hold', '1h');
+  assert.match(await printed('world', 'undo', number, '--judge', 'others=guilty'), /\(a bag\) +guilty +50 × stone/);
+  await printed('world', 'undo', number, '--hold', '1h');
   const { waitsFor } = await world.jsonOf<{ readonly waitsFor: number }>(number, '--do', '--why', 'ticket 9');
   await world.confirm(waitsFor);
-  assert.match(await printed('undo', number, '--do'), /150 × stone/);
+  assert.match(await printed('world', 'undo', number, '--do'), /150 × stone/);
   for (const each of [cheat, third])
     assert.deepEqual((valueOf(await each.ask('holdings.mine')) as ItemsView).stacks, []);
-  assert.match(await printed('audit', 'bag', bag), new RegExp(`70 × stone from bag ${bagNumber(bag)} to player`));
+  assert.match(
+    await printed('world', 'audit', 'bag', bag),
+    new RegExp(`70 × stone from bag ${bagNumber(bag)} to player`),
+  );
 
-  assert.match(await printed('release', String(bagNumber(bag)), '--why', 'done'), /^Bag \d+ isn't held any more/);
-  assert.match(await printed('hold', bag, '--for', '1h', '--reason', 'a second look'), /^Bag \d+ is held/);
-  await printed('undo', number, '--give-back', bag, '--why', 'a mistake');
+  assert.match(
+    await printed('player', 'release', String(bagNumber(bag)), '--why', 'done'),
+    /^Bag \d+ isn't held any more/,
+  );
+  assert.match(await printed('player', 'hold', bag, '--for', '1h', '--reason', 'a second look'), /^Bag \d+ is held/);
+  await printed('world', 'undo', number, '--give-back', bag, '--why', 'a mistake');
   const moved = { bag: bagNumber(bag), player: 2, stacks: [{ kind: 'stone', count: 20 }] };
-  await printed('call', 'holdings.move', JSON.stringify(moved), '--why', 'ticket 10');
-  assert.match(await printed('call', 'holdings.of', JSON.stringify({ player: moved.bag }), '--json'), /"count":30/);
+  await printed('feature', 'call', 'holdings.move', JSON.stringify(moved), '--why', 'ticket 10');
+  assert.match(
+    await printed('feature', 'call', 'holdings.of', JSON.stringify({ player: moved.bag }), '--json'),
+    /"count":30/,
+  );
 });
 
 const HAVEN = readFileSync(new URL('../../support/haven-world.ts', import.meta.url), 'utf8');
@@ -66,11 +75,11 @@ test("an exploit's wood is taken from a corpse in another realm than the hub's",
   await me.haven.chop().orThrow();
   const id = await me.haven.slay({ place: await me.land.spawn().orThrow(), victim: me.session.player }).orThrow();
   const { plan } = await waitUntil('the audit log has the corpse', async () => {
-    const { code, out } = await world.run('undo', 'haven.chop', '--from', '1h', '--json').ran;
+    const { code, out } = await world.run('world', 'undo', 'haven.chop', '--from', '1h', '--json').ran;
     const found = code === 0 && (JSON.parse(out) as Found);
     return found && found.players.length === 2 && found;
   });
-  const { out: listed } = await world.run('call', 'holdings.bags', '{}', '--json').ran;
+  const { out: listed } = await world.run('feature', 'call', 'holdings.bags', '{}', '--json').ran;
   assert.match(listed, /"gold":100,"used":2/);
   assert.doesNotMatch(listed, /incomplete/);
   await world.jsonOf(String(plan), '--judge', 'others=guilty');

@@ -42,16 +42,20 @@ test('an exploit that made upgraded swords is undone, and its gems are refunded'
   assert.equal(await goodsOf(cheat), '+0, +9, +9, +9, 5 gems');
 
   const { plan } = await waitUntil('the audit log has all three swords', async () => {
-    const { code, out } = await world.run('undo', 'forge.make', '--from', '1h', '--item', 'sword', '--json').ran;
+    const { code, out } = await world.run('world', 'undo', 'forge.make', '--from', '1h', '--item', 'sword', '--json')
+      .ran;
     const found = code === 0 && (JSON.parse(out) as Found);
     return found && found.players[0]?.items.length === 3 && found;
   });
   const number = String(plan);
-  assert.match((await world.run('undo', number).ran).out, /guilty +3 items, gets 15 × gems back/);
+  assert.match((await world.run('world', 'undo', number).ran).out, /guilty +3 items, gets 15 × gems back/);
   const { waitsFor } = await world.jsonOf<{ readonly waitsFor: number }>(number, '--do', '--why', 'ticket 9');
   await world.confirm(waitsFor);
   await ask(world.up, { kind: 'kill', nodes: ['leader:economy'] });
-  await waitUntil('the plan is carried out', async () => (await world.run('undo', number, '--do').ran).code === 0);
+  await waitUntil(
+    'the plan is carried out',
+    async () => (await world.run('world', 'undo', number, '--do').ran).code === 0,
+  );
   await world.jsonOf(number, '--do');
   assert.deepEqual([await goodsOf(cheat), await goodsOf(honest)], ['+0, 20 gems', '+0, 20 gems']);
 

@@ -30,7 +30,7 @@ test('an exploit is undone once, though the command and a leader are killed in i
 
   // Nodes write the audit log within a second.
   const { plan, players } = await waitUntil('the audit log has all', async () => {
-    const { code, out } = await world.run('undo', ...CAUSE, '--json').ran;
+    const { code, out } = await world.run('world', 'undo', ...CAUSE, '--json').ran;
     const found = code === 0 && (JSON.parse(out) as Found);
     return (
       found &&
@@ -43,7 +43,7 @@ test('an exploit is undone once, though the command and a leader are killed in i
   const verdicts = [...cheats.map((each) => [each.player, 'guilty']), [helper.player, 'perhaps']];
   assert.deepEqual(players.map((each) => [each.player, each.verdict]).sort(), verdicts.sort());
   assert.match(
-    (await world.run('undo', number, '--do', '--why', 'ticket 9').ran).err,
+    (await world.run('world', 'undo', number, '--do', '--why', 'ticket 9').ran).err,
     /1 possible helper must be judged first/,
   );
   await world.jsonOf(number, '--judge', 'others=guilty');
@@ -51,16 +51,19 @@ test('an exploit is undone once, though the command and a leader are killed in i
   const hidden = await cheats[1]?.call('trade.give', { to: stranger.player, gold: 5_000, items: [] });
   assert.equal(hidden?.kind === 'rejected' && hidden.reason, 'goods-held');
   const { waitsFor } = await world.jsonOf<{ readonly waitsFor: number }>(number, '--do', '--why', 'ticket 9');
-  assert.match((await world.run('confirm', `${waitsFor}`).ran).err, /same-person/);
+  assert.match((await world.run('access', 'confirm', `${waitsFor}`).ran).err, /same-person/);
   await world.confirm(waitsFor);
 
-  const killed = world.run('undo', number, '--do');
+  const killed = world.run('world', 'undo', number, '--do');
   await waitUntil('somebody has lost something', async () =>
     (await Promise.all(cheats.map(goldOf))).some((gold) => gold < MADE),
   );
   killed.kill('SIGKILL');
   await ask(world.up, { kind: 'kill', nodes: ['leader:economy'] });
-  await waitUntil('the plan is carried out', async () => (await world.run('undo', number, '--do').ran).code === 0);
+  await waitUntil(
+    'the plan is carried out',
+    async () => (await world.run('world', 'undo', number, '--do').ran).code === 0,
+  );
   assert.deepEqual(await world.jsonOf(number, '--do'), {
     plan,
     gold: 0,
@@ -81,7 +84,7 @@ test('an exploit is undone once, though the command and a leader are killed in i
 
   // The plan was saved by one call, which begins with one of its players and names all others.
   const first = players[0]?.player;
-  const { history } = JSON.parse((await world.run('export', `#${first}`).ran).out) as {
+  const { history } = JSON.parse((await world.run('player', 'export', `#${first}`).ran).out) as {
     readonly history: readonly { readonly staff?: { readonly call: string; readonly args: string } }[];
   };
   assert.ok(history.some(({ staff }) => staff?.call === 'undo.add'));
@@ -91,9 +94,9 @@ test('an exploit is undone once, though the command and a leader are killed in i
   assert.deepEqual(new Set(named), new Set([first]), 'an export says nothing of what others did and lost');
 
   const back = (why: string): ReturnType<ExploitedWorld['run']> =>
-    world.run('undo', number, '--give-back', 'player-6', '--why', why);
+    world.run('world', 'undo', number, '--give-back', 'player-6', '--why', why);
   assert.equal((await back('they knew nothing').ran).code, 0);
   assert.match((await back('again').ran).err, /has lost nothing by this plan, or has it back/);
   assert.equal(await goldOf(helper), FIRST_GOLD + 9_000);
-  assert.match((await world.run('audit', 'player', `${helper.player}`).ran).out, /undo\.take/);
+  assert.match((await world.run('world', 'audit', 'player', `${helper.player}`).ran).out, /undo\.take/);
 });

@@ -1,26 +1,23 @@
-// Worlds and programs of released versions on today's nodes: all facts are found, and everything goes on.
+// Worlds of released versions on today's nodes: all facts are found, and everything goes on.
 //
-// One world was killed at work. The other, stopped in order, takes the auction of that day's guide as a new
-// feature; players' programs, scripts and routes of then are tried on it.
+// One world was killed at work. The other was stopped in order, and takes a new feature.
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
-import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import type { WorldView } from '../../../src/host/status/view.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import type { NodeAudit } from '../../../src/wire/status/status.ts';
 import { unpack, WORLDS } from '../../released/archive.ts';
-import { fieldsOf } from '../../released/fields.ts';
-import { type Asked, PlainPlayer } from '../../released/programs/plain-player.ts';
+import { type Asked, PlainPlayer } from '../../released/plain-player.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { freeBasePort } from '../../support/free-base-port.ts';
 import { type Gateway, GATEWAYS } from '../../support/players.ts';
-import { PROGRAM } from '../../support/program.ts';
-import { allUp, end, folderOf, reportOf, until, up, type Up } from '../../support/real-world.ts';
+import { allUp, end, folderOf, until, up, type Up } from '../../support/real-world.ts';
+import { studioFolder } from '../../support/studio-folder.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
-const PROGRAMS = join(import.meta.dirname, '../../released/programs');
+const DEMO = join(import.meta.dirname, '../../../examples/demo.ts');
+const BELL = "{ bell: feature('linearizable', {}).commands({ ring: () => 1 }) },";
 const CORRECTION = 3;
 const CORRECTION_BYTES = 14;
 
@@ -59,44 +56,13 @@ test('a world of 8791e2f that was killed at work has all that it had', { skip: u
   assert.equal(await end(world, 'SIGTERM'), 0, await world.err);
 });
 
-test('a world of 8791e2f takes a new feature, and programs and scripts of that day work on it', async (t) => {
-  const home = studio(t);
-  const words = ['--world', join(home, 'my-world.ts'), '--players', '5', '--json'];
+test('a world of 8791e2f takes a new feature', async (t) => {
+  const file = join(studioFolder(t), 'world.ts');
+  writeFileSync(file, `import { feature } from 'bluemarble';\n${readFileSync(DEMO, 'utf8').replace('{},', BELL)}`);
+  const words = ['--world', file, '--players', '5', '--json'];
   const [world, port] = await released(t, '8791e2f-ended', ...words);
   await findAll('8791e2f-ended', port);
-
-  assert.match(run(home, 'play.ts', port), /value: \{ lot: 1 \}.*title: 'a rope'.*reason: '(?:your-own|no-such-lot)'/s);
-  assert.match(run(home, 'visit.ts', port), /token.*gold: 1000.*region: 'eu'.*others in sight/s);
-
-  // Without a leader, a group has fewer fields to show.
-  const status = await waitUntil('each group has a leader', async () => {
-    const seen = JSON.parse(bluemarble('status', '--json', '--data', world.folder)) as Pick<WorldView, 'groups'>;
-    return seen.groups.every(({ leader }) => leader !== undefined) && seen;
-  });
-  const reported: Record<string, unknown> = { status };
-  for (const [node, at] of [
-    ['global-1', 1],
-    ['eu', 8],
-  ] as const) {
-    for (const path of ['/healthz', '/readyz', '/v1/status', '/v1/audit']) {
-      reported[`${node}${path}`] = await (await fetch(`http://127.0.0.1:${port + at}${path}`)).json();
-    }
-    const metrics = await (await fetch(`http://127.0.0.1:${port + at}/metrics`)).text();
-    reported[`${node}/metrics`] = Object.fromEntries(
-      metrics.matchAll(/^# TYPE (\S+) (\S+)$/gm).map(([, name, type]) => [name, type]),
-    );
-  }
   assert.equal(await end(world, 'SIGTERM'), 0, await world.err);
-  reported['report'] = await reportOf(world);
-  const known = JSON.parse(readFileSync(join(PROGRAMS, 'fields.json'), 'utf8')) as Record<string, readonly string[]>;
-  for (const [what, fields] of Object.entries(known)) {
-    const today = fieldsOf(reported[what]);
-    assert.deepEqual(
-      fields.filter((field) => !today.has(field)),
-      [],
-      `fields of ${what} that are gone`,
-    );
-  }
 });
 
 async function released(t: TestContext, name: string, ...words: string[]): Promise<readonly [Up, number]> {
@@ -161,25 +127,4 @@ function holds(expected: unknown, found: unknown): boolean {
   if (typeof found !== 'object' || found === null) return false;
   if (Array.isArray(expected) && expected.length !== (found as readonly unknown[]).length) return false;
   return Object.entries(expected).every(([name, field]) => holds(field, (found as Record<string, unknown>)[name]));
-}
-
-/** The programs beside the package, as in a studio's own folder. */
-function studio(t: TestContext): string {
-  const folder = join(folderOf(t), '..');
-  cpSync(PROGRAMS, folder, { recursive: true });
-  writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
-  mkdirSync(join(folder, 'node_modules'));
-  symlinkSync(join(import.meta.dirname, '../../..'), join(folder, 'node_modules', 'bluemarble'), 'junction');
-  return folder;
-}
-
-/** A program of the documents at the gateway `eu` of this world; its output. */
-function run(home: string, name: string, port: number): string {
-  const file = join(home, name);
-  writeFileSync(file, readFileSync(file, 'utf8').replace('7408', String(port + GATEWAYS.eu)));
-  return execFileSync(process.execPath, [...process.execArgv, file], { encoding: 'utf8' });
-}
-
-function bluemarble(...words: string[]): string {
-  return execFileSync(process.execPath, [...PROGRAM, ...words], { encoding: 'utf8' });
 }

@@ -98,7 +98,7 @@ test(
     const again = up(t, world.folder);
     await until(again, allUp);
     const exported = await waitUntil('the export is complete', async () => {
-      const { code, said } = await run(world.folder, 'export', 'ann', '--why', 'asked for it');
+      const { code, said } = await run(world.folder, 'player', 'export', 'ann', '--why', 'asked for it');
       return code === 0 && said;
     });
     for (const kept of [/a kept letter/, /Kept Rangers/, /a kept word/, /friends/]) assert.match(exported, kept);

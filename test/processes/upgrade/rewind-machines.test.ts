@@ -44,8 +44,8 @@ test('after a backup of 418a08b is restored on three machines, no newcomer has a
 
   const before = keyOf(1);
   operator.install(TODAY);
-  assert.equal((await operator.run('replace-key', '--certs', 'keys')).code, 0);
+  assert.equal((await operator.run('access', 'replace-key', '--certs', 'keys')).code, 0);
   assert.notDeepEqual(keyOf(1), before);
   for (const host of [2, 3]) assert.deepEqual(keyOf(host), keyOf(1));
-  assert.match((await machines[0].run('replace-key')).err, /runs on several machines/);
+  assert.match((await machines[0].run('access', 'replace-key')).err, /runs on several machines/);
 });

@@ -29,7 +29,7 @@ test('a boss fight goes on while its tile moves and either primary dies', { skip
     return out;
   };
   const summoned = JSON.stringify({ place: northOfEdge(5), health: HEALTH });
-  const boss = Number(/\d+/.exec(await run('call', 'raid.summon', summoned, '--region', 'eu'))?.[0]);
+  const boss = Number(/\d+/.exec(await run('feature', 'call', 'raid.summon', summoned, '--region', 'eu'))?.[0]);
 
   const released = (await import(join(sourcesOf('418a08b'), 'src/client/index.ts'))) as typeof today;
   // Today's clients know only the gateway of the region's primary, which is killed later. Released ones need a list.
@@ -68,9 +68,20 @@ test('a boss fight goes on while its tile moves and either primary dies', { skip
     for (const fighter of fighters) fighter.longestMs = 0;
   };
   const { lat, lon } = northOfEdge(300);
-  const split = ['zone', 'split', 'eu', '--at', `${(lat + 90_000) / 1e7},${lon / 1e7}`, '--km', '1', '--on', 'eu-2'];
+  const split = [
+    'region',
+    'zone',
+    'split',
+    'eu',
+    '--at',
+    `${(lat + 90_000) / 1e7},${lon / 1e7}`,
+    '--km',
+    '1',
+    '--on',
+    'eu-2',
+  ];
   split.push('--no-simulation');
-  const merge = ['zone', 'merge', ZONE];
+  const merge = ['region', 'zone', 'merge', ZONE];
 
   assert.match((await runCommand([...split, '--data', world.folder])).err, /node add NAME --kind region/);
   await run('node', 'add', 'eu-2', '--kind', 'region');
@@ -93,7 +104,7 @@ test('a boss fight goes on while its tile moves and either primary dies', { skip
       )?.primary ?? '';
     await order(world, { kind: 'kill', nodes: [primary] });
     await allStrike(`${words[1]} without the primary of ${log}`);
-    await run('restart', primary);
+    await run('node', 'restart', primary);
     await run(...words);
     await until(
       world,

@@ -32,7 +32,7 @@ async function refusal({ folder }: Up, ...words: string[]): Promise<string> {
 
 /** Returns the player's rows of the raid, as the export has them. */
 async function exported(world: Up, player: number): Promise<readonly Record<string, number>[]> {
-  const { rows } = JSON.parse(await run(world, 'export', String(player), '--why', 'a test')) as {
+  const { rows } = JSON.parse(await run(world, 'player', 'export', String(player), '--why', 'a test')) as {
     readonly rows: readonly { readonly of: string; readonly row: Record<string, number> }[];
   };
   return ['raid.fighters', 'raid.wounds'].map((table) => {
@@ -48,7 +48,7 @@ test("an operator's commands see a region and its zone as one", { skip: untilNig
   const world = up(t, folderOf(t), '--world', file, '--port', String(port));
   await until(world, allUp);
   const summoned = JSON.stringify({ place: northOfEdge(5), health: 1_000_000 });
-  const boss = Number(/\d+/.exec(await run(world, 'call', 'raid.summon', summoned, '--region', 'eu'))?.[0]);
+  const boss = Number(/\d+/.exec(await run(world, 'feature', 'call', 'raid.summon', summoned, '--region', 'eu'))?.[0]);
   const me = await connect<typeof bossWorld>(urlOf(port + 8), patient).enter();
   t.after(() => me.session.close());
   await me.position.enter(northOfEdge(-12)).orThrow();
@@ -62,7 +62,18 @@ test("an operator's commands see a region and its zone as one", { skip: untilNig
   })();
   const { lat, lon } = northOfEdge(1_300);
   await run(world, 'node', 'add', 'eu-2', '--kind', 'region');
-  await run(world, 'zone', 'split', 'eu', '--at', `${lat / 1e7},${lon / 1e7}`, '--km', '1', '--no-simulation');
+  await run(
+    world,
+    'region',
+    'zone',
+    'split',
+    'eu',
+    '--at',
+    `${lat / 1e7},${lon / 1e7}`,
+    '--km',
+    '1',
+    '--no-simulation',
+  );
   await exported(world, me.session.player);
 
   writeFileSync(file, BOSS.replaceAll('fighters', 'heroes'));
@@ -71,7 +82,10 @@ test("an operator's commands see a region and its zone as one", { skip: untilNig
   assert.match(await run(world, 'publish', file), /Simulated with all of your [1-9]/);
   assert.equal((await exported(world, me.session.player))[0]?.['level'], 3);
   for (const log of ['eu', ZONE])
-    assert.match(await refusal(world, 'restore', log, '--to', '2', '--force'), /rows would be doubled or lost/);
+    assert.match(
+      await refusal(world, 'region', 'restore', log, '--to', '2', '--force'),
+      /rows would be doubled or lost/,
+    );
 
   const [backup, confirmed] = [join(world.folder, '..', 'backup'), strikes];
   await run(world, 'backup', backup);

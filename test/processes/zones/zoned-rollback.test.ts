@@ -23,7 +23,10 @@ test('a first row after the trial brings its table back to all zones', async (t)
   const { world, basePort } = await upSmall(t, '--world', file);
   const { folder } = world;
   await until(world, allUp);
-  const split = await runCommand([...'zone split east --at 48.8,2.3 --km 1 --no-simulation --data'.split(' '), folder]);
+  const split = await runCommand([
+    ...'region zone split east --at 48.8,2.3 --km 1 --no-simulation --data'.split(' '),
+    folder,
+  ]);
   assert.equal(split.code, 0, split.err);
   const calls = { 'camp.wear': { kind: 'command', promise: 'regional' } } as const;
   const ann = await player(t, { name: 'ann', ports: [basePort + EAST], calls });

@@ -1,4 +1,4 @@
-// Takes the region of a stopped world back with the code of `bluemarble restore`, which reads real folders.
+// Takes the region of a stopped world back with the code of `bluemarble region restore`, which reads real folders.
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -63,7 +63,7 @@ export class Staff {
     this.#players.leave(name);
   }
 
-  /** Lets a hero use an exploit, and takes its goods back from all players with the code of `bluemarble undo`. */
+  /** Lets a hero use an exploit, and takes its goods back from all players with the code of `bluemarble world undo`. */
   async undo(hero: Hero): Promise<void> {
     const { game, setting } = this.#life;
     const exploit =

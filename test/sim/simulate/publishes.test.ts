@@ -1,6 +1,6 @@
 // Files that are published one after the other while players call and whoever leads is killed, in a simulated world.
 //
-// `bluemarble chaos --publish` plays the same files with real processes.
+// `bluemarble fault chaos --publish` plays the same files with real processes.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { addSteps, countStep, STEPS_MAX } from '../../../src/base/step-budget.ts';

@@ -1,4 +1,4 @@
-// A world of both forms for `bluemarble sim --world`: an auction and a hunt described once, a candle written by hand.
+// A world of both forms for `bluemarble fault sim --world`: an auction and a hunt described once, a candle written by hand.
 import { event, feature, holdings, reject, t, table, world } from 'bluemarble';
 import type { DrawDeed } from 'bluemarble/feature';
 import { auction, waves } from '../../support/auction-world.ts';

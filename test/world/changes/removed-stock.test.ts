@@ -113,7 +113,8 @@ interface Holder {
 const HOLDERS: readonly Holder[] = [
   {
     names: ['auctions'],
-    refusal: /^"auctions" can't be removed while it holds the goods of 1 lot\. Run `bluemarble close auctions\.open/,
+    refusal:
+      /^"auctions" can't be removed while it holds the goods of 1 lot\. Run `bluemarble feature close auctions\.open/,
     hold(game, items) {
       const { lot } = valueOf<{ lot: number }>(
         game.log(ECONOMY).ask(ANN, 'auctions.open', { items, gold: 5, forMs: 60_000 }),
@@ -197,7 +198,7 @@ test('a region keeps crafting while a job has a rare item, until staff deliver i
 /** Makes each advised call twice, before its first answer has come. */
 function followAdvice(game: StoredWorld, refusals: readonly string[]): void {
   const { groups, regions } = game.stored.topology;
-  for (const [, call = '', name] of refusals.join().matchAll(/`bluemarble call (\S+) --region (\S+)/g)) {
+  for (const [, call = '', name] of refusals.join().matchAll(/`bluemarble feature call (\S+) --region (\S+)/g)) {
     const log = game.log([...groups, ...regions].find((each) => each.name === name)?.number ?? 0);
     for (let times = 0; times < 2; times++) valueOf(log.serve(call, null));
   }

@@ -199,7 +199,7 @@ namespace BlueMarble.Tests
             Client first = await Player(_gateways, "rex"), second = await Player(_gateways, "rex");
             await Until("the first is replaced", () => first.State == ClientState.Replaced);
             Equal(1000, await GoldOf(second));
-            await Operator("sign-out rex --why stolen");
+            await Operator("player sign-out rex --why stolen");
             await Until("the second is out", () => second.State == ClientState.LoggedOut);
             Equal("not-logged-in", (await second.CallAsync("holdings.mine")).Reason);
         }

@@ -2,25 +2,15 @@
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import type { Command } from 'commander';
-import { commandAt, spellingOf } from '../../../src/cli/command-tree.ts';
+import { spellingOf } from '../../../src/cli/command-tree.ts';
 import { makeProgram } from '../../../src/cli/commands.ts';
-import { inCurrentSpelling, RELEASED_SPELLINGS } from '../../../src/cli/released-spellings.ts';
 import { openWorld, publishWorld } from '../../../src/host/core/world-folder.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { validateTopology } from '../../../src/services/topology/topology-rules.ts';
@@ -34,9 +24,6 @@ import { smallTopology } from '../../support/small-topology.ts';
 const MAIN = fileURLToPath(new URL('../../../src/cli/main.ts', import.meta.url));
 const DATA_FOLDER: string = new URL('../../../src/adapters/node/files/data-folder.ts', import.meta.url).href;
 const OWN_WORLD = fileURLToPath(new URL('../../support/lobby-world.ts', import.meta.url));
-const WORDS_OF_8791E2F = JSON.parse(
-  readFileSync(new URL('../../released/programs/words.json', import.meta.url), 'utf8'),
-) as Readonly<Record<string, readonly string[]>>;
 
 function run(...words: string[]): { code: number | null; out: string; err: string } {
   const env = { ...process.env, NO_COLOR: '1' };
@@ -81,20 +68,10 @@ test('every command has a help with examples', () => {
     command.configureOutput({ writeOut: (text) => (out += text) }).outputHelp();
     return out;
   };
-  const named = (word: string): Command => commandAt(program, inCurrentSpelling([word])).command;
-  for (const command of [...program.commands, ...[...RELEASED_SPELLINGS.keys()].map(named)]) {
+  for (const command of program.commands.flatMap((each) => [each, ...each.commands])) {
     const out = helpOf(command);
     assert.match(out, new RegExp(`Examples?:\\n(?:  bluemarble .*\\n)*  bluemarble ${spellingOf(command)}`));
     assert.match(out, /Exit codes: 0 /, spellingOf(command));
-  }
-  for (const [word, used] of Object.entries(WORDS_OF_8791E2F)) {
-    const out = helpOf(named(word));
-    assert.notEqual(named(word), program, word);
-    assert.deepEqual(
-      used.filter((words) => !out.includes(words)),
-      [],
-      `scripts of an earlier release use this of ${word}`,
-    );
   }
 });
 
@@ -146,14 +123,14 @@ function runIn(script: string, ...words: string[]): ReturnType<typeof run> {
 }
 
 test('a reader who has seen enough is no fault: help, version and topology piped into head', () => {
-  for (const words of [['--help'], ['--version'], ['topology'], ['up', '--help']]) {
+  for (const words of [['--help'], ['--version'], ['world', 'topology'], ['up', '--help']]) {
     assert.deepEqual(runIn('"$0" "$@" | true', ...words), { code: 0, out: '', err: '' }, words.join(' '));
   }
 });
 
 test('a topology that is cut short by a full disk is not called done', (t) => {
   const file = join(freshFolder(t), 'my.json');
-  const { code, err } = runIn(`ulimit -f 2; exec "$0" "$@" > '${file}'`, 'topology');
+  const { code, err } = runIn(`ulimit -f 2; exec "$0" "$@" > '${file}'`, 'world', 'topology');
   assert.equal(code, 1);
   assert.match(err, /not whole/);
 });
@@ -174,8 +151,8 @@ test('values that no option takes are wrong usage, with what would be right', as
   for (const wrong of ['--players=-1', '--players=1.5', '--port=80', '--seed=x']) {
     assert.match(await refusalOf('up', wrong), /whole number from \d+ to \d+/);
   }
-  assert.equal(run('kill').code, 2);
-  const { code, err } = run('replace', 'eu', '--host', '10.0.0.8/24');
+  assert.equal(run('fault', 'kill').code, 2);
+  const { code, err } = run('node', 'replace', 'eu', '--host', '10.0.0.8/24');
   assert.equal(code, 2);
   assert.match(err, /It is a network: write the address alone, as in 10\.0\.0\.8\./);
 });
@@ -189,19 +166,19 @@ test('faults on links that contradict each other, or are none, are wrong usage',
     [['--loss', '0.05'], /with one decimal place at most/],
     [['--loss', '100.1'], /from 0\.1 to 100/],
   ] as const) {
-    assert.match(await refusalOf('partition', 'eu / rest', ...words), sentence);
+    assert.match(await refusalOf('fault', 'partition', 'eu / rest', ...words), sentence);
   }
 });
 
 test('defaults are shown as they are written', () => {
-  const { out } = run('chaos', '--help');
+  const { out } = run('fault', 'chaos', '--help');
   assert.match(out, /\(default: 60s\)/);
   assert.equal(out.split('lossy-links').length, 2, 'each nemesis is named once');
 });
 
 test('commands for a running world say so where there is none', (t) => {
   const folder = freshFolder(t);
-  for (const words of [['status'], ['kill', 'eu'], ['players']]) {
+  for (const words of [['status'], ['fault', 'kill', 'eu'], ['world', 'players']]) {
     const { code, out, err } = run(...words, '--data', folder);
     assert.equal(code, 1);
     assert.equal(out, '');
@@ -317,35 +294,35 @@ test('a topology file that makes no world on this machine is refused, and nothin
 
 test('files are read as editors and shells save them, on Windows too', (t) => {
   const folder = freshFolder(t);
-  const { out } = run('topology', '--port', '9100');
+  const { out } = run('world', 'topology', '--port', '9100');
   const commented = out.replace('{', '{ // mine\n').replace('],\n  "groups"', ',],\n  "groups"');
   const text = commented.replaceAll('\n', '\r\n');
   const little = Buffer.from(`\ufeff${text}`, 'utf16le');
   const files = { 'marked.json': `\ufeff${text}`, 'little.json': little, 'big.json': Buffer.from(little).swap16() };
   for (const [name, content] of Object.entries(files)) {
     writeFileSync(join(folder, name), content);
-    const { code, err } = run('topology', '--check', join(folder, name));
+    const { code, err } = run('world', 'topology', '--check', join(folder, name));
     assert.deepEqual([code, err], [0, ''], name);
   }
   const world = join(folder, 'world.ts');
   writeFileSync(world, Buffer.from(`\ufeffexport { default } from '${OWN_WORLD}';`, 'utf16le'));
-  assert.equal(run('topology', '--world', world).code, 0);
+  assert.equal(run('world', 'topology', '--world', world).code, 0);
 });
 
 test('all that is wrong with a topology file is said at once', (t) => {
   const file = join(freshFolder(t), 'my.json');
-  const { out } = run('topology');
+  const { out } = run('world', 'topology');
   const wrong = out.replace('"kind":"global"', '"kind":"globl"').replace('"members":[1,2,3]', '"member":[1,2,3]');
   writeFileSync(file, wrong);
-  const { code, err } = run('topology', '--check', file);
+  const { code, err } = run('world', 'topology', '--check', file);
   assert.equal(code, 2);
   assert.match(err, /nodes\[0\]\.kind must be one of[^]*groups\[0\] has the unknown field "member"[^]*members/);
   writeFileSync(file, out.replace('"world": ', '"world" '));
-  assertRefused(run('topology', '--check', file), /line 2, column 11: JSON needs a colon here/);
+  assertRefused(run('world', 'topology', '--check', file), /line 2, column 11: JSON needs a colon here/);
 });
 
 test('the topology that is printed to start from can be read again', () => {
-  const { code, out } = run('topology');
+  const { code, out } = run('world', 'topology');
   assert.equal(code, 0);
   assert.deepEqual(validateTopology(parseTopology(JSON.parse(out)), stockFeatures), []);
 });

@@ -2,7 +2,7 @@
 //
 // `test/processes/released.test.ts` looks at released worlds with it.
 import assert from 'node:assert/strict';
-import { waitUntil } from '../../support/wait-until.ts';
+import { waitUntil } from '../support/wait-until.ts';
 
 export interface Asked {
   readonly call: string;
