@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { connect } from '../src/client/index.ts';
 import type { WorldView } from '../src/host/status/view.ts';
 import { type Ending, urlOf } from '../test/support/players.ts';
-import { allUp, until, type Up, upSmall } from '../test/support/real-world.ts';
+import { allUp, until, type Up, upSixNodes } from '../test/support/real-world.ts';
 import { waitUntil } from '../test/support/wait-until.ts';
 import { Load, type Worker } from './overload/load.ts';
 import type world from './overload/world.ts';
@@ -40,7 +40,7 @@ export async function benchOverload(seconds: number, words: readonly string[]): 
   const ends: (() => void)[] = [];
   const ending = { after: (end: () => void) => void ends.unshift(end) };
   try {
-    const started = await upSmall(ending, '--world', join(import.meta.dirname, 'overload/world.ts'));
+    const started = await upSixNodes(ending, '--world', join(import.meta.dirname, 'overload/world.ts'));
     await until(started.world, allUp);
     const players = await enterAll(ending, started.basePort + GATEWAY);
     const [rows, missed]: [Row[], string[]] = [[], []];

@@ -50,12 +50,23 @@ export function upBy(program: readonly string[], t: Ending, folder: string, word
   return { process: child, folder, out: text(child.stdout), err: text(child.stderr) };
 }
 
-/** Starts `smallTopology`: six nodes show what nine do, and cost a third less. */
+/** Starts three combined nodes, which is enough for most tests: `west`, `east` and `spare` of `smallTopology`. */
 export function upSmall(t: Ending, ...words: string[]): Promise<{ world: Up; basePort: number }> {
-  return upSmallAt(t, '127.0.0.1', ...words);
+  return upWith(t, withoutGlobalNodes, words);
 }
 
-/** As `upSmall`, with an economy of so many shards. */
+function withoutGlobalNodes(topology: Topology): Topology {
+  const nodes = topology.nodes.filter(({ kind }) => kind === 'region').map((node) => ({ ...node, isCombined: true }));
+  const members = nodes.map(({ id }) => id);
+  return { ...topology, nodes, groups: topology.groups.map((group) => ({ ...group, members })) };
+}
+
+/** Starts `smallTopology`, for a test that names a global node, or ends a leader while its gateways must stay. */
+export function upSixNodes(t: Ending, ...words: string[]): Promise<{ world: Up; basePort: number }> {
+  return upSixNodesAt(t, '127.0.0.1', ...words);
+}
+
+/** As `upSixNodes`, with an economy of so many shards. */
 export function upSharded(t: Ending, shards: number, ...words: string[]): Promise<{ world: Up; basePort: number }> {
   return upShardedBy(PROGRAM, t, ['--shards', String(shards), ...words]);
 }
@@ -75,8 +86,8 @@ export function upShardedBy(
   return upWith(t, withShards, words, program);
 }
 
-/** As `upSmall`, with all nodes at this address of the machine. */
-export function upSmallAt(t: Ending, host: string, ...words: string[]): Promise<{ world: Up; basePort: number }> {
+/** As `upSixNodes`, with all nodes at this address of the machine. */
+export function upSixNodesAt(t: Ending, host: string, ...words: string[]): Promise<{ world: Up; basePort: number }> {
   return upWith(t, (topology) => ({ ...topology, nodes: topology.nodes.map((node) => ({ ...node, host })) }), words);
 }
 

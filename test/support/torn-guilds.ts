@@ -10,7 +10,7 @@ import type { RosterMember } from '../../src/stock/roster.ts';
 import { FIRST_GOLD, FIRST_ITEMS } from '../../src/system/holdings.ts';
 import { questRules as quests } from '../../src/demo/quests.ts';
 import { type Ending, player, valueOf } from './players.ts';
-import { allUp, end, order, reportOf, until, upSmall } from './real-world.ts';
+import { allUp, end, order, reportOf, until, upSixNodes } from './real-world.ts';
 import { waitUntil } from './wait-until.ts';
 
 export const GUILD_SIZE = 10;
@@ -51,7 +51,7 @@ export async function tearGuilds(
   { players, cutMs }: { readonly players: number; readonly cutMs: number },
 ): Promise<{ readonly equalAfterMs: number }> {
   assert.ok(players >= GUILD_SIZE && players % GUILD_SIZE === 0, `players come by ${GUILD_SIZE}`);
-  const { world, basePort } = await upSmall(t, '--json');
+  const { world, basePort } = await upSixNodes(t, '--json');
   await until(world, allUp);
   const guilds: Guild[] = [];
   for (let number = 1; number <= players / GUILD_SIZE; number++) guilds.push(await found(t, basePort, number));

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { connect, type Entrance } from '../../../src/client/index.ts';
 import { type Ran, runCommand } from '../../support/program.ts';
-import { allUp, ask, until, upSmall } from '../../support/real-world.ts';
+import { allUp, ask, until, upSixNodes } from '../../support/real-world.ts';
 import { PATIENCE_MS } from '../../support/wait-until.ts';
 
 function bluemarble(...words: string[]): Promise<Ran> {
@@ -13,7 +13,7 @@ function bluemarble(...words: string[]): Promise<Ran> {
 }
 
 test('a device remembers its guest while a server dies, and support lets in who has lost the device', async (t) => {
-  const { world } = await upSmall(t);
+  const { world } = await upSixNodes(t);
   const { nodes } = await until(world, allUp);
   const urls = nodes.flatMap(({ playersAt }) => playersAt ?? []);
   const file = join(world.folder, '..', 'player.json');

@@ -11,7 +11,7 @@ import { HEALTHY } from '../../../src/host/faults/network.ts';
 import { untilNight } from '../../support/nightly.ts';
 import type { Ending } from '../../support/players.ts';
 import { PROGRAM } from '../../support/program.ts';
-import { allUp, order, until, upSmall } from '../../support/real-world.ts';
+import { allUp, order, until, upSixNodes } from '../../support/real-world.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 import { PATIENCE_MS, waitUntil } from '../../support/wait-until.ts';
 
@@ -24,7 +24,7 @@ const ANN = { name: 'ann', password: 'correct horse' };
 async function open(t: Ending) {
   const file = join(studioFolder(t), 'world.ts');
   writeFileSync(file, WORLD_FILE);
-  const { world } = await upSmall(t, '--world', file);
+  const { world } = await upSixNodes(t, '--world', file);
   const urls = (await until(world, allUp)).nodes.flatMap(({ playersAt }) => playersAt ?? []);
   /** Returns the exit code, then all that the command printed. */
   const run = async (...words: string[]): Promise<string> => {

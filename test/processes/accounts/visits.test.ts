@@ -9,7 +9,7 @@ import type { Feature } from '../../../src/world/core/feature.ts';
 import { playerCalls } from '../../../src/world/core/named-calls.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { player, valueOf } from '../../support/players.ts';
-import { allUp, ask, end, order, until, up, upSmall } from '../../support/real-world.ts';
+import { allUp, ask, end, order, until, up, upSixNodes } from '../../support/real-world.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
@@ -31,7 +31,7 @@ test(
   async (t) => {
     const file = join(studioFolder(t), 'lobby.ts');
     writeFileSync(file, LOBBY);
-    const { world, basePort } = await upSmall(t, '--world', file);
+    const { world, basePort } = await upSixNodes(t, '--world', file);
     await until(world, allUp);
     const calls = playerCalls(
       ((await import(pathToFileURL(file).href)) as { readonly default: readonly Feature[] }).default,

@@ -4,11 +4,11 @@ import test from 'node:test';
 
 import { player, valueOf } from '../../support/players.ts';
 import { runCommand } from '../../support/program.ts';
-import { allUp, until, upSmall } from '../../support/real-world.ts';
+import { allUp, until, upSixNodes } from '../../support/real-world.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
 test("a player whose gateway doesn't answer isn't called offline", async (t) => {
-  const { world, basePort } = await upSmall(t);
+  const { world, basePort } = await upSixNodes(t);
   const { nodes } = await until(world, allUp);
   const who = async (...words: string[]) =>
     (await runCommand(['player', 'who', 'ann', ...words, '--data', world.folder])).out;

@@ -9,7 +9,7 @@ import { type GroupAuditLine, storyOf } from '../../../src/host/audit/audit-line
 import { withEngine } from '../../support/engines.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { PROGRAM } from '../../support/program.ts';
-import { allUp, end, order, traded, until, upSmall } from '../../support/real-world.ts';
+import { allUp, end, order, traded, until, upSixNodes } from '../../support/real-world.ts';
 import { readAuditLog } from '../../../src/adapters/node/audit/audit-log-file.ts';
 
 function bluemarble(...words: readonly string[]): string {
@@ -24,7 +24,7 @@ await withEngine(postgres, (started) => {
     'players do not notice that the archive dies, and it has all once it is back',
     { skip: untilNight },
     async (t) => {
-      const { world } = await upSmall(t, '--players', '20', '--engine', `archive=${address}`);
+      const { world } = await upSixNodes(t, '--players', '20', '--engine', `archive=${address}`);
       await until(world, (view) => traded(10)(view) && (view.archive?.length ?? 0) > 0);
       await started.crash();
       const { crowd } = await until(world, ({ troubles }) => troubles.some(({ about }) => about === 'archive'));

@@ -9,7 +9,7 @@ import test from 'node:test';
 import { untilNight } from '../../support/nightly.ts';
 import { player, valueOf } from '../../support/players.ts';
 import { PROGRAM } from '../../support/program.ts';
-import { allUp, end, order, reportOf, traded, until, up, upSmall } from '../../support/real-world.ts';
+import { allUp, end, order, reportOf, traded, until, up, upSixNodes } from '../../support/real-world.ts';
 
 async function bluemarble(...words: string[]): Promise<{ readonly code: number | null; readonly said: string }> {
   const child = spawn(process.execPath, [...PROGRAM, ...words], { stdio: ['ignore', 'pipe', 'pipe'] });
@@ -18,7 +18,7 @@ async function bluemarble(...words: string[]): Promise<{ readonly code: number |
 }
 
 test('a backup is the world of one moment, and a new world goes on from there', { skip: untilNight }, async (t) => {
-  const { world } = await upSmall(t, '--json', '--players', '4');
+  const { world } = await upSixNodes(t, '--json', '--players', '4');
   const view = await until(world, traded(10));
   const ports = view.nodes.flatMap(({ playersAt }) => (playersAt === undefined ? [] : Number(new URL(playersAt).port)));
   const ada = await player(t, { name: 'ada', ports });

@@ -7,7 +7,7 @@ import { connect } from '../../../src/client/index.ts';
 import { describeFile } from '../../../src/host/code/call-answers.ts';
 import { readWorldFile } from '../../../src/host/core/world-file.ts';
 import type mixed from '../../support/mixed-world.ts';
-import { allUp, order, until, upSmall } from '../../support/real-world.ts';
+import { allUp, order, until, upSixNodes } from '../../support/real-world.ts';
 import { PATIENCE_MS, waitUntil } from '../../support/wait-until.ts';
 
 const WORLD = fileURLToPath(import.meta.resolve('../../support/mixed-world.ts'));
@@ -16,7 +16,7 @@ const patience = { deadlineMs: PATIENCE_MS, unavailableMs: PATIENCE_MS };
 test('players enter by one line each, bid, trade and go on while the economy’s leader is killed', async (t) => {
   const described = await describeFile(await readWorldFile(WORLD));
   t.after(() => rmSync(described));
-  const { world, basePort } = await upSmall(t, '--world', WORLD);
+  const { world, basePort } = await upSixNodes(t, '--world', WORLD);
   await until(world, allUp);
   const entrance = connect<typeof mixed>(
     [4, 5, 6].map((node) => `ws://127.0.0.1:${basePort + node}`),

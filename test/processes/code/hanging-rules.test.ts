@@ -19,7 +19,7 @@ import {
 import { loopbackWorld, whyNoLoopbackMachines } from '../../support/loopback-machines.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { PROGRAM, runCommand } from '../../support/program.ts';
-import { allUp, end, folderOf, promote, until, up, type Up, upSmall } from '../../support/real-world.ts';
+import { allUp, end, folderOf, promote, until, up, type Up, upSixNodes } from '../../support/real-world.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 import { PATIENCE_MS, waitUntil } from '../../support/wait-until.ts';
 import { isWhole } from '../../support/world-on-machines.ts';
@@ -32,7 +32,7 @@ import { freeBasePort } from '../../support/free-base-port.ts';
 async function begin(t: TestContext, source: string): Promise<{ world: Up; file: string; ann: Speaker }> {
   const file = join(studioFolder(t), 'world.ts');
   writeFileSync(file, source);
-  const { world } = await upSmall(t, '--world', file);
+  const { world } = await upSixNodes(t, '--world', file);
   return { world, file, ann: await enter(t, world) };
 }
 

@@ -19,7 +19,7 @@ import { type CallJslib, JSLIB, jslibEntries, linkJslib } from '../../support/js
 import { compileCSharp, CSHARP, librarySources, runMono, startMono, withoutMono } from '../../support/mono.ts';
 import { type Ending, player, urlOf } from '../../support/players.ts';
 import { PROGRAM } from '../../support/program.ts';
-import { allUp, folderOf, order, until, upSmall } from '../../support/real-world.ts';
+import { allUp, folderOf, order, until, upSixNodes } from '../../support/real-world.ts';
 import { PATIENCE_MS, waitUntil } from '../../support/wait-until.ts';
 
 const ROOT = join(import.meta.dirname, '../../..');
@@ -52,7 +52,7 @@ const unityLibrary = lazily(() =>
   compileCSharp(shared, 'BlueMarble.dll', [...librarySources(), UNITY], `${IN_WEBGL};UNITY_EDITOR`),
 );
 const sharedWorld = lazily(async () => {
-  const { world, basePort } = await upSmall(shared);
+  const { world, basePort } = await upSixNodes(shared);
   await until(
     world,
     (view) =>

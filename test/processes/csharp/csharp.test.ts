@@ -19,7 +19,7 @@ import { freeBasePort } from '../../support/free-base-port.ts';
 import { withoutMono } from '../../support/mono.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { urlOf } from '../../support/players.ts';
-import { allUp, end, folderOf, reportOf, until, up, upSmall } from '../../support/real-world.ts';
+import { allUp, end, folderOf, reportOf, until, up, upSixNodes } from '../../support/real-world.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
 const AUCTION = fileURLToPath(new URL('../../support/auction-world.ts', import.meta.url));
@@ -98,7 +98,7 @@ test('the C# client', { skip: withoutMono }, async (t) => {
   });
 
   await t.test('plays in a real world', async (own) => {
-    const { world, basePort } = await upSmall(own, '--world', AUCTION, '--json');
+    const { world, basePort } = await upSixNodes(own, '--world', AUCTION, '--json');
     await until(world, allUp);
     const gateways = [4, 5, 6].map((node) => urlOf(basePort + node));
     await report(own, await play(own, [program, 'world', FOREIGN_TOKEN, ...gateways], operatorOf(world)));

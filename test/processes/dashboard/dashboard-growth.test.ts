@@ -10,7 +10,7 @@ import { openBrowser, openWindow, withoutBrowser } from '../../support/browser.t
 import { untilNight } from '../../support/nightly.ts';
 import { addressOf } from '../../support/page-player.ts';
 import { runCommand } from '../../support/program.ts';
-import { allUp, until, type Up, upSmall } from '../../support/real-world.ts';
+import { allUp, until, type Up, upSixNodes } from '../../support/real-world.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
 const PLAYERS = 12;
@@ -70,7 +70,7 @@ test(
   'an operator adds a node, splits and merges a zone, and drains a gateway in the dashboard',
   { skip: withoutBrowser || untilNight },
   async (t) => {
-    const { world } = await upSmall(t, '--players', String(PLAYERS));
+    const { world } = await upSixNodes(t, '--players', String(PLAYERS));
     const playing = await until(world, (view) => allUp(view) && view.crowd?.joined === PLAYERS);
     const region = playing.regions.toSorted((a, b) => b.players - a.players)[0]?.region ?? '';
     const address = await addressOf(world);

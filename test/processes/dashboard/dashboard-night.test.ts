@@ -5,7 +5,7 @@ import type { CDPSession, Page } from 'playwright-core';
 import { openBrowser, openWindow, withoutBrowser } from '../../support/browser.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { addressOf, enter } from '../../support/page-player.ts';
-import { allUp, until, upSmall } from '../../support/real-world.ts';
+import { allUp, until, upSixNodes } from '../../support/real-world.ts';
 
 const PLAYED_MS = 600_000;
 /** By then everything has been shown once. */
@@ -20,7 +20,7 @@ test(
   'ten minutes of play leave nothing in the console and nothing behind in memory',
   { skip: withoutBrowser || untilNight },
   async (t) => {
-    const { world } = await upSmall(t, '--players', '6');
+    const { world } = await upSixNodes(t, '--players', '6');
     await until(world, allUp);
     const browser = await openBrowser(t);
     const { page, errors } = await openWindow(browser, await addressOf(world));

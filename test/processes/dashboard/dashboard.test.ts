@@ -4,14 +4,14 @@ import test from 'node:test';
 import { untilNight } from '../../support/nightly.ts';
 import { openBrowser, openWindow, withoutBrowser } from '../../support/browser.ts';
 import { addressOf, enter, insist } from '../../support/page-player.ts';
-import { allUp, until, upSmall } from '../../support/real-world.ts';
+import { allUp, until, upSixNodes } from '../../support/real-world.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
 test(
   'players meet in the page, and an operator breaks the world and mends it by buttons',
   { skip: withoutBrowser || untilNight },
   async (t) => {
-    const { world } = await upSmall(t);
+    const { world } = await upSixNodes(t);
     await until(world, allUp);
     const address = await addressOf(world);
     const browser = await openBrowser(t);

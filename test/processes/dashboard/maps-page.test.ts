@@ -10,7 +10,7 @@ import { untilNight } from '../../support/nightly.ts';
 import { addressOf, enter } from '../../support/page-player.ts';
 import { urlOf } from '../../support/players.ts';
 import { runCommand } from '../../support/program.ts';
-import { allUp, order, until, type Up, upSmall } from '../../support/real-world.ts';
+import { allUp, order, until, type Up, upSixNodes } from '../../support/real-world.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 import type keep from '../../support/studio/keep.ts';
 import { waitUntil } from '../../support/wait-until.ts';
@@ -63,7 +63,7 @@ test(
   async (t) => {
     const file = join(studioFolder(t), 'keep.ts');
     writeFileSync(file, ON_EARTH);
-    const { world, basePort } = await upSmall(t, '--world', file, '--players', '2');
+    const { world, basePort } = await upSixNodes(t, '--world', file, '--players', '2');
     await until(world, allUp);
     const { page, errors } = await openWindow(await openBrowser(t), await addressOf(world), { isPlain: true });
     await page.setViewportSize(WINDOW);

@@ -14,7 +14,7 @@ import { sure, testCacheContract } from '../../support/cache-contract.ts';
 import { withEngine } from '../../support/engines.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { player, valueOf } from '../../support/players.ts';
-import { allUp, until, upSmall } from '../../support/real-world.ts';
+import { allUp, until, upSixNodes } from '../../support/real-world.ts';
 import { testTlsContract } from '../../support/tls-contract.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
@@ -127,7 +127,7 @@ await withEngine(redis, (started) => {
     { skip: untilNight },
     async (t) => {
       await started.restart();
-      const { world, basePort } = await upSmall(t, '--engine', `cache=${started.address}`);
+      const { world, basePort } = await upSixNodes(t, '--engine', `cache=${started.address}`);
       await until(world, (view) => allUp(view) && view.groups.every(({ leader }) => leader !== undefined));
       const ports = [basePort + 4, basePort + 5];
       const [ada, bob] = await Promise.all([

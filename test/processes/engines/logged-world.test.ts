@@ -6,14 +6,14 @@ import { etcd } from '../../../src/adapters/servers/etcd.ts';
 import type { Topology } from '../../../src/services/topology/topology.ts';
 import { withEngine } from '../../support/engines.ts';
 import { untilNight } from '../../support/nightly.ts';
-import { ask, order, reportOf, traded, until, upSmall } from '../../support/real-world.ts';
+import { ask, order, reportOf, traded, until, upSixNodes } from '../../support/real-world.ts';
 
 await withEngine(etcd, (started) => {
   test(
     'players trade on when a leader dies, when a member of etcd does, and while the log moves',
     { skip: untilNight },
     async (t) => {
-      const { world } = await upSmall(t, '--players', '8', '--json', '--engine', `log=${started.address}`);
+      const { world } = await upSixNodes(t, '--players', '8', '--json', '--engine', `log=${started.address}`);
       const seen = await until(world, traded(10));
       assert.ok(seen.groups.every(({ leader }) => leader !== undefined));
       let { crowd } = seen;

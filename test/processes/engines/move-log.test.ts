@@ -6,11 +6,11 @@ import { etcd } from '../../../src/adapters/servers/etcd.ts';
 import type { Topology } from '../../../src/services/topology/topology.ts';
 import { withEngine } from '../../support/engines.ts';
 import { untilNight } from '../../support/nightly.ts';
-import { ask, reportOf, traded, until, up, upSmall } from '../../support/real-world.ts';
+import { ask, reportOf, traded, until, up, upSixNodes } from '../../support/real-world.ts';
 
 await withEngine(etcd, (started) => {
   test('a log moves into etcd and back while players trade, and nothing is lost', { skip: untilNight }, async (t) => {
-    const { world } = await upSmall(t, '--players', '20', '--json');
+    const { world } = await upSixNodes(t, '--players', '20', '--json');
     await until(world, traded(5));
     const refused = await ask(world, { kind: 'move-log', group: 'economy', to: 'etcd' });
     assert.ok(refused?.kind === 'refused' && refused.sentence.includes('--engine log='));

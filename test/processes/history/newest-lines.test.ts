@@ -13,13 +13,13 @@ import { findWorld, livingNodes } from '../../../src/host/core/world-folder.ts';
 import { WRITTEN_PATH } from '../../../src/wire/staff/written-lines.ts';
 import { isAlive } from '../../support/processes.ts';
 import { PROGRAM, runCommand } from '../../support/program.ts';
-import { allUp, end, until, up, upSmall } from '../../support/real-world.ts';
+import { allUp, end, until, up, upSixNodes } from '../../support/real-world.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
 const MAY_LACK = /may lack the newest lines of .*economy.*No answer came from global-1.*bluemarble status/;
 
 test('a history has the newest call, or says which nodes keep it from knowing', async (t) => {
-  const { world, basePort } = await upSmall(t, '--players', '2');
+  const { world, basePort } = await upSixNodes(t, '--players', '2');
   await until(world, (view) => allUp(view) && (view.crowd?.trades ?? 0) > 0);
   const found = findWorld(world.folder) ?? assert.fail('the folder has a world');
   const members = livingNodes(found).filter(({ kind }) => kind === 'global');

@@ -8,14 +8,14 @@ import { findWorld } from '../../../src/host/core/world-folder.ts';
 import { COVERED, encodeLine, markOf } from '../../../src/wire/staff/audit-log.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { runCommand } from '../../support/program.ts';
-import { allUp, end, order, until, upSmall } from '../../support/real-world.ts';
+import { allUp, end, order, until, upSixNodes } from '../../support/real-world.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
 test(
   'a node trims to the limit of `up`, and a backup keeps the limit and the mark',
   { skip: untilNight },
   async (t) => {
-    const { world } = await upSmall(t, '--region-history', '0MB', '--json');
+    const { world } = await upSixNodes(t, '--region-history', '0MB', '--json');
     await until(world, allUp);
     const folder = join(world.folder, 'east');
     const fileAt = (position: number): string => auditFileOf(folder, 'east-99', position);

@@ -6,7 +6,7 @@ import test from 'node:test';
 import { connect } from '../../../src/client/index.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { type Ending, urlOf } from '../../support/players.ts';
-import { allUp, end, until, up, upSmall } from '../../support/real-world.ts';
+import { allUp, end, until, up, upSixNodes } from '../../support/real-world.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 import { PATIENCE_MS, waitUntil } from '../../support/wait-until.ts';
 
@@ -20,7 +20,7 @@ async function buyAt(t: Ending, price: string) {
       .commands({ buy: ({ bills, player }) => void bills.add(player, { sum: ${price} }) });
     export default world({ shop });`,
   );
-  const { world, basePort } = await upSmall(t, '--world', file);
+  const { world, basePort } = await upSixNodes(t, '--world', file);
   await until(world, allUp);
   const entrance = connect([urlOf(basePort + 4)], { deadlineMs: PATIENCE_MS, unavailableMs: PATIENCE_MS });
   const ann = await entrance.enter({ name: 'ann', password: 'long enough' });

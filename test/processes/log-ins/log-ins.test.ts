@@ -13,7 +13,7 @@ import { CLIENT, TestIssuer } from '../../support/issuer.ts';
 import { untilNight } from '../../support/nightly.ts';
 import type { Ending } from '../../support/players.ts';
 import { PROGRAM } from '../../support/program.ts';
-import { allUp, until, upSmall } from '../../support/real-world.ts';
+import { allUp, until, upSixNodes } from '../../support/real-world.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 import { GAME, TestSteam } from '../../support/steam.ts';
 import { waitUntil } from '../../support/wait-until.ts';
@@ -114,7 +114,7 @@ test('players log in by the services that the world file names, also by one that
 
 test('a published file adds a service, and no secret is anywhere in the world', { skip: untilNight }, async (t) => {
   const { file, issuer, save, secret } = await studio(t);
-  const { world, basePort } = await upSmall(t, '--world', file);
+  const { world, basePort } = await upSixNodes(t, '--world', file);
   await until(world, allUp);
   const gateway = `http://127.0.0.1:${basePort + 4}`;
   await playersComeAndGo(gateway, issuer);

@@ -13,7 +13,7 @@ import { followMapGame } from '../../support/map-game.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { urlOf } from '../../support/players.ts';
 import { PROGRAM } from '../../support/program.ts';
-import { allUp, order, until, upSmall } from '../../support/real-world.ts';
+import { allUp, order, until, upSixNodes } from '../../support/real-world.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
@@ -75,7 +75,7 @@ test(
   { skip: withoutBrowser || untilNight },
   async (t) => {
     const folder = followPage(t);
-    const { world, basePort } = await upSmall(t, '--world', join(folder, 'world.ts'), '--json');
+    const { world, basePort } = await upSixNodes(t, '--world', join(folder, 'world.ts'), '--json');
     await until(world, allUp);
     // The page begins at the gateway that dies with the primary.
     const gateways = (): string => [5, 4].map((at) => urlOf(basePort + at)).join(',');

@@ -20,15 +20,15 @@ import {
   traded,
   until,
   up,
-  upSmall,
-  upSmallAt,
+  upSixNodes,
+  upSixNodesAt,
 } from '../../support/real-world.ts';
 
 test(
   'players trade through kills of leaders and followers, and every promise is kept',
   { skip: untilNight },
   async (t) => {
-    const { world } = await upSmall(t, '--players', '8', '--json');
+    const { world } = await upSixNodes(t, '--players', '8', '--json');
     const started = await until(world, traded(3));
     await order(world, { kind: 'kill', nodes: ['leader:economy'] });
     await until(world, traded((started.crowd?.trades ?? 0) + 3));
@@ -54,7 +54,7 @@ test(
 );
 
 test('a killed supervisor leaves no process behind; its folder starts again, and `down` ends it', async (t) => {
-  const { world: first } = await upSmall(t);
+  const { world: first } = await upSixNodes(t);
   const view = await until(first, allUp);
   await order(first, { kind: 'pause', nodes: ['west', 'global-3'] });
   await end(first, 'SIGKILL');
@@ -77,7 +77,7 @@ test(
   async (t) => {
     // By IPv6, where this machine has it: whatever asks a node then needs an address with brackets.
     const hasSix = (await whyNotListen('::1', 0)) === undefined;
-    const { world } = await upSmallAt(t, hasSix ? '::1' : '127.0.0.1', '--json');
+    const { world } = await upSixNodesAt(t, hasSix ? '::1' : '127.0.0.1', '--json');
     const before = await until(world, allUp);
     const [first = 0, second = 0] = pidsOf(before);
     process.kill(first, 'SIGABRT');

@@ -8,7 +8,7 @@ import { playerCalls } from '../../../src/world/core/named-calls.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { player, valueOf } from '../../support/players.ts';
 import { runCommand } from '../../support/program.ts';
-import { allUp, order, until, upSmall } from '../../support/real-world.ts';
+import { allUp, order, until, upSixNodes } from '../../support/real-world.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 
 const EXAMPLES = join(import.meta.dirname, '../../../examples');
@@ -20,7 +20,7 @@ test('each purchase keeps its price when all nodes replay without the data file'
   const [file, items] = [join(studio, 'vendor.ts'), join(studio, 'data/items.csv')];
   const first = readFileSync(items, 'utf8');
   const calls = playerCalls((await readWorldFile(file)).features);
-  const { world, basePort } = await upSmall(t, '--world', file);
+  const { world, basePort } = await upSixNodes(t, '--world', file);
   const { nodes } = await until(world, allUp);
   const ann = await player(t, { name: 'ann', ports: GATEWAYS.map((id) => basePort + id), calls });
   const goldAfterAxe = async (): Promise<number> => {

@@ -13,7 +13,7 @@ import { playerCalls } from '../../../src/world/core/named-calls.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { player, urlOf, valueOf } from '../../support/players.ts';
 import { PROGRAM } from '../../support/program.ts';
-import { allUp, end, order, until, up, upSmall } from '../../support/real-world.ts';
+import { allUp, end, order, until, up, upSixNodes } from '../../support/real-world.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
@@ -46,7 +46,7 @@ test(
   async (t) => {
     const file = join(studioFolder(t), 'shop.ts');
     writeFileSync(file, FORMER);
-    const { world, basePort } = await upSmall(t, '--world', file);
+    const { world, basePort } = await upSixNodes(t, '--world', file);
     await until(world, allUp);
     const { features } = await readWorldFile(file);
     const ann = await player(t, {
@@ -142,7 +142,7 @@ test(
   async (t) => {
     const file = join(studioFolder(t), 'shop.ts');
     writeFileSync(file, FORMER);
-    const { world, basePort } = await upSmall(t, '--world', file);
+    const { world, basePort } = await upSixNodes(t, '--world', file);
     await until(world, allUp);
     const entrance = connect<typeof _published>(urlOf(basePort + EAST));
     const me = await waitUntil('ann is in the world', () =>
@@ -195,7 +195,7 @@ test(
   async (t) => {
     const file = join(studioFolder(t), 'shop.ts');
     writeFileSync(file, FORMER);
-    const { world, basePort } = await upSmall(t, '--world', file);
+    const { world, basePort } = await upSixNodes(t, '--world', file);
     await until(world, allUp);
     const { digest } = await readWorldFile(file);
     writeFileSync(file, CHANGED);

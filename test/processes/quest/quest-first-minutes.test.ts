@@ -7,7 +7,7 @@ import { withoutBrowser } from '../../support/browser.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { runCommand } from '../../support/program.ts';
 import { GAME, openGame, picture, press, sees } from '../../support/quest-page.ts';
-import { allUp, end, order, until, type Up, upSmall } from '../../support/real-world.ts';
+import { allUp, end, order, until, type Up, upSixNodes } from '../../support/real-world.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
 /** The hero, their name and a neighbour on each side stand in this part of the window. */
@@ -38,7 +38,7 @@ async function openEachWindow(page: Page): Promise<void> {
 
 test('a newcomer plays quest', { skip: untilNight || withoutBrowser }, async (t) => {
   const words = ['--world', join(GAME, 'world.ts'), '--page', join(GAME, 'page'), '--kill-button', '--json'];
-  const { world } = await upSmall(t, ...words);
+  const { world } = await upSixNodes(t, ...words);
   await until(world, allUp);
   const printed = (await runCommand(['world', 'dashboard', '--game', '--data', world.folder])).out.trim();
   const [address = '', key = ''] = printed.split('#');

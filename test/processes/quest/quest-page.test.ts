@@ -10,7 +10,7 @@ import { withoutBrowser } from '../../support/browser.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { urlOf } from '../../support/players.ts';
 import { GAME, openGame, picture, press, sees } from '../../support/quest-page.ts';
-import { allUp, order, until, type Up, upSmall } from '../../support/real-world.ts';
+import { allUp, order, until, type Up, upSixNodes } from '../../support/real-world.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
 /** Finds the green of a slime east of the hero, in the window's pixels. */
@@ -136,7 +136,7 @@ test(
   { skip: untilNight || withoutBrowser },
   async (t) => {
     const words = ['--world', join(GAME, 'world.ts'), '--bots', join(GAME, 'bots/main.ts'), '--json'];
-    const { world, basePort } = await upSmall(t, ...words);
+    const { world, basePort } = await upSixNodes(t, ...words);
     await until(world, allUp);
     const served = await openGamePage({ folder: join(GAME, 'page'), port: 0, gateways: () => urlOf(basePort + 4) });
     t.after(() => served.close());

@@ -12,7 +12,7 @@ import { connect } from '../../../src/client/index.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { urlOf } from '../../support/players.ts';
 import { runCommand } from '../../support/program.ts';
-import { allUp, end, folderOf, order, until, upSmall } from '../../support/real-world.ts';
+import { allUp, end, folderOf, order, until, upSixNodes } from '../../support/real-world.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
 const WORLD = fileURLToPath(new URL('../../../examples/quest/world.ts', import.meta.url));
@@ -57,7 +57,7 @@ test(
   'bots beat the boss while the primary and the leader die, and each gets one crown',
   { skip: untilNight },
   async (t) => {
-    const { world, basePort } = await upSmall(t, '--world', WORLD, '--json');
+    const { world, basePort } = await upSixNodes(t, '--world', WORLD, '--json');
     await until(world, allUp);
     const bots = await raid(t, basePort);
     const [ann] = bots;
@@ -79,7 +79,7 @@ test(
 );
 
 test('bots beat the boss in a zone that is merged during the fight', { skip: untilNight }, async (t) => {
-  const { world, basePort } = await upSmall(t, '--world', WORLD, '--json');
+  const { world, basePort } = await upSixNodes(t, '--world', WORLD, '--json');
   await until(world, allUp);
   const operate = async (...words: string[]): Promise<void> => {
     const { code, err } = await runCommand([...words, '--data', world.folder]);
@@ -110,7 +110,7 @@ test('up --bots runs a program in the world, and outlives its failure', { skip: 
     `const me = await (await import(${client})).connect().enter({ name: 'robot', password: 'correct horse' });
      throw new Error('the robot was player ' + me.session.player);`,
   );
-  const { world } = await upSmall(t, '--bots', file, '--json');
+  const { world } = await upSixNodes(t, '--bots', file, '--json');
   let said = '';
   world.process.stderr.on('data', (more) => (said += more));
   await waitUntil('the bots have failed', () => said.includes('the bots failed'));

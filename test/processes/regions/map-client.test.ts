@@ -8,7 +8,7 @@ import { connect, type MapPlayer, type Point, type Position, type Socket } from 
 import { untilNight } from '../../support/nightly.ts';
 import { urlOf } from '../../support/players.ts';
 import type portalWorld from '../../support/portal-world.ts';
-import { allUp, order, until, upSmall } from '../../support/real-world.ts';
+import { allUp, order, until, upSixNodes } from '../../support/real-world.ts';
 import { PATIENCE_MS, waitUntil } from '../../support/wait-until.ts';
 
 const WORLD = fileURLToPath(new URL('../../support/portal-world.ts', import.meta.url));
@@ -62,7 +62,7 @@ async function walkTo(position: Position, target: Point): Promise<void> {
 }
 
 test('the client walks on a map of a real world', { skip: untilNight }, async (t) => {
-  const { world, basePort } = await upSmall(t, '--world', WORLD, '--json');
+  const { world, basePort } = await upSixNodes(t, '--world', WORLD, '--json');
   await until(world, allUp);
   // The first gateway is `east`, which is also the primary of the maps' region.
   const gateways = [5, 4, 6].map((node) => urlOf(basePort + node));

@@ -6,7 +6,7 @@ import { createLand } from '../../../src/world/space/land.ts';
 import { connect } from '../../../src/client/index.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { urlOf } from '../../support/players.ts';
-import { allUp, order, until, upSmall } from '../../support/real-world.ts';
+import { allUp, order, until, upSixNodes } from '../../support/real-world.ts';
 import { PATIENCE_MS, waitUntil } from '../../support/wait-until.ts';
 
 /** Returns two places on the French coast that are a metre apart. */
@@ -20,7 +20,7 @@ function coast() {
 
 test('a swimmer who has reconnected in the sea comes ashore after a failover', { skip: untilNight }, async (t) => {
   const { beach, sea } = coast();
-  const { world, basePort } = await upSmall(t);
+  const { world, basePort } = await upSixNodes(t);
   await until(world, allUp);
   const urls = [4, 5, 6].map((node) => urlOf(basePort + node));
   const me = await connect(urls, { deadlineMs: PATIENCE_MS, unavailableMs: PATIENCE_MS }).enter();

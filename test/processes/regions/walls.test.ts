@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { connect } from '../../../src/client/index.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { urlOf, valueOf } from '../../support/players.ts';
-import { allUp, order, until, upSmall } from '../../support/real-world.ts';
+import { allUp, order, until, upSixNodes } from '../../support/real-world.ts';
 import { PATIENCE_MS, waitUntil } from '../../support/wait-until.ts';
 import type walled from '../../support/walled-world.ts';
 
@@ -16,7 +16,7 @@ const ANN = { name: 'ann', password: 'long enough' };
 const GATEWAYS = { west: 4, spare: 6 };
 
 test('a door stops a cheater, and a dungeon keeps its player through a failover', { skip: untilNight }, async (t) => {
-  const { world, basePort } = await upSmall(t, '--world', WORLD);
+  const { world, basePort } = await upSixNodes(t, '--world', WORLD);
   await until(world, allUp);
   const first = await connect<typeof walled>(urlOf(basePort + GATEWAYS.west), PATIENCE).enter(ANN);
   t.after(() => first.session.close());

@@ -5,13 +5,13 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { untilNight } from '../../support/nightly.ts';
-import { allUp, end, order, until, up, upSmall } from '../../support/real-world.ts';
+import { allUp, end, order, until, up, upSixNodes } from '../../support/real-world.ts';
 
 test(
   'a world that lost most members of its groups starts at a word, and gets new ones',
   { skip: untilNight },
   async (t) => {
-    const { world: first } = await upSmall(t);
+    const { world: first } = await upSixNodes(t);
     await until(first, (view) => allUp(view) && view.groups.every(({ leader }) => leader !== undefined));
     await end(first, 'SIGTERM');
     for (const name of ['global-2', 'global-3']) rmSync(join(first.folder, name), { recursive: true });

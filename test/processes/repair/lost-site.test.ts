@@ -4,12 +4,12 @@ import test from 'node:test';
 import { troublesOf } from '../../../src/wire/status/troubles.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { runCommand } from '../../support/program.ts';
-import { allUp, until, upSmall } from '../../support/real-world.ts';
+import { allUp, until, upSixNodes } from '../../support/real-world.ts';
 
 const FOUNDERS = ['first', 'second', 'third'];
 
 test('a new site starts again on other nodes, and its lost founders are drained', { skip: untilNight }, async (t) => {
-  const { world } = await upSmall(t);
+  const { world } = await upSixNodes(t);
   const run = async (...words: string[]): Promise<void> => {
     const { code, out, err } = await runCommand([...words, '--data', world.folder]);
     assert.equal(code, 0, `${words.join(' ')}: ${out}${err}`);

@@ -14,7 +14,7 @@ import { untilNight } from '../../support/nightly.ts';
 import { player, valueOf } from '../../support/players.ts';
 import { PROGRAM } from '../../support/program.ts';
 import { allUp, ask, end, order, promote, reportOf, traded } from '../../support/real-world.ts';
-import { until, up, type Up, upSmall } from '../../support/real-world.ts';
+import { until, up, type Up, upSixNodes } from '../../support/real-world.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
 /** Where machines can be had, `machines.test.ts` has one replaced each time. */
@@ -101,7 +101,7 @@ function hasRefused({ folder }: Up, name: string): boolean {
 }
 
 test('a dead node is replaced for good, and its old identity is refused', { skip: untilNight }, async (t) => {
-  const { world } = await upSmall(t, '--json', '--players', '6');
+  const { world } = await upSixNodes(t, '--json', '--players', '6');
   await until(world, traded(3));
   const before = topologyOf(world);
   assert.equal((await ask(world, { kind: 'replace', node: 'global-2' }))?.kind, 'refused');
@@ -126,7 +126,7 @@ test('a dead node is replaced for good, and its old identity is refused', { skip
 });
 
 test('a dead region node is replaced, its copies are filled, and one of them can lead', { skip }, async (t) => {
-  const { world, basePort } = await upSmall(t, '--json', '--players', '6');
+  const { world, basePort } = await upSixNodes(t, '--json', '--players', '6');
   await until(world, isWhole);
   const ada = await player(t, { name: 'ada', ports: [basePort + 5] });
   await say(ada, 'before');
@@ -168,7 +168,7 @@ test(
   'a region goes on with its last copy at a word, and a replaced node is filled by it',
   { skip: untilNight },
   async (t) => {
-    const { world, basePort } = await upSmall(t);
+    const { world, basePort } = await upSixNodes(t);
     await until(world, isWhole);
     const ada = await player(t, { name: 'ada', ports: [basePort + 5] });
     await say(ada, 'before');
@@ -195,7 +195,7 @@ test(
   'a wiped folder is refused under its old id, and its place can be given a new one',
   { skip: untilNight },
   async (t) => {
-    const { world: first } = await upSmall(t, '--json', '--players', '6');
+    const { world: first } = await upSixNodes(t, '--json', '--players', '6');
     const isWithout = ({ nodes }: WorldView): boolean =>
       nodes.every(({ name, condition }) => condition === (name === 'global-3' ? 'failed' : 'up'));
     await until(first, traded(3));

@@ -5,7 +5,7 @@ import test from 'node:test';
 import { findWorld } from '../../../src/host/core/world-folder.ts';
 import { furnish, type Machines, whyNoMachines } from '../../support/machines.ts';
 import { untilNight } from '../../support/nightly.ts';
-import { allUp, ask, end, order, until, up, type Up, upSmall } from '../../support/real-world.ts';
+import { allUp, ask, end, order, until, up, type Up, upSixNodes } from '../../support/real-world.ts';
 import type { Traded } from '../../support/recorded-traders.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { beginOnMachines, ELSEWHERE, isWhole } from '../../support/world-on-machines.ts';
@@ -102,7 +102,7 @@ test(
   'whoever is killed once the loss is accepted, the survivor leads after the next start',
   { skip: untilNight },
   async (t) => {
-    const { world } = await upSmall(t);
+    const { world } = await upSixNodes(t);
     await until(world, allUp);
     await order(world, { kind: 'kill', nodes: ['global-1', 'global-3'] });
     await until(world, ({ groups }) => groups.every(({ leader }) => leader === undefined));

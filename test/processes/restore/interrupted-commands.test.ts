@@ -12,7 +12,7 @@ import { readContents } from '../../../src/host/backup/contents.ts';
 import { takeBackup } from '../../../src/host/backup/take.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { PROGRAM } from '../../support/program.ts';
-import { allUp, order, pidsOf, until, type Up, upSmall } from '../../support/real-world.ts';
+import { allUp, order, pidsOf, until, type Up, upSixNodes } from '../../support/real-world.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
 const skip = process.platform !== 'linux' || untilNight;
@@ -49,7 +49,7 @@ test(
   'a cancelled backup blocks no other, a backup has the date of its pause, and no node stays frozen',
   { skip },
   async (t) => {
-    const { world } = await upSmall(t);
+    const { world } = await upSixNodes(t);
     const pids = pidsOf(await until(world, allUp));
     const into = `${world.folder}-backup`;
     assert.equal(await backUp(world, into, (pressCtrlC) => pressCtrlC()), 130);
@@ -74,7 +74,7 @@ test(
   'a forced restore finishes and starts the nodes again, though its command is stopped or killed',
   { skip },
   async (t) => {
-    const { world } = await upSmall(t);
+    const { world } = await upSixNodes(t);
     const asides = (): number =>
       readdirSync(join(world.folder, 'west', 'regions')).filter((name) => name.includes('aside')).length;
     const restore = (place: number): ChildProcess => {

@@ -11,7 +11,7 @@ import { newerCheckpoint } from '../../support/foreign-files.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { player, valueOf } from '../../support/players.ts';
 import { PROGRAM } from '../../support/program.ts';
-import { allUp, end, folderOf, pidsOf, until, up, upSmall } from '../../support/real-world.ts';
+import { allUp, end, folderOf, pidsOf, until, up, upSixNodes } from '../../support/real-world.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
 const HOLDERS = ['west', 'east', 'spare'];
@@ -87,7 +87,7 @@ test(
   'a region goes back to what it was, all copies alike, and what was there is kept',
   { skip: untilNight },
   async (t) => {
-    const { world, basePort } = await upSmall(t);
+    const { world, basePort } = await upSixNodes(t);
     const { folder } = world;
     await until(world, allUp);
     const ada = await player(t, { name: 'ada', ports: [basePort + 4] });
@@ -150,7 +150,7 @@ test(
   'a world whose copies a newer version has written does not start, and keeps them',
   { skip: untilNight },
   async (t) => {
-    const { world } = await upSmall(t);
+    const { world } = await upSixNodes(t);
     const { folder } = world;
     await until(world, allUp);
     const first = await checkpointed(folder, 0);
@@ -198,7 +198,7 @@ test(
   'a region without any copy waits for one, or for an operator who takes the loss',
   { skip: untilNight },
   async (t) => {
-    const { world, basePort } = await upSmall(t);
+    const { world, basePort } = await upSixNodes(t);
     const { folder } = world;
     await until(world, allUp);
     const ada = await player(t, { name: 'ada', ports: [basePort + 4] });

@@ -5,7 +5,7 @@ import test from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { untilNight } from '../../support/nightly.ts';
 import { runCommand } from '../../support/program.ts';
-import { allUp, end, until, up, upSmall } from '../../support/real-world.ts';
+import { allUp, end, until, up, upSixNodes } from '../../support/real-world.ts';
 
 const WORLD = fileURLToPath(import.meta.resolve('../../../examples/stalls.ts'));
 
@@ -13,7 +13,7 @@ test(
   'a restore counts the open requests of its region, and casts doubt on its earlier staff calls',
   { skip: untilNight },
   async (t) => {
-    const { world } = await upSmall(t, '--world', WORLD, '--json');
+    const { world } = await upSixNodes(t, '--world', WORLD, '--json');
     await until(world, allUp);
     const printed = async (...words: string[]): Promise<string> => {
       const { code, out, err } = await runCommand([...words, '--data', world.folder]);

@@ -8,7 +8,7 @@ import type { WorldView } from '../../../src/host/status/view.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { player, urlOf, valueOf } from '../../support/players.ts';
 import { PROGRAM } from '../../support/program.ts';
-import { allUp, end, order, until, up, type Up, upSmall } from '../../support/real-world.ts';
+import { allUp, end, order, until, up, type Up, upSixNodes } from '../../support/real-world.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
 async function bluemarble({ folder }: Up, ...words: string[]): Promise<{ code: number | null; said: string }> {
@@ -67,7 +67,7 @@ async function keepsKeys(world: Up): Promise<void> {
 }
 
 test('after two restores of one backup, nothing from before names a newcomer', { skip: untilNight }, async (t) => {
-  const { world: first, basePort } = await upSmall(t, '--engine', 'archive=sqlite:../archive.db');
+  const { world: first, basePort } = await upSixNodes(t, '--engine', 'archive=sqlite:../archive.db');
   const port = basePort + 5;
   await until(first, allUp);
   const known = [await registered(port, 'ada')];
@@ -134,7 +134,7 @@ async function acceptsLoss(world: Up): Promise<void> {
 }
 
 test('a lone primary and a lone member go on, and the loss ends all tokens', { skip: untilNight }, async (t) => {
-  const { world, basePort } = await upSmall(t);
+  const { world, basePort } = await upSixNodes(t);
   const port = basePort + 4;
   await until(world, allUp);
   const ada = await player(t, { name: 'ada', ports: [port] });

@@ -9,7 +9,7 @@ import { moderation } from '../../../src/system/moderation.ts';
 import { playerCalls } from '../../../src/world/core/named-calls.ts';
 import { player, valueOf } from '../../support/players.ts';
 import { type Ran, runCommand } from '../../support/program.ts';
-import { allUp, order, until, upSmall } from '../../support/real-world.ts';
+import { allUp, order, until, upSixNodes } from '../../support/real-world.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
 function bluemarble(...words: string[]): Promise<Ran> {
@@ -19,7 +19,7 @@ function bluemarble(...words: string[]): Promise<Ran> {
 const reasonOf = (outcome: Outcome<unknown>): string => (outcome.kind === 'rejected' ? outcome.reason : outcome.kind);
 
 test('a banned player is stopped in every log, also at a gateway that reaches no accounts, and is back after the ban', async (t) => {
-  const { world, basePort } = await upSmall(t);
+  const { world, basePort } = await upSixNodes(t);
   await until(world, allUp);
   const calls = playerCalls([moderation as Feature]);
   const [ann, ben] = [

@@ -9,7 +9,7 @@ import { playerCalls } from '../../../src/world/core/named-calls.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { player, valueOf } from '../../support/players.ts';
 import { type Ran, runCommand } from '../../support/program.ts';
-import { allUp, order, until, upSmall } from '../../support/real-world.ts';
+import { allUp, order, until, upSixNodes } from '../../support/real-world.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
 interface Export {
@@ -22,7 +22,7 @@ interface Export {
 const SAID = ['Zanzibar', 'the parrot is mine', 'dig under the palm', 'login-of-ann'];
 
 test('a player gets all data, and is forgotten in every log, whoever dies meanwhile', async (t) => {
-  const { world, basePort } = await upSmall(t);
+  const { world, basePort } = await upSixNodes(t);
   await until(world, allUp);
   const bluemarble = (...words: string[]): Promise<Ran> => runCommand([...words, '--data', world.folder]);
   const ports = [basePort + 5, basePort + 4];

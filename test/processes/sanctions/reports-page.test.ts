@@ -11,14 +11,14 @@ import { openBrowser, openWindow, withoutBrowser } from '../../support/browser.t
 import { addressOf } from '../../support/page-player.ts';
 import { player, valueOf } from '../../support/players.ts';
 import { PROGRAM } from '../../support/program.ts';
-import { allUp, until, upSmall } from '../../support/real-world.ts';
+import { allUp, until, upSixNodes } from '../../support/real-world.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
 test(
   'staff read a report in its chat on the page, and close it there',
   { skip: withoutBrowser || untilNight },
   async (t) => {
-    const { world, basePort } = await upSmall(t);
+    const { world, basePort } = await upSixNodes(t);
     await until(world, allUp);
     const known = { ports: [basePort + 4], calls: playerCalls([reports as Feature]) };
     const [ann, ben] = [await player(t, { name: 'ann', ...known }), await player(t, { name: 'ben', ...known })];
@@ -44,7 +44,7 @@ test(
   'staff accept an appeal on the page, and the player may talk again',
   { skip: withoutBrowser || untilNight },
   async (t) => {
-    const { world, basePort } = await upSmall(t);
+    const { world, basePort } = await upSixNodes(t);
     await until(world, allUp);
     const ben = await player(t, { name: 'ben', ports: [basePort + 4], calls: playerCalls([moderation as Feature]) });
     // Somebody else than the person at the page has muted him.

@@ -10,7 +10,7 @@ import { playerCalls } from '../../../src/world/core/named-calls.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { player, valueOf } from '../../support/players.ts';
 import { type Ran, runCommand } from '../../support/program.ts';
-import { allUp, order, until, upSmall } from '../../support/real-world.ts';
+import { allUp, order, until, upSixNodes } from '../../support/real-world.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
 function bluemarble(words: readonly string[], environment: Readonly<Record<string, string>> = {}): Promise<Ran> {
@@ -21,7 +21,7 @@ test(
   'staff see a reported message in its chat, and close the report by the role that they have',
   { skip: untilNight },
   async (t) => {
-    const { world, basePort } = await upSmall(t);
+    const { world, basePort } = await upSixNodes(t);
     await until(world, allUp);
     const known = {
       ports: [basePort + 4],

@@ -9,7 +9,7 @@ import { untilNight } from '../../support/nightly.ts';
 import { addressOf, enter } from '../../support/page-player.ts';
 import { player, valueOf } from '../../support/players.ts';
 import { type Ran, runCommand } from '../../support/program.ts';
-import { allUp, end, until, type Up, upSmall } from '../../support/real-world.ts';
+import { allUp, end, until, type Up, upSixNodes } from '../../support/real-world.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
@@ -48,7 +48,7 @@ test(
   async (t) => {
     const file = join(studioFolder(t), 'own.ts');
     writeFileSync(file, OWN_WORLD);
-    const { world, basePort } = await upSmall(t, '--world', file, '--engine', 'archive=sqlite:');
+    const { world, basePort } = await upSixNodes(t, '--world', file, '--engine', 'archive=sqlite:');
     await until(world, allUp);
     const ann = await player(t, { name: 'ann', ports: [basePort + 4], calls: SAY });
     valueOf(await ann.call('holdings.open', null));

@@ -13,7 +13,7 @@ import { countPlayers } from '../../../src/wire/player-sets.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { player, valueOf } from '../../support/players.ts';
 import { type Ran, runCommand } from '../../support/program.ts';
-import { allUp, order, until, upSmall } from '../../support/real-world.ts';
+import { allUp, order, until, upSixNodes } from '../../support/real-world.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
 const GATEWAYS = [4, 5, 6];
@@ -34,7 +34,7 @@ test(
   'players who were online get a gift once, whoever dies, after a second person has confirmed it',
   { skip: untilNight },
   async (t) => {
-    const { world, basePort } = await upSmall(t);
+    const { world, basePort } = await upSixNodes(t);
     await until(world, allUp);
     const bluemarble = (...words: string[]): Promise<Ran> => runCommand([...words, '--data', world.folder]);
     const ports = GATEWAYS.map((node) => basePort + node);

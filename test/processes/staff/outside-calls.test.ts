@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { freeBasePort } from '../../support/free-base-port.ts';
 import { type Ran, runCommand } from '../../support/program.ts';
-import { allUp, ask, until, upSmall } from '../../support/real-world.ts';
+import { allUp, ask, until, upSixNodes } from '../../support/real-world.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 
 const SHOP = `
@@ -35,7 +35,7 @@ test('operators and services make their calls, once each, also while the leader 
   const file = join(studioFolder(t), 'shop.ts');
   writeFileSync(file, SHOP);
   const playersPort = (await freeBasePort()) + 1;
-  const { world } = await upSmall(t, '--world', file, '--players-port', `${playersPort}`);
+  const { world } = await upSixNodes(t, '--world', file, '--players-port', `${playersPort}`);
   const { nodes } = await until(world, allUp);
   const call = (...words: string[]): Promise<Ran> => bluemarble('feature', 'call', '--data', world.folder, ...words);
   const order = JSON.stringify({ player: 7, gold: 50 });

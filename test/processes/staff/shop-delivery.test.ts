@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers';
 import type { HoldingsView } from '../../../src/wire/calls/calls.ts';
 import { player, valueOf } from '../../support/players.ts';
 import { PROGRAM } from '../../support/program.ts';
-import { allUp, ask, order, until, upSmall } from '../../support/real-world.ts';
+import { allUp, ask, order, until, upSixNodes } from '../../support/real-world.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { untilNight } from '../../support/nightly.ts';
 
@@ -31,7 +31,7 @@ async function bluemarble(folder: string, ...words: string[]): Promise<string> {
 }
 
 test('a shop that repeats its orders delivers each once, whoever dies meanwhile', { skip: untilNight }, async (t) => {
-  const { world, basePort } = await upSmall(t);
+  const { world, basePort } = await upSixNodes(t);
   await until(world, allUp);
   const ann = await player(t, { name: 'ann', ports: GATEWAYS.map((node) => basePort + node) });
   valueOf(await ann.ask('holdings.open'));

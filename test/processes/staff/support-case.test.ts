@@ -5,13 +5,13 @@ import test from 'node:test';
 import { untilNight } from '../../support/nightly.ts';
 import { player, valueOf } from '../../support/players.ts';
 import { type Ran, runCommand } from '../../support/program.ts';
-import { allUp, end, order, until, upSmall } from '../../support/real-world.ts';
+import { allUp, end, order, until, upSixNodes } from '../../support/real-world.ts';
 
 test(
   'a player gets back what was lost, once, while the leaders that record and decide it die',
   { skip: untilNight },
   async (t) => {
-    const { world, basePort } = await upSmall(t, '--engine', 'archive=sqlite:');
+    const { world, basePort } = await upSixNodes(t, '--engine', 'archive=sqlite:');
     await until(world, allUp);
     const bluemarble = (...words: string[]): Promise<Ran> => runCommand([...words, '--data', world.folder]);
     const ada = await player(t, { name: 'ann', ports: [basePort + 5, basePort + 4] });

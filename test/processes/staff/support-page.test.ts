@@ -7,7 +7,7 @@ import { untilNight } from '../../support/nightly.ts';
 import { openBrowser, openWindow, withoutBrowser } from '../../support/browser.ts';
 import { addressOf, insist } from '../../support/page-player.ts';
 import { player, valueOf } from '../../support/players.ts';
-import { allUp, until, upSmall } from '../../support/real-world.ts';
+import { allUp, until, upSixNodes } from '../../support/real-world.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 
 const HEROES = `
@@ -24,7 +24,7 @@ test(
   async (t) => {
     const file = join(studioFolder(t), 'heroes.ts');
     writeFileSync(file, HEROES);
-    const { world, basePort } = await upSmall(t, '--world', file);
+    const { world, basePort } = await upSixNodes(t, '--world', file);
     await until(world, allUp);
     const train = { 'heroes.train': { kind: 'command', promise: 'linearizable' } } as const;
     const ada = await player(t, { name: 'ann', ports: [basePort + 4], calls: train });

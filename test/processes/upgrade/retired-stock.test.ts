@@ -17,7 +17,7 @@ import { freeBasePort } from '../../support/free-base-port.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { GATEWAYS, player, valueOf } from '../../support/players.ts';
 import { PROGRAM } from '../../support/program.ts';
-import { allUp, end, folderOf, until, up, upSmall } from '../../support/real-world.ts';
+import { allUp, end, folderOf, until, up, upSixNodes } from '../../support/real-world.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
@@ -49,7 +49,7 @@ test(
   async (t) => {
     const file = join(studioFolder(t), 'world.ts');
     writeFileSync(file, source(LISTED));
-    const { world, basePort } = await upSmall(t, '--world', file);
+    const { world, basePort } = await upSixNodes(t, '--world', file);
     const publish = (next: string): ReturnType<typeof run> => {
       writeFileSync(file, next);
       return run(world.folder, 'publish', file);
@@ -132,7 +132,7 @@ test(
   async (t) => {
     const file = join(studioFolder(t), 'world.ts');
     writeFileSync(file, source(LISTED));
-    const { world, basePort } = await upSmall(t, '--world', file);
+    const { world, basePort } = await upSixNodes(t, '--world', file);
     await until(world, allUp);
     const ann = await player(t, { name: 'ann', ports: [basePort + EAST] });
     const items = (valueOf(await ann.ask('holdings.open')) as HoldingsView).items.map(({ id }) => id);
