@@ -64,7 +64,7 @@ export async function rehearseChange(
   const file = change.own?.file ?? '';
   const lines: string[] = [];
   const begins = (): void => note("Running your project's tests …");
-  const tests = hasTests ? await testProject(file, { runsOwnScript: true, begins }) : undefined;
+  const tests = hasTests ? await testProject(file, { begins }) : undefined;
   if (tests?.kind === 'failed')
     throw notPublished(`the tests of your project fail.\n${tests.text}`, file, '--no-tests');
   if (tests?.kind === 'passed') lines.push(passedLine(tests.count));

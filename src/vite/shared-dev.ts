@@ -2,6 +2,7 @@
 //
 // `page-plugin.ts` calls it. Vite sets up its next server before it closes the former one. So both share the world, and
 // players stay connected unless the options have changed.
+import { isDeepStrictEqual } from 'node:util';
 import { type DevCommand, type DevLogger, DevProcess, type DevStart } from './dev-process.ts';
 
 /** By the world's data folder. Vite may load this module again with its config, so the map is global. */
@@ -42,7 +43,7 @@ export class SharedDev {
 
   #update(mayRetry: boolean): Promise<DevProcess | undefined> {
     return (this.#running = this.#running.then(async (running) => {
-      const isWanted = JSON.stringify(running?.command) === JSON.stringify(this.#users.at(-1)?.command);
+      const isWanted = isDeepStrictEqual(running?.command, this.#users.at(-1)?.command);
       if (isWanted && !(mayRetry && running?.hasEnded === true)) return running;
       await running?.stop();
       const user = this.#users.at(-1);

@@ -1,6 +1,7 @@
 // Reads a change of the topology from its row in the audit log, and keeps only the fields that changed.
 //
 // `staff-history.ts` lists these changes among the calls of staff.
+import { isDeepStrictEqual } from '../../adapters/node/same-value.ts';
 import type { Fact } from '../../wire/staff/audit-log.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -16,7 +17,7 @@ export function topologyChangeIn(row: NonNullable<Fact['row']>): Readonly<Record
   const changed = parts.map(([key, before, after]) => {
     const [old, now] = [fieldsIn(before), fieldsIn(after)];
     const all = { ...old, ...now };
-    const names = Object.keys(all).filter((name) => JSON.stringify(old[name]) !== JSON.stringify(now[name]));
+    const names = Object.keys(all).filter((name) => !isDeepStrictEqual(old[name], now[name]));
     const label = typeof all['name'] === 'string' && !key.endsWith(` ${all['name']}`) ? `${key} (${all['name']})` : key;
     return [label, after && Object.fromEntries(names.map((name) => [name, now[name] ?? null]))];
   });

@@ -3,6 +3,7 @@
 // `node-code.ts` reads the one that it is given, `up.ts` one for `bluemarble up --topology`, and
 // `bluemarble world topology` prints that of the default world to start from.
 import { keptTopologyIn } from '../../adapters/node/files/data-folder.ts';
+import { isDeepStrictEqual } from '../../adapters/node/same-value.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { readTopologyFile } from '../../adapters/node/files/process-files.ts';
 import { InvalidInputError } from '../../base/errors.ts';
@@ -211,7 +212,7 @@ export function spreadBy(places: Topology, topology: Topology): Topology {
 /** The own topology as that of a new world. Throws `StartError` for one that only a history explains. */
 export function asNew({ file, topology }: OwnTopology): Topology {
   const changed = topology.groups.find(
-    ({ members, founders = members }) => JSON.stringify(founders) !== JSON.stringify(members),
+    ({ members, founders = members }) => !isDeepStrictEqual(founders, members),
   );
   const [fault] = addressFaults(topology);
   if (fault !== undefined) throw new StartError(`${file} doesn't describe a world that can run: ${fault}`);

@@ -89,7 +89,7 @@ async function testAndBuild(
   { terminal }: CommandPorts,
 ): Promise<void> {
   const begins = (): void => terminal.note("Running your project's tests …\n");
-  const tests = hasTests ? await testProject(`${folder}/${worldFile}`, { runsOwnScript: true, begins }) : undefined;
+  const tests = hasTests ? await testProject(`${folder}/${worldFile}`, { begins }) : undefined;
   if (tests?.kind === 'failed')
     throw new StartError(`Nothing was shipped, because the tests of your project fail.\n${tests.text}`);
   if (tests?.kind === 'none') terminal.note(`No tests ran, because ${tests.why}.\n`);

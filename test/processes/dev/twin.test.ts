@@ -37,7 +37,7 @@ test('`test --twin` ends with 1 at a difference, with 0 without any, and with 2 
   assert.equal((await runCommand(['test', '--seeds', '3'])).code, 2);
 });
 
-test('at API level 3, a difference refuses the division', { skip: untilNight }, async (t) => {
+test('a difference refuses the division', { skip: untilNight }, async (t) => {
   const own = await readWorldFile(fileWith(t, STRICT));
   const verdict = await tryDivision({ folder: folderOf(t), own, hasShards: false, hasZones: true }, { note() {} });
   assert.match(`${verdict?.isRefused} ${verdict?.text}`, /^true .*across-zones.*--accept "land\./s);

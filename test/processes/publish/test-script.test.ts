@@ -50,7 +50,7 @@ test('a publish without tests says why none ran', async (t) => {
 
 test("publishing an example of this clone doesn't run the clone's own tests", async () => {
   const example = join(import.meta.dirname, '../../../examples/auction.ts');
-  assert.equal((await testProject(example, { runsOwnScript: true, begins: assert.fail })).kind, 'none');
+  assert.equal((await testProject(example, { begins: assert.fail })).kind, 'none');
 });
 
 test('a script that never ends is stopped', async (t) => {

@@ -34,8 +34,8 @@ export const NEEDS: Partial<Record<Part, Part>> = {
   channels: 'maps',
   realms: 'maps',
 };
-/** A world without these has API level 3. */
-export const OF_LEVEL_4: readonly Part[] = ['orders', 'channels', 'email', 'realms'];
+/** Some worlds lack all of these at once. */
+export const LATER_PARTS: readonly Part[] = ['orders', 'channels', 'email', 'realms'];
 export const MAPS = ['town', 'woods', 'shore'] as const;
 export const FIRST_REALM = 'eu';
 export const FIRST_GOLD = 500;
@@ -63,12 +63,11 @@ export function worldOf(parts: readonly Part[], { isLater, hasFair }: Edition): 
   const party = parties({ max: 3, queues: { raid: { size: 2 } } });
   const core = coreOf(goods, isLater);
   const maps = mapsOf(parts);
-  const isLevelFour = OF_LEVEL_4.some(has);
   const features = {
     ...core,
     ...(has('maps') ? roadsOnMaps(maps) : roadsOnEarth()),
     ...(has('catalogue') && armory()),
-    ...(has('containers') && containers(isLevelFour)),
+    ...(has('containers') && containers()),
     ...(has('requests') && requests(goods)),
     ...(has('mirrors') && mirrors(core.heroes)),
     ...(has('mirrors') && has('catalogue') && mirroredGear()),
@@ -83,7 +82,6 @@ export function worldOf(parts: readonly Part[], { isLater, hasFair }: Edition): 
     ...(hasFair && fair()),
   };
   return world(features as typeof core, {
-    apiLevel: isLevelFour ? 4 : 3,
     stock: has('parties') ? [party] : [],
     newPlayers: { gold: FIRST_GOLD, items: [] },
     ...(has('characters') && { characters: 3 }),
@@ -209,8 +207,8 @@ function armory() {
   return { armory };
 }
 
-/** From API level 4, the builder of a chest is its heir. */
-function containers(hasHeirs: boolean) {
+/** The builder of a chest is its heir. */
+function containers() {
   const goods = catalogue;
   const bank = feature('linearizable', {
     goods,
@@ -224,11 +222,10 @@ function containers(hasHeirs: boolean) {
         : markOwn(it, note, 'banked', bagNumber(bag) - FIRST_BAG);
     }),
   });
-  const inherited = hasHeirs && { heir: t.player, bag: goods.bag(4, { heir: 'heir' }) };
   const camp = feature('regional', {
     goods,
     marks: zonedMarks(),
-    chests: table({ id: t.id, place: t.place.seen, ...(hasHeirs ? (inherited as never) : { bag: goods.bag(4) }) }),
+    chests: table({ id: t.id, place: t.place.seen, heir: t.player, bag: goods.bag(4, { heir: 'heir' }) }),
   })
     .commands({
       chop: takes(note, (it, { note }) => {
@@ -241,8 +238,8 @@ function containers(hasHeirs: boolean) {
         (it, { note }) => {
           if (!it.standsAt) return reject('no-deal');
           markOwn(it, note, 'paid', 2);
-          const { id, bag } = it.chests.insert({ place: it.standsAt, ...(hasHeirs && { heir: it.player }) });
-          if (hasHeirs) markOwn(it, note, 'built', bagNumber(bag) - FIRST_BAG);
+          const { id, bag } = it.chests.insert({ place: it.standsAt, heir: it.player });
+          markOwn(it, note, 'built', bagNumber(bag) - FIRST_BAG);
           return id;
         },
         { costs: () => ({ gold: 2 }) },

@@ -60,7 +60,7 @@ export const MISTAKES: readonly Mistake[] = [
   ['views', 'a client misses an edit', ({ views }) => views.forEach((view) => (view['drawnPit'] = {}))],
 ];
 
-/** These need a world with the parts of API level 4. */
+/** These need a world with the later parts. */
 export const LATER_MISTAKES: readonly Mistake[] = [
   [
     'calls',

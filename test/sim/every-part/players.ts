@@ -6,7 +6,7 @@ import type { Position } from '../../../src/client/player.ts';
 import type { AnyCalls, Player } from '../../../src/sim/simulate/index.ts';
 import { PLACES } from '../backup/noted-players.ts';
 import { type Action, ACTIONS } from './actions.ts';
-import { OF_LEVEL_4, type Part } from './drawn-world.ts';
+import { LATER_PARTS, type Part } from './drawn-world.ts';
 import type { Life } from './life.ts';
 import { Mailboxes } from './mailboxes.ts';
 
@@ -128,7 +128,7 @@ export class Players {
     const byPart = Map.groupBy(this.#actions, ({ part }) => part);
     const actions = [...byPart].flatMap(([part, own]) => (part === 'parties' ? own : own.slice(0, 1)));
     // Requests and travels are often refused. Fewer seeds plan the pairs of a world with later parts, so those need a second try.
-    const isLater = OF_LEVEL_4.some((part) => this.#life.setting.parts.includes(part));
+    const isLater = LATER_PARTS.some((part) => this.#life.setting.parts.includes(part));
     const tries = actions.flatMap((each) =>
       isLater && (each.part === 'requests' || each.part === 'realms') ? [each, each] : each,
     );

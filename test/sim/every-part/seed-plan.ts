@@ -4,7 +4,7 @@
 // Each world has two seeds, which share the operations between them.
 import { Random } from '../../../src/base/random.ts';
 import { shuffled } from '../../../src/chaos/schedule.ts';
-import { NEEDS, OF_LEVEL_4, type Part, PARTS } from './drawn-world.ts';
+import { NEEDS, LATER_PARTS, type Part, PARTS } from './drawn-world.ts';
 import { CHANGES, REALM_CHANGES, SHARD_CHANGES } from './operator.ts';
 
 export const OPERATIONS = [...CHANGES, 'ban', 'erase', 'undo', 'restore', 'restore a region'] as const;
@@ -107,13 +107,12 @@ function missingParts(couple: number): ReadonlyMap<Part, number> {
         ]
       : [['realms', BOTH]],
   );
-  // A world without all of these parts has API level 3.
-  const atLevelThree = hasRealms ? NONE : random.integer(0, NONE);
+  const lackingLater = hasRealms ? NONE : random.integer(0, NONE);
   const missingIn = new Map<Part, number>();
   for (const part of PARTS) {
     const needed = missingIn.get(NEEDS[part] ?? part) ?? NONE;
     const drawn =
-      OF_LEVEL_4.includes(part) && atLevelThree < NONE ? atLevelThree : Math.min(NONE, random.integer(0, 4));
+      LATER_PARTS.includes(part) && lackingLater < NONE ? lackingLater : Math.min(NONE, random.integer(0, 4));
     missingIn.set(part, fixed.get(part) ?? (needed < NONE ? needed : drawn));
   }
   return missingIn;

@@ -6,7 +6,7 @@ import { assertMistakesNoticed, assertTornReplayNoticed, LATER_MISTAKES, MISTAKE
 import { ALL_PAIRS, pairsOf, planOf } from './seed-plan.ts';
 import { SeedPlay } from './seed-play.ts';
 
-/** The first world has API level 3, and restores its region. The second has all parts. Both erase a player. */
+/** The first world lacks the later parts, and restores its region. The second has all parts. Both erase a player. */
 const PLANTED = new Map([
   [10, MISTAKES],
   [11, LATER_MISTAKES],

@@ -277,8 +277,7 @@ test('a player can travel to a realm as soon as it has opened', async () => {
   assert.equal(ann.session.realm, 'us');
 });
 
-test('world() refuses travel rules outside the economy, and below API level 4', () => {
+test('world() refuses travel rules outside the economy', () => {
   const regional = feature('regional', {}).travelled((() => {}) as never);
   assert.throws(() => world({ regional }), /move it to a linearizable feature/);
-  assert.throws(() => world({ customs }), /apiLevel: 4/);
 });

@@ -1,4 +1,4 @@
-// From API level 4, a test's random numbers depend only on its seed and the runs of its own rules.
+// A test's random numbers depend only on its seed and the runs of its own rules.
 //
 // Studios' tests rely on the numbers in this file. If one changes, correct the engine, and never the number.
 import assert from 'node:assert/strict';

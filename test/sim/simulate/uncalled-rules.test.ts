@@ -16,16 +16,13 @@ const fail = (text: string) => (): never => {
 };
 
 for (const guarantee of ['linearizable', 'regional'] as const) {
-  test(`a ${guarantee} \`joined\` that throws fails a test at API level 3, and warns below`, async () => {
+  test(`a ${guarantee} \`joined\` that throws fails a test`, async () => {
     const inn = feature(guarantee as 'regional', {}).joined(fail('no bed'));
-    const play = (apiLevel: number) =>
-      simulate(world({ inn }, { apiLevel, stock: [] }), { regions: true }, async (game) => {
-        await (await game.player('ann')).position.enter({ lat: 0, lon: 0 });
-        await game.pass('3 s');
-        return game.timeline;
-      });
-    await assert.rejects(play(3), /no bed/);
-    assert.match(await play(2), /joined threw Error: no bed/);
+    const played = simulate(world({ inn }, { stock: [] }), { regions: true }, async (game) => {
+      await (await game.player('ann')).position.enter({ lat: 0, lon: 0 });
+      await game.pass('3 s');
+    });
+    await assert.rejects(played, /no bed/);
   });
 }
 

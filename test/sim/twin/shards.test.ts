@@ -1,4 +1,4 @@
-// The twin test finds each way in which the shards of 0.2.0 change a game, and finds none of them with homes.
+// The twin test finds each way in which shards of the older protocol change a game, and finds none of them with homes.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { event, feature, holdings, reject, t, table, takes, world } from '../../../src/index.ts';

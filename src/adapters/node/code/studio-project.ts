@@ -93,8 +93,6 @@ type TestsOfProject =
   | { readonly kind: 'failed'; readonly text: string };
 
 interface TestOptions {
-  /** Whether a script that runs another test runner may run. */
-  readonly runsOwnScript?: boolean;
   /** Called only if tests will run. */
   begins?(): void;
 }
@@ -102,19 +100,15 @@ interface TestOptions {
 /** Checks the types of the project that has this file, and then runs its tests. */
 export async function testProject(
   file: string,
-  { runsOwnScript = false, begins }: TestOptions = {},
+  { begins }: TestOptions = {},
 ): Promise<TestsOfProject> {
   const manifest = findUpwards(dirname(file), MANIFEST);
   const script = manifest && testScriptIn(manifest);
   if (manifest === undefined || script === undefined) return { kind: 'none', why: 'your project has no `test` script' };
   const isOwn = !ONLY_OURS.test(script);
-  const mayRunOwn = runsOwnScript && isOwn && !isWatching(script);
-  if (!mayRunOwn && !script.includes(OURS)) {
-    const why = isWatching(script)
-      ? 'watches files and would never end. Make it run once'
-      : 'only runs from API level 4. Run `npm test` yourself';
-    return { kind: 'none', why: `your \`test\` script ${why}` };
-  }
+  const mayRunOwn = isOwn && !isWatching(script);
+  if (!mayRunOwn && !script.includes(OURS))
+    return { kind: 'none', why: 'your `test` script watches files and would never end. Make it run once' };
   begins?.();
   const errors = await checkTypes(file).errors;
   if (errors.length > 0) return { kind: 'failed', text: errors.join('\n') };
