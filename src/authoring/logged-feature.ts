@@ -3,6 +3,7 @@ import type { Fact } from '../wire/staff/audit-log.ts';
 import type { Correctable } from '../world/rows/corrections.ts';
 import type { Feature, NeededStates } from '../world/core/feature.ts';
 import type { HasFindings } from '../world/findings/findings.ts';
+import type { HasFormerLayout } from '../world/core/former-layouts.ts';
 import { isIdle, vouched } from '../world/core/idle-promise.ts';
 import { PLOTS } from '../world/terrain/terrain.ts';
 import type { KnowsItsSpending } from '../world/shards/older/missing-spends.ts';
@@ -66,13 +67,13 @@ interface Authored {
 export function loggedFeature(o: Assembled): Feature<FeatureState> & Correctable {
   const { name, plan } = o;
   const { guarantee, parts, queries, taken } = plan;
-  const tables = new TablePlans(name, plan, (each, table) => withPlotIndexes(each, table, plan.maps));
+  const tables = tablePlansOf(o);
   const zoning = guarantee === 'regional' ? new ZoningWithBags(name, plan, tables.planned) : undefined;
   const shown = new ShownParts(name, parts);
   const entryEnd: ReturnType<typeof showing> = followingBags(plan, shown.isEmpty ? {} : showing(shown));
   const removed = Object.keys(parts).flatMap((part) => (parts[part]?.kind === 'removed' ? [`${name}.${part}`] : []));
   const [looking, staff] = [lookingRules(o), forStaff(o, tables)];
-  return vouched<Feature<FeatureState> & Correctable & KnowsItsSpending & Authored>({
+  const feature = vouched<Feature<FeatureState> & Correctable & KnowsItsSpending & Authored>({
     ...ofTables(stateMaker(o, tables, zoning)),
     name,
     ...(plan.formerly === undefined ? {} : { formerly: plan.formerly }),
@@ -120,6 +121,22 @@ export function loggedFeature(o: Assembled): Feature<FeatureState> & Correctable
       return ofDeleted.length === 0 ? facts : [...facts, ...ofDeleted];
     },
   });
+  return tables.recordsGoods ? Object.assign(feature, withoutRecord(feature, o)) : feature;
+}
+
+function tablePlansOf({ name, plan }: Described): TablePlans {
+  return new TablePlans(name, plan, (each, table) => withPlotIndexes(each, table, plan.maps));
+}
+
+/** Code of 0.1.0 has saved its tables without a record of held goods. */
+function withoutRecord({ goods: _record, ...feature }: Feature<FeatureState>, o: Assembled): HasFormerLayout {
+  return {
+    '~formerLayout'() {
+      const tables = tablePlansOf({ ...o, plan: { ...o.plan, lacksRecord: true } });
+      const { create, load } = ofTables(stateMaker(o, tables));
+      return { ...feature, version: tables.version, create, load } as Feature;
+    },
+  };
 }
 
 function stateMaker(

@@ -17,6 +17,7 @@ import {
   versionOfFeature,
 } from '../../src/world/core/feature-versions.ts';
 import type { Feature } from '../../src/world/core/feature.ts';
+import { featureThatReads } from '../../src/world/core/former-layouts.ts';
 import { holdings } from '../../src/system/holdings.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../src/world/group-machine.ts';
 import { catalogueOf } from '../../src/world/core/world-setup.ts';
@@ -147,6 +148,21 @@ export class ChangingLog {
     this.#live = restarted;
   }
 
+  /** Goes on from a stored snapshot of a log that has had these further files. `restart` can't replay such a log. */
+  resume(snapshot: Uint8Array, files: readonly (readonly Feature[])[]): void {
+    this.#inForce = this.#files.push(...files) - 1;
+    // New entries must come after the stored ones.
+    this.#entries.length = 100;
+    this.#timeMs = 10_000;
+    this.reload(snapshot);
+  }
+
+  /** Goes on from a snapshot, without a replay. */
+  reload(snapshot: Uint8Array = this.#live.machine.snapshot()): void {
+    this.#live = this.#machine(this.#inForce);
+    this.#live.machine.restore(snapshot);
+  }
+
   #change(next: number, command: Uint8Array): string | undefined {
     this.lost = [];
     const reply = decodeReply(this.#apply(command));
@@ -185,7 +201,9 @@ export class ChangingLog {
       wanted: this.#versionsOf(wanted),
       find: ({ name, version, code }) =>
         catalogueVersions.find((each) => code === '' && each.name === name && each.version === version) ??
-        (code === '' ? this.#stock : this.#files[Number(code)])?.find((each) => each.name === name),
+        (code === ''
+          ? this.#stock.find((each) => each.name === name)
+          : featureThatReads(this.#files[Number(code)] ?? [], { name, version })),
       loses: (lost) => this.lost.push(...lost),
     };
     return createVersionedMachine(

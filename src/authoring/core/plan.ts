@@ -154,6 +154,8 @@ export interface FeaturePlan {
   readonly findings?: Findings | undefined;
   /** `world()` sets it for kept code that uses positions without declaring them. */
   readonly needsPositions?: true;
+  /** The feature keeps no record of the goods that it sets aside. Only a removed feature of 0.1.0 has it. */
+  readonly lacksRecord?: true;
   /** Says who may make each call. */
   readonly callers: Readonly<Record<string, 'player' | OutsideCaller>>;
   /** These rules run when a player comes or goes. */

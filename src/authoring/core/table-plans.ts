@@ -85,10 +85,10 @@ export class TablePlans {
 
   /** Says whether the feature's first table records what its capabilities have set aside. */
   get recordsGoods(): boolean {
-    const { isStock, saved, parts } = this.#plan;
+    const { isStock, lacksRecord, saved, parts } = this.#plan;
     const setsAside = Object.values(parts).some((part) => isCapability(part) && part.setsAside === true);
     // Stock features name their locks in their own rows.
-    return isStock !== true && saved === undefined && setsAside;
+    return isStock !== true && lacksRecord !== true && saved === undefined && setsAside;
   }
 
   /** Says whether that record lies in the players' slots, so that their homes can set goods aside. */

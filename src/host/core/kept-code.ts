@@ -24,6 +24,7 @@ import type { KnownPublish, StudioCode } from '../../services/topology/log-rules
 import { type LogIns, readLogIns } from '../../wire/accounts/log-ins.ts';
 import type { CallAnswers, WorldDescription } from '../../wire/calls/world-description.ts';
 import { findFeature, findOtherVersion, worldFeatures } from '../../presets/registry.ts';
+import { featureThatReads } from '../../world/core/former-layouts.ts';
 import { asOwn } from '../../world/core/stock-mark.ts';
 import { isConvergent } from '../../world/convergent/feature.ts';
 import { nextActionIn } from '../../world/test-players/deed.ts';
@@ -151,7 +152,7 @@ export function studioCode(worldFolder: string, digest: string): StudioCode {
     former: ({ name, version, code }: FeatureVersion) => {
       if (code === '') return findOtherVersion(name, version);
       if (!isCodeKept(worldFolder, code)) return undefined;
-      const kept = keptFeatures(worldFolder, code).find((each) => each.name === name && each.version === version);
+      const kept = featureThatReads(keptFeatures(worldFolder, code), { name, version });
       return kept && asOwn(kept);
     },
     featuresOf: (code) => (isCodeKept(worldFolder, code) ? keptFeatures(worldFolder, code) : undefined),

@@ -36,6 +36,7 @@ import { refusalOf } from '../../../wire/economy/restriction-calls.ts';
 import { text } from '../../../wire/schema.ts';
 import { SANCTIONS } from '../../../wire/staff/sanction-calls.ts';
 import { type EventContext, type EventTaker, type Feature, taker } from '../../../world/core/feature.ts';
+import type { HasFormerLayout } from '../../../world/core/former-layouts.ts';
 import { runningFeaturesOf } from '../../../world/core/log-features.ts';
 import { nestedContextOf } from '../../../world/core/nested-context.ts';
 import { barredBy, type SanctionList } from '../../../world/core/sanctions.ts';
@@ -134,11 +135,13 @@ export function goodsFeature(
   reports: readonly NotedRule[],
   alerts: OrderAlerts,
   assemble: Assemble,
-): Feature<FeatureState> {
+): Feature<FeatureState> & HasFormerLayout {
   const plan = withForfeits(withHeirs(described.plan));
   const made = assemble({ ...described, plan, carrierOf });
   return {
     ...made,
+    // Code of 0.3.0 has saved neither heirs nor forfeits.
+    '~formerLayout': () => assemble(described) as Feature,
     ...(made.slots && { ...forfeiting, slots: withCarriedRows(made.slots) }),
     events: [
       ...orderTakers(catalogue, reports, alerts),
