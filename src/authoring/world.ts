@@ -84,7 +84,7 @@ export function world<F extends Features, Listed extends ListedFeature | MadeSto
 ): World<WithMadeStock<F, Listed>, Listed['name']> {
   standIn?.prepareSealing?.();
   const { isDivisible, options: withLevel } = takeDivisible(options);
-  const { hasSetup, options: rest } = takeLevel(withLevel);
+  const { hasSetup, hasShortKeys, options: rest } = takeLevel(withLevel);
   const { features: all, options: last } = takeMadeStock(features, rest);
   const hasOptions = isOptions(last);
   const further = hasOptions || last === undefined ? others : [last as Feature, ...others];
@@ -93,7 +93,7 @@ export function world<F extends Features, Listed extends ListedFeature | MadeSto
   const built = worldFrom(
     isDivisible ? withFindings(sealed) : sealed,
     { options: hasOptions ? last : undefined, hasSetup },
-    further.map((each) => withGuards(each, isDivisible)),
+    further.map((each) => withGuards(each, { isDivisible, hasShortKeys })),
   );
   const list: readonly Feature[] = (isDivisible ? built : built.map(asIndivisible)).map(markGuarded);
   return list as World<WithMadeStock<F, Listed>, Listed['name']>;
@@ -101,7 +101,7 @@ export function world<F extends Features, Listed extends ListedFeature | MadeSto
 
 function worldFrom(
   features: Features,
-  { options, hasSetup }: WithoutLevel,
+  { options, hasSetup }: Pick<WithoutLevel, 'options' | 'hasSetup'>,
   further: readonly Feature[],
 ): readonly Feature[] {
   // An invalid entry of `further` has no name. The check of the whole world file reports it.

@@ -29,7 +29,6 @@ import {
   lastWordSaid,
   makeItem,
 } from '../system/events/crafting-events.ts';
-import { isRevised } from '../world/core/revision.ts';
 import { type CraftingRules, gathered, type Recipe, stockRules } from './recipes.ts';
 import { countOf, withMore } from './materials.ts';
 import { goodsInRows, returningGoods, rightToReturn } from '../stock/held-goods.ts';
@@ -249,8 +248,7 @@ function callsBy({ recipes, gatherEveryMs, workshopsMax = 1_000_000 }: CraftingR
       // If the job still waits, its question or its answer is lost. A claim must not be sent again.
       .onEvent(lastWordSaid, (state, { player, job: waiting, state: waits }) => {
         if (waits === 'claiming') claimed(state, player, { job: waiting, reason: WENT_BACK });
-        else if (isRevised(state.here, 'recovered-jobs')) deliverAgain(state, player, waiting);
-        else settleDelivery(state, player, waiting, (each) => ({ ...each, state: 'made', reason: WENT_BACK }));
+        else deliverAgain(state, player, waiting);
       })
   );
 }

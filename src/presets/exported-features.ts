@@ -17,7 +17,10 @@ export function exportedFeatures(
   list: readonly unknown[],
   isFormer: boolean = isLoadingFormerCode(),
 ): readonly Feature[] {
-  const features = list.map((each) => withGuards((usesGuaranteeField(each) ? asFeature(each) : each) as Feature, true));
+  const guards = { isDivisible: true, hasShortKeys: isFormer };
+  const features = list.map((each) =>
+    withGuards((usesGuaranteeField(each) ? asFeature(each) : each) as Feature, guards),
+  );
   return isFormer || features.some((each) => each?.name === SETUP) ? features : [...features, WITHOUT_OPTIONS];
 }
 

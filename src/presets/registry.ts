@@ -23,7 +23,7 @@ const byName: ReadonlyMap<string, Feature> = new Map(
   [...systemFeatures, ...listableFeatures.flatMap(({ features }) => features)].map((each) => [each.name, each]),
 );
 
-/** Lists the features of a world whose file has no options. This list never grows. */
+/** Lists the features of a world without a file, and of former code without options. This list never grows. */
 export const stockFeatures: readonly Feature[] = defaultFeatureNames.map((name) => {
   const feature = byName.get(name);
   invariant(feature !== undefined, `the released feature "${name}" still exists`);
@@ -41,7 +41,7 @@ export function findFeature(name: string): Feature | undefined {
   return ([characters, emails] as Feature[]).find((each) => each.name === name) ?? byName.get(name);
 }
 
-/** A world that lists one of these features gets this version. Such a world has no node before 0.2.0. */
+/** A world that lists one of these features gets this version. */
 const listedVersions: readonly Feature[] = [listedWilds as Feature];
 
 /** A log may name either version of these features, whichever the world has today. */

@@ -2,11 +2,8 @@
 //
 // Guarantee: regional. Calls change heights and poses, because these rarely change. Positions travel in their own
 // frames.
-import { call, feature, reject, type StockFeature, stockFeature, t, table } from '../authoring/index.ts';
-import { isRevised } from '../world/core/revision.ts';
+import { call, feature, type StockFeature, stockFeature, t, table } from '../authoring/index.ts';
 
-/** An unrevised region has this limit. Otherwise the limit of accounts bounds the rows. */
-const UNREVISED_AVATARS_MAX = 1_000_000;
 const look = {
   /** The game defines what the numbers for clothing mean. */
   cloak: t.int(0, 65_535).default(0),
@@ -32,9 +29,7 @@ const calls = feature('regional', {
 })
   .commands({
     /** Sets the player's look. Omitted fields get their defaults. */
-    look: call({ takes: look, refuses: ['region-full'], ack: 'one' }, ({ avatars, player, here }, looks) => {
-      const isFull = !isRevised(here, 'unlimited-avatars') && avatars.count >= UNREVISED_AVATARS_MAX;
-      if (isFull && avatars.get(player) === undefined) return reject('region-full');
+    look: call({ takes: look, ack: 'one' }, ({ avatars, player }, looks) => {
       avatars.put({ player, ...looks });
     }),
   })

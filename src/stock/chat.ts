@@ -27,7 +27,6 @@ import {
 } from '../wire/calls/regional-calls.ts';
 import { type Infer, integer, list, object } from '../wire/schema.ts';
 import { NEAR_PUSH, nearPushOf } from '../wire/space/nearby.ts';
-import { isRevised } from '../world/core/revision.ts';
 import { RowChanges } from '../world/tables/row-changes.ts';
 import {
   atPace,
@@ -125,7 +124,7 @@ function applySay(
   context: CommandContext,
 ): Decision<SentMessage, 'unknown-channel' | 'too-fast'> {
   const { player, order: number, nowMs: timeMs, here, tellRegion, emit } = context;
-  const isNear = channel === NEAR_CHANNEL && isRevised(here, 'near-chat');
+  const isNear = channel === NEAR_CHANNEL;
   if (channel !== REGION_CHANNEL && channel !== WORLD_CHANNEL && !isNear) return rejected('unknown-channel');
   if (!state.speakers.maySpeak(player, timeMs)) return rejected('too-fast');
   noteHistories(state);

@@ -18,7 +18,6 @@ import {
   stockFeature,
   table,
 } from '../authoring/index.ts';
-import { invariant } from '../base/errors.ts';
 import { atOnce } from '../base/slices.ts';
 import { GOLD_MAX } from '../wire/calls/calls.ts';
 import { column, keptSchema, type ObjectOf, t } from '../wire/columns.ts';
@@ -34,7 +33,6 @@ import { type AnsweredGold, collectGold, goldCollected, goldPaid, payGold } from
 import { guildTraits } from './guild-traits.ts';
 import { isActive, isGone } from '../world/core/player-status.ts';
 import { hasForfeited, heirOf } from './guild-heirs.ts';
-import { isRevised } from '../world/core/revision.ts';
 import { noteLimit } from '../base/reached-limits.ts';
 import { noTradeRefusal } from '../world/ledger/trade-limits.ts';
 import { returningGoods } from './held-goods.ts';
@@ -47,7 +45,7 @@ const guild = { guild: t.int, name, leader: t.object(person), members: t.int, fo
 /** `joined` rises with each player who joins any guild. `order` rises with each change of a membership. */
 const member = { ...person, rank: t.word(...guildRanks), joined: t.int, order: t.int };
 const invitation = { ...person, guild: t.int, guildName: name, by: t.object(person), expiresAtMs: t.int };
-/** The treasury records the economy's answers without validation, as the logs from before 0.2.0 did. */
+/** The treasury records the economy's answers without validation, because it can't refuse gold that has moved. */
 const booked: Schema<unknown> = { ...keptSchema(treasury), parse: (input) => input };
 /** `reason` says why no gold moved. It's empty on success. */
 const moved = { guild: t.int, player: t.player, gold: t.int, reason: t.text(64) };
@@ -498,18 +496,16 @@ function uninvite(state: Guilds, guild: number, player: number): Rejection<'not-
 
 /** Records that gold in transit has arrived or come back. */
 function settle(
-  { guilds, tell, here }: Pick<Guilds, 'guilds' | 'tell' | 'here'>,
+  { guilds, tell }: Pick<Guilds, 'guilds' | 'tell'>,
   answer: AnsweredGold,
   way: 'arriving' | 'leaving',
 ): void {
   const { guild, player, gold, reason } = answer;
   const found = guilds.get(guild);
   // An accepted loss may have taken the guild, or only its request.
-  if (found === undefined && isRevised(here, 'rewinds'))
-    return noteLimit('lost-guilds', `player ${player} with ${gold} gold`);
-  invariant(found !== undefined, 'a guild that waits for gold stays');
+  if (found === undefined) return noteLimit('lost-guilds', `player ${player} with ${gold} gold`);
   const { treasury } = found;
-  const reserved = isRevised(here, 'rewinds') ? Math.min(gold, treasury[way]) : gold;
+  const reserved = Math.min(gold, treasury[way]);
   const free = treasury.gold - (way === 'leaving' ? gold - reserved : 0);
   const isOurs = (reason === '') === (way === 'arriving');
   guilds.update(guild, {

@@ -35,7 +35,7 @@ import { type DealMoment, dealRefusal, hasUsedShare, tradeLimitsOf } from '../wo
 export const TEXT_MAX = 400;
 /** A letterbox holds this many letters, and a player can have as many sent letters waiting. */
 export const LETTERS_MAX = 100;
-/** From API level 4, players can't fill these last places, so the studio's letters still arrive. */
+/** Players can't fill these last places, so the studio's letters still arrive. */
 const STUDIO_PLACES = 10;
 /** A page has at most 50 KB, so that a phone loads it in a second or two. */
 const LETTERS_PER_PAGE = 20;

@@ -4,7 +4,7 @@
 // 1. A player has one party and one ticket at most.
 // 2. A ticket is matched once, whichever server dies, and is never split.
 // 3. With `realms: true`, parties and queues belong to a realm, and need no hub.
-// Kept code runs today's version of these rules. So a correction must check the API level or the log's revision.
+// Kept code runs today's version of these rules. So a correction must check the log's revision.
 import type { OfferedBy, Offers } from '../authoring/builder/feature.ts';
 import { call, t } from '../authoring/index.ts';
 import type { MadeStock } from '../authoring/core/names.ts';

@@ -6,7 +6,6 @@ import { type ContextOf, event, feature, t, table } from '../authoring/index.ts'
 import { type Column, column } from '../wire/columns.ts';
 import { integer } from '../wire/schema.ts';
 import { PARTY_MEMBERS_MAX, type PartySizes, QUEUE_NAME_MAX } from './party-options.ts';
-import { isRevised } from '../world/core/revision.ts';
 import { removed } from '../authoring/core/table.ts';
 
 export const playerList = t.list(t.player, PARTY_MEMBERS_MAX);
@@ -111,9 +110,9 @@ export function reviewLeader(state: PartyState, player: number): void {
   if (withPresentLeader(state, party) !== party) formParty(state, party);
 }
 
-/** Before its log's revision, a party kept an absent leader. */
-function withPresentLeader({ absent, here }: PartyState, party: readonly number[]): readonly number[] {
-  const leader = isRevised(here, 'present-leaders') ? party.find((player) => !absent.get(player)) : undefined;
+/** Moves the first member who is in the world to the front. */
+function withPresentLeader({ absent }: PartyState, party: readonly number[]): readonly number[] {
+  const leader = party.find((player) => !absent.get(player));
   return leader === undefined || leader === party[0] ? party : [leader, ...party.filter((each) => each !== leader)];
 }
 

@@ -45,11 +45,10 @@ const desk = feature('linearizable', jumpParts);
 type Jumps = ContextOf<typeof desk>['jumps'];
 type Jump = ReturnType<Jumps['insert']>;
 
-/** The first version of `accounts` has no jumps. */
 export interface Numbering {
   readonly accounts: { readonly count: number };
-  readonly jumps?: Pick<Jumps, 'get' | 'count'> | undefined;
-  readonly removed?: Pick<ContextOf<typeof desk>['removed'], 'get'> | undefined;
+  readonly jumps: Pick<Jumps, 'get' | 'count'>;
+  readonly removed: Pick<ContextOf<typeof desk>['removed'], 'get'>;
 }
 
 /** Describes players with consecutive numbers. */
@@ -86,7 +85,7 @@ export function nextJump(
   const seconds = Math.floor(nowMs / 1_000) - FIRST_SECOND + PLAYER_CYCLE / PLAYERS_A_SECOND;
   const byTime = ACCOUNTS_MAX + 1 + ((Math.max(0, seconds) * PLAYERS_A_SECOND) % PLAYER_CYCLE);
   return {
-    number: (state.jumps?.count ?? 0) + 1,
+    number: state.jumps.count + 1,
     rewind,
     atMs: nowMs,
     keysPausedAtMs: keepsKeys ? latestJump(state).keysPausedAtMs : nowMs,
@@ -99,7 +98,7 @@ export function nextJump(
 /** Returns the numbers of all players, also of removed ones, the lowest first. */
 export function playerRanges(state: Numbering): readonly PlayerRange[] {
   const { jumps } = state;
-  const all = Array.from({ length: (jumps?.count ?? 0) + 1 }, (_, number) => jumps?.get(number) ?? NO_JUMP);
+  const all = Array.from({ length: jumps.count + 1 }, (_, number) => jumps.get(number) ?? NO_JUMP);
   return all
     .map(({ firstPlayer, accountsBefore }, at) => ({
       first: firstPlayer,
@@ -114,11 +113,11 @@ function numberAfterLast(state: Numbering): number {
 }
 
 function everMade({ accounts, removed }: Numbering): number {
-  return accounts.count + (removed?.get(0)?.accounts ?? 0);
+  return accounts.count + (removed.get(0)?.accounts ?? 0);
 }
 
 /** Returns the latest jump. In a world that has none, its time is 0. */
-export function latestJump({ jumps }: Pick<Numbering, 'jumps'>): typeof NO_JUMP {
+export function latestJump({ jumps }: { readonly jumps: Numbering['jumps'] | undefined }): typeof NO_JUMP {
   return jumps === undefined || jumps.count === 0 ? NO_JUMP : (jumps.get(jumps.count) ?? NO_JUMP);
 }
 

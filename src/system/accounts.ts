@@ -23,7 +23,7 @@ import {
 import { shape } from '../wire/calls/call-shape.ts';
 import { loginName, type OpenedSession } from '../wire/calls/calls.ts';
 import { NAMED_MAX } from '../wire/player-sets.ts';
-import { integer, nothing, octets, type Schema } from '../wire/schema.ts';
+import { nothing, octets } from '../wire/schema.ts';
 import type { Feature } from '../world/core/feature.ts';
 import {
   jumpParts,
@@ -75,14 +75,13 @@ const book = feature('linearizable', { ...parts, ...jumpParts }).savedAs(2, {
 
 type Rows = ContextOf<typeof book>['accounts'];
 export type Account = Exclude<ReturnType<Rows['get']>, undefined>;
-/** Both versions have these fields. */
 type Desk = Pick<ContextOf<typeof book>, 'accounts' | 'order' | 'now'> & Numbering;
 type Seen = { readonly accounts: Pick<Rows, 'get' | 'by' | 'count'> };
 
 const serviceCommands = {
   /** Registers a player. The same nonce means a retry after a lost answer, and opens a new session. */
   register: call(
-    { takes: registration, returns: session, refuses: registerAccount.refusals },
+    { takes: registration, returns: session, refuses: registerAccount.refusals, fromGateway: true, makesPlayer: true },
     (state: Desk, { name, credential, nonce }) => {
       const [known] = state.accounts.by('name', name);
       if (known !== undefined) return known.nonce === nonce ? sessionOf(known.player, state) : reject('name-taken');
@@ -92,8 +91,10 @@ const serviceCommands = {
       return sessionOf(player, state);
     },
   ),
-  openSession: call({ takes: player, returns: session, refuses: openSession.refusals }, (state: Desk, { player }) =>
-    state.accounts.get(player) === undefined ? reject('no-such-account') : sessionOf(player, state),
+  openSession: call(
+    { takes: player, returns: session, refuses: openSession.refusals, fromGateway: true },
+    (state: Desk, { player }) =>
+      state.accounts.get(player) === undefined ? reject('no-such-account') : sessionOf(player, state),
   ),
 };
 
@@ -136,7 +137,7 @@ const calls = book
   .commandsBy('service', serviceCommands)
   .commandsBy('operator', {
     /** Leaves out the numbers that a lost history may have used. A repeat with the same `rewind` changes nothing. */
-    jumpNumbers: call({ takes: rewind, refuses: jumpNumbers.refusals }, (state, asked) => {
+    jumpNumbers: call({ takes: rewind, refuses: jumpNumbers.refusals, fromGateway: true }, (state, asked) => {
       if (state.jumps.countBy('rewind', asked.rewind) > 0) return;
       if (state.jumps.count >= JUMPS_MAX) return reject('too-many-jumps');
       state.jumps.insert(nextJump(state, asked, state.now));
@@ -178,18 +179,6 @@ export const accounts: StockFeature<typeof calls> = withoutTables(
   stockFeature('accounts', storedAs(calls, { accounts: { isPacked: true } })),
 );
 
-/** The first version numbers players from 1 without gaps. It replays the entries of its time. */
-export const accounts1: Feature<FeatureState> = withoutTables(
-  stockFeature(
-    'accounts',
-    feature('linearizable', parts)
-      .savedAs(1, { accounts: { ...saved, columns: () => ({ player: placeFromOne() }) } })
-      .commandsBy('service', serviceCommands)
-      .queriesBy('service', serviceQueries)
-      .queriesBy('operator', operatorQueries),
-  ),
-);
-
 /** Lets features in the accounts log create players, or change how a player logs in. */
 export interface AccountBook {
   of(player: number): Account | undefined;
@@ -203,7 +192,7 @@ export interface AccountBook {
   change(player: number, changes: Pick<Account, 'name' | 'credential'>): void;
   /** Protects a player who has lost their last proof, and so looks like a guest who never played. */
   keep(player: number): void;
-  /** Returns false under the first version, which numbers players by their place. */
+  /** Returns false if the player has no account. */
   remove(player: number): boolean;
   /** Undoes `remove` for a guest. */
   bringBack(player: number): void;
@@ -223,12 +212,12 @@ export function isKept({ nonce }: Pick<Account, 'nonce'>): boolean {
 }
 
 function bookOf(tables: FeatureState['parts']): AccountBook {
-  const removed = tables['removed'] as ContextOf<typeof book>['removed'] | undefined;
+  const removed = tables['removed'] as ContextOf<typeof book>['removed'];
   const state = { accounts: tables['accounts'] as Rows, jumps: tables['jumps'] as Numbering['jumps'], removed };
   const { accounts } = state;
   const insertGuest = (player: number): Account =>
     accounts.insert({ player, name: `#${player}`, credential: new Uint8Array(0), nonce: NO_NONCE });
-  const countRemoved = (more: number): void => void removed?.put({ accounts: (removed.get(0)?.accounts ?? 0) + more });
+  const countRemoved = (more: number): void => void removed.put({ accounts: (removed.get(0)?.accounts ?? 0) + more });
   return {
     of: (player) => accounts.get(player),
     has: (name) => accounts.countBy('name', name) > 0,
@@ -238,10 +227,9 @@ function bookOf(tables: FeatureState['parts']): AccountBook {
     },
     sessionAt: (order) => sessionAt(state, order),
     change: (player, changes) => void accounts.update(player, { ...changes, nonce: NO_NONCE }),
-    // The first version removes nobody, and its entries must replay as they were.
-    keep: (player) => void (removed !== undefined && accounts.update(player, { nonce: KEPT })),
+    keep: (player) => void accounts.update(player, { nonce: KEPT }),
     remove(player) {
-      if (removed === undefined || accounts.get(player) === undefined) return false;
+      if (accounts.get(player) === undefined) return false;
       accounts.delete(player);
       countRemoved(1);
       return true;
@@ -251,12 +239,6 @@ function bookOf(tables: FeatureState['parts']): AccountBook {
       countRemoved(-1);
     },
   };
-}
-
-/** Saves no bytes for the number. Accounts are numbered in order and never removed, so it equals the position. */
-function placeFromOne(): Schema<number> {
-  let loaded = 0;
-  return { ...integer(1, Number.MAX_SAFE_INTEGER), encode() {}, decode: () => (loaded += 1) };
 }
 
 function sessionOf(player: number, state: Desk): OpenedSession {

@@ -17,7 +17,7 @@ const calls = feature('linearizable', {
   kept: table({ day: t.int.key }),
 })
   .commandsBy('service', {
-    report: call({ takes: reported }, ({ days, kept, now }, { day, parts }) => {
+    report: call({ takes: reported, fromGateway: true }, ({ days, kept, now }, { day, parts }) => {
       const today = dayOf(now);
       // A gateway with a wrong clock must not create other days.
       if (Math.abs(day - today) > 1) return;

@@ -6,7 +6,7 @@ import type { Call } from '../authoring/core/entry.ts';
 import type { FeatureState } from '../authoring/core/feature-state.ts';
 import { isInForce, MODERATION, type Sanction } from '../wire/staff/sanction-calls.ts';
 import type { AccountBook } from './accounts.ts';
-import { type Desk, imposeAlone, maySignOut, signOutAlone, THE_PLAYER, updateTombstone } from './moderation.ts';
+import { type Desk, imposeAlone, signOutAlone, THE_PLAYER, updateTombstone } from './moderation.ts';
 import { sessionOf } from './proofs.ts';
 
 export interface CharacterSanctions {
@@ -42,9 +42,7 @@ export const characterSanctions: Capability<CharacterSanctions, 'linearizable'> 
         }
       },
       announce: (character) => updateTombstone(desk(), character),
-      signOutAlone(character) {
-        if (maySignOut(desk())) signOutAlone(desk(), character, THE_PLAYER);
-      },
+      signOutAlone: (character) => signOutAlone(desk(), character, THE_PLAYER),
     };
   },
   look: (state) => ({ of: (player) => ((state as FeatureState).reading['list'] as Desk['list']).by('player', player) }),

@@ -82,24 +82,27 @@ interface Seen extends InLog {
 
 const calls = desk
   .commandsBy('service', {
-    create: call({ takes: creation, returns: player, refuses: createCharacter.refusals }, (state, asked) => {
-      const { accounts, members, sanctions, erasures } = state;
-      const { account } = asked;
-      const stranger = refusalOfSession(state, asked);
-      if (stranger !== undefined) return stranger;
-      const known = members.by('account', account).find((each) => each.nonce === asked.nonce);
-      if (known !== undefined) return known;
-      const barred = refusalOfAccount(state, account);
-      if (barred !== undefined) return barred;
-      if (erasures.isAsked(account)) return reject('account-erased', 'cancel the erasure first');
-      if (charactersLeft(state, account) === 0) return reject('too-many-characters');
-      const made = asked.isFull ? undefined : accounts.open();
-      if (made === undefined) return reject('world-full');
-      sanctions.copy(account, made.player);
-      return members.insert({ player: made.player, account, nonce: asked.nonce, deletedAtMs: null });
-    }),
+    create: call(
+      { takes: creation, returns: player, refuses: createCharacter.refusals, fromGateway: true, makesPlayer: true },
+      (state, asked) => {
+        const { accounts, members, sanctions, erasures } = state;
+        const { account } = asked;
+        const stranger = refusalOfSession(state, asked);
+        if (stranger !== undefined) return stranger;
+        const known = members.by('account', account).find((each) => each.nonce === asked.nonce);
+        if (known !== undefined) return known;
+        const barred = refusalOfAccount(state, account);
+        if (barred !== undefined) return barred;
+        if (erasures.isAsked(account)) return reject('account-erased', 'cancel the erasure first');
+        if (charactersLeft(state, account) === 0) return reject('too-many-characters');
+        const made = asked.isFull ? undefined : accounts.open();
+        if (made === undefined) return reject('world-full');
+        sanctions.copy(account, made.player);
+        return members.insert({ player: made.player, account, nonce: asked.nonce, deletedAtMs: null });
+      },
+    ),
     /** The character's goods and rows stay, so staff can restore it. */
-    delete: call({ takes: chosen, refuses: deleteCharacter.refusals }, (state, asked) => {
+    delete: call({ takes: chosen, refuses: deleteCharacter.refusals, fromGateway: true }, (state, asked) => {
       const refused = refusalOfChoice(state, asked);
       if (refused !== undefined || isDeleted(state, asked.player)) return refused;
       state.members.update(asked.player, { deletedAtMs: state.now });
@@ -107,12 +110,15 @@ const calls = desk
       state.sanctions.signOutAlone(asked.player);
     }),
     /** The session is a guest's, or bound, if a new session of the account would be. */
-    play: call({ takes: chosen, returns: opened, refuses: playCharacter.refusals }, (state, asked) => {
-      const refused = refusalOfChoice(state, asked);
-      if (refused !== undefined) return refused;
-      if (isDeleted(state, asked.player)) return reject('no-such-character');
-      return { ...state.sessions.open(asked.account), player: asked.player };
-    }),
+    play: call(
+      { takes: chosen, returns: opened, refuses: playCharacter.refusals, fromGateway: true },
+      (state, asked) => {
+        const refused = refusalOfChoice(state, asked);
+        if (refused !== undefined) return refused;
+        if (isDeleted(state, asked.player)) return reject('no-such-character');
+        return { ...state.sessions.open(asked.account), player: asked.player };
+      },
+    ),
   })
   .commandsBy('operator', {
     /** Brings a deleted character back. */

@@ -136,28 +136,34 @@ interface Seen {
 const calls = desk
   .commandsBy('service', {
     /** Counts a mail, and stores its code. The gateway sends the mail afterwards. */
-    issue: call({ takes: issued, refuses: issueCode.refusals }, (state, { address, network, ...code }) => {
-      const { codes, paces, now } = state;
-      const counted: (readonly [string, Pace])[] = [[address, MAILS_TO_ADDRESS]];
-      if (network !== null) counted.push([network, MAILS_FROM_NETWORK]);
-      const paidAtMs = (of: string): number => paces.get(of)?.paidAtMs ?? 0;
-      if (codes.count >= CODES_MAX || counted.some(([of, pace]) => earlyMs(pace, paidAtMs(of), now) > 0))
-        return reject('too-many-mails');
-      for (const [of, pace] of counted) paces.put({ of, paidAtMs: paidAfter(pace, paidAtMs(of), now) });
-      codes.put({ ...code, guesses: 0, usedBy: '', endsAtMs: now + MAILED_CODE_MS });
-    }),
+    issue: call(
+      { takes: issued, refuses: issueCode.refusals, fromGateway: true },
+      (state, { address, network, ...code }) => {
+        const { codes, paces, now } = state;
+        const counted: (readonly [string, Pace])[] = [[address, MAILS_TO_ADDRESS]];
+        if (network !== null) counted.push([network, MAILS_FROM_NETWORK]);
+        const paidAtMs = (of: string): number => paces.get(of)?.paidAtMs ?? 0;
+        if (codes.count >= CODES_MAX || counted.some(([of, pace]) => earlyMs(pace, paidAtMs(of), now) > 0))
+          return reject('too-many-mails');
+        for (const [of, pace] of counted) paces.put({ of, paidAtMs: paidAfter(pace, paidAtMs(of), now) });
+        codes.put({ ...code, guesses: 0, usedBy: '', endsAtMs: now + MAILED_CODE_MS });
+      },
+    ),
     /** Creates a player who has this address and password. */
-    register: call({ takes: used, returns: maybe, refuses: registerAddress.refusals }, (state, asked) => {
-      const refused = refusalOfCode(state, asked, 0) ?? refusalOfAddress(state, asked.email, 0);
-      if (refused !== undefined) return refused;
-      const player = state.accounts.open()?.player;
-      if (player === undefined) return reject('world-full');
-      const proofs = giveAddress(state, player, asked);
-      state.accounts.change(player, { name: `#${player}`, credential: asked.credential });
-      return { session: opened(proofs, player, asked.device) };
-    }),
+    register: call(
+      { takes: used, returns: maybe, refuses: registerAddress.refusals, fromGateway: true, makesPlayer: true },
+      (state, asked) => {
+        const refused = refusalOfCode(state, asked, 0) ?? refusalOfAddress(state, asked.email, 0);
+        if (refused !== undefined) return refused;
+        const player = state.accounts.open()?.player;
+        if (player === undefined) return reject('world-full');
+        const proofs = giveAddress(state, player, asked);
+        state.accounts.change(player, { name: `#${player}`, credential: asked.credential });
+        return { session: opened(proofs, player, asked.device) };
+      },
+    ),
     /** Replaces the player's address, and signs all other devices out. The gateway has checked any existing password. */
-    link: call({ takes: linked, returns: maybe, refuses: linkAddress.refusals }, (state, asked) => {
+    link: call({ takes: linked, returns: maybe, refuses: linkAddress.refusals, fromGateway: true }, (state, asked) => {
       const { player, email } = asked;
       if (state.sessions.hasEnded(player, asked.session) || state.erasures.has(player)) return reject('session-ended');
       const stranger = refusalUnlessAccount(state, player);
@@ -176,19 +182,22 @@ const calls = desk
       return setPassword(state, player, asked);
     }),
     /** Sets a new password, and ends all other ways in: sessions, devices, codes and services. Sanctions stay. */
-    reset: call({ takes: used, returns: maybe, refuses: resetByAddress.refusals }, (state, asked) => {
-      const player = state.proofs.of(asked.email);
-      if (player === undefined || state.erasures.has(player)) return reject('wrong-code');
-      const refused = refusalOfCode(state, asked, player);
-      if (refused !== undefined) return refused;
-      for (const { selector } of state.codes.by('owner', player))
-        if (selector !== asked.selector) state.codes.delete(selector);
-      state.codes.update(asked.selector, { usedBy: asked.attempt });
-      const proofs = state.proofs.desk();
-      const services = proofs.identities.by('player', player).filter(({ issuer }) => issuer !== EMAIL_ISSUER);
-      removeIdentities(proofs, player, services);
-      return setPassword(state, player, asked);
-    }),
+    reset: call(
+      { takes: used, returns: maybe, refuses: resetByAddress.refusals, fromGateway: true },
+      (state, asked) => {
+        const player = state.proofs.of(asked.email);
+        if (player === undefined || state.erasures.has(player)) return reject('wrong-code');
+        const refused = refusalOfCode(state, asked, player);
+        if (refused !== undefined) return refused;
+        for (const { selector } of state.codes.by('owner', player))
+          if (selector !== asked.selector) state.codes.delete(selector);
+        state.codes.update(asked.selector, { usedBy: asked.attempt });
+        const proofs = state.proofs.desk();
+        const services = proofs.identities.by('player', player).filter(({ issuer }) => issuer !== EMAIL_ISSUER);
+        removeIdentities(proofs, player, services);
+        return setPassword(state, player, asked);
+      },
+    ),
   })
   .queriesBy('service', {
     find: call({ takes: email, returns: known, refuses: findAddress.refusals }, (state: Seen, asked) => {

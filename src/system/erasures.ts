@@ -26,7 +26,6 @@ import { STORE } from '../wire/calls/levels.ts';
 import { schemaOf } from '../wire/columns.ts';
 import { staffName } from '../wire/staff/staff-calls.ts';
 import { LOG_NUMBER_MAX } from '../wire/topology/topology-calls.ts';
-import { isRevised } from '../world/core/revision.ts';
 import { charactersOf, refusalOfCharacter } from './account-characters.ts';
 
 const DAY_MS = 86_400_000;
@@ -150,7 +149,7 @@ const calls = office
     erased: call(
       { takes: { log: progress.log, upTo: progress.upTo }, returns: { upTo: t.int } },
       (state, { log, upTo }) => {
-        if (isRevised(state.here, 'late-erasures')) noteIfLate(state, log, upTo);
+        noteIfLate(state, log, upTo);
         return state.logs.put({ log, upTo, atMs: state.now });
       },
     ),
@@ -195,7 +194,7 @@ export interface Progress {
   readonly atMs: number;
 }
 
-/** Returns the row of `LATE_LOGS`. 0.2.0 kept none, so each of its erasures may be as late as its last one. */
+/** Returns the row of `LATE_LOGS`. An old state may lack it. Then each erasure may be as late as its last one. */
 export function latenessOf(logs: readonly Progress[]): Progress {
   const highest = (column: keyof Progress): number => Math.max(0, ...logs.map((each) => each[column]));
   return logs.find(({ log }) => log === LATE_LOGS) ?? { log: LATE_LOGS, upTo: highest('upTo'), atMs: highest('atMs') };

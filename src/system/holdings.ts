@@ -46,13 +46,12 @@ import {
 import { type Holder, Ledger, type RoomRefusal, wireKind } from '../world/ledger/ledger.ts';
 import { type AskedGold, collectGold, goldCollected, goldPaid, payGold } from './events/treasury-events.ts';
 import { ledgerRowsOf } from '../world/ledger/personal-rows.ts';
-import { isRevised } from '../world/core/revision.ts';
 import { homeHooksOf } from '../world/division/home-hooks.ts';
 import { SERVICE_SESSIONS } from '../wire/calls/command.ts';
 import { dealRefusal, guardRefusal } from '../world/ledger/trade-limits.ts';
 import { watchedHoldings } from './watched-holdings.ts';
 
-/** In a world whose file has no options, every player starts with this gold and these items. */
+/** Every player starts with these goods in a world without a file, or with former code that has no options. */
 export const FIRST_GOLD = 1_000;
 export const FIRST_ITEMS: readonly string[] = ['lantern', 'compass', 'rope'];
 
@@ -62,10 +61,12 @@ export interface StartingGoods {
   readonly items: readonly string[];
 }
 
+export const FIRST_GOODS: StartingGoods = { gold: FIRST_GOLD, items: FIRST_ITEMS };
+
 /** Returns what new players get in a world or log with these features. */
 export function startingGoodsOf(features: readonly Feature[]): StartingGoods {
   const setup = setupOf(features);
-  if (setup === undefined) return { gold: FIRST_GOLD, items: FIRST_ITEMS };
+  if (setup === undefined) return FIRST_GOODS;
   return setup.newPlayers ?? { gold: 0, items: [] };
 }
 
@@ -103,8 +104,7 @@ export const holdings: Feature<Ledger> = vouched<Feature<Ledger>>({
       if (ledger.others?.fetch({ player, items: [item] }, consumeItem, request, context.origin) === true) return;
       bookedAs(context, 'crafting.start', request);
       const reason = consumptionRefusal(ledger, { player, item, kind });
-      const claim = isRevised(context.here, 'recovered-jobs') ? nameOfJob(request, context) : undefined;
-      if (reason === '') ledger.consume(item, claim);
+      if (reason === '') ledger.consume(item, nameOfJob(request, context));
       answer(context, itemConsumed, { player, job, reason });
     }),
     taker(makeItem, (ledger: Ledger, request, context) => {
@@ -131,7 +131,7 @@ export const holdings: Feature<Ledger> = vouched<Feature<Ledger>>({
       const holder = ledger.holder(player);
       const refusal = holder === undefined ? 'not-open' : ledger.roomRefusal(holder, { gold, items: 0 });
       // An accepted loss may have taken the deposit out of the vault.
-      const isShort = refusal === undefined && isRevised(context.here, 'rewinds') && ledger.vault().balance < gold;
+      const isShort = refusal === undefined && ledger.vault().balance < gold;
       const reason = refusal ?? (isShort ? 'not-enough-gold' : treasuryRefusal('guilds.withdraw', request, context));
       if (holder !== undefined && reason === '') ledger.move(ledger.vault(), holder.gold, gold);
       answer(context, goldPaid, { ...request, reason });
@@ -208,7 +208,7 @@ export function applyOpen(
 
 /** The hub opens all holdings, but keeps only those of its own players. */
 function leavesHub(context: CommandContext): boolean {
-  if (homeHooksOf(context) === undefined || !isRevised(context.here, 'full-shards')) return false;
+  if (homeHooksOf(context) === undefined) return false;
   return runningFeaturesOf(context).some(
     ({ state }) => state instanceof Shards && state.homeOf(context.player) !== undefined,
   );

@@ -20,8 +20,7 @@ export const barParts = {
   barred: table({ hash: t.text(22, 22).key, player: t.player.index, checkAtMs: t.time }),
 };
 type Parts = ContextOf<ReturnType<typeof feature<'linearizable', typeof barParts>>>;
-/** The first version of `proofs` has neither part. */
-export type Bars = Partial<Pick<Parts, 'bans' | 'barred'>> & Pick<Parts, 'now'>;
+type Bars = Pick<Parts, 'bans' | 'barred' | 'now'>;
 
 export interface Identity {
   readonly issuer: string;
@@ -30,24 +29,24 @@ export interface Identity {
 
 /** Call it for each identity that leaves a player. */
 export function barIfBanned({ bans, barred, now }: Bars, player: number, identity: Identity): void {
-  if (bans?.has(player) === true) barred?.put({ hash: hashOf(identity), player, checkAtMs: now + BAR_CHECK_MS });
+  if (bans.has(player)) barred.put({ hash: hashOf(identity), player, checkAtMs: now + BAR_CHECK_MS });
 }
 
 /** Returns the banned player whom this identity has left, if there is one. */
 export function bannedOwnerOf({ bans, barred }: Bars, identity: Identity): number | undefined {
-  const player = barred?.get(hashOf(identity))?.player;
-  return player !== undefined && bans?.has(player) === true ? player : undefined;
+  const player = barred.get(hashOf(identity))?.player;
+  return player !== undefined && bans.has(player) ? player : undefined;
 }
 
 /** Call it when a player gets the identity. A later ban of the former owner must not reach it. */
 export function unbar({ barred }: Bars, identity: Identity): void {
-  barred?.delete(hashOf(identity));
+  barred.delete(hashOf(identity));
 }
 
 /** Deletes the row if its ban is over. */
 export function checkBar({ bans, barred, now }: Bars, row: { readonly hash: string; readonly player: number }): void {
-  if (bans?.has(row.player) === true) barred?.update(row.hash, { checkAtMs: now + BAR_CHECK_MS });
-  else barred?.delete(row.hash);
+  if (bans.has(row.player)) barred.update(row.hash, { checkAtMs: now + BAR_CHECK_MS });
+  else barred.delete(row.hash);
 }
 
 function hashOf({ issuer, subject }: Identity): string {

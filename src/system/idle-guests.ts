@@ -13,8 +13,6 @@ import { type InLog, otherCharacters } from './account-characters.ts';
 import { type AccountBook, accountBook, isKept } from './accounts.ts';
 import { erasureList, type ErasureList } from './erasures.ts';
 import { FORGOTTEN_AFTER_MS, NEVER, type ProofTables } from './proofs.ts';
-import { onceRevised } from './revised-commands.ts';
-import { isRevised } from '../world/core/revision.ts';
 
 const DAY_MS = 86_400_000;
 /** A guest's first session is over by then. */
@@ -26,7 +24,6 @@ const asked = { guests: guestNumbers, days: t.int(IDLE_DAYS_MIN, IDLE_DAYS_MAX) 
 interface GuestProofs {
   /** Returns the player's devices, or `undefined` if the player also has an identity or a reset code. */
   of(player: number): readonly { readonly keyNumber: number; readonly seenAtMs: number }[] | undefined;
-  forget(player: number): void;
   keepUntil(player: number, endsAtMs: number): void;
 }
 
@@ -46,9 +43,6 @@ function devicesIn(tables: FeatureState['parts']): GuestProofs {
       identities.countBy('player', player) > 0 || codes.get(player) !== undefined
         ? undefined
         : devices.by('player', player),
-    forget(player) {
-      for (const { number } of devices.by('player', player)) devices.delete(number);
-    },
     keepUntil(player, endsAtMs) {
       for (const { number } of devices.by('player', player)) devices.update(number, { endsAtMs });
     },
@@ -70,8 +64,7 @@ const calls = desk
     remove: call({ takes: asked, returns: guestNumbers }, (state, { guests, days }) =>
       guests.filter((guest) => {
         if (!isIdle(state, guest, days) || !state.accounts.remove(guest)) return false;
-        if (isRevised(state.here, 'returning-guests')) state.devices.keepUntil(guest, state.now + FORGOTTEN_AFTER_MS);
-        else state.devices.forget(guest);
+        state.devices.keepUntil(guest, state.now + FORGOTTEN_AFTER_MS);
         return true;
       }),
     ),
@@ -107,6 +100,4 @@ function isIdle(state: Seen, player: number, days: number): boolean {
   return known?.every(({ keyNumber, seenAtMs }) => keyNumber === 1 && seenAtMs <= now - days * DAY_MS) === true;
 }
 
-export const idleGuests: StockFeature<typeof calls> = onceRevised(stockFeature('idle-guests', calls), {
-  bringBack: 'returning-guests',
-});
+export const idleGuests: StockFeature<typeof calls> = stockFeature('idle-guests', calls);

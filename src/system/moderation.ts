@@ -41,7 +41,6 @@ import {
 } from '../wire/staff/sanction-calls.ts';
 import { staffName } from '../wire/staff/staff-calls.ts';
 import { describedVersion } from '../world/core/feature-versions.ts';
-import { isRevised } from '../world/core/revision.ts';
 import { hasEnded, inForce } from '../world/core/sanctions.ts';
 import { type InLog, otherCharacters } from './account-characters.ts';
 import { type AccountBook, accountBook, SESSION_OPEN_MS } from './accounts.ts';
@@ -159,7 +158,7 @@ function liftAlone({ list, now, tell }: Desk, of: Lifted): boolean {
 
 /** Adds, changes or lifts a player's tombstone, so that it says whether they are deleted or erased. */
 export function updateTombstone(state: Desk, player: number): void {
-  if (!isRevised(state.here, 'tombstones') || hasRightTombstone(state, player)) return;
+  if (hasRightTombstone(state, player)) return;
   const departure = departureOf(state, player);
   if (departure === undefined) return void liftAlone(state, tombstoneOf(player));
   const { reason, atMs } = departure;
@@ -202,11 +201,6 @@ export function signOutAlone(state: SigningOut, player: number, by: string): voi
   imposeAlone(state, { kind: 'signed-out', player, session, reason: '', by, forMs: SESSION_OPEN_MS });
 }
 
-/** Before its revision, a log with a full list ignored players' own sign-outs. */
-export function maySignOut({ list, here }: Desk): boolean {
-  return list.count < SANCTIONS_MAX || isRevised(here, 'whole-sign-outs');
-}
-
 /** An earlier sign-out stays as it is if it ends more sessions. */
 function endBefore(state: Desk, player: number, first: number): void {
   const ending = { kind: 'signed-out', player, session: sessionPlace(first), call: '' } as const;
@@ -225,7 +219,7 @@ export function endSession(
 
 /** Ends sessions for the features in this log that let players change how they log in. */
 export interface SessionEnder {
-  /** Ends the player's sessions, except one that this entry opens. `by` names staff, whose calls always have room. */
+  /** Ends the player's sessions, except one that this entry opens. `by` names staff. */
   signOut(player: number, by?: string): void;
   endSession(player: number, session: number): void;
   /** Ends all of the player's sessions that began before this one. */
@@ -244,21 +238,21 @@ export const sessionEnder: Capability<SessionEnder, 'linearizable'> = {
     const list = parts['list'] as Desk['list'];
     const accounts = parts['accounts'] as AccountBook;
     const sanctions = { of: (player: number) => list.by('player', player) };
-    const change = (by: string, end: (state: Parameters<typeof signOut>[0]) => unknown): void => {
+    const change = (end: (state: Parameters<typeof signOut>[0]) => unknown): void => {
       (call as Call).lendTo(own);
       const state = { list, accounts, now: own.nowMs, order: call.order, here: own.here, tell: () => undefined };
-      if (by !== THE_PLAYER || maySignOut(state)) end(state);
+      end(state);
     };
     return {
-      signOut: (player, by = THE_PLAYER) => change(by, (state) => signOut(state, player, by)),
+      signOut: (player, by = THE_PLAYER) => change((state) => signOut(state, player, by)),
       endSession: (player, session) =>
-        change(THE_PLAYER, (state) =>
+        change((state) =>
           list.count < SANCTIONS_MAX
             ? endSession(state, { player, session, by: THE_PLAYER })
             : signOut(state, player, THE_PLAYER),
         ),
-      endBefore: (player, session) => change(THE_PLAYER, (state) => endBefore(state, player, session)),
-      renewCharacters: (account) => change(THE_PLAYER, (state) => signOutOthers(state, account, THE_PLAYER)),
+      endBefore: (player, session) => change((state) => endBefore(state, player, session)),
+      renewCharacters: (account) => change((state) => signOutOthers(state, account, THE_PLAYER)),
       hasEnded: (player, session) => hasEnded(sanctions, { player, session, nowMs: (call as Call).nowMs }),
     };
   },
@@ -309,32 +303,35 @@ const imposeUnlessShorter: Impose = (state, said) => {
 };
 
 function imposeOnPlayer(state: Imposer, said: Parameters<Impose>[1], how: Impose) {
-  if (said.kind === 'hold' && isBagNumber(said.player) && isRevised(state.here, 'staff-bags')) return how(state, said);
+  if (said.kind === 'hold' && isBagNumber(said.player)) return how(state, said);
   return state.accounts.of(said.player) === undefined ? reject('no-such-player') : how(state, said);
 }
 
-/** Builds the calls that differ between the versions. */
-function imposingCalls(how: Impose) {
-  const imposing = (kind: SanctionKind) => (state: Imposer, said: SanctionRequest) =>
-    imposeOnPlayer(state, { ...said, kind }, how);
-  return {
-    ban: call(
-      { takes: sanctionArgs, returns: ended, refuses: ['no-such-player', 'too-long'] },
-      (state: Imposer, said) => {
-        if (isLong(said.forMs) || hasLongBan(state, said.player))
-          return reject('too-long', 'a lead decides about bans of more than 30 days, with moderation.banLonger');
-        return imposing('ban')(state, said);
-      },
-    ),
+function imposing(kind: SanctionKind) {
+  return (state: Imposer, said: SanctionRequest) => imposeOnPlayer(state, { ...said, kind }, imposeUnlessShorter);
+}
+
+const replacement = { ...sanctionArgs, kind: t.word('ban', 'mute', 'hold') };
+
+const calls = moderationDefinition
+  .commandsBy('operator', {
+    ban: call({ takes: sanctionArgs, returns: ended, refuses: ['no-such-player', 'too-long'] }, (state, said) => {
+      if (isLong(said.forMs) || hasLongBan(state, said.player))
+        return reject('too-long', 'a lead decides about bans of more than 30 days, with moderation.banLonger');
+      return imposing('ban')(state, said);
+    }),
     banLonger: call({ takes: sanctionArgs, returns: ended, refuses: ['no-such-player'] }, imposing('ban')),
     mute: call({ takes: sanctionArgs, returns: ended, refuses: ['no-such-player'] }, imposing('mute')),
     hold: call({ takes: sanctionArgs, returns: ended, refuses: ['no-such-player'] }, imposing('hold')),
-  };
-}
-
-const firstCalls = moderationDefinition
-  .commandsBy('operator', {
-    ...imposingCalls(impose),
+    /** Replaces the sanction in force, even if that ends later. */
+    replace: call({ takes: replacement, returns: ended, refuses: ['no-such-player', 'too-long'] }, (state, said) => {
+      if (said.kind === 'ban' && (isLong(said.forMs) || hasLongBan(state, said.player)))
+        return reject('too-long', 'a lead decides about bans of more than 30 days, with moderation.replaceLonger');
+      return imposeOnPlayer(state, said, impose);
+    }),
+    replaceLonger: call({ takes: replacement, returns: ended, refuses: ['no-such-player'] }, (state, said) =>
+      imposeOnPlayer(state, said, impose),
+    ),
     unban: call({ takes: who, refuses: ['not-banned', 'too-long'] }, (state, { player }) => {
       if (hasLongBan(state, player))
         return reject('too-long', 'a lead decides about bans of more than 30 days, with moderation.unbanLonger');
@@ -361,15 +358,11 @@ const firstCalls = moderationDefinition
   .commands(appealCommands)
   .commandsBy('service', {
     /** Erasures use this call. Staff use `proofs.signOut`, which signs devices out too. */
-    signOut: call(
-      { takes: { ...who, by: staffName }, refuses: ['no-such-player', 'too-many'] },
-      (state, { player, by }) => {
-        if (state.accounts.of(player) === undefined) return reject('no-such-player');
-        if (!maySignOut(state)) return reject('too-many');
-        updateTombstone(state, player);
-        signOut(state, player, by);
-      },
-    ),
+    signOut: call({ takes: { ...who, by: staffName }, refuses: ['no-such-player'] }, (state, { player, by }) => {
+      if (state.accounts.of(player) === undefined) return reject('no-such-player');
+      updateTombstone(state, player);
+      signOut(state, player, by);
+    }),
     addTombstones: call({ takes: gonePlayers }, (state, { players }) => {
       for (const player of players) updateTombstone(state, player);
     }),
@@ -394,10 +387,8 @@ const firstCalls = moderationDefinition
     changes: call({ takes: sanctionsAfter, returns: sanctionsPage }, ({ list }, { after }) => ({
       list: changesAfter(list, after),
     })),
-    /** The search stays at its start until the log is revised, because nodes of 0.2.0 lack `addTombstones`. */
     missingTombstones: call({ takes: searchStart, returns: searchedPage }, (state, start) => {
       const log: InLog & typeof state = state;
-      if (!isRevised(log.here, 'tombstones')) return { players: [], next: start };
       const { players, next } = searchGone(log, start);
       return { players: players.filter((player) => !hasRightTombstone(log, player)), next };
     }),
@@ -417,21 +408,6 @@ const firstCalls = moderationDefinition
     list.update(row.about, { guildKeptUntilMs: null });
   })
   .at('appeals.endsAtMs', ({ appeals }, { appeal }) => void appeals.delete(appeal));
-
-const replacement = { ...sanctionArgs, kind: t.word('ban', 'mute', 'hold') };
-
-const calls = firstCalls.commandsBy('operator', {
-  ...imposingCalls(imposeUnlessShorter),
-  /** Replaces the sanction in force, even if that ends later. */
-  replace: call({ takes: replacement, returns: ended, refuses: ['no-such-player', 'too-long'] }, (state, said) => {
-    if (said.kind === 'ban' && (isLong(said.forMs) || hasLongBan(state, said.player)))
-      return reject('too-long', 'a lead decides about bans of more than 30 days, with moderation.replaceLonger');
-    return imposeOnPlayer(state, said, impose);
-  }),
-  replaceLonger: call({ takes: replacement, returns: ended, refuses: ['no-such-player'] }, (state, said) =>
-    imposeOnPlayer(state, said, impose),
-  ),
-});
 
 function isLong(forMs: number | null): boolean {
   return forMs === null || forMs > BAN_MS_MAX;
@@ -466,16 +442,12 @@ const personal: PersonalRules = {
   showsNoPlay: true,
 };
 
-/** In the first version, each sanction replaces the previous one. It replays the entries of its time. */
-export const moderation1: StockFeature<typeof firstCalls> = {
-  ...stockFeature(MODERATION, firstCalls),
-  stockTraits: { personal },
-};
+const made = stockFeature(MODERATION, calls);
 
-/** The tables are the same as in the first version, so the version also names the new rule. */
+/** An earlier version had the same tables, so the version also names the rule that differs. */
 export const moderation: StockFeature<typeof calls> = {
-  ...stockFeature(MODERATION, calls),
+  ...made,
   sendsTo: ['sanctions'],
   stockTraits: { personal },
-  version: describedVersion(`${moderation1.version}, and the longer sanction stays`),
+  version: describedVersion(`${made.version}, and the longer sanction stays`),
 };

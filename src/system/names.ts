@@ -31,7 +31,6 @@ import {
   withCountedAudit,
   type WithTables,
 } from '../world/core/counting.ts';
-import type { Names1 } from './frozen/names-1.ts';
 import { formsOf, isSpelledAlike, namesAlike } from '../world/names/name-forms.ts';
 import { NAME_BYTES_MAX, worldName } from '../world/names/world-name.ts';
 import { keyedRow, PLAYER_MARK, TEXT_MARK } from '../world/hooks/personal-rules.ts';
@@ -127,30 +126,18 @@ export interface Names {
   nameOf(player: number): string | undefined;
 }
 
-const currentVersion = stockFeature('names', calls, ({ claims }): Names => ({
+const made = stockFeature('names', calls, ({ claims }): Names => ({
   nameOf: (player) => claims.get(player)?.name,
 }));
 
 export const names: StockFeature<typeof calls> = {
-  ...withCountedAudit(currentVersion, (state: WithTables) =>
+  ...withCountedAudit(made, (state: WithTables) =>
     overFrozen(tableNamed<{ name: string }>(state, 'names'), countNames),
   ),
   stockTraits: {
     personal: {
       tables: { names: { marks: {}, written: { key: 'player', marks: { player: PLAYER_MARK, name: TEXT_MARK } } } },
       rowsOf: (player, _state, tables) => keyedRow(tables.get('names'), player, () => null),
-    },
-  },
-  migrate: {
-    // Players keep their names, even if the new rule counts them as the same.
-    1: (former: Names1) => {
-      const state = currentVersion.create(new Map());
-      for (const claim of former.claims()) {
-        state.tables[0]?.insert(claim);
-        // Commit each row. Nothing rolls back here, and there may be more names than one call can change.
-        state.undoLog.commit();
-      }
-      return state;
     },
   },
 };

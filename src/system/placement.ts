@@ -51,7 +51,6 @@ import { placedRegion, Placement } from '../world/placement/state.ts';
 import { isChosenByOperator, promised, search, succeeded } from '../world/placement/succession.ts';
 import type { Fact } from '../wire/staff/audit-log.ts';
 import { TOPOLOGY_CHANGES } from '../wire/topology/topology-calls.ts';
-import { isRevised } from '../world/core/revision.ts';
 
 /** Pushes to player 0 go to the nodes themselves. */
 const NODES = playerId(0);
@@ -69,7 +68,7 @@ export const placement: Feature<Placement> = {
     found: command('service', foundRegions, (state: Placement, { version, witnesses, regions }, context) => {
       if (state.hasEnlisted) return done(null);
       const isNewer = state.witnesses.length === 0 || version > state.version;
-      if (isNewer && state.witnesses.length > 0 && isRevised(context.here, 'audited-topology'))
+      if (isNewer && state.witnesses.length > 0)
         state.noted.push(changeOfNodes(state, { version, witnesses, regions }, context.nowMs));
       if (isNewer) {
         state.version = version;
@@ -166,11 +165,8 @@ export const placement: Feature<Placement> = {
         const isBlank = (copy: NodeId): boolean =>
           region.search?.promises.some((promise) => promise.node === copy && promise.isBlank) === true;
         const living = copies.filter((copy) => !state.hasFailed(copy) && !isBlank(copy)).length;
-        const needed = isRevised(context.here, 'careful-elections')
-          ? copiesNeeded(copies, region.search)
-          : majority(copies.length);
-        if (living >= needed) return rejected('majority-lives');
-        if (isRevised(context.here, 'audited-topology')) state.noted.push(forcedPrimary(region, to, context.nowMs));
+        if (living >= copiesNeeded(copies, region.search)) return rejected('majority-lives');
+        state.noted.push(forcedPrimary(region, to, context.nowMs));
       } else {
         if (region.search !== null) return rejected('being-fenced');
         if (to === primary) return rejected('is-primary');
@@ -304,8 +300,7 @@ function exchangeReplaced(
   if (copies.every((node, at) => node === region.copies[at])) return;
   const exchanged = { ...region, copies: [...new Set(copies)] };
   // A step under way began from other copies, so it becomes a plain election.
-  const staysRecount = isRevised(context.here, 'careful-elections') && isRecount(region.search);
-  const isStep = region.search !== null && isCopyStep(region.search) && !staysRecount;
+  const isStep = region.search !== null && isCopyStep(region.search) && !isRecount(region.search);
   change(state, isStep ? search(exchanged, { cause: 'failed', to: null }, context.nowMs) : exchanged, context);
 }
 

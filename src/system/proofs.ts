@@ -30,20 +30,17 @@ import {
   t,
   table,
 } from '../authoring/index.ts';
-import { without } from '../authoring/stock-feature.ts';
 import type { Rejection } from '../wire/calls/offer.ts';
 import { EMAIL_ISSUER } from '../wire/accounts/email.ts';
 import { loginName } from '../wire/calls/calls.ts';
 import { shape } from '../wire/calls/call-shape.ts';
 import { BOUND_SESSIONS } from '../wire/calls/command.ts';
 import { nothing, octets } from '../wire/schema.ts';
-import { isRevised } from '../world/core/revision.ts';
 import { accountOf, refusalUnlessAccount } from './account-characters.ts';
 import { type Account, accountBook, SESSION_OPEN_MS } from './accounts.ts';
 import { staffName } from '../wire/staff/staff-calls.ts';
-import { bannedOwnerOf, barIfBanned, barParts, type Bars, checkBar, type Identity, unbar } from './identity-bans.ts';
+import { bannedOwnerOf, barIfBanned, barParts, checkBar, type Identity, unbar } from './identity-bans.ts';
 import { sessionEnder } from './moderation.ts';
-import { onceRevised } from './revised-commands.ts';
 import { vouched } from '../world/core/idle-promise.ts';
 
 const DAY_MS = 86_400_000;
@@ -181,7 +178,13 @@ const calls = desk
   .commandsBy('service', {
     /** Logs in the player with this identity. A new identity creates a new player. */
     identify: call(
-      { takes: { ...identity, ...withDevice }, returns: session, refuses: identify.refusals },
+      {
+        takes: { ...identity, ...withDevice },
+        returns: session,
+        refuses: identify.refusals,
+        fromGateway: true,
+        makesPlayer: true,
+      },
       (state, { issuer, subject, device }) => {
         const { identities, accounts, now: linkedAtMs } = state;
         const known = identities.get({ issuer, subject })?.player;
@@ -196,7 +199,7 @@ const calls = desk
     ),
     /** The gateway has verified both the session and the identity, so a rejection may name the other player. */
     link: call(
-      { takes: { ...inSession, ...identity }, refuses: linkIdentity.refusals },
+      { takes: { ...inSession, ...identity }, refuses: linkIdentity.refusals, fromGateway: true },
       (state, { player, session, issuer, subject }) => {
         const { identities, sessions, now: linkedAtMs } = state;
         if (sessions.hasEnded(player, session)) return reject('session-ended');
@@ -212,7 +215,7 @@ const calls = desk
       },
     ),
     unlink: call(
-      { takes: { ...inSession, issuer: identity.issuer }, refuses: unlinkIdentity.refusals },
+      { takes: { ...inSession, issuer: identity.issuer }, refuses: unlinkIdentity.refusals, fromGateway: true },
       (state, { player, session, issuer }) => {
         const { identities, accounts, sessions } = state;
         if (sessions.hasEnded(player, session)) return reject('session-ended');
@@ -228,42 +231,48 @@ const calls = desk
     forgetIdentities: call({ takes: player }, (state, { player }) =>
       removeIdentities(state, player, state.identities.by('player', player)),
     ),
-    /** Opens a session without a check. Gateways call it until the log knows the next two calls. */
+    /** Opens a session without a check. */
     open: call(
-      { takes: { ...player, ...withDevice }, returns: session, refuses: openWithDevice.refusals },
+      { takes: { ...player, ...withDevice }, returns: session, refuses: openWithDevice.refusals, fromGateway: true },
       (state, { player, device }) => refusalUnlessAccount(state, player) ?? opened(state, player, device),
     ),
     /** Opens a session, unless the password has changed while the gateway checked it. */
-    openByPassword: call({ takes: byPassword, returns: session, refuses: openByPassword.refusals }, (state, asked) => {
-      const account = state.accounts.of(asked.player);
-      const isRight = account !== undefined && hasPassword(account) && isEqual(account.credential, asked.credential);
-      return isRight ? opened(state, asked.player, asked.device) : reject('wrong-credentials');
-    }),
+    openByPassword: call(
+      { takes: byPassword, returns: session, refuses: openByPassword.refusals, fromGateway: true },
+      (state, asked) => {
+        const account = state.accounts.of(asked.player);
+        const isRight = account !== undefined && hasPassword(account) && isEqual(account.credential, asked.credential);
+        return isRight ? opened(state, asked.player, asked.device) : reject('wrong-credentials');
+      },
+    ),
     /** Opens the session that follows a link or a registration, unless theirs has ended since. */
     openInSession: call(
-      { takes: { ...inSession, ...withDevice }, returns: session, refuses: openInSession.refusals },
+      { takes: { ...inSession, ...withDevice }, returns: session, refuses: openInSession.refusals, fromGateway: true },
       (state, { player, session, device }) =>
         state.sessions.hasEnded(player, session) || refusalUnlessAccount(state, player) !== undefined
           ? reject('session-ended')
           : opened(state, player, device),
     ),
     /** Creates a player whose only proof is this device. A retry with the same key finds the same player. */
-    enterAsGuest: call({ takes: newDevice, returns: session, refuses: enterAsGuest.refusals }, (state, device) => {
-      const known = knownDevice(state, device.device);
-      if (known !== undefined) {
-        if (known.key !== device.key || known.isEnded) return reject('device-known');
-        const [again, seenAtMs] = [sessionOf(state, known.player), state.now];
-        // The retry may come weeks later. The guest then plays, and must not look idle.
-        const seen = { seenAtMs, endsAtMs: endOf(known, seenAtMs), sessions: openedBy(known, again) };
-        if (isRevised(state.here, 'returning-guests')) state.devices.update(known.number, seen);
-        return again;
-      }
-      const player = state.accounts.open()?.player;
-      return player === undefined ? reject('world-full') : opened(state, player, device);
-    }),
+    enterAsGuest: call(
+      { takes: newDevice, returns: session, refuses: enterAsGuest.refusals, fromGateway: true, makesPlayer: true },
+      (state, device) => {
+        const known = knownDevice(state, device.device);
+        if (known !== undefined) {
+          if (known.key !== device.key || known.isEnded) return reject('device-known');
+          const [again, seenAtMs] = [sessionOf(state, known.player), state.now];
+          // The retry may come weeks later. The guest then plays, and must not look idle.
+          const seen = { seenAtMs, endsAtMs: endOf(known, seenAtMs), sessions: openedBy(known, again) };
+          state.devices.update(known.number, seen);
+          return again;
+        }
+        const player = state.accounts.open()?.player;
+        return player === undefined ? reject('world-full') : opened(state, player, device);
+      },
+    ),
     /** Returns no session if it signs the device out. A rejection would roll the sign-out back. */
     logInByDevice: call(
-      { takes: keys, returns: optionalSession, refuses: logInByDevice.refusals },
+      { takes: keys, returns: optionalSession, refuses: logInByDevice.refusals, fromGateway: true },
       (state, { device, key, keyNumber, next }) => {
         const { devices, now: nowMs } = state;
         const known = knownDevice(state, device);
@@ -292,7 +301,7 @@ const calls = desk
       },
     ),
     endDevice: call(
-      { takes: { ...inSession, ...number }, refuses: endDevice.refusals },
+      { takes: { ...inSession, ...number }, refuses: endDevice.refusals, fromGateway: true },
       (state, { player, session, number }) => {
         if (state.sessions.hasEnded(player, session)) return reject('session-ended');
         const device = state.devices.get(number);
@@ -301,29 +310,32 @@ const calls = desk
       },
     ),
     /** Ends this session, the device that opened it, and the device that the game names. */
-    logOut: call({ takes: leaving, refuses: logOut.refusals }, (state, { player, session, device }) => {
-      if (state.sessions.hasEnded(player, session)) return reject('session-ended');
-      for (const each of state.devices.by('player', player))
-        if (!each.isEnded && (each.device === device || each.sessions.includes(session))) signDeviceOut(state, each);
-      if (!state.sessions.hasEnded(player, session)) state.sessions.endSession(player, session);
-    }),
+    logOut: call(
+      { takes: leaving, refuses: logOut.refusals, fromGateway: true },
+      (state, { player, session, device }) => {
+        if (state.sessions.hasEnded(player, session)) return reject('session-ended');
+        for (const each of state.devices.by('player', player))
+          if (!each.isEnded && (each.device === device || each.sessions.includes(session))) signDeviceOut(state, each);
+        if (!state.sessions.hasEnded(player, session)) state.sessions.endSession(player, session);
+      },
+    ),
     /** Signs all other devices out. */
     setPassword: call(
-      { takes: { ...newPassword, ...inSession }, returns: session, refuses: setPassword.refusals },
+      { takes: { ...newPassword, ...inSession }, returns: session, refuses: setPassword.refusals, fromGateway: true },
       (state, { player, session, ...asked }) => {
         if (state.sessions.hasEnded(player, session)) return reject('session-ended');
         return refusalUnlessAccount(state, player) ?? setPasswordAndSignOut(state, player, asked);
       },
     ),
     useCode: call(
-      { takes: { ...newPassword, code: digest }, returns: session, refuses: useCode.refusals },
+      { takes: { ...newPassword, code: digest }, returns: session, refuses: useCode.refusals, fromGateway: true },
       (state, { player, code, ...asked }) => {
         const { codes, cautions, now: nowMs } = state;
         const known = codes.get(player);
         if (known?.code !== code || known.endsAtMs <= nowMs) return reject('wrong-code');
         codes.delete(player);
         if (known.isOfStaff) cautions.put({ player, endsAtMs: nowMs + RESET_RESTRICTION_MS });
-        if (!isFirstVersion(state)) removeIdentities(state, player, state.identities.by('player', player));
+        removeIdentities(state, player, state.identities.by('player', player));
         return setPasswordAndSignOut(state, player, asked);
       },
     ),
@@ -407,24 +419,6 @@ const calls = desk
   .at('cautions.endsAtMs', ({ cautions }, { player }) => void cautions.delete(player))
   .at('barred.checkAtMs', checkBar);
 
-const REVISED = {
-  logOut: 'log-outs',
-  openByPassword: 'overtaken-log-ins',
-  openInSession: 'overtaken-log-ins',
-} as const;
-/** The first version lacks these parts and calls. */
-const ADDED: readonly string[] = [
-  ...Object.keys(barParts),
-  'forgetIdentities',
-  'removeIdentity',
-  ...Object.keys(REVISED),
-];
-
-/** The first version replays the entries of its time, so each later rule asks this first. */
-function isFirstVersion({ barred }: Bars): boolean {
-  return barred === undefined;
-}
-
 export function removeIdentities(state: Desk, player: number, gone: readonly Identity[]): void {
   for (const { issuer, subject } of gone) {
     state.identities.delete({ issuer, subject });
@@ -499,13 +493,13 @@ function openedBy(
 }
 
 function signDeviceOut(
-  { devices, sessions, here }: Desk,
+  { devices, sessions }: Desk,
   device: { readonly number: number; readonly player: number; readonly sessions: readonly number[] },
 ): void {
   devices.update(device.number, { isEnded: true });
   // The device may have opened more sessions than it remembers.
   const oldest = device.sessions[SESSIONS_MAX - 1];
-  if (oldest !== undefined && isRevised(here, 'whole-sign-outs')) sessions.endBefore(device.player, oldest);
+  if (oldest !== undefined) sessions.endBefore(device.player, oldest);
   for (const each of device.sessions) sessions.endSession(device.player, each);
 }
 
@@ -551,24 +545,18 @@ const stored = storedAs(calls, {
   identities: { isPacked: true, ordered: [] },
 });
 
+const made = stockFeature('proofs', stored);
+
 /**
- * Removes the queries that let operators browse tables, and the audit log's line for each log-in. Proofs would help
+ * It lacks the queries that let operators browse tables, and the audit log's line for each log-in. Proofs would help
  * thieves more than staff.
  */
-function withSecretsHidden(made: StockFeature<typeof calls>): StockFeature<typeof calls> {
-  return vouched<StockFeature<typeof calls>>({
-    ...made,
-    shownTables: {},
-    stockTraits: {
-      personal: { tables: Object.fromEntries(DELETED.map((name) => [name, { areDeleted: true }])), showsNoPlay: true },
-    },
-    facts: (state) => (made.facts?.(state) ?? []).filter(({ of }) => of === 'proofs.cautions'),
-    queries: Object.fromEntries(Object.entries(made.queries).filter(([name]) => SHOWN.includes(name))),
-  });
-}
-
-export const proofs: StockFeature<typeof calls> = withSecretsHidden(
-  onceRevised(stockFeature('proofs', stored), REVISED),
-);
-/** In the first version, an identity is free once it leaves a player. It replays the entries of its time. */
-export const proofs1: StockFeature<typeof calls> = withSecretsHidden(stockFeature('proofs', without(stored, ADDED)));
+export const proofs: StockFeature<typeof calls> = vouched<StockFeature<typeof calls>>({
+  ...made,
+  shownTables: {},
+  stockTraits: {
+    personal: { tables: Object.fromEntries(DELETED.map((name) => [name, { areDeleted: true }])), showsNoPlay: true },
+  },
+  facts: (state) => (made.facts?.(state) ?? []).filter(({ of }) => of === 'proofs.cautions'),
+  queries: Object.fromEntries(Object.entries(made.queries).filter(([name]) => SHOWN.includes(name))),
+});

@@ -5,7 +5,6 @@
 // `holdings`.
 // 1. The player's newest session decides. The log records it from each command, and gateways from log-ins and links.
 // 2. A command of this log opens the holdings. So a guest is recorded before they own anything.
-// It's a separate feature so that earlier entries replay as they were decided.
 import { call, feature, holdings, type StockFeature, stockFeature, t, table } from '../authoring/index.ts';
 import { isBoundSession, sessionPlace } from '../wire/calls/command.ts';
 import { type BoundOwners, noteSession, RESTRICTIONS, sessionNote } from '../wire/economy/restriction-calls.ts';
@@ -22,16 +21,19 @@ const calls = feature('linearizable', {
   owners: table({ player: t.player.key, session: t.int, isGuest: t.flag, dueAtMs: t.time }),
 })
   .commandsBy('service', {
-    note: call({ takes: sessionNote, refuses: noteSession.refusals }, ({ holdings: held, owners, now }, note) => {
-      const { player, session, mayBeGuest } = note;
-      const known = owners.get(player);
-      const isBound = isBoundSession(session);
-      if (known === undefined ? !isBound || !held.has(player) : sessionPlace(session) < sessionPlace(known.session))
-        return;
-      // A guest stays one until they link their account. Any other restriction ends with its session.
-      const isGuest = isBound && mayBeGuest;
-      owners.put({ player, session, isGuest, dueAtMs: now + (isGuest ? GUEST_CHECK_MS : SESSION_OPEN_MS) });
-    }),
+    note: call(
+      { takes: sessionNote, refuses: noteSession.refusals, fromGateway: true },
+      ({ holdings: held, owners, now }, note) => {
+        const { player, session, mayBeGuest } = note;
+        const known = owners.get(player);
+        const isBound = isBoundSession(session);
+        if (known === undefined ? !isBound || !held.has(player) : sessionPlace(session) < sessionPlace(known.session))
+          return;
+        // A guest stays one until they link their account. Any other restriction ends with its session.
+        const isGuest = isBound && mayBeGuest;
+        owners.put({ player, session, isGuest, dueAtMs: now + (isGuest ? GUEST_CHECK_MS : SESSION_OPEN_MS) });
+      },
+    ),
   })
   .at('owners.dueAtMs', ({ holdings: held, owners, now }, { player, isGuest }) => {
     if (isGuest && held.has(player)) owners.update(player, { dueAtMs: now + GUEST_CHECK_MS });

@@ -1,6 +1,6 @@
 // Shows other features in the log of accounts when the world last lost a part of its history.
 //
-// Staff calls, cases and appeals ask. No released log has a jump, so the entries of releases replay as they were.
+// Staff calls, cases and appeals ask.
 import type { Capability } from '../authoring/core/capability.ts';
 import type { FeatureState } from '../authoring/core/feature-state.ts';
 import { WrittenRows } from '../authoring/core/rows.ts';
@@ -31,7 +31,7 @@ export const rewinds: Capability<Rewinds, 'linearizable'> = {
 
 /** A studio's own `accounts` may have no tables at all. */
 function rewindsIn(state: unknown): Rewinds {
-  const jumps = (state as Partial<FeatureState> | undefined)?.reading?.['jumps'] as Numbering['jumps'];
+  const jumps = (state as Partial<FeatureState> | undefined)?.reading?.['jumps'] as Numbering['jumps'] | undefined;
   const numbersUsed = (): number => {
     const { atMs, firstPlayer } = latestJump({ jumps });
     return atMs === 0 ? 0 : firstPlayer * NUMBERS_A_PLAYER;

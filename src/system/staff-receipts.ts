@@ -12,7 +12,6 @@ import { KEY_BYTES, keyedHash } from '../base/keyed-hash.ts';
 import { octets } from '../wire/schema.ts';
 import { type RewindStamp, stampIn, withStamp } from '../wire/staff/rewind-stamp.ts';
 import { REFUSED_BEFORE, type StaffOutcome, type WantedCall } from '../wire/staff/staff-calls.ts';
-import { isRevised } from '../world/core/revision.ts';
 
 const DAY_MS = 86_400_000;
 const BUCKETS = 65_536;
@@ -66,7 +65,7 @@ export function keepReceipt(
   if (others.length >= BUCKET_RECEIPTS_MAX) return false;
   const endDay = Math.ceil(ended.forgottenAtMs / DAY_MS);
   const isDone = ended.state === 'done';
-  const stamp = stampIn(isDone && isRevised(state.here, 'stamped-receipts') ? ended.reason : '');
+  const stamp = stampIn(isDone ? ended.reason : '');
   const all = [...others, { low, high, sum: checksumOf(ended), staffCall: ended.staffCall, isDone, endDay, ...stamp }];
   const bytes = pack(all);
   if (bytes.length > BUCKET_BYTES_MAX) return false;

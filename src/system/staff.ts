@@ -61,7 +61,6 @@ import {
 import { keepReceipt, outcomeInReceipt, receiptParts, type Remembered } from './staff-receipts.ts';
 import { stampIn, withStamp } from '../wire/staff/rewind-stamp.ts';
 import { RESTORE } from '../wire/staff/row-search.ts';
-import { isRevised } from '../world/core/revision.ts';
 import { departureOf } from './gone-players.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Schema } from '../wire/schema.ts';
@@ -130,96 +129,77 @@ const office = feature('linearizable', {
 });
 type Office = Omit<ContextOf<typeof office>, 'player'>;
 
-/** Says whether the log has room for one more call. */
-interface Room {
-  toRecord(state: Office, asked: WantedCall): boolean;
-  toWait(state: Office, asked: WantedCall): boolean;
-  /** The first version lacks this, and forgets the keys of calls that it deletes to make room. */
-  readonly recall?: typeof outcomeInReceipt;
+/** Returns whether the log can record one more call. Urgent calls have a reserve, and one caller gets only a share of it. */
+function makeRoom(state: Office, asked: WantedCall): boolean {
+  const { calls: all, pending, now } = state;
+  if (pending.countBy('log', asked.log) >= PENDING_MAX + (isUrgent(asked) ? PENDING_MAX / 2 : 0)) return false;
+  if (all.count < CALLS_MAX) return true;
+  if (forgetOldest(state)) {
+    // Forgetting a second call frees the reserve again.
+    if (all.count >= CALLS_MAX) forgetOldest(state);
+    return true;
+  }
+  if (!isUrgent(asked) || all.count >= CALLS_MAX + RESERVE) return false;
+  const recent = all.newest(RESERVE).filter(({ atMs }) => atMs > now - DAY_MS);
+  return countAlike(recent, asked) < RESERVE_SHARE;
 }
 
-/** In the first version, all callers share all room. */
-const sharedRoom: Room = {
-  toRecord: (state, { log }) =>
-    state.pending.countBy('log', log) < PENDING_MAX &&
-    (state.calls.count < CALLS_MAX || forgetOldest(state, () => true)),
-  toWait: ({ waiting }) => waiting.count < WAITING_MAX,
-};
-
-/** Urgent calls have a reserve, and one caller gets only a share of it. */
-const fairRoom: Room = {
-  recall: outcomeInReceipt,
-  toRecord(state, asked) {
-    const { calls: all, pending, now } = state;
-    if (pending.countBy('log', asked.log) >= PENDING_MAX + (isUrgent(asked) ? PENDING_MAX / 2 : 0)) return false;
-    if (all.count < CALLS_MAX) return true;
-    if (forgetOldest(state, keepReceipt)) {
-      // Forgetting a second call frees the reserve again.
-      if (all.count >= CALLS_MAX) forgetOldest(state, keepReceipt);
-      return true;
-    }
-    if (!isUrgent(asked) || all.count >= CALLS_MAX + RESERVE) return false;
-    const recent = all.newest(RESERVE).filter(({ atMs }) => atMs > now - DAY_MS);
-    return countAlike(recent, asked) < RESERVE_SHARE;
-  },
-  toWait: (state, asked) =>
+function hasRoomToWait(state: Office, asked: WantedCall): boolean {
+  return (
     state.waiting.count < (isUrgent(asked) ? 2 * WAITING_MAX : WAITING_MAX) &&
-    countAlike(waitingIn(state), asked) < WAITING_SHARE,
-};
-
-function recording(room: Room) {
-  return call({ takes: wanted, returns: outcome, refuses: recordCall.refusals }, (state: Office, asked) => {
-    const { calls: all, waiting, now: atMs } = state;
-    const { args, keyNumber: _keyNumber, ...rest } = asked;
-    const refused = refusalOf(state, asked);
-    if (refused !== undefined) return refused;
-    if (actsOnOwn(state, asked)) return reject('own-player');
-    const argsSum = checksumOf(args);
-    const [known] = all.by('key', asked.key);
-    if (known !== undefined)
-      return known.call === asked.call && known.log === asked.log && known.argsSum === argsSum
-        ? repeated(state, known)
-        : reject('key-reused');
-    const recalled = room.recall?.(state, { ...asked, argsSum });
-    if (recalled !== undefined) return recalled === 'key-reused' ? reject(recalled) : repeated(state, recalled);
-    if (asked.keyNumber !== 0 && isRevised(state.here, 'guarded-callers') && needsWorldKey(state, asked))
-      return reject('not-in-key');
-    if (restoresErased(state, asked)) return reject('already-erased');
-    if (!room.toRecord(state, asked)) return reject('too-many-calls');
-    const isTooMuch = spend(state, asked);
-    if (typeof isTooMuch === 'object') return isTooMuch;
-    // A lead, or a higher role, must confirm a call over a person's daily limit.
-    const needsSecond = asked.needsSecond || isTooMuch === 'needs-second';
-    state.rewinds.skipUsedIds(all);
-    const row = all.insert({
-      ...rest,
-      needsSecond,
-      role: isTooMuch === undefined || asked.role === 'operator' ? asked.role : 'lead',
-      state: 'waiting',
-      reason: '',
-      value: NOTHING,
-      argsSum,
-      command: '',
-      confirmedBy: '',
-      atMs,
-      forgottenAtMs: atMs + REMEMBERED_MS,
-    });
-    if (!needsSecond) return ask(state, row, args);
-    if (!room.toWait(state, asked)) return reject('too-many-calls');
-    waiting.insert({ staffCall: row.staffCall, args });
-    return row;
-  });
+    countAlike(waitingIn(state), asked) < WAITING_SHARE
+  );
 }
+
+const record = call({ takes: wanted, returns: outcome, refuses: recordCall.refusals }, (state: Office, asked) => {
+  const { calls: all, waiting, now: atMs } = state;
+  const { args, keyNumber: _keyNumber, ...rest } = asked;
+  const refused = refusalOf(state, asked);
+  if (refused !== undefined) return refused;
+  if (actsOnOwn(state, asked)) return reject('own-player');
+  const argsSum = checksumOf(args);
+  const [known] = all.by('key', asked.key);
+  if (known !== undefined)
+    return known.call === asked.call && known.log === asked.log && known.argsSum === argsSum
+      ? repeated(state, known)
+      : reject('key-reused');
+  const recalled = outcomeInReceipt(state, { ...asked, argsSum });
+  if (recalled !== undefined) return recalled === 'key-reused' ? reject(recalled) : repeated(state, recalled);
+  if (asked.keyNumber !== 0 && needsWorldKey(state, asked)) return reject('not-in-key');
+  if (restoresErased(state, asked)) return reject('already-erased');
+  if (!makeRoom(state, asked)) return reject('too-many-calls');
+  const isTooMuch = spend(state, asked);
+  if (typeof isTooMuch === 'object') return isTooMuch;
+  // A lead, or a higher role, must confirm a call over a person's daily limit.
+  const needsSecond = asked.needsSecond || isTooMuch === 'needs-second';
+  state.rewinds.skipUsedIds(all);
+  const row = all.insert({
+    ...rest,
+    needsSecond,
+    role: isTooMuch === undefined || asked.role === 'operator' ? asked.role : 'lead',
+    state: 'waiting',
+    reason: '',
+    value: NOTHING,
+    argsSum,
+    command: '',
+    confirmedBy: '',
+    atMs,
+    forgottenAtMs: atMs + REMEMBERED_MS,
+  });
+  if (!needsSecond) return ask(state, row, args);
+  if (!hasRoomToWait(state, asked)) return reject('too-many-calls');
+  waiting.insert({ staffCall: row.staffCall, args });
+  return row;
+});
 
 /** Returns the outcome for a repeat. This log's own calls are certain, because it loses their answers first. */
 function repeated(state: Office, first: Remembered): Remembered {
-  if (first.state !== 'done' || first.log === state.here.number || !isRevised(state.here, 'stamped-receipts'))
-    return first;
+  if (first.state !== 'done' || first.log === state.here.number) return first;
   if (predatesLoss(state, first)) return { ...first, reason: BEFORE_LOSS };
   return { ...first, reason: `${DONE_IN} ${first.log} ${stampIn(first.reason).mark}` };
 }
 
-/** A call from before the upgrade has no stamp. This log's time never goes back, so a later time also proves the order. */
+/** An old call may have no stamp. This log's time never goes back, so a later time also proves the order. */
 function predatesLoss({ rewinds }: Office, { reason, forgottenAtMs }: Remembered): boolean {
   const { number: loss, atMs } = rewinds.lastLoss();
   return loss > stampIn(reason).loss && atMs >= forgottenAtMs - REMEMBERED_MS;
@@ -239,40 +219,35 @@ function needsWorldKey({ callers }: Office, { call: name, args }: WantedCall): b
 
 /** An erasure that begins after this entry waits for the call's answer. So no restore brings erased data back. */
 function restoresErased({ here }: Office, { call: name, players }: WantedCall): boolean {
-  if (!name.endsWith(`.${RESTORE}`) || !isRevised(here, 'row-corrections')) return false;
+  if (!name.endsWith(`.${RESTORE}`)) return false;
   return players.some((player) => departureOf({ here }, player)?.reason === 'erased');
 }
 
-/** The first version refuses a repeat, and doesn't ask whether the author still has a key. */
-function confirming(isFirstVersion: boolean) {
-  return call(
-    { takes: confirmation, returns: outcome, refuses: confirmCall.refusals },
-    (state: Office, { staffCall, ...caller }) => {
-      const [row, held] = [state.calls.get(staffCall), state.waiting.get(staffCall)];
-      if (row === undefined) return reject('no-such-call');
-      const refused = refusalOf(state, { ...row, ...caller }, true);
-      if (refused !== undefined) return refused;
-      // The answer to their first try may have been lost.
-      if (held === undefined)
-        return !isFirstVersion && row.confirmedBy === caller.by ? repeated(state, row) : reject('not-waiting');
-      if (actsOnOwn(state, { ...row, ...caller })) return reject('own-player');
-      const isAlone = caller.keyNumber === 0 && state.now >= row.atMs + SELF_CONFIRM_AFTER_MS;
-      if (row.by === caller.by && !isAlone) return reject('same-person');
-      const author = isFirstVersion || !isByOwnKey(row) ? 'works' : keyStateOf(state, row.by);
-      if (author === 'paused') return reject('author-paused', row.by);
-      if (author === 'ended') return drop(state, row, authorLeft(row));
-      state.waiting.delete(staffCall);
-      return ask(state, state.calls.update(staffCall, { confirmedBy: caller.by }), held.args);
-    },
-  );
-}
+const confirm = call(
+  { takes: confirmation, returns: outcome, refuses: confirmCall.refusals },
+  (state: Office, { staffCall, ...caller }) => {
+    const [row, held] = [state.calls.get(staffCall), state.waiting.get(staffCall)];
+    if (row === undefined) return reject('no-such-call');
+    const refused = refusalOf(state, { ...row, ...caller }, true);
+    if (refused !== undefined) return refused;
+    // The answer to their first try may have been lost.
+    if (held === undefined) return row.confirmedBy === caller.by ? repeated(state, row) : reject('not-waiting');
+    if (actsOnOwn(state, { ...row, ...caller })) return reject('own-player');
+    const isAlone = caller.keyNumber === 0 && state.now >= row.atMs + SELF_CONFIRM_AFTER_MS;
+    if (row.by === caller.by && !isAlone) return reject('same-person');
+    const author = isByOwnKey(row) ? keyStateOf(state, row.by) : 'works';
+    if (author === 'paused') return reject('author-paused', row.by);
+    if (author === 'ended') return drop(state, row, authorLeft(row));
+    state.waiting.delete(staffCall);
+    return ask(state, state.calls.update(staffCall, { confirmedBy: caller.by }), held.args);
+  },
+);
 
-/** Both versions have these calls. */
-const common = office
+const calls = office
   .commandsBy('service', {
     /** Records the answers of other logs. */
     answer: call({ takes: { answers: column(staffAnswers.args) } }, (state, { answers }) => {
-      const { calls: all, pending, spent, rewinds, here } = state;
+      const { calls: all, pending, spent, rewinds } = state;
       for (const { ticket, outcome: said, value, reason } of answers) {
         const asked = pending.get(ticket);
         if (asked === undefined) continue;
@@ -281,10 +256,7 @@ const common = office
         const recorded = all.get(asked.staffCall);
         if (recorded === undefined || (said === 'refused' && sendOn(state, recorded, reason, asked.args))) continue;
         // The survivors gave this answer, so an earlier loss casts no doubt on it.
-        const stamped =
-          said !== 'refused' && isRevised(here, 'stamped-receipts')
-            ? withStamp(reason, { loss: rewinds.lastLoss().number })
-            : reason;
+        const stamped = said !== 'refused' ? withStamp(reason, { loss: rewinds.lastLoss().number }) : reason;
         all.update(asked.staffCall, {
           state: said === 'refused' ? 'refused' : 'done',
           value,
@@ -336,15 +308,9 @@ const common = office
     if (pending.countBy('staffCall', staffCall) > 0) return reject('pending');
     waiting.delete(staffCall);
     all.delete(staffCall);
-  });
-
-const calls1 = common
-  .commandsBy('service', { record: recording(sharedRoom), confirm: confirming(true) })
-  .commandsBy('operator', callerCommands);
-
-const calls = common
+  })
   .at('receipts.forgottenAtMs', ({ receipts }, { bucket }) => void receipts.delete(bucket))
-  .commandsBy('service', { record: recording(fairRoom), confirm: confirming(false) })
+  .commandsBy('service', { record, confirm })
   .commandsBy('operator', {
     ...callerCommands,
     // A new key under an old name doesn't bring the calls of the old key back.
@@ -387,9 +353,9 @@ function ask(state: Office, { staffCall, log }: Recorded, args: Uint8Array): Rec
 
 /** Records a confirmed call again for the zone that its refusal names. Returns whether it did. */
 function sendOn(state: Office, { staffCall, ...row }: Recorded, reason: string, args: Uint8Array): boolean {
-  const { calls: all, rewinds, here } = state;
+  const { calls: all, rewinds } = state;
   const [word, named] = reason.split(': ');
-  if (word !== ELSEWHERE || row.confirmedBy === '' || !isRevised(here, 'confirmed-hops')) return false;
+  if (word !== ELSEWHERE || row.confirmedBy === '') return false;
   const [key, log] = [nextHopKey(row), Number(named)];
   if (key === undefined || !Number.isSafeInteger(log) || log < 1 || all.by('key', key).length > 0) return false;
   // An erasure waits only for the restores that are on their way to the log that it visits.
@@ -452,8 +418,8 @@ function countAlike(rows: readonly Recorded[], asked: WantedCall): number {
   return rows.filter((row) => row.by === asked.by && isUrgent(row) === isUrgent(asked)).length;
 }
 
-/** Deletes one old call, and returns whether it could. A call stays if it has no answer, or `keep` has no room. */
-function forgetOldest(state: Office, keep: typeof keepReceipt): boolean {
+/** Deletes one old call, and returns whether it could. A call stays if it has no answer, or its receipt has no room. */
+function forgetOldest(state: Office): boolean {
   const { calls: all, now } = state;
   const isOver = (row: Recorded): boolean =>
     row.atMs <= now - DAY_MS && (row.state === 'done' || row.state === 'refused');
@@ -462,7 +428,7 @@ function forgetOldest(state: Office, keep: typeof keepReceipt): boolean {
       .oldest(count)
       .filter(isOver)
       .slice(0, FORGET_TRIES_MAX)
-      .find((row) => keep(state, row));
+      .find((row) => keepReceipt(state, row));
   const found = keepOneOf(1) ?? keepOneOf(SERVICE_OUTSTANDING_MAX);
   if (found !== undefined) noteLimit('staff-calls');
   return found !== undefined && all.delete(found.staffCall);
@@ -472,25 +438,14 @@ function checksumOf(args: Uint8Array): number {
   return crc32c(args) * 2 ** 17 + args.length;
 }
 
-/** The feature uses nothing from `accounts`. It needs `accounts` only to run in the same log. */
-const placed = {
+const made = stockFeature('staff', calls);
+
+export const staff: StockFeature<typeof calls> = {
+  ...made,
+  // The feature uses nothing from `accounts`. It needs `accounts` only to run in the same log.
   needs: ['accounts'],
   asksLogs: { bytesMax: STAFF_BYTES_MAX },
   stockTraits: { personal: { showsNoPlay: true } },
-} as const;
-const made = stockFeature('staff', calls);
-
-const { receipts: _receipts, ...parts1 } = calls1['~plan'].parts;
-
-/** The first version replays the entries of its time, and has no table of receipts. */
-export const staff1: StockFeature<typeof calls1> = {
-  ...stockFeature('staff', { ...calls1, '~plan': { ...calls1['~plan'], parts: parts1 } }),
-  ...placed,
-};
-
-/** Its rules differ from the first version's, so its number must differ even if the tables are the same. */
-export const staff: StockFeature<typeof calls> = {
-  ...made,
-  ...placed,
+  // An earlier version had other rules, so the number must differ even if the tables are the same.
   version: describedVersion(`${made.version}, second rules`),
 };

@@ -46,7 +46,6 @@ import {
 } from '../world/ledger/ledger.ts';
 import { isIntact, stillLocked } from '../world/ledger/locks.ts';
 import type { Lock } from '../world/goods/stake.ts';
-import { isRevised } from '../world/core/revision.ts';
 import { forgetOffer, isHere, offerSlots } from './offer-slots.ts';
 import type { Guests, Withdrawal } from '../world/hooks/stock-traits.ts';
 import { isGone } from '../world/core/player-status.ts';
@@ -152,7 +151,7 @@ export const applyGive: Rule<typeof give> = ({ ledger, terms }, stake: Gift & St
   for (const id of items) ledger.pass(id, taker);
   const received: TradePushes['received'] = { from: player, gold, items };
   tell(taker.player, 'trade.received', terms.showGift?.(received, stake) ?? received);
-  return done(goldLeft(ledger.goldOf(giver), here));
+  return done(goldLeft(ledger.goldOf(giver)));
 };
 
 export const applyOffer: Rule<typeof makeOffer> = ({ ledger, offers, terms }, { to, give: stake, want }, context) => {
@@ -201,7 +200,7 @@ export const applyAccept: Rule<typeof acceptOffer> = ({ ledger, offers, terms },
   terms.stacks?.pass(offer.from, offer.to, offer.give.stacks);
   terms.stacks?.give(offer.to, offer.from, offer.want.stacks);
   tellSettled(tell, offer.from, { offer: number, result: 'accepted' });
-  return done(goldLeft(taker.gold.balance, here));
+  return done(goldLeft(taker.gold.balance));
 };
 
 const applyWithdraw: Rule<typeof withdrawOffer> = (state, { offer: number }, { player, nowMs, tell, here }) => {
@@ -363,10 +362,8 @@ function lockOf({ offer: number, give: { gold, items, stacks } }: KeptOffer): Lo
 }
 
 /** Gold from other shards can take a player above the limit, and no gateway could read that answer. */
-function goldLeft(gold: number, here: Surroundings): GoldLeft {
-  return {
-    gold: gold > GOLD_MAX && isRevised(here, 'sendable-answers') ? amountWithin(gold, GOLD_MAX, 'shown-gold') : gold,
-  };
+function goldLeft(gold: number): GoldLeft {
+  return { gold: amountWithin(gold, GOLD_MAX, 'shown-gold') };
 }
 
 function tellSettled(tell: Tell, player: number, settled: TradePushes['settled']): void {

@@ -10,7 +10,6 @@ import { answersOf } from '../support/asked-copies.ts';
 import { type Answer, AskedGroup, reasonOf } from '../support/asked-group.ts';
 import { ECONOMY, EU, LinkedLogs } from '../support/linked-logs.ts';
 import { Seen } from '../support/seen-refusals.ts';
-import { unrevisedMachine } from '../support/unrevised-logs.ts';
 
 const ADA = 1;
 /** In the order in which a player's first items come. */
@@ -47,8 +46,8 @@ function provide(log: AskedGroup, player: number, kinds: readonly string[]): voi
   }
 }
 
-function opened(revision = 1): LinkedLogs {
-  const logs = new LinkedLogs(revision === 0 ? unrevisedMachine : undefined);
+function opened(): LinkedLogs {
+  const logs = new LinkedLogs();
   logs.economy.ask(ADA, 'holdings.open');
   logs.economy.ask(2, 'holdings.open');
   return logs;
@@ -280,7 +279,7 @@ test("a lost refusal gives nobody the item that another player's job has consume
 });
 
 test('in a log of 0.2.0, a claim whose answer is lost ends, and takes nothing more', () => {
-  const logs = opened(0);
+  const logs = opened();
   provide(logs.eu, ADA, ['plank', 'plank', 'cord']);
   const { job } = valueOf<Job>(start(logs.eu, ADA, 'rope-ladder', ROPE));
   // The claim has left and is forgotten here, as it would be when its answer is still on its way.
@@ -315,25 +314,20 @@ test('a product that was made before its region was put back is not made again f
   assert.equal(audited(logs).itemsMinted, itemsMinted);
 });
 
-for (const [log, revision, state] of [
-  ['a revised log', 1, 'working'],
-  ['a log of 0.2.0', 0, 'made'],
-] as const) {
-  test(`if ${log} loses the refusal of a delivery, the job is ${state}`, () => {
-    const logs = opened(revision);
-    provide(logs.eu, ADA, ['plank', 'plank', 'cord']);
-    const { job } = valueOf<Job>(start(logs.eu, ADA, 'rope-ladder', ROPE));
-    logs.settle();
-    logs.eu.timeMs = jobsOf(logs.eu, ADA)[0]?.finishesAtMs ?? assert.fail();
-    fillBag(logs);
-    collect(logs.eu, ADA, job);
-    const before = logs.eu.machine.snapshot();
-    logs.settle();
-    goBack(logs.eu, before);
-    logs.settle();
-    assert.equal(jobsOf(logs.eu, ADA)[0]?.state, state);
-  });
-}
+test('if a log loses the refusal of a delivery, the job goes on working', () => {
+  const logs = opened();
+  provide(logs.eu, ADA, ['plank', 'plank', 'cord']);
+  const { job } = valueOf<Job>(start(logs.eu, ADA, 'rope-ladder', ROPE));
+  logs.settle();
+  logs.eu.timeMs = jobsOf(logs.eu, ADA)[0]?.finishesAtMs ?? assert.fail();
+  fillBag(logs);
+  collect(logs.eu, ADA, job);
+  const before = logs.eu.machine.snapshot();
+  logs.settle();
+  goBack(logs.eu, before);
+  logs.settle();
+  assert.equal(jobsOf(logs.eu, ADA)[0]?.state, 'working');
+});
 
 test('a claim that the economy never had is answered after its region was put back, and goes on', () => {
   const logs = opened();

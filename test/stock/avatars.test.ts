@@ -5,14 +5,11 @@ import type { Feature } from '../../src/world/core/feature.ts';
 import { ZonedRegion } from '../sim/steps/zones/zoned-region.ts';
 import { by, text } from '../support/zoned-logs.ts';
 
-test('a region takes the looks of more than a million players, unless its log is unrevised', () => {
-  const answerAt = (revision: number): string => {
-    const { region } = new ZonedRegion([avatars as Feature], revision);
-    // A million real rows would take seconds.
-    for (const { feature, state } of region.primary.parts())
-      for (const table of feature.tables?.(state) ?? []) Object.defineProperty(table, 'size', { value: 1_000_000 });
-    const look = { cloak: 1, mount: '', title: null, height: 0, facing: 0, pose: 'sits' };
-    return text(region.append('avatars.look', look, by(1, 1)));
-  };
-  assert.deepEqual([1, 0].map(answerAt), ['done', 'region-full']);
+test('a region takes the looks of more than a million players', () => {
+  const { region } = new ZonedRegion([avatars as Feature]);
+  // A million real rows would take seconds.
+  for (const { feature, state } of region.primary.parts())
+    for (const table of feature.tables?.(state) ?? []) Object.defineProperty(table, 'size', { value: 1_000_000 });
+  const look = { cloak: 1, mount: '', title: null, height: 0, facing: 0, pose: 'sits' };
+  assert.equal(text(region.append('avatars.look', look, by(1, 1))), 'done');
 });

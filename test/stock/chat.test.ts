@@ -2,9 +2,6 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { CHAT_HISTORY_MAX, type ChatMessage } from '../../src/wire/calls/regional-calls.ts';
 import { chat, SAY_PACE } from '../../src/stock/chat.ts';
-import { onlyThese } from '../../src/world/core/feature-versions.ts';
-import { REVISE } from '../../src/world/core/revision.ts';
-import { createVersionedMachine } from '../../src/world/group-machine.ts';
 import { type Answer, AskedGroup, reasonOf, START_MS } from '../support/asked-group.ts';
 import { ASIA, EU, LinkedLogs } from '../support/linked-logs.ts';
 
@@ -134,13 +131,8 @@ test('text that nobody could read is refused before anyone looks at it', () => {
   });
 });
 
-test('the channel near comes with revision 2, and its messages stay out of the world channel after a restart', () => {
-  const { eu } = new LinkedLogs(
-    (features, here = assert.fail()) =>
-      createVersionedMachine({ ...onlyThese(features), foundingRevision: 1 }, here).machine,
-  );
-  assert.equal(reasonOf(say(eu, 1, 'near', 'too early')), 'unknown-channel');
-  eu.apply(REVISE);
+test('messages of the channel near stay out of the world channel after a restart', () => {
+  const { eu } = new LinkedLogs();
   assert.equal(say(eu, 1, 'near', 'psst').kind, 'done');
   say(eu, 2, 'world', 'hello');
   eu.restart();

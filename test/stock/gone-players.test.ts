@@ -1,4 +1,4 @@
-// Stock features meet banned, deleted and erased players, before and after their log's revision.
+// Stock features meet banned, deleted and erased players.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, holdings as goods, playerStatus, reject, t, table, world } from 'bluemarble';
@@ -22,7 +22,6 @@ import { onlyThese } from '../../src/world/core/feature-versions.ts';
 import { command, type Feature } from '../../src/world/core/feature.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
 import type { PlayerStatus } from '../../src/world/core/player-status.ts';
-import { REVISE } from '../../src/world/core/revision.ts';
 import { type Answer, AskedGroup } from '../support/asked-group.ts';
 
 const [ANN, BEN, CAT] = [1, 2, 3];
@@ -57,8 +56,8 @@ class Log extends AskedGroup {
   }
 }
 
-function guildLog(revision: number): Log {
-  const log = new Log([names, guilds], revision);
+function guildLog(): Log {
+  const log = new Log([names, guilds]);
   const { guild } = valueOf<{ guild: number }>(log.ask(ANN, 'guilds.found', { name: 'Owls' }));
   log.ask(ANN, 'guilds.invite', { player: BEN });
   valueOf(log.ask(BEN, 'guilds.accept', { guild }));
@@ -66,39 +65,35 @@ function guildLog(revision: number): Log {
   return log;
 }
 
-for (const revision of [0, 1]) {
-  const verb = revision === 1 ? 'passes over' : "before the revision doesn't notice";
+test('a party passes over a leader who is away', () => {
+  const log = new Log(world({}, { stock: [parties({ max: 5 })] }));
+  for (const player of [BEN, CAT]) {
+    log.ask(ANN, 'parties.invite', { player });
+    log.ask(player, 'parties.accept', { from: ANN });
+  }
+  const members = () => valueOf<{ members: number[] }>(log.query(CAT, 'parties.mine')).members;
+  for (const player of [BEN, ANN]) log.serve('parties.$left', { player });
+  assert.deepEqual(members(), [CAT, ANN, BEN]);
+  log.serve('parties.$left', { player: CAT });
+  log.serve('parties.$joined', { player: BEN });
+  assert.equal(members()[0], BEN);
+  log.learn(BEN, 'banned');
+  log.serve('parties.$left', { player: BEN });
+  assert.equal(members().includes(BEN), false);
+});
 
-  test(`a party ${verb} a leader who is away`, () => {
-    const log = new Log(world({}, { stock: [parties({ max: 5 })] }), revision);
-    for (const player of [BEN, CAT]) {
-      log.ask(ANN, 'parties.invite', { player });
-      log.ask(player, 'parties.accept', { from: ANN });
-    }
-    const members = () => valueOf<{ members: number[] }>(log.query(CAT, 'parties.mine')).members;
-    for (const player of [BEN, ANN]) log.serve('parties.$left', { player });
-    assert.deepEqual(members(), revision === 1 ? [CAT, ANN, BEN] : [ANN, BEN, CAT]);
-    log.serve('parties.$left', { player: CAT });
-    log.serve('parties.$joined', { player: BEN });
-    assert.equal(members()[0], revision === 1 ? BEN : ANN);
-    log.learn(BEN, 'banned');
-    log.serve('parties.$left', { player: BEN });
-    assert.equal(members().includes(BEN), revision === 0);
-  });
+test('a lock passes over a banned player in its queue', () => {
+  const log = new Log([locks]);
+  for (const player of [ANN, BEN, CAT]) log.ask(player, 'locks.acquire', { names: ['forge'], forMs: 60_000 });
+  log.learn(BEN, 'banned');
+  log.pass(61_000);
+  assert.equal(valueOf<{ ahead: number }[]>(log.query(CAT, 'locks.mine'))[0]?.ahead, 0);
+});
 
-  test(`a lock ${verb} a banned player in its queue`, () => {
-    const log = new Log([locks], revision);
-    for (const player of [ANN, BEN, CAT]) log.ask(player, 'locks.acquire', { names: ['forge'], forMs: 60_000 });
-    log.learn(BEN, 'banned');
-    log.pass(61_000);
-    assert.equal(valueOf<{ ahead: number }[]>(log.query(CAT, 'locks.mine'))[0]?.ahead, 1 - revision);
-  });
-
-  test(`a guild ${verb} a banned heir`, () => {
-    const { kind } = guildLog(revision).ask(ANN, 'guilds.handOver', { player: BEN });
-    assert.equal(kind, revision === 1 ? 'rejected' : 'done');
-  });
-}
+test('a guild passes over a banned heir', () => {
+  const { kind } = guildLog().ask(ANN, 'guilds.handOver', { player: BEN });
+  assert.equal(kind, 'rejected');
+});
 
 test("a member who returns from a ban gets a deleted leader's guild, but only after seven days", () => {
   const log = guildLog(1);
@@ -130,8 +125,8 @@ test("a lot doesn't wait for a deleted seller to make room", () => {
   assert.deepEqual(valueOf(log.query(BEN, 'holdings.mine')), before);
 });
 
-test('players who were erased before the revision get their tombstones after it', () => {
-  const log = new Log([accounts, moderation, erasures], 0);
+test('a search gives tombstones to erased players who lack them', () => {
+  const log = new Log([accounts, moderation, erasures]);
   const players = Array.from({ length: 600 }, (_, at) => at + 1);
   valueOf(log.serve('erasures.repeat', { players, by: 'mia' }));
   const search = new TombstoneSearch();
@@ -142,9 +137,8 @@ test('players who were erased before the revision get their tombstones after it'
       if (found !== undefined) valueOf(log.serve('moderation.addTombstones', { players: found }));
       return found ?? [];
     });
-  assert.deepEqual(searchAll(), []);
-  log.apply(REVISE);
   assert.deepEqual(searchAll(), players);
+  assert.deepEqual(searchAll(), []);
 });
 
 test('a letter stays sent if its log repeats it after a ban and a deletion', () => {

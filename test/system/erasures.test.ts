@@ -6,13 +6,11 @@ import { logsOf } from '../../src/services/changes/unfinished-changes.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import { STORE } from '../../src/wire/calls/levels.ts';
 import type { Feature } from '../../src/world/core/feature.ts';
-import { REVISE } from '../../src/world/core/revision.ts';
 import { accounts } from '../../src/system/accounts.ts';
 import { erasures, LATE_LOGS } from '../../src/system/erasures.ts';
 import { answersOf } from '../support/asked-copies.ts';
 import { type Answer, AskedGroup, reasonOf } from '../support/asked-group.ts';
 import { OF_ALL_TABLES } from '../support/seen-refusals.ts';
-import { unrevisedMachine } from '../support/unrevised-machine.ts';
 
 const DAY_MS = 86_400_000;
 const groups: AskedGroup[] = [];
@@ -130,22 +128,18 @@ test('an erasure is unfinished until the CRDT store has applied it', () => {
   assert.equal(thirdAfter([3, 4, 5, 6, 7, 8, 9, 10], 9), 'erasing');
 });
 
-test('a log records no late erasure before its revision', () => {
-  const group = new AskedGroup([accounts, erasures] as readonly Feature[], undefined, unrevisedMachine);
-  assert.equal(eraseDaily(group, [3, 4, 5]).logs.length, LOGS.length);
-});
-
-test('an erasure that was late before the upgrade waits for the files of that time', () => {
-  const group = new AskedGroup([accounts, erasures] as readonly Feature[], undefined, unrevisedMachine);
+test('without a record of lateness, an erasure waits for the files of that time', () => {
+  const group = new AskedGroup([accounts, erasures] as readonly Feature[]);
   const startMs = group.timeMs;
   const third = (listed: ReturnType<typeof eraseDaily>) =>
     [5, 12].map((day) => {
       const oldest = new Map([['eu', startMs + day * DAY_MS]]);
       return shownErasures(listed, { topology }, oldest, []).find(({ number }) => number === 3)?.state;
     });
-  assert.deepEqual(third(eraseDaily(group, [3, 4, 5])), ['in old files', 'done']);
-  group.apply(REVISE);
-  assert.deepEqual(third(eraseDaily(group, [], 10)), ['in old files', 'done']);
+  const listed = eraseDaily(group, [3, 4, 5]);
+  const logs = listed.logs.filter(({ log }) => log !== LATE_LOGS);
+  assert.equal(logs.length, LOGS.length);
+  assert.deepEqual(third({ ...listed, logs }), ['in old files', 'done']);
 });
 
 test('each refusal that is declared was answered above, and no other', () => {

@@ -1,23 +1,19 @@
 // A ban stays with its identities, staff remove a thief's identity, and no sanction shortens another.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { BOUND_SESSIONS, decodeReply, serviceQuery, serviceValue } from '../../src/wire/calls/command.ts';
-import { encodeWith } from '../../src/wire/schema.ts';
-import { formerFeatures, foundingVersions } from '../../src/system/frozen/released-features.ts';
-import { changeRules, RULES_CHANGE, versionOfFeature } from '../../src/world/core/feature-versions.ts';
+import { BOUND_SESSIONS, serviceQuery, serviceValue } from '../../src/wire/calls/command.ts';
+import { foundingVersions } from '../../src/system/frozen/released-features.ts';
 import type { Feature } from '../../src/world/core/feature.ts';
 import { accounts } from '../../src/system/accounts.ts';
 import { BAR_CHECK_MS } from '../../src/system/identity-bans.ts';
-import { moderation, moderation1 } from '../../src/system/moderation.ts';
-import { proofs, proofs1 } from '../../src/system/proofs.ts';
-import { type createGroupMachine, createVersionedMachine } from '../../src/world/group-machine.ts';
+import { moderation } from '../../src/system/moderation.ts';
+import { proofs } from '../../src/system/proofs.ts';
+import { type createGroupMachine } from '../../src/world/group-machine.ts';
 import { findPersonal, FIND_PERSONAL } from '../../src/wire/personal.ts';
-import { type Answer, AskedGroup, reasonOf, serviceCommand } from '../support/asked-group.ts';
-import { NOWHERE } from '../support/entry-context.ts';
+import { type Answer, AskedGroup, reasonOf } from '../support/asked-group.ts';
 
 const DAY_MS = 86_400_000;
 const TODAY = [accounts, moderation, proofs] as readonly unknown[] as readonly Feature[];
-const FIRST = [accounts, moderation1, proofs1] as readonly unknown[] as readonly Feature[];
 const steam = { issuer: 'steam', subject: '76561198000000001' };
 const google = { issuer: 'https://accounts.example', subject: 'ada' };
 const code = 'code'.padEnd(43, '-');
@@ -187,40 +183,9 @@ test("a moderator's short ban leaves a longer one, and a lifted one counts for n
   assert.deepEqual(desk.ends(), [['ban', DAY_MS]]);
 });
 
-test('a log keeps its first rules until they change, and then keeps its players, bans and timers', () => {
-  const all = [...TODAY, ...formerFeatures];
-  const registry = {
-    founding: FIRST.map((each) => versionOfFeature(each)),
-    find: (wanted: Pick<Feature, 'name' | 'version'>) =>
-      all.find(({ name, version }) => name === wanted.name && version === wanted.version),
-  };
-  const desk = new Desk(() => createVersionedMachine(registry, NOWHERE).machine);
-  desk.must('moderation.mute');
-  const first = desk.must<{ number: number }>('moderation.mute', { forMs: DAY_MS });
-  desk.must('moderation.banLonger');
-  desk.reset();
-  desk.must('proofs.unlink', google);
-  desk.must('proofs.addCode', { code });
-  assert.deepEqual([desk.enter(steam), desk.enter(google)], [player, 2]);
-  const wanted = encodeWith(
-    changeRules.args,
-    TODAY.map((each) => versionOfFeature(each)),
-  );
-  assert.equal(decodeReply(desk.apply(serviceCommand(RULES_CHANGE, wanted))).kind, 'done');
-  desk.restart();
-  desk.must('moderation.banLonger', { forMs: DAY_MS });
-  assert.deepEqual(Object.fromEntries(desk.ends()), { mute: DAY_MS, ban: null });
-  assert.ok(desk.must<{ number: number }>('moderation.hold').number > first.number);
-  desk.must('proofs.unlink', steam);
-  assert.deepEqual([desk.enter(steam), desk.enter(google)], ['identity-banned', 2]);
-  desk.pass(DAY_MS);
-  const left = valueOf<readonly { kind: string }[]>(desk.query(0, 'moderation.list', { player }));
-  assert.deepEqual(left.map(({ kind }) => kind).toSorted(), ['ban', 'hold', 'mute'], 'the sign-out is forgotten');
-});
-
 test('a log begins with the first versions only if it had these features before `sessions` came', () => {
   const versionsIn = (...names: string[]) => ['moderation', 'proofs'].map((name) => foundingVersions(names)[name]);
-  assert.deepEqual(versionsIn('moderation', 'proofs'), [moderation1.version, proofs1.version]);
+  assert.deepEqual(versionsIn('moderation', 'proofs'), [1653036940, 2031528936]);
   assert.deepEqual(versionsIn('moderation', 'proofs', 'sessions'), [undefined, undefined]);
   assert.deepEqual(versionsIn('accounts'), [undefined, undefined]);
 });

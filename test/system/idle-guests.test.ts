@@ -7,10 +7,6 @@ import { idleGuests } from '../../src/system/idle-guests.ts';
 import { answersOf } from '../support/asked-copies.ts';
 import { DAY_MS, digestOf, IdleWorld, valueIn } from '../support/idle-world.ts';
 import { OF_ALL_TABLES } from '../support/seen-refusals.ts';
-import { versionOfFeature } from '../../src/world/core/feature-versions.ts';
-import { createVersionedMachine } from '../../src/world/group-machine.ts';
-import { REVISE } from '../../src/world/core/revision.ts';
-import { reasonOf } from '../support/asked-group.ts';
 
 const REMOVAL = { days: 30, why: 'a program made them' };
 
@@ -116,26 +112,4 @@ test('a guest who repeats their first entry weeks later stays, and a removed one
   assert.equal(enterAgain(world, 1), 1);
   assert.deepEqual(valueIn(world.auth.serve('idle-guests.remove', { guests, days: 30 })), [2]);
   assert.equal(enterAgain(world, 2), 3);
-});
-
-test('an unrevised log removes a guest for good, as 0.2.0 did', () => {
-  const world = new IdleWorld();
-  const { auth } = world;
-  const founding = auth.features.map((each) => versionOfFeature(each));
-  auth.machine = createVersionedMachine(
-    {
-      founding,
-      wanted: founding,
-      foundingRevision: 0,
-      find: ({ name }) => auth.features.find((each) => each.name === name),
-    },
-    { number: 1, name: 'auth', otherRegions: [], homeOf: () => undefined },
-  ).machine;
-  const guests = [world.guest()];
-  auth.timeMs += 30 * DAY_MS;
-  enterAgain(world, 1);
-  assert.deepEqual(valueIn(auth.serve('idle-guests.remove', { guests, days: 30 })), guests);
-  assert.equal(reasonOf(auth.serve('idle-guests.bringBack', { guests })), 'unknown-call');
-  auth.apply(REVISE);
-  assert.deepEqual(valueIn(auth.serve('idle-guests.bringBack', { guests })), []);
 });

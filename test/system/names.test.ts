@@ -1,11 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { done } from '../../src/base/errors.ts';
-import { playerId } from '../../src/base/id.ts';
 import { logRules } from '../../src/services/topology/log-rules.ts';
 import { stockFeatures } from '../../src/presets/registry.ts';
 import { names } from '../../src/system/names.ts';
-import { Names1 } from '../../src/system/frozen/names-1.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
 import { type Answer, AskedGroup, reasonOf } from '../support/asked-group.ts';
 
@@ -120,13 +117,4 @@ test('names of before that look alike by now stay with their owners, and are gra
   assert.equal(reasonOf(claim(group, 4, 'Barn')), 'name-taken');
   assert.equal(reasonOf(group.ask(2, 'names.release')), 'done');
   assert.equal(reasonOf(claim(group, 4, 'Barn')), 'done');
-});
-
-test('all names of a large world come over from the first rules', () => {
-  const former = new Names1();
-  for (let player = 1; player <= 100_001; player++) former.claim({ player, name: `Name ${player}` });
-  const today = names.migrate?.[1]?.(former as never);
-  assert.equal(today?.tables[0]?.size, 100_001);
-  const found = names.queries['owner']?.read(today, { name: 'name-100001' }, { player: playerId(1), nowMs: 0 });
-  assert.deepEqual(found, done({ player: 100_001 }));
 });

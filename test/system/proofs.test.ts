@@ -21,7 +21,6 @@ import { type createGroupMachine, createVersionedMachine } from '../../src/world
 import { answersOf } from '../support/asked-copies.ts';
 import { type Answer, AskedGroup, reasonOf } from '../support/asked-group.ts';
 import { entryContext, NOWHERE } from '../support/entry-context.ts';
-import { unrevisedMachine } from '../support/unrevised-machine.ts';
 
 const groups: AskedGroup[] = [];
 const steam = { issuer: 'steam', subject: '7656' };
@@ -263,10 +262,6 @@ test("a thief can't keep a session by logging in more often than a device rememb
   assert.deepEqual(answersAfterTheft(new Desk()), ['session-ended', 'done']);
 });
 
-test('entries of 0.2.0 replay without ending the sessions that a device has forgotten', () => {
-  assert.equal(answersAfterTheft(new Desk(unrevisedMachine))[0], 'done');
-});
-
 test('staff sign a player out on all devices, and a stolen one opens nothing any more', () => {
   const desk = new Desk();
   const { player, session } = desk.session('enterAsGuest', device('phone'));
@@ -425,14 +420,6 @@ test('each refusal that is declared was answered above, and no other', () => {
       assert.deepEqual(new Set(reasons), answers, call);
     }
   }
-});
-
-test('a log that copies of 0.3.0 may follow knows none of the later commands', () => {
-  const desk = new Desk(unrevisedMachine);
-  const { player, session } = desk.session('identify', { ...steam, device: device('phone') });
-  for (const call of ['logOut', 'openByPassword', 'openInSession'])
-    assert.equal(desk.reason(call, { player, session, credential, device: null }), 'unknown-call');
-  assert.equal(desk.proofsOf(player).devices.length, 1);
 });
 
 test("staff see a player's ban, however many sessions the player has ended", () => {

@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { call, event, feature, holdings, reject, t, table, world } from 'bluemarble';
-import { API_LEVEL, atApiLevel, FIRST_API_LEVEL } from '../../src/base/api-level.ts';
 import type { HoldingsView } from '../../src/wire/calls/calls.ts';
 import { BOUND_SESSIONS } from '../../src/wire/calls/command.ts';
 import type { Feature } from '../../src/world/core/feature.ts';
@@ -43,8 +42,8 @@ function bazaarOf(): readonly Feature[] {
   return world({ bazaar }) as readonly Feature[];
 }
 
-function open({ home = HUB, session = 1_001, level = API_LEVEL, added = [restrictions] as readonly Feature[] } = {}) {
-  const shards = new LinkedShards([...added, ...atApiLevel(level, bazaarOf)], undefined, [sanctions as Feature]);
+function open({ home = HUB, session = 1_001, added = [restrictions] as readonly Feature[] } = {}) {
+  const shards = new LinkedShards([...added, ...bazaarOf()], undefined, [sanctions as Feature]);
   shards.sessions.set(ANN, session);
   assert.deepEqual([shards.enter(ANN, home).kind, shards.enter(BOB, HUB).kind], ['done', 'done']);
   const settle = (): void => {
@@ -149,12 +148,10 @@ test("a thief who came in by a code can't send the owner's stored items to other
   assert.equal(send(), 4);
 });
 
-test('code of the first API level, and a log without the feature, decide as they did', () => {
-  for (const former of [{ level: FIRST_API_LEVEL }, { added: [] }]) {
-    const { holdUntil, tryAll } = open({ ...former, session: GUEST_SESSION });
-    holdUntil(null);
-    assert.deepEqual(tryAll(), ['done', 990, 1_010]);
-  }
+test('a log without the feature restricts no owner', () => {
+  const { holdUntil, tryAll } = open({ added: [], session: GUEST_SESSION });
+  holdUntil(null);
+  assert.deepEqual(tryAll(), ['done', 990, 1_010]);
 });
 
 test('a note is never refused', () => {

@@ -3,9 +3,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { playerId } from '../../src/base/id.ts';
 import { SERVICE_OUTSTANDING_MAX } from '../../src/wire/calls/command.ts';
-import { foundingVersions } from '../../src/system/frozen/released-features.ts';
 import { accounts } from '../../src/system/accounts.ts';
-import { CALLS_MAX, RESERVE_SHARE, staff, staff1, WAITING_MAX, WAITING_SHARE } from '../../src/system/staff.ts';
+import { CALLS_MAX, RESERVE_SHARE, staff, WAITING_SHARE } from '../../src/system/staff.ts';
 import { START_MS } from '../support/asked-group.ts';
 import { entryContext } from '../support/entry-context.ts';
 
@@ -25,12 +24,12 @@ const wanted = {
   players: [],
 };
 
-function open(version: typeof staff | typeof staff1 = staff) {
-  const state = version.create(new Map([['accounts', accounts.create(new Map())]]));
+function open() {
+  const state = staff.create(new Map([['accounts', accounts.create(new Map())]]));
   let order = 0;
   const serve = (call: string, args: unknown): string => {
     const context = { ...entryContext(++order), nowMs: START_MS, player: playerId(0) };
-    const decision = version.commands[call]?.apply(state, args, context) ?? assert.fail(call);
+    const decision = staff.commands[call]?.apply(state, args, context) ?? assert.fail(call);
     state.undoLog.commit();
     return decision.kind === 'done' ? 'done' : decision.reason;
   };
@@ -67,14 +66,4 @@ test("a full record blocks no ban, erasure or revocation, and neither do one aut
   assert.equal(record(), 'too-many-calls');
   assert.equal(fill({ call: 'moderation.ban' }), RESERVE_SHARE);
   for (const call of URGENT) assert.equal(record({ call, by: 'ole' }), 'done', call);
-});
-
-test('the first version decides as it did, and logs that began with it replay by it', () => {
-  const { serve, record, fill } = open(staff1);
-  assert.equal(fill({ needsSecond: true }), WAITING_MAX);
-  assert.equal(record({ needsSecond: true, call: 'erasures.erase', by: 'ole' }), 'too-many-calls');
-  const confirm = (): string => serve('confirm', { staffCall: 1, by: 'ole', keyNumber: 0 });
-  assert.deepEqual([confirm(), confirm()], ['done', 'not-waiting']);
-  assert.notEqual(staff1.version, staff.version);
-  assert.equal(foundingVersions(['accounts', 'staff'])['staff'], staff1.version);
 });

@@ -2,16 +2,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { playerId } from '../../src/base/id.ts';
-import { decodeReply } from '../../src/wire/calls/command.ts';
-import { encodeWith } from '../../src/wire/schema.ts';
-import type { Feature } from '../../src/world/core/feature.ts';
-import { changeRules, RULES_CHANGE, versionOfFeature } from '../../src/world/core/feature-versions.ts';
 import { accounts } from '../../src/system/accounts.ts';
-import { CALLS_MAX, REMEMBERED_MS, staff, staff1 } from '../../src/system/staff.ts';
+import { CALLS_MAX, REMEMBERED_MS, staff } from '../../src/system/staff.ts';
 import { withStamp } from '../../src/wire/staff/rewind-stamp.ts';
 import { BUCKET_RECEIPTS_MAX, keepReceipt, bucketAndHashOf, type Receipts } from '../../src/system/staff-receipts.ts';
-import { createVersionedMachine } from '../../src/world/group-machine.ts';
-import { AskedGroup, serviceCommand, START_MS } from '../support/asked-group.ts';
+import { START_MS } from '../support/asked-group.ts';
 import { entryContext, NOWHERE } from '../support/entry-context.ts';
 
 const DAY_MS = 86_400_000;
@@ -31,14 +26,14 @@ const wanted = {
 };
 
 /** The log acts as if it had room for `room` more records. */
-function open(room: number, version: typeof staff | typeof staff1 = staff) {
-  const state = version.create(new Map([['accounts', accounts.create(new Map())]]));
+function open(room: number) {
+  const state = staff.create(new Map([['accounts', accounts.create(new Map())]]));
   const stored = state.reading['calls'] as { readonly count: number };
   Object.defineProperty(state.parts['calls'], 'count', { get: () => CALLS_MAX - room + stored.count });
   const log = { nowMs: START_MS, delivered: 0, entries: 0 };
   const serve = (call: string, args: unknown): Readonly<Record<string, unknown>> => {
     const context = { ...entryContext(++log.entries), nowMs: log.nowMs, player: playerId(0) };
-    const decision = version.commands[call]?.apply(state, args, context) ?? assert.fail(call);
+    const decision = staff.commands[call]?.apply(state, args, context) ?? assert.fail(call);
     state.undoLog.commit();
     return decision.kind === 'done' ? (decision.value as Record<string, unknown>) : { state: decision.reason };
   };
@@ -107,33 +102,4 @@ test('without room for a receipt, a new order waits and the old key stays known'
   const { packed, forgottenAtMs = 0 } = receipts().receipts.get(bucketAndHashOf('old').bucket) ?? {};
   assert.equal(packed?.length, 17, 'the receipts that have ended are gone');
   assert.ok(forgottenAtMs >= START_MS + REMEMBERED_MS);
-});
-
-test('the first version forgets a key as it did, so its entries replay', () => {
-  const { log, order } = open(1, staff1);
-  for (const key of ['first', 'second', 'first']) {
-    assert.equal(order(key)['state'], 'asked');
-    log.nowMs += DAY_MS;
-  }
-});
-
-test('a log of the first version keeps its keys when it gets the table of receipts', () => {
-  const [first, today] = [[accounts, staff1] as Feature[], [accounts, staff] as Feature[]];
-  const registry = {
-    founding: first.map((each) => versionOfFeature(each)),
-    find: ({ name, version }: Pick<Feature, 'name' | 'version'>) =>
-      [...first, ...today].find((each) => each.name === name && each.version === version),
-  };
-  const group = new AskedGroup(today, NOWHERE, () => createVersionedMachine(registry, NOWHERE).machine);
-  const record = (): string => JSON.stringify(group.serve('staff.record', { ...wanted, key: 'old' }));
-  record();
-  group.serve('staff.answer', { answers: [{ ticket: 1, outcome: 'done', value: Uint8Array.of(1), reason: '' }] });
-  const rules = encodeWith(
-    changeRules.args,
-    today.map((each) => versionOfFeature(each)),
-  );
-  assert.equal(decodeReply(group.apply(serviceCommand(RULES_CHANGE, rules))).kind, 'done');
-  group.restart();
-  assert.match(record(), /"staffCall":1,.*"state":"done"/);
-  assert.match(JSON.stringify(group.query(0, 'staff.row-counts')), /"receipts":0/);
 });

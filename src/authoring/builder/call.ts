@@ -66,13 +66,15 @@ export function call<
     isPublic,
     forBanned,
     forMuted,
+    fromGateway,
+    makesPlayer,
     sees,
     max,
     locates,
     rewinds,
   } = shape;
   const how = Object.fromEntries(
-    Object.entries({ ack, pace, role, needsSecond, isPublic, forBanned, forMuted }).filter(
+    Object.entries({ ack, pace, role, needsSecond, isPublic, forBanned, forMuted, fromGateway, makesPlayer }).filter(
       ([, said]) => said !== undefined,
     ),
   ) as Carried;

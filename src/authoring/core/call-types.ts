@@ -81,6 +81,10 @@ export interface Carried {
   readonly forBanned?: boolean;
   /** Whether muted players may make the call although it takes text. Use it for text that only staff read. */
   readonly forMuted?: boolean;
+  /** @internal Whether a gateway may send this command in no player's name. Only system features declare it. */
+  readonly fromGateway?: boolean;
+  /** @internal Whether the command may create a player. After a rewind, it waits until the numbers have jumped. */
+  readonly makesPlayer?: boolean;
 }
 
 /** The answer of a call, as its author describes it. */

@@ -10,10 +10,18 @@ import { sealedFeature } from './sealed-features.ts';
 
 const guarded = new WeakSet<Feature>();
 
-/** Returns the feature itself if it has its guards already. Only a divisible world has findings. */
-export function withGuards(feature: Feature, isDivisible: boolean): Feature {
+interface Guards {
+  /** Only a divisible world has findings. */
+  readonly isDivisible: boolean;
+  /** See `former-level.ts`. */
+  readonly hasShortKeys: boolean;
+}
+
+/** Returns the feature itself if it has its guards already. */
+export function withGuards(feature: Feature, { isDivisible, hasShortKeys }: Guards): Feature {
   if (guarded.has(feature) || feature?.name === SETUP) return feature;
-  const sealed = sealedFeature(withUniqueKeys(withUniformAdvance(feature)));
+  const uniform = withUniformAdvance(feature);
+  const sealed = sealedFeature(hasShortKeys ? uniform : withUniqueKeys(uniform));
   return markGuarded(isDivisible ? checkedFeature(sealed) : sealed);
 }
 

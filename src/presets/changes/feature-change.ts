@@ -9,7 +9,7 @@ import type { GroupPlan, RegionPlan, Topology } from '../../services/topology/to
 import { shardsForbidden } from '../../world/findings/findings.ts';
 import { findFeature, findOtherVersion, requiredStockNames, stockFeatures, worldFeatures } from '../registry.ts';
 import { hasStacks } from '../../system/item-holdings.ts';
-import { formerFeatures, foundingVersions } from '../../system/frozen/released-features.ts';
+import { formerVersions, foundingVersions } from '../../system/frozen/released-features.ts';
 import { isOwnFeature } from '../../world/core/stock-mark.ts';
 import { isHandedOver } from '../../world/changes/handed-over.ts';
 import {
@@ -23,6 +23,7 @@ import type { Feature } from '../../world/core/feature.ts';
 import { PLOTS } from '../../world/terrain/terrain.ts';
 import { type ListedFeature, setupOf } from '../../world/core/world-setup.ts';
 import { retiredLine } from './retired-stock.ts';
+import { welcomeLosses } from './welcome-change.ts';
 import { StockChange } from './stock-change.ts';
 import { type FormerWorld, type NamedFeatures, remembered } from './former-world.ts';
 import { realmFaults } from '../../services/topology/realm-faults.ts';
@@ -89,7 +90,11 @@ class Change {
   losses(): readonly string[] {
     const lost = [...this.#before.keys()].filter((name) => this.#wasOwn(name) && !this.#isAccountedFor(name));
     const allMissing = [...lost, ...this.#stockChange.missing];
-    return [...lost.map((name) => this.#lossOf(name, allMissing)), ...this.#stockChange.losses(allMissing)];
+    return [
+      ...lost.map((name) => this.#lossOf(name, allMissing)),
+      ...this.#stockChange.losses(allMissing),
+      ...welcomeLosses(this.#world, this.#file),
+    ];
   }
 
   faults(): readonly string[] {
@@ -355,10 +360,11 @@ function namesOf(listed: readonly ListedFeature[]): readonly string[] {
 
 /** Whether a stock feature gets the rows of its former version in memory, and so needs no migration. */
 function takesRowsOver(feature: Feature, from: number): boolean {
+  if (isOwnFeature(feature)) return false;
+  if (formerVersions[feature.name] === from) return true;
   // A world that gains a catalogue comes from the version that worlds without one still have.
-  const known = [...formerFeatures, findFeature(feature.name)];
-  const former = known.find((each) => each?.name === feature.name && each.version === from);
-  return former !== undefined && !isOwnFeature(feature) && isHandedOver(former, feature);
+  const former = findFeature(feature.name);
+  return former?.version === from && isHandedOver(former, feature);
 }
 
 /** Whether `world()` added this feature, for example to notify other features about players. No author names it. */

@@ -16,7 +16,7 @@ export interface OwnFeatures {
   readonly versions: Readonly<Record<string, number>>;
   /** The digest of the code that the world last started with. */
   readonly digest: string;
-  /** The names of the stock features that the file chose. It's absent if the file has no options. */
+  /** The names of the stock features that the file chose. It's absent for former code without options. */
   readonly stock?: readonly string[];
   /** The names of the file's effects. It's absent if the file has none. */
   readonly effects?: readonly string[];
@@ -30,6 +30,8 @@ export interface FormerWorld {
   readonly stock?: Readonly<Record<string, number>> | undefined;
   /** Whether the studio ever had a convergent feature of this name. `withKeptNames` adds it. */
   readonly hadInStore?: (name: string) => boolean;
+  /** Returns the studio's features in the code that the world runs, if it's kept. `withKeptNames` adds it. */
+  readonly keptFeatures?: () => readonly Feature[] | undefined;
 }
 
 /** The parts of a world file that a change depends on. */
@@ -38,7 +40,6 @@ export interface NamedFeatures {
   readonly features: readonly Feature[];
   readonly digest: string;
   readonly retired?: readonly string[];
-  readonly code?: { readonly apiLevel: number } | undefined;
 }
 
 /** Returns the versions of this program's stock features, in a world whose file exports `own`. */

@@ -3,7 +3,7 @@
 // `world-file.ts` calls it for a file, and `kept-code.ts` for its kept copy. Former code without options gets the
 // options that list all other stock features. So the rest of the program knows only one way to leave a stock feature out.
 import { listableFeatures, worldFeatures } from '../registry.ts';
-import { FIRST_GOLD, FIRST_ITEMS } from '../../system/holdings.ts';
+import { FIRST_GOODS } from '../../system/holdings.ts';
 import { isSystemName } from '../../system/system-features.ts';
 import { firstFeatures } from '../../wire/calls/stock-facts.ts';
 import type { Feature } from '../../world/core/feature.ts';
@@ -22,7 +22,7 @@ export function withoutRetiredStock({ features, retired }: RetiringFile): readon
   const all = listedIn(features);
   const kept = without(all, retired);
   if (kept.length === all.length) return features;
-  return [setupFeature(kept, { gold: FIRST_GOLD, items: FIRST_ITEMS }) as Feature, ...features];
+  return [setupFeature(kept, FIRST_GOODS) as Feature, ...features];
 }
 
 /** Also leaves out the features that need a missing one. If the stored world has those, its plan asks to retire them. */

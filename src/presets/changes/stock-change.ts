@@ -88,7 +88,6 @@ export class StockChange {
       ...this.#ownNameFaults(file),
       ...this.#systemNameFaults(file),
       ...this.#retiredFaults(file),
-      ...this.#optionFaults(file),
       ...this.#characterFaults(file),
       ...this.#emailFaults(file),
     ];
@@ -160,17 +159,6 @@ export class StockChange {
       .filter((name) => this.#has(name))
       .flatMap((name) => partFault(name, this.#after) ?? [])
       .map((fault) => `${file} can't be run: ${fault}`);
-  }
-
-  /** Entries without options must find each stock feature in the same log, whenever their node started. */
-  #optionFaults({ file }: NamedFeatures): readonly string[] {
-    const { folder, topology } = this.#world;
-    const added = this.arriving.filter(({ name }) => topology.removed?.some((each) => each.name === name) !== true);
-    if (this.#hasOptions || added.length === 0) return [];
-    return [
-      `${file} has no options, so it would add ${quoted(added.map(({ name }) => name))} to the world in ${folder}. ` +
-        `List the stock features that you want: world({ … }, { stock: [${this.#before.map(({ name }) => name).join(', ')}] }).`,
-    ];
   }
 
   /** Whether the stored world has the stock feature of this name. */

@@ -3,14 +3,10 @@
 // `peer-listener.ts` drops all else, such as staff calls, changes of the topology and replication.
 // With a key from before 0.3.0, gateways still make staff calls themselves, so only the topology is closed to them.
 import type { NodeId } from '../../base/id.ts';
-import { JUMP_NUMBERS } from '../../system/accounts.ts';
-import { REPORT_PLAYERS } from '../../wire/accounts/attendance-calls.ts';
-import { CHARACTERS } from '../../wire/accounts/character-calls.ts';
-import { EMAILS } from '../../wire/accounts/email.ts';
+import { commandsWith } from '../../system/call-rights.ts';
 import { decodeCommand } from '../../wire/calls/command.ts';
 import type { LinkNews } from '../../wire/peers/link-news.ts';
 import type { PeerMessage } from '../../wire/peers/peer.ts';
-import { NOTE_SESSION } from '../../wire/economy/restriction-calls.ts';
 import { TELL_VISITS } from '../../wire/accounts/visit-calls.ts';
 import { TOPOLOGY_FEATURE } from '../../wire/topology/topology-calls.ts';
 import { GATHER } from '../../wire/zones/zones.ts';
@@ -45,17 +41,10 @@ const NEWS = new Set<LinkNews['kind']>([
 ]);
 /** The commands that a gateway makes in no player's name. */
 const OWN_COMMANDS: ReadonlySet<string> = new Set([
-  ...['register', 'openSession'].map((call) => `accounts.${call}`),
-  ...['open', 'enterAsGuest', 'logInByDevice', 'identify', 'useCode'].map((call) => `proofs.${call}`),
-  ...['openByPassword', 'openInSession'].map((call) => `proofs.${call}`),
-  ...['link', 'unlink', 'endDevice', 'logOut', 'setPassword'].map((call) => `proofs.${call}`),
-  ...['create', 'delete', 'play'].map((call) => `${CHARACTERS}.${call}`),
-  ...['issue', 'register', 'link', 'reset'].map((call) => `${EMAILS}.${call}`),
+  ...commandsWith('fromGateway'),
+  // The engine writes these by hand.
   'shards.settle',
   GATHER.name,
-  JUMP_NUMBERS,
-  NOTE_SESSION,
-  REPORT_PLAYERS,
   TELL_VISITS,
 ]);
 

@@ -9,8 +9,7 @@
 import type { Outcome } from '../../base/errors.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { Shape } from '../../wire/calls/call-shape.ts';
-import { CHARACTERS } from '../../wire/accounts/character-calls.ts';
-import { EMAILS } from '../../wire/accounts/email.ts';
+import { commandsWith } from '../../system/call-rights.ts';
 import { JUMP_NUMBERS, jumpNumbers } from '../../system/accounts.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
 import { Timers } from '../core/timers.ts';
@@ -18,13 +17,7 @@ import type { Rewind } from '../topology/rewind.ts';
 
 const RETRY_MS = 500;
 /** The calls that may make a player. */
-const MAKING_PLAYERS: readonly string[] = [
-  'accounts.register',
-  'proofs.enterAsGuest',
-  'proofs.identify',
-  `${CHARACTERS}.create`,
-  `${EMAILS}.register`,
-];
+const MAKING_PLAYERS = commandsWith('makesPlayer');
 
 export interface RewindGuardOptions {
   readonly calls: Pick<GroupCalls, 'find' | 'hasStock' | 'serve'>;

@@ -6,7 +6,7 @@ import type { LogIns } from '../../wire/accounts/log-ins.ts';
 import type { CallAnswers } from '../../wire/calls/world-description.ts';
 import { characters } from '../../system/characters.ts';
 import { emails } from '../../system/emails.ts';
-import { formerFeatures, foundingVersions } from '../../system/frozen/released-features.ts';
+import { foundingVersions } from '../../system/frozen/released-features.ts';
 import { systemFeatures } from '../../system/system-features.ts';
 import { isOwnFeature } from '../../world/core/stock-mark.ts';
 import {
@@ -204,7 +204,6 @@ function findStock(featureVersion: FeatureVersion, code: WorldCode): Feature | u
   const findIn = (features: readonly Feature[]): Feature | undefined =>
     features.find((each) => isOf(each, featureVersion) && !isOwnFeature(each));
   return (
-    findIn(formerFeatures) ??
     findIn(code.features) ??
     findIn(featuresNow(code)) ??
     findIn(systemFeatures) ??

@@ -1,13 +1,7 @@
 // Records which features, and which versions of them, released worlds have.
 //
 // Nodes replay old entries by this record, and announce their rules as 0.3.0 does. Frozen: only add to it.
-import type { Feature } from '../../world/core/feature.ts';
-import { accounts1 } from '../accounts.ts';
 import { hasStacks } from '../item-holdings.ts';
-import { moderation1 } from '../moderation.ts';
-import { names1 } from './names-1.ts';
-import { proofs1 } from '../proofs.ts';
-import { staff1 } from '../staff.ts';
 
 /** A world file without options has these features, in this order. The list is frozen. */
 export const defaultFeatureNames: readonly string[] = [
@@ -21,13 +15,17 @@ export const defaultFeatureNames: readonly string[] = [
 ].flatMap((line) => line.split(' '));
 
 /** These features came with 418a08b, and stayed at version 1 until `sessions` was added. */
-const BEFORE_SESSIONS = [moderation1, proofs1, staff1] as readonly unknown[] as readonly Feature[];
+const BEFORE_SESSIONS: Readonly<Record<string, number>> = {
+  moderation: 1653036940,
+  proofs: 2031528936,
+  staff: 1380808519,
+};
 
-/** These earlier versions of stock features replay the log entries of their time. */
-export const formerFeatures: readonly Feature[] = [names1 as Feature, accounts1 as Feature, ...BEFORE_SESSIONS];
+/** Only the former engine has these versions. It changes a log to today's before it hands the state over. */
+export const formerVersions: Readonly<Record<string, number>> = { names: 1, accounts: 1, ...BEFORE_SESSIONS };
 
 /** Maps a stock feature to an earlier version whose calls its newest version still accepts in full. */
-export const sameCallsAs: Readonly<Record<string, number>> = { accounts: 1, ...versionsOf(BEFORE_SESSIONS) };
+export const sameCallsAs: Readonly<Record<string, number>> = { accounts: 1, ...BEFORE_SESSIONS };
 
 /** Stock features had these versions in 0.1.0. */
 export const firstVersions: Readonly<Record<string, number>> = {
@@ -55,9 +53,8 @@ export function foundingVersions(
   const goods = holdings !== undefined && hasStacks(holdings) && trade !== undefined ? { holdings, trade } : {};
   const versions = { ...(features.includes('guilds') ? WITH_GUILDS : firstVersions), ...goods };
   if (features.includes('sessions')) return { ...versions, accounts: 2 };
-  return { ...versions, ...versionsOf(BEFORE_SESSIONS.filter(({ name }) => features.includes(name))) };
-}
-
-function versionsOf(features: readonly Feature[]): Readonly<Record<string, number>> {
-  return Object.fromEntries(features.map(({ name, version }) => [name, version]));
+  return {
+    ...versions,
+    ...Object.fromEntries(Object.entries(BEFORE_SESSIONS).filter(([name]) => features.includes(name))),
+  };
 }

@@ -203,6 +203,10 @@ export interface Command<State = unknown, Args = unknown, Value = unknown> {
   readonly forBanned?: boolean;
   /** Whether muted players may make the call although it takes text. */
   readonly forMuted?: boolean;
+  /** @internal Whether a gateway may send this command in no player's name. Only system features declare it. */
+  readonly fromGateway?: boolean;
+  /** @internal Whether the command may create a player. After a rewind, it waits until the numbers have jumped. */
+  readonly makesPlayer?: boolean;
   /** Whether only another log may make this call for a player. `.requests()` sets it. */
   readonly isRequest?: boolean;
   /** Returns the gold and items that the command needs. `spends()` sets it. */

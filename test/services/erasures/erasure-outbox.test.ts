@@ -13,7 +13,7 @@ import { erasures, LATE_LOGS } from '../../../src/system/erasures.ts';
 import { friends } from '../../../src/stock/friends.ts';
 import { moderation } from '../../../src/system/moderation.ts';
 import { names } from '../../../src/system/names.ts';
-import { proofs, proofs1 } from '../../../src/system/proofs.ts';
+import { proofs } from '../../../src/system/proofs.ts';
 import { AskedCopies } from '../../support/asked-copies.ts';
 import { AskedGroup, reasonOf } from '../../support/asked-group.ts';
 import { stockFeatures } from '../../../src/presets/registry.ts';
@@ -133,16 +133,6 @@ test("an erasure frees a player's identity, unless the player is banned", async 
   assert.ok((await world.round()).includes(AUTH));
   assert.ok(!/cheat|honest/.test(Buffer.from(world.auth.machine.snapshot()).toString()));
   assert.deepEqual([enter('cheat'), enter('honest')], ['identity-banned', 'done']);
-});
-
-test('an erasure of a player with an identity waits while the log has the first rules of proofs', async () => {
-  const auth = new AskedGroup([accounts, moderation, proofs1, erasures] as readonly unknown[] as readonly Feature[]);
-  const world = Object.assign(new ErasingWorld(), { auth });
-  auth.serve('proofs.identify', { issuer: 'steam', subject: 'cheat', device: null });
-  auth.serve('erasures.erase', { player: 1, by: 'mara', days: 0 });
-  auth.apply(new Uint8Array(1));
-  assert.ok(!(await world.round()).includes(AUTH));
-  assert.match(Buffer.from(auth.machine.snapshot()).toString(), /cheat/);
 });
 
 test('all logs forget a player once the erasure is due, and none before', async () => {
