@@ -278,25 +278,6 @@ test("a lost refusal gives nobody the item that another player's job has consume
   );
 });
 
-test('in a log of 0.2.0, a claim whose answer is lost ends, and takes nothing more', () => {
-  const logs = opened();
-  provide(logs.eu, ADA, ['plank', 'plank', 'cord']);
-  const { job } = valueOf<Job>(start(logs.eu, ADA, 'rope-ladder', ROPE));
-  // The claim has left and is forgotten here, as it would be when its answer is still on its way.
-  const batch = logs.pending(EU, ECONOMY) ?? assert.fail();
-  logs.acknowledge(EU, ECONOMY, logs.deliver(batch));
-  const before = logs.eu.machine.snapshot();
-  logs.settle();
-  assert.equal(jobsOf(logs.eu, ADA)[0]?.state, 'working');
-  assert.deepEqual(goBack(logs.eu, before), { asked: 1, unasked: 0 });
-  assert.equal(jobsOf(logs.eu, ADA)[0]?.state, 'claiming');
-  logs.settle();
-  const [settled] = jobsOf(logs.eu, ADA);
-  assert.deepEqual([settled?.job, settled?.state, settled?.reason], [job, 'refused', 'went-back']);
-  assert.equal(stockOf(logs.eu, ADA)['plank'], 2);
-  assert.equal(audited(logs).itemsConsumed, 1);
-});
-
 test('a product that was made before its region was put back is not made again for the same request', () => {
   const logs = opened();
   provide(logs.eu, ADA, ['plank', 'plank', 'cord']);

@@ -44,7 +44,7 @@ function assertRuns(topology: Topology, own: readonly Feature[]): void {
   }
 }
 
-test('a file without options has the features of the earlier releases, in their order', () => {
+test('a world without a file has the frozen list of features, in its order', () => {
   const released =
     'accounts sanctions moderation proofs sessions staff looks erasures cases names names-staff guilds registrar ' +
     'succession holdings holdings-staff trade shards locks auctions mail mail-staff land land-staff freight rewards ' +
@@ -54,7 +54,7 @@ test('a file without options has the features of the earlier releases, in their 
   assert.deepEqual(worldFeatures(world({})), stockFeatures);
 });
 
-test("without options, a studio's feature replaces the stock one, and those that send to it", () => {
+test("in former code without options, a studio's feature replaces the stock one, and those that send to it", () => {
   const all = worldFeatures(world({ spoils: feature('linearizable', {}), stash: feature('regional', {}) }));
   assert.deepEqual(namesOf(stockFeatures.filter((each) => !all.includes(each))), [
     'spoils',

@@ -33,11 +33,11 @@ function valueOf<Value>(answer: Answer): Value {
 }
 
 class Log extends AskedGroup {
-  constructor(features: readonly unknown[], foundingRevision = 1) {
+  constructor(features: readonly unknown[]) {
     super(
       [sanctions, ...features] as readonly Feature[],
       HERE,
-      (all) => createVersionedMachine({ ...onlyThese(all), foundingRevision }, HERE, () => {}).machine,
+      (all) => createVersionedMachine(onlyThese(all), HERE, () => {}).machine,
     );
   }
 
@@ -96,7 +96,7 @@ test('a guild passes over a banned heir', () => {
 });
 
 test("a member who returns from a ban gets a deleted leader's guild, but only after seven days", () => {
-  const log = guildLog(1);
+  const log = guildLog();
   log.learn(ANN, 'deleted', 7 * DAY_MS - 1_000);
   log.learn(BEN, 'active');
   assert.equal(log.ask(BEN, 'guilds.kick', { player: ANN }).kind, 'rejected');

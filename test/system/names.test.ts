@@ -1,9 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { logRules } from '../../src/services/topology/log-rules.ts';
-import { stockFeatures } from '../../src/presets/registry.ts';
 import { names } from '../../src/system/names.ts';
-import { createVersionedMachine } from '../../src/world/group-machine.ts';
 import { type Answer, AskedGroup, reasonOf } from '../support/asked-group.ts';
 
 const claim = (group: AskedGroup, player: number, name: string): Answer => group.ask(player, 'names.claim', { name });
@@ -93,21 +90,13 @@ test('a planet’s players have their names, and none that could be taken for an
 });
 
 test('names of before that look alike by now stay with their owners, and are granted to nobody else', () => {
-  const alone = { number: 3, name: 'guild', otherRegions: [], homeOf: () => undefined };
-  const rules = logRules({ number: 3, features: ['names'] }, { features: stockFeatures });
-  const { machine, featureVersions } = createVersionedMachine(rules, alone);
-  const group = new AskedGroup([names]);
-  group.machine = machine;
-  for (const [place, name] of ['Barn', 'Bam', 'Ada'].entries()) claim(group, place + 1, name);
-  assert.deepEqual(
-    featureVersions().map(({ version }) => version),
-    [1],
-  );
-  group.apply(machine.opening?.() ?? assert.fail());
-  assert.deepEqual(
-    featureVersions().map(({ version }) => version),
-    [2],
-  );
+  const create: typeof names.create = (needed) => {
+    const state = names.create(needed);
+    for (const [place, name] of ['Barn', 'Bam', 'Ada'].entries()) state.tables[0]?.insert({ player: place + 1, name });
+    state.undoLog.commit();
+    return state;
+  };
+  const group = new AskedGroup([{ ...names, create }]);
   for (const [place, name] of ['Barn', 'Bam', 'Ada'].entries()) {
     assert.deepEqual(nameOf(group, place + 1), { name });
     assert.deepEqual(ownerOf(group, name.toLowerCase()), { player: place + 1 });

@@ -16,7 +16,7 @@ import { HUB, LinkedShards, SECOND, THIRD } from '../support/linked-shards.ts';
 const FORMER = [1_000, 'lantern', 'compass', 'rope'];
 
 function giving(gold: number, ...items: string[]): readonly Feature[] {
-  return world({}, { stock: [], newPlayers: { gold, items } });
+  return world({}, { stock: [], newPlayers: { gold, items }, trade: 'gifts' });
 }
 
 function goodsIn(view: unknown): readonly (number | string)[] {

@@ -149,7 +149,7 @@ export class StockChange {
     return (this.#hasOptions ? Object.keys(own?.versions ?? {}).filter(isSystemName) : []).map(
       (name) =>
         `The world in ${folder} keeps the data of your feature "${name}", so it can't get the system feature of that ` +
-        `name. Write ${file} without options, and retire no stock feature.`,
+        `name. Keep running the previous code instead of ${file}, and see docs/upgrade/0.5.0.md.`,
     );
   }
 

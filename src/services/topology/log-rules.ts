@@ -6,7 +6,7 @@ import type { LogIns } from '../../wire/accounts/log-ins.ts';
 import type { CallAnswers } from '../../wire/calls/world-description.ts';
 import { characters } from '../../system/characters.ts';
 import { emails } from '../../system/emails.ts';
-import { foundingVersions } from '../../system/frozen/released-features.ts';
+import { formerVersions, foundingVersions } from '../../system/frozen/released-features.ts';
 import { systemFeatures } from '../../system/system-features.ts';
 import { isOwnFeature } from '../../world/core/stock-mark.ts';
 import {
@@ -154,7 +154,7 @@ export function logRules(
   const wanted =
     studio?.live?.wanted(plan) ?? featureVersionsOf(featuresNamed(plan.features, features), studio?.digest);
   return {
-    founding: plan.began ?? foundingOf(wanted),
+    founding: (plan.began ?? foundingOf(wanted)).map(withoutFormerVersion),
     foundingRevision: 0,
     get wanted() {
       return studio?.live?.wanted(plan) ?? wanted;
@@ -215,6 +215,12 @@ function findStock(featureVersion: FeatureVersion, code: WorldCode): Feature | u
 
 function isOf({ name, version }: Feature, featureVersion: FeatureVersion): boolean {
   return name === featureVersion.name && version === featureVersion.version;
+}
+
+/** Only the former engine has the first versions of some system features. A log of this engine begins with today's. */
+function withoutFormerVersion(first: FeatureVersion): FeatureVersion {
+  if (first.code !== '' || formerVersions[first.name] !== first.version) return first;
+  return { ...first, version: systemFeatures.find(({ name }) => name === first.name)?.version ?? first.version };
 }
 
 /** Returns the first rules of a log that records no change. Its stock features may have had older versions then. */

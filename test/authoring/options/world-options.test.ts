@@ -4,6 +4,7 @@ import test from 'node:test';
 import { feature, InvalidInputError, world } from 'bluemarble';
 import { type Feature, nothing, saga, sagaFeature } from 'bluemarble/feature';
 import { chat, freight, guilds, mail, quests, reports, rewards, roster, wilds } from 'bluemarble/stock';
+import { exportedFeatures } from '../../../src/presets/exported-features.ts';
 import { refuseUnsound } from '../../../src/presets/sound-features.ts';
 import type { StockOf } from '../../../src/wire/calls/offer.ts';
 import { setupOf } from '../../../src/world/core/world-setup.ts';
@@ -24,17 +25,18 @@ const by = (options: unknown) => (): readonly Feature[] => world({}, options as 
 
 test('the options travel with the features, and the type knows the listed names', () => {
   const chosen = world({}, { stock: [chat, mail], newPlayers: { gold: 5 } }, post);
-  assert.deepEqual(setupOf(chosen), { stock: ['chat', 'mail'], newPlayers: { gold: 5, items: [] } });
+  const trade = { allows: 'offers', guards: [] };
+  assert.deepEqual(setupOf(chosen), { stock: ['chat', 'mail'], newPlayers: { gold: 5, items: [] }, trade });
   assert.equal(chosen.at(-1), post);
   const [none, plain] = [world({}, { stock: [] }), world({}, post)];
-  assert.deepEqual([setupOf(none), setupOf(plain), [...plain]], [{ stock: [] }, undefined, [post]]);
-  const all: StockOf<typeof plain> = 'land';
+  assert.deepEqual([setupOf(none), setupOf(plain), [...plain]], [{ stock: [], trade }, undefined, [post]]);
+  // @ts-expect-error A world without options has no stock features.
+  void ('land' satisfies StockOf<typeof plain>);
   // @ts-expect-error The world doesn't list it.
   void ('land' satisfies StockOf<typeof chosen>);
   // @ts-expect-error The world lists nothing.
   void ('chat' satisfies StockOf<typeof none>);
   void (['chat', 'mail'] satisfies StockOf<typeof chosen>[]);
-  void all;
 });
 
 test('a listed feature whose needs are missing names each one to add', () => {
@@ -51,17 +53,17 @@ test('a name that is used twice is refused', () => {
   assertRefused(() => world({ succession: empty() }, { stock: [guilds] }), /comes with the stock feature "guilds"/);
 });
 
-test("the system's names are refused, and a file without options is told how to get its own chat", () => {
+test("the system's names are refused, and a file without options may have its own chat", () => {
   assertRefused(() => world({ gifts: empty() }, { stock: [] }), /every world has the feature "gifts": give yours/);
-  assertRefused(() => world({ chat: empty() }), /another name, or list your stock features with world/);
+  assertRefused(() => exportedFeatures(world({ gifts: empty() })), /every world has the feature "gifts"/);
+  refuseUnsound(exportedFeatures(world({ chat: empty() })));
 });
 
 test('anything but stock features in stock is refused, and so are stock features elsewhere', () => {
   assertRefused(by({ stock: ['mail'] }), /the text "mail" in stock is no stock feature: write import { mail }/);
   assertRefused(by({ stock: [chat, empty()] }), /the entry at position 2 in stock is no stock feature/);
   assertRefused(by({ stock: [undefined] }), /the entry at position 1 in stock is no stock feature/);
-  assertRefused(by({ stock: chat }), /write stock: \[\] for none/);
-  assertRefused(by({}), /write stock: \[\] for none/);
+  assertRefused(by({ stock: chat }), /stock must be a list of stock features/);
   assertRefused(by([chat]), /must be an object/);
   assertRefused(by(chat), /"chat" is a stock feature: list it as/);
   assertRefused(() => world({ chat } as never), /"chat" is a stock feature: list it as/);
@@ -89,4 +91,11 @@ test("a studio's feature or saga that needs an unlisted stock feature is told to
   const prizes = sagaFeature({ name: 'prizes', version: 1, sagas: [pay] }) as Feature;
   assertRefused(() => world({}, { stock: [] }, prizes), /names "rewards.pay", .* add rewards to stock/);
   refuseUnsound(world({}, { stock: [rewards] }, prizes));
+});
+
+test('apiLevel: 4 changes nothing, and any other level is refused with the way forward', () => {
+  assert.deepEqual(setupOf(world({}, { apiLevel: 4, stock: [chat] })), setupOf(world({}, { stock: [chat] })));
+  assert.deepEqual(setupOf(world({}, { apiLevel: 4 })), setupOf(world({}, {})));
+  for (const apiLevel of [1, 2, 3, 5, '4', null])
+    assertRefused(by({ apiLevel }), /Remove apiLevel from world\(\).*docs\/upgrade\/0\.5\.0\.md/);
 });

@@ -10,22 +10,38 @@ import { changeInPlace } from '../../../src/host/publish/publishing.ts';
 import { planChange, type FormerWorld, type NamedFeatures } from '../../../src/host/core/world-change.ts';
 import { proveKept, readWorldFile, type WorldFile } from '../../../src/host/core/world-file.ts';
 import { findWorld, publishWorld } from '../../../src/host/core/world-folder.ts';
-import { feature, t as type, table, world } from '../../../src/index.ts';
+import { feature, t as type, table, world, type WorldOptions } from '../../../src/index.ts';
+import { retiredFaults, withoutRetiredStock } from '../../../src/presets/changes/retired-stock.ts';
+import { planFeatureChange } from '../../../src/presets/changes/feature-change.ts';
+import { exportedFeatures } from '../../../src/presets/exported-features.ts';
 import { listableFeatures, worldFeatures } from '../../../src/presets/registry.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { surroundingsOf } from '../../../src/services/topology/surroundings.ts';
 import { validateTopology } from '../../../src/services/topology/topology-rules.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import { setupOf } from '../../../src/world/core/world-setup.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 
 const ALL = listableFeatures.map(({ name }) => name);
 const rows = { rows: table({ id: type.id, text: type.text(20) }) };
+const shop = feature('linearizable', rows);
 let files = 0;
 
 function fileOf(names: readonly string[], retired: readonly string[] = [], own = {}): NamedFeatures {
   const stock = listableFeatures.filter(({ name }) => names.includes(name));
-  return { file: 'world.ts', features: world(own, { stock }), retired, digest: `digest-${(files += 1)}` };
+  return {
+    file: 'world.ts',
+    features: world(own, { stock, newPlayers: {} }),
+    retired,
+    digest: `digest-${(files += 1)}`,
+  };
+}
+
+/** Returns stored code without options, as the host loads it. */
+function formerFile(own: Parameters<typeof world>[0], retired: readonly string[] = []): NamedFeatures {
+  const features = withoutRetiredStock({ features: exportedFeatures(world(own), true), retired });
+  return { file: 'world.ts', features, retired, digest: `digest-${(files += 1)}` };
 }
 
 function founded(file?: NamedFeatures): FormerWorld {
@@ -42,11 +58,12 @@ function changed(former: FormerWorld, file: NamedFeatures): FormerWorld {
 const featuresOf = ({ topology }: FormerWorld): readonly string[] =>
   [...topology.groups, ...topology.regions].flatMap(({ features }) => features);
 
-function read(t: TestContext, lines: string, apiLevel?: number): Promise<WorldFile> {
+function read(t: TestContext, lines: string): Promise<WorldFile> {
   const file = join(studioFolder(t), 'world.ts');
-  const imports = "import { feature, t, table, world } from 'bluemarble';\nimport { chat } from 'bluemarble/stock';";
+  const imports =
+    "import { feature, t, table, world, type WorldOptions } from 'bluemarble';\nimport { chat } from 'bluemarble/stock';";
   writeFileSync(file, `${imports}\nconst shop = feature('linearizable', { rows: table({ id: t.id }) });\n${lines}\n`);
-  return readWorldFile(file, undefined, apiLevel === undefined ? {} : { apiLevel });
+  return readWorldFile(file);
 }
 
 const retiring = (...names: readonly string[]): string =>
@@ -148,13 +165,37 @@ test('a stock feature returns to the group that an operator gave it, where its d
   assert.equal(topology.groups.find(({ features }) => features.includes('locks'))?.name, 'guild');
 });
 
-test("a file that drops its options doesn't bring in stock features that the world never had", () => {
-  const plain = { file: 'world.ts', features: world({ shop: feature('linearizable', rows) }), digest: 'plain' };
-  assert.throws(
-    () => planChange(founded(fileOf(['chat'])), plain),
-    /has no options, so it would add .*stock: \[chat\]/,
-  );
-  assert.ok(featuresOf(changed(changed(founded(), fileOf([], ALL)), plain)).includes('land-staff'));
+test("a file that drops its options gets no stock features, and can't lose one silently", () => {
+  const plain = { file: 'world.ts', features: exportedFeatures(world({ shop })), digest: 'plain' };
+  assert.throws(() => planChange(founded(fileOf(['chat'])), plain), /To keep it, write `stock: \[chat\]`/);
+  assert.deepEqual(planChange(founded(fileOf([])), plain).lines, [
+    '"shop" comes in',
+    'your features run their changed code',
+  ]);
+});
+
+test('a world with the frozen list refuses a changed file until it names the stock features and the welcome', () => {
+  const fileWith = (options?: WorldOptions): NamedFeatures => ({
+    file: 'world.ts',
+    features: exportedFeatures(world({ shop }, options)),
+    digest: 'changed',
+  });
+  const stockLine = `write \`stock: [${ALL.join(', ')}]\``;
+  const welcomeLine = "write `newPlayers: { gold: 1000, items: ['lantern', 'compass', 'rope'] }`";
+  const newPlayers = { gold: 1_000, items: ['lantern', 'compass', 'rope'] };
+  for (const former of [founded(), founded(formerFile({ shop }))]) {
+    const printed = (options?: WorldOptions): readonly boolean[] => {
+      const refusal = planFeatureChange(former, fileWith(options));
+      return [stockLine, welcomeLine].map((line) => typeof refusal === 'string' && refusal.includes(line));
+    };
+    assert.deepEqual(printed(), [true, true]);
+    assert.deepEqual(printed({ stock: listableFeatures }), [false, true]);
+    assert.deepEqual(printed({ newPlayers }), [true, false]);
+    assert.throws(() => planChange(former, fileWith()), /write `trade: 'gifts'`/);
+    for (const named of [newPlayers, {}]) changed(former, fileWith({ stock: listableFeatures, newPlayers: named }));
+  }
+  const unchanged = formerFile({ shop });
+  assert.deepEqual(planChange(founded(unchanged), unchanged).lines, []);
 });
 
 test('old entries find the log of a removed feature that came by an upgrade', () => {
@@ -172,14 +213,22 @@ test("a world's folder remembers the chosen and the removed stock features", (t)
   assert.deepEqual([found?.own?.stock, found?.topology.removed], [['friends'], next.topology.removed]);
 });
 
-test('a file without options retires stock features, and so does its kept copy', async (t) => {
-  const file = await read(t, retiring('land', 'friends'));
-  const rest = ALL.filter((name) => !['land', 'friends'].includes(name));
+test('former code without options retires stock features, and keeps the others and its welcome', () => {
+  const file = formerFile({ shop }, ['land', 'friends']);
+  const stock = listableFeatures.filter(({ name }) => !['land', 'friends'].includes(name));
   assert.deepEqual(setupOf(file.features), {
-    stock: rest,
+    stock: stock.map(({ name }) => name),
     newPlayers: { gold: 1_000, items: ['lantern', 'compass', 'rope'] },
   });
-  assert.ok(!featuresOf(changed(founded(), file)).includes('land'));
+  const stored = { ...changed(founded(), file), keptFeatures: () => file.features };
+  assert.ok(!featuresOf(stored).includes('land'));
+  const next = { ...file, features: world({ shop }, { stock }), digest: 'next' };
+  assert.throws(() => planChange(stored, next), /write `newPlayers: /);
+});
+
+test('the kept copy of a file has its options, and finds the stock features that it retires', async (t) => {
+  const file = await read(t, retiring('land', 'friends'));
+  assert.deepEqual(setupOf(file.features)?.stock, []);
   await proveKept(file);
   const folder = studioFolder(t);
   keepCode(folder, file);
@@ -191,51 +240,44 @@ test('a file without options retires stock features, and so does its kept copy',
   );
 });
 
-test('stock features change only after all machines are upgraded, and released code keeps its meaning', async (t) => {
-  const released = await read(t, retiring('avatars'), 1);
-  assert.equal(setupOf(released.features), undefined);
-  assert.deepEqual(planChange(founded(released), released).lines, []);
-  for (const file of [released, await read(t, 'export default world({}, { stock: [chat] });', 1)]) {
-    assert.throws(() => planChange(founded(), file), /code from before 0.2.0 can't.*bluemarble publish/);
-  }
-});
-
 test('a feature that the world needs stays, and the file is told what to write', async (t) => {
   const refusals = [
     [retiring('holdings'), /every world needs the system feature "holdings": take it out of retired/],
-    [retiring('chat'), /"reports" needs "chat": retire 'reports' too, or keep "chat"/],
+    [retiring('gifts'), /every world needs the system feature "gifts": take it out of retired/],
     ["export default world({}, { stock: [chat] });\nexport const retired = ['chat'];", /in stock and in retired/],
   ] as const;
   for (const [lines, sentence] of refusals) await assert.rejects(read(t, lines), sentence);
+  const faultsOf = (features: readonly Feature[], name: string): string =>
+    retiredFaults({ features, retired: [name] }).join();
+  assert.match(faultsOf(world({ shop }), 'chat'), /"reports" needs "chat": retire 'reports' too, or keep "chat"/);
+  assert.match(
+    faultsOf(fileOf(['land']).features, 'land-staff'),
+    /a part of the stock feature "land": retire 'land' instead/,
+  );
 });
 
-test('a file without options is refused if it retires a part that the stored world needs', async (t) => {
+test('former code without options is refused if it retires a part that the stored world needs', () => {
   const refusals = [
     ['gifts', /every world needs the system feature "gifts": take it out of retired/],
     ['land-staff', /"land-staff" is a part of the stock feature "land": retire 'land' instead/],
     ['guilds', /To remove it, write `export const retired = \['guilds', 'roster'\]`/],
   ] as const;
-  for (const [name, sentence] of refusals) {
-    const file = await read(t, retiring(name));
-    assert.throws(() => planChange(founded(), file), sentence);
-  }
+  for (const [name, sentence] of refusals)
+    assert.throws(() => planChange(founded(), formerFile({ shop }, [name])), sentence);
 });
 
-test('a file without options retires its own feature that replaced a system or stock feature', async (t) => {
+test('former code without options retires its own feature that replaced a system or stock feature', () => {
   for (const name of ['gifts', 'guilds']) {
-    const own = `const ${name} = feature('linearizable', { rows: table({ id: t.id }) });`;
-    const former = founded(await read(t, `${own}\nexport default world({ shop, ${name} });`));
-    const file = await read(t, retiring(name));
-    const next = changed(former, file);
-    const later = changed(next, await read(t, `${retiring(name)}\nexport const edited = true;`));
+    const former = founded(formerFile({ shop, [name]: feature('linearizable', rows) }));
+    const later = changed(changed(former, formerFile({ shop }, [name])), formerFile({ shop }, [name]));
     const [before, after] = [former, later].map((each) => featuresOf(each).filter((one) => one !== '$setup'));
     assert.deepEqual(after?.toSorted(), before?.filter((each) => each !== name).toSorted());
   }
 });
 
-test("a world with its own feature under a system name can't choose its stock features", async (t) => {
-  const former = founded(await read(t, 'export default world({ gifts: shop });'));
-  assert.throws(() => planChange(former, fileOf(ALL)), /keeps the data of your feature "gifts".*without options/);
+test("a world with its own feature under a system name can't choose its stock features", () => {
+  const former = founded(formerFile({ gifts: shop }));
+  assert.throws(() => planChange(former, fileOf(ALL)), /keeps the data of your feature "gifts".*previous code/);
 });
 
 test("a stock feature can't take the name of a convergent feature that the studio dropped earlier", async (t) => {
