@@ -4,7 +4,7 @@ import test from 'node:test';
 import { world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
 
-const heroes = world({}, { stock: [], characters: 3, newPlayers: { gold: 100 } });
+const heroes = world({}, { characters: 3, newPlayers: { gold: 100 } });
 
 test('a second character starts with its own gold, and still counts against the limit when it is deleted', async () => {
   const game = await simulate(heroes);

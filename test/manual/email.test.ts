@@ -9,7 +9,7 @@ declare const code: string;
 const [email, password] = ['ann@example.com', 'correct horse'];
 
 const mailer = smtpMailer({ from: 'My Game <accounts@example.com>' });
-const myWorld = world({}, { stock: [], email: mailer });
+const myWorld = world({}, { email: mailer });
 
 export const byService: Mailer = {
   secrets: ['MAIL_KEY'],

@@ -4,7 +4,7 @@ import test from 'node:test';
 import { learningPath, PAGES, readPage } from '../support/manual.ts';
 
 const PATH_WORDS_MAX = 7_000;
-/** A version in a path or an address, such as `upgrade/0.3.0.md` or `10.0.0.1`, doesn't count. */
+/** A version in a path or an address, such as `upgrade/0.5.0.md` or `10.0.0.1`, doesn't count. */
 const DIARY = new RegExp(
   [
     /(?<![\w./-])0\.\d+\.\d+(?!\.?\w)/,
@@ -40,13 +40,18 @@ test('the path has all pages of docs/learn, and no other page names a next one',
 
 test('docs/README.md lists every page', () => {
   const index = readPage('docs/README.md');
-  const unlisted = outside('docs/upgrade/').filter((page) => !index.includes(`(${page.replace('docs/', '')})`));
+  const unlisted = PAGES.filter((page) => !index.includes(`(${page.replace('docs/', '')})`));
   assert.deepEqual(unlisted, ['README.md', 'docs/README.md']);
 });
 
 test('only the upgrade pages speak of releases or fixes', () => {
   for (const line of ['Since 0.3.0.', 'Earlier releases refuse it.', 'That was fixed.']) assert.match(line, DIARY);
   assert.deepEqual(linesWith(DIARY, outside('docs/upgrade/')), []);
+});
+
+test('only the upgrade page speaks of API levels', () => {
+  const pages = PAGES.filter((page) => !/^docs\/upgrade\/\d/.test(page));
+  assert.deepEqual(linesWith(/\bapi ?levels?\b|\blevel [1-4]\b/i, [...pages, 'llms.txt']), []);
 });
 
 test('one page lists limits, and one defines terms', () => {

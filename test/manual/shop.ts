@@ -12,4 +12,4 @@ const shop = feature('linearizable', {
   },
 });
 
-export default world({ shop }, { stock: [], newPlayers: { gold: 100, items: [] } });
+export default world({ shop }, { newPlayers: { gold: 100 } });

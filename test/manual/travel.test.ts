@@ -24,7 +24,7 @@ const land = feature('regional', {
   houses: table({ owner: t.player.key }),
 }).commands({ build: ({ houses, player }) => void houses.put({ owner: player }) });
 
-const ferryWorld = world({ ferry, land }, { topology: 'small', stock: [], newPlayers: { gold: 100 } });
+const ferryWorld = world({ ferry, land }, { topology: 'small', newPlayers: { gold: 100 } });
 
 test('a traveller leaves only their house behind', async () => {
   const game = await simulate(ferryWorld, { realms: ['eu', 'asia'], staysBehind: ['land.houses'] });

@@ -25,7 +25,7 @@ const ANSWER_MS_MAX = 30_000;
 const LOOK_MS_MAX = 5_000;
 const OLD_KEY =
   "this world's key is from before 0.3.0, so a gateway's machine could sign this order too. " +
-  'First follow "Limit the gateways of an older world" in docs/upgrade/0.3.0.md';
+  'First follow "Limit the gateways of an older world" in docs/upgrade/0.5.0.md';
 
 interface BucketOrder {
   readonly kind: 'claim' | 'probe';

@@ -45,7 +45,7 @@ export const AUTHORITY_KEY_FILE = 'authority.key';
 export const GATEWAY_KEY_FILE = 'gateway.key';
 const OLD_KEY =
   "This world's key is from before 0.3.0, so a gateway's folder can still make staff keys with it. " +
-  'To end that, see "Limit the gateways of an older world" in docs/upgrade/0.3.0.md.\n';
+  'To end that, see "Limit the gateways of an older world" in docs/upgrade/0.5.0.md.\n';
 
 export interface CertsOptions {
   readonly topologyFile: string;
