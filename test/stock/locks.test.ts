@@ -42,7 +42,8 @@ test('a lock ends by the time of the log, unless it is renewed', () => {
 });
 
 test('the boss of the manual is struck by who has his lock now, and by nobody else', async (t) => {
-  const group = new AskedGroup([locks, ...(await listedFeatures(t, 'reference/stock-features.md', 'boss.ts'))]);
+  const listed = await listedFeatures(t, 'reference/stock-features.md', 'boss.ts');
+  const group = new AskedGroup([locks, ...listed.filter(({ name }) => name === 'boss')]);
   const strike = (player: number, token: number): string =>
     reasonOf(group.ask(player, 'boss.strike', { token, damage: 5 }));
   assert.equal(strike(1, 1), 'lock-is-over');

@@ -11,7 +11,6 @@ import { simulate } from 'bluemarble/test';
 import auction from '../../../examples/auction.ts';
 import potions from '../../../examples/potions.ts';
 import trainer from '../../../examples/trainer.ts';
-import { NEWEST_API_LEVEL } from '../../../src/base/api-level.ts';
 import type { Feature } from '../../../src/world/core/feature.ts';
 import { PAGES, readPage } from '../../support/manual.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
@@ -22,18 +21,13 @@ const NAMES = ['ann', 'bob', 'cid', 'dan'];
 const LISTING = /^```(ts|json)\n(?:\/\/ ([\w.-]+)\n)?([^]*?)^```$/gm;
 const WORLD_FILE = /^import [^]*\bworld\b[^]*^export default world\(/m;
 
-/** Saves a page's listings as a reader would, and loads one of its world files at this API level. */
-async function loadListing(
-  t: TestContext,
-  page: string,
-  worldFile: string,
-  level: number,
-): Promise<readonly Feature[]> {
+/** Saves a page's listings as a reader would, and loads one of its world files. */
+async function loadListing(t: TestContext, page: string, worldFile: string): Promise<readonly Feature[]> {
   const folder = studioFolder(t);
   cpSync(join(import.meta.dirname, '../../../examples/data'), join(folder, 'data'), { recursive: true });
   for (const [, language, name, source = ''] of readPage(page).matchAll(LISTING)) {
     const file = name ?? (language === 'json' ? 'town.tmj' : 'unnamed.ts');
-    writeFileSync(join(folder, file), source.replace(/\{ (?:apiLevel: \d+, )?stock:/, `{ apiLevel: ${level}, stock:`));
+    writeFileSync(join(folder, file), source);
   }
   return (await import(pathToFileURL(join(folder, worldFile)).href)).default;
 }
@@ -41,16 +35,13 @@ async function loadListing(
 const worlds = PAGES.flatMap((page) =>
   [...readPage(page).matchAll(LISTING)]
     .filter(([, , , source = '']) => WORLD_FILE.test(source))
-    .map(([, , name = 'unnamed.ts', source = '']) => ({ page, name, source })),
+    .map(([, , name = 'unnamed.ts']) => ({ page, name })),
 );
 assert.ok(worlds.length >= 20, `Only ${worlds.length} examples were found.`);
 
-for (const { page, name, source } of worlds) {
+for (const { page, name } of worlds) {
   test(`${name} of ${page} runs with three shards, and can be zoned`, async (t) => {
-    assert.match(source, /\bstock: \[/, "without options, a world has the demo's free gold");
-    assert.ok(source.includes(`apiLevel: ${NEWEST_API_LEVEL}`), 'without a level, a copy gets older meanings');
-    const newest = await loadListing(t, page, name, NEWEST_API_LEVEL);
-    await simulate(newest, { shards: 3 }, async (game) => {
+    await simulate(await loadListing(t, page, name), { shards: 3 }, async (game) => {
       await game.player('ann');
       assert.deepEqual(game.zoning().faults, []);
     });

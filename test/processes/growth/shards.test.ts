@@ -35,8 +35,8 @@ function studio(t: TestContext): string {
   const folder = studioFolder(t);
   const page = readFileSync(new URL('../../../docs/reference/sagas.md', import.meta.url), 'utf8');
   const [, shop = assert.fail()] = /^```ts\n\/\/ shop\.ts\n([^]*?)^```$/m.exec(page) ?? [];
-  const goods = "stock: [], newPlayers: { gold: 1_000, items: ['lantern', 'compass', 'rope'] }";
-  writeFileSync(join(folder, 'shop.ts'), shop.replace('stock: []', goods));
+  const goods = "{ newPlayers: { gold: 1_000, items: ['lantern', 'compass', 'rope'] } }";
+  writeFileSync(join(folder, 'shop.ts'), shop.replace('world({ swords },', `$& ${goods},`));
   writeFileSync(join(folder, 'world.ts'), MODULE);
   return join(folder, 'world.ts');
 }
