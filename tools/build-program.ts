@@ -5,11 +5,12 @@
 // All of them share one copy of each class, which lies in `parts`.
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix, relative } from 'node:path';
-import { type ChunkingContext, type OutputChunk, type Plugin, rolldown } from 'rolldown';
+import { DECIDER, packEngine } from './engine-pack.ts';
+import { type ChunkingContext, type Plugin, rolldown } from 'rolldown';
 
 const ROOT: string = join(import.meta.dirname, '..');
 const SOURCES: string = join(ROOT, 'src');
-const STARTED = ['cli/main', 'cli/probe-worker', 'cli/sim-worker'];
+const STARTED = ['cli/main', 'cli/probe-worker', 'cli/sim-worker', 'adapters/node/code/engine-thread', DECIDER];
 const PARTS = 'parts';
 /**
  * What is loaded together lies together: a module belongs to the first part that needs it. Players' clients run in
@@ -43,7 +44,10 @@ export async function buildProgram(folder: string): Promise<void> {
   await bundle.close();
   const chunks = output.filter((each) => each.type === 'chunk');
   // The parts first: an entry must find its own.
-  for (const chunk of chunks.toSorted((a, b) => Number(a.isEntry) - Number(b.isEntry))) publish(folder, chunk);
+  const inOrder = chunks.toSorted((a, b) => Number(a.isEntry) - Number(b.isEntry));
+  const modules = new Map(inOrder.map(({ fileName, code }) => [fileName, startingSoon(code)]));
+  for (const [name, code] of modules) publish(folder, name, code);
+  publish(folder, 'engine.pack', packEngine(modules, chunks, exported()));
   removeOldParts(join(folder, PARTS), new Set(chunks.map(({ fileName }) => posix.basename(fileName))));
 }
 
@@ -111,11 +115,11 @@ function placeOf(id: string): string {
   return relative(SOURCES, id).replaceAll('\\', '/').replace(/\.ts$/, '.js');
 }
 
-function publish(folder: string, { fileName, code }: OutputChunk): void {
+function publish(folder: string, fileName: string, content: string | Uint8Array): void {
   const path = join(folder, fileName);
   const draft = `${path}.${process.pid}`;
   mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(draft, startingSoon(code));
+  writeFileSync(draft, content);
   renameSync(draft, path);
 }
 

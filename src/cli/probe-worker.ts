@@ -13,7 +13,7 @@ import { readWorldFile } from '../host/core/world-file.ts';
 async function probe({ file, unlike }: ProbeTask): Promise<Probe> {
   if (unlike !== undefined) poseAsAnother(unlike);
   const read = noteVariables();
-  const world = await readWorldFile(file, undefined, { acceptsDoubts: true });
+  const world = await readWorldFile(file);
   const why = settingsFault(world);
   if (why !== undefined) return { kind: 'refused', why };
   if (!mayDiffer(world)) return { kind: 'plain' };

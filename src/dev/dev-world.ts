@@ -17,6 +17,7 @@ import type { WorldFile } from '../host/core/world-file.ts';
 import { pauseFor } from '../runtime/in-pieces.ts';
 import type { Clock, Entropy, Issuers, Logger, PeerListener, Peers } from '../runtime/ports.ts';
 import type { NodePorts } from '../services/core/node-role.ts';
+import { formerEngines } from '../host/core/former-engines.ts';
 import { startWorldNode, type WorldNode } from '../services/node.ts';
 import { isOfRules } from '../services/core/open-rules.ts';
 import { Incarnations } from '../services/topology/incarnations.ts';
@@ -158,6 +159,7 @@ export class DevWorld {
   #start({ topology, file }: Save): void {
     const studio = {
       ...this.#code.begin(),
+      engines: formerEngines(this.#o.folder.path, file.digest),
       logIns: (digest: string) => this.#o.folder.logInsOf(digest),
       skips: () => this.#o.folder.skips(),
     };

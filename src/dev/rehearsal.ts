@@ -13,7 +13,7 @@ import { type ChangeToTry, featuresToTry, tryInThread } from '../host/publish/ch
 import { spanOf } from '../host/core/duration.ts';
 import { keptFeatures } from '../host/core/kept-code.ts';
 import { count, grouped } from '../host/core/lines.ts';
-import { readAsDigest } from '../host/code/code-levels.ts';
+import { readAsDigest } from '../host/code/known-files.ts';
 import { mayDiffer } from '../host/core/machine-reads.ts';
 import type { WorldFile } from '../host/core/world-file.ts';
 import { findWorld } from '../host/core/world-folder.ts';

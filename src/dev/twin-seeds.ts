@@ -5,7 +5,7 @@ import { systemClock } from '../adapters/node/clock.ts';
 import { logToStderr, workInThread } from '../adapters/node/processes/thread.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { InvalidInputError } from '../base/errors.ts';
-import { readAsDigest } from '../host/code/code-levels.ts';
+import { readAsDigest } from '../host/code/known-files.ts';
 import { isCodeKept, keptFile } from '../host/core/kept-code.ts';
 import { readWorldFile } from '../host/core/world-file.ts';
 import { spanOf } from '../host/core/duration.ts';

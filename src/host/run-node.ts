@@ -47,7 +47,7 @@ import { keepForgetting } from './audit/forgetting.ts';
 import { NodeSkips } from './hangs/node-skips.ts';
 import type { NodeAddresses } from './invites/node-addresses.ts';
 import { landWhenAsked, type NodeCredentials } from './machines/booting.ts';
-import { publishAtStart, readWorld } from './node/node-code.ts';
+import { keepNodeCode, publishAtStart, readWorld } from './node/node-code.ts';
 import { archivingTask, enginesOf } from './node/node-engines.ts';
 import { portsOf } from './node/node-http.ts';
 import type { NodeOptions } from './node/node-options.ts';
@@ -66,6 +66,7 @@ const REPLAY_MS_MAX = 5_000;
 export async function startNode(options: NodeOptions, parent: ParentLink | undefined, release: string): Promise<void> {
   const { topology: written, live, file, ...code } = await readWorld(options);
   const { topology, plan, folder, replay, logger, openLastFile } = claimFolder(written, options, parent);
+  keepNodeCode(options, file);
   const fail = endOnFaults(logger, parent);
   const proofs = await proofsOf(topology, plan, { ...options, isSupervised: parent !== undefined });
   const gate = new FaultGate(logger);

@@ -409,6 +409,7 @@ export class Run {
           purpose,
           skips: this.#skips.all,
           apiLevel: REPORTED_API_LEVEL,
+          engineRevision: REVISION,
           topology,
           own,
           stock,

@@ -33,9 +33,12 @@ import {
   type KnownWorld,
   refuseFewerShards,
 } from './joining/joining.ts';
-import { fileForStart, isSameFiles, readAsInWorld } from './code/code-levels.ts';
+import { firstStartLines, refuseBesidePrevious } from './code/first-start.ts';
+import { isSameFiles, readAsInWorld } from './code/known-files.ts';
+import { isMarkedUpgraded } from './core/world-format.ts';
+import { logsOf } from '../services/changes/unfinished-changes.ts';
 import { defaultFileFor, type DefaultWorldOptions } from './code/default-world.ts';
-import { isCodeKept, keptFile, remembered, todaysStock } from './core/kept-code.ts';
+import { isCodeKept, keepCode, keptFile, remembered, todaysStock } from './core/kept-code.ts';
 import { useToken } from './invites/use-token.ts';
 import { keepCertificates } from './machines/own-certificates.ts';
 import { networkOf } from '../services/topology/network.ts';
@@ -52,7 +55,7 @@ import { type OwnTopology, movedBy, readOwnTopology, readPlaces, spreadBy } from
 import { planChange } from './core/world-change.ts';
 import { bagWarnings } from '../world/ledger/bag-changes.ts';
 import { retiredNotes } from './code/retired-notes.ts';
-import { proveKept, unkeptNotes, type WorldFile } from './core/world-file.ts';
+import { proveKept, readWorldFile, unkeptNotes, type WorldFile } from './core/world-file.ts';
 import { olderShardWarnings } from '../services/changes/added-shards.ts';
 import { addsShards, findWorld, livingNodes, planWorld, withFolder, type World } from './core/world-folder.ts';
 import { isLogHere } from './publish/fetched-logs.ts';
@@ -139,13 +142,16 @@ async function runPlanned(options: UpOptions, ports: RunPorts): Promise<number> 
       "This world has invited machines, so --world isn't read. `bluemarble publish` changes its features.\n",
     );
   await keepCertificates(world);
-  const run = new Run(world, { ...options, gameAddress, isChanging: toTry !== undefined }, ports);
+  const run = new Run(world, { ...options, gameAddress, isChanging: changes.length > 0 && toTry !== undefined }, ports);
   const tryIt = async (): Promise<void> => {
     if (toTry === undefined) return;
-    const { logs, refusal } = await tryChange(toTry, { clock, limitMs: options.trialMs, stopped: run.stopped });
+    keepFormerCode(world);
+    const trial = await tryChange(toTry, { clock, limitMs: options.trialMs, stopped: run.stopped });
+    const { logs, refusal, hasFormer } = trial;
     if (refusal !== undefined) throw new StartError(refusalOf(refusal));
     if (run.isStopping) throw new StartError('Stopped. Nothing was changed.');
-    for (const line of lossLines(logs)) terminal.note(`${line}\n`);
+    const upgrade = hasFormer === true ? firstStartLines({ ...world, ...former }) : [];
+    for (const line of [...upgrade, ...lossLines(logs)]) terminal.note(`${line}\n`);
   };
   const claim = await claimWorld(world, { clock, answer: (question) => run.answer(question), prepare: tryIt });
   const sweeps = sweepPreviews(world.folder, ports);
@@ -155,6 +161,11 @@ async function runPlanned(options: UpOptions, ports: RunPorts): Promise<number> 
     await sweeps.stop();
     await claim.release();
   }
+}
+
+/** The first release kept no code, and the former engine loads only kept code. */
+function keepFormerCode({ folder, file }: World): void {
+  if (file?.code?.formerLevel !== undefined) keepCode(folder, file);
 }
 
 /** Throws `StartError` for members that can't be given up by a start. */
@@ -193,6 +204,7 @@ export async function dryRun(options: DryRunOptions, ports: Omit<RunPorts, 'scri
   for (const line of plan.world.file === undefined ? [] : retiredNotes(plan.former, plan.world.file)) {
     terminal.note(`${line}\n`);
   }
+  keepFormerCode(plan.world);
   const trial = plan.toTry === undefined ? { logs: [] } : await tryChange(plan.toTry, { clock, limitMs });
   printResult(terminal, isJson, reportOf(plan, trial), linesOf(plan, trial));
   if (trial.refusal === undefined) return 0;
@@ -275,7 +287,7 @@ export async function planUp(wanted: UpPlanOptions, entropy: Entropy, askOthers:
   const { folder, topologyFile } = options;
   const worldFile = options.worldFile ?? (await defaultFileFor(found, options));
   const asking = options.joined?.here ?? namedHere(found, options.only);
-  const named = worldFile === undefined ? undefined : await readAsInWorld(found, worldFile);
+  const [named, unloaded] = await readNamed(found, worldFile, asking !== undefined);
   const topologyWith = (features: readonly Feature[] = []): OwnTopology | undefined =>
     topologyFile === undefined ? undefined : readOwnTopology(topologyFile, features, asking);
   const first = found === undefined ? (options.joined?.topology ?? topologyWith(named?.features)?.topology) : undefined;
@@ -290,7 +302,10 @@ export async function planUp(wanted: UpPlanOptions, entropy: Entropy, askOthers:
     options.isService === true && reported !== undefined
       ? serviceFile(reported)
       : (published ?? named ?? keptInstead(reported, found) ?? (await rememberedFile(found)));
-  const file = read && (await fileForStart(reported, read, here === undefined));
+  const file =
+    read?.code !== undefined && reported?.others !== undefined ? await readAsInWorld(reported, read.file) : read;
+  if (unloaded !== undefined && reported?.others === undefined) throw unloaded;
+  if (reported !== undefined) refuseBesidePrevious(reported, file);
   if (file !== undefined && !isCodeKept(folder, file.digest)) {
     await proveKept(file);
     await wanted.checkNewFile?.(file);
@@ -314,7 +329,12 @@ export async function planUp(wanted: UpPlanOptions, entropy: Entropy, askOthers:
   ];
   refuseFewerShards(world.topology, reported?.others);
   if (reported !== undefined && addsShards(reported, world)) checkUnseenMachines(reported);
-  const { lines, logs } = former === undefined ? { lines: [], logs: [] } : planChange(former, file);
+  const change = former === undefined ? { lines: [], logs: [] } : planChange(former, file);
+  const mayCross = found !== undefined && !isMarkedUpgraded(folder);
+  // The crossing converts the tables of unchanged files, which is no change of the studio's.
+  const lines = mayCross && file !== undefined && file.digest === former?.own?.digest ? [] : change.lines;
+  const crossing = mayCross ? logsOf(found.topology).flatMap(({ name }) => (isLogHere(world, name) ? name : [])) : [];
+  const logs = [...new Set([...change.logs, ...crossing])];
   const code = file === undefined ? undefined : { file: file.file, digest: file.digest };
   const untried = logs.filter((log) => !isLogHere(world, log));
   const toTry = { folder, topology: world.topology, logs: logs.filter((log) => !untried.includes(log)), own: code };
@@ -324,6 +344,24 @@ export async function planUp(wanted: UpPlanOptions, entropy: Entropy, askOthers:
   const changes = [...lines, ...added, ...historyChanges(former, world)];
   const passedOver = published === undefined ? undefined : named?.file;
   return { former, world, changes, toTry: logs.length === 0 ? undefined : toTry, untried, passedOver, notes };
+}
+
+/**
+ * A new machine of an old world may have former code, which only the other machines can say. So if it fails as a new
+ * file, this returns it as former code, with the error.
+ */
+async function readNamed(
+  found: World | undefined,
+  file: string | undefined,
+  hasOthers: boolean,
+): Promise<readonly [WorldFile?, StartError?]> {
+  if (file === undefined) return [];
+  try {
+    return [await readAsInWorld(found, file)];
+  } catch (cause) {
+    if (found !== undefined || !hasOthers || !(cause instanceof StartError)) throw cause;
+    return [await readWorldFile(file, undefined, { formerLevel: 2 }), cause];
+  }
 }
 
 /** A studio may change its code machine by machine, so the start only warns. */
@@ -390,7 +428,7 @@ function spread(found: World | undefined, { only, topologyFile }: UpPlanOptions)
 function isSaidBefore({ folder, own, published }: World, named: WorldFile | undefined): boolean {
   if (named === undefined) return own?.digest === published?.own.digest;
   const isNamed = (digest: string): boolean => isSameFiles(folder, named, digest);
-  // A file that was published again at a higher level is among the former ones, too.
+  // A file that was published again under another digest is among the former ones, too.
   return published !== undefined && !isNamed(published.own.digest) && published.former.some(isNamed);
 }
 

@@ -73,6 +73,8 @@ export interface Applied {
   readonly isUndone?: boolean;
   /** Whether other code decides from here on. A replay must load that code, so a checkpoint is due sooner. */
   readonly hasNewCode?: boolean;
+  /** Whether a replay up to this entry is costly. A checkpoint is then due at once. */
+  readonly needsCheckpoint?: boolean;
 }
 
 export interface StateMachine {

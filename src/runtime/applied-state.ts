@@ -421,7 +421,9 @@ export class AppliedState {
     this.passed(entry);
     if (entry.kind === 'command') {
       const { machine } = this.#o;
-      const { reply, notices, hasNewCode } = machine.apply({ index, term: entry.term, timeMs, command: data, isOwn });
+      const applied = machine.apply({ index, term: entry.term, timeMs, command: data, isOwn });
+      const { reply, notices, hasNewCode, needsCheckpoint } = applied;
+      if (needsCheckpoint === true) this.#bytesSince += this.#dueBytes;
       if (hasNewCode === true) this.#bytesSince += this.#bytesBetweenCheckpoints(this.#stateBytes) / PUBLISHES_MAX;
       this.#digest = digestWith(this.#digest, reply);
       notify(entry, notices, reply);

@@ -53,12 +53,24 @@ import { rulesAskedBy, wantedOf } from './built-in/joined-features.ts';
 import type { FeaturesService } from './core/log-features.ts';
 import { LogScopes } from './core/log-scopes.ts';
 import { checkMapEdits } from './maps/map-edits.ts';
-import { type Chore, type RunningFeature, RunningFeatures, RulesRefused } from './core/running-features.ts';
+import { type RunningFeature, RunningFeatures, RulesRefused } from './core/running-features.ts';
 import { editsIn, editRow, holderOf } from './personal/edit-rows.ts';
 import { finishEdits } from './personal/retired-rows.ts';
 import { releaseIn } from './changes/removed-goods.ts';
 import { checkStockChange, takenOverBy } from './changes/removed-stock.ts';
-import { reviseTo, REVISION, revisionIn, revisionNeededBy, type RevisionService } from './core/revision.ts';
+import {
+  FIRST_KEPT_REVISION,
+  NOT_RAISED,
+  type RaisedRevision,
+  reviseTo,
+  REVISION,
+  revisionIn,
+  revisionRaisedBy,
+  type RevisionService,
+} from './core/revision.ts';
+import { Crossing } from './crossing.ts';
+import type { LogEngines } from './former-log.ts';
+import type { VersionedMachine } from './versioned-machine.ts';
 import { SagaStates } from './sagas/saga-states.ts';
 import type { SanctionList } from './core/sanctions.ts';
 import { argsOf, mayCommand, readable, refusal, valueReply } from './core/replies.ts';
@@ -93,31 +105,7 @@ import type { ZonesService } from './division/zone-guard.ts';
 import type { HomesService } from './division/home-hooks.ts';
 import { withServices } from './core/engine-services.ts';
 
-export interface VersionedMachine {
-  /** Returns the revision that decides the next entry. */
-  readonly revision: () => number;
-  readonly machine: SessionMachine;
-  /** Returns the rules in force at the last applied entry. */
-  featureVersions(): FeatureVersions;
-  /** Returns the features that decide at the last applied entry. */
-  features(): readonly Feature[];
-  /** Returns the same features with their states. Callers must only read them. */
-  parts(): readonly RunningFeature[];
-  /** Returns the saved bytes of each enabled feature, by name. */
-  states(): ReadonlyMap<string, Uint8Array>;
-  /** Yields the commands that turn hanging rules off, or on again. A caller that adds entries must first apply each, in turn. */
-  toggleCommands(): Iterable<Uint8Array>;
-  /** Returns all rows that the features report to the archive, as they are now. */
-  facts(): readonly Fact[];
-  /** Says which places the log's rules see, and which rows they show. */
-  readonly space: SpaceRules;
-  readonly moves: LastMoves;
-  /**
-   * Returns the background work before or after a change of rules, if there is any. No entry waits for it. Drop it
-   * when the state is replaced, or the rules change.
-   */
-  chores(): Chore | undefined;
-}
+export type { VersionedMachine } from './versioned-machine.ts';
 
 const NO_EVENTS: ReadonlySet<number> = new Set();
 const NO_FACTS: readonly Fact[] = [];
@@ -145,12 +133,26 @@ export function createGroupMachine(
 
 /** Makes the machine of a log whose features may change. `auditLog` hears of each entry's moves, and again in a replay. */
 export function createVersionedMachine(
-  rules: HomeRegistry,
+  rules: LogRegistry,
   here: Surroundings,
   failed: (fault: Fault) => void = () => {},
   auditLog: (line: AuditLine) => void = () => {},
 ): VersionedMachine {
-  const inner: FeatureMachine = new FeatureMachine({ rules, here, failed, auditLog, sessions: () => machine });
+  const { engines, commonRevision } = rules;
+  const create = (loading?: FeatureMachineOptions['loading']): VersionedMachine =>
+    createOwnMachine({ rules, here, failed, auditLog, loading });
+  if (engines === undefined) return create();
+  return new Crossing({ engines, commonRevision, create, log: here.number, failed, auditLog }).versioned;
+}
+
+export interface LogRegistry extends HomeRegistry {
+  /** It's absent in a world without a folder. This engine then decides all entries. */
+  readonly engines?: LogEngines | undefined;
+}
+
+function createOwnMachine(options: Omit<FeatureMachineOptions, 'sessions'>): VersionedMachine {
+  const { rules } = options;
+  const inner: FeatureMachine = new FeatureMachine({ ...options, sessions: () => machine });
   const machine = exactlyOnce(inner, {
     head: (command) => inner.headOf(command),
     recall: (reply, entry) => inner.recall(reply, entry),
@@ -170,7 +172,8 @@ export function createVersionedMachine(
     revision: () => inner.revision,
     parts: () => inner.parts,
     states: () => inner.states,
-    *toggleCommands() {
+    former: () => undefined,
+    *firstCommands() {
       for (let command = inner.dueToggle; command !== undefined; command = inner.dueToggle) yield command;
     },
     facts: () => inner.allFacts(),
@@ -186,6 +189,8 @@ interface FeatureMachineOptions {
   readonly failed: (fault: Fault) => void;
   readonly auditLog: (line: AuditLine) => void;
   readonly sessions: () => SessionMachine;
+  /** Hears the revision of each snapshot, before its features load. It may throw to end the load. */
+  readonly loading: ((revision: number) => void) | undefined;
 }
 
 /** The engine's code reaches these through the `here` of any rule. */
@@ -205,6 +210,7 @@ class FeatureMachine implements StateMachine {
   readonly #rules: FeatureRegistry;
   readonly #auditLog: (line: AuditLine) => void;
   readonly #sessions: () => SessionMachine;
+  readonly #loading: FeatureMachineOptions['loading'];
   readonly #failed: (fault: Fault) => void;
   readonly #factsFailed = (at: string, cause: unknown): void =>
     this.#failed({ log: this.#here.name, at, cause, consequence: 'The audit log lacks these rows' });
@@ -217,12 +223,9 @@ class FeatureMachine implements StateMachine {
   #faults = new Faults();
   #secret: LogSecret | undefined;
   readonly #foundingRevision: number;
-  /** The revision that an entry has raised the log to, or 0. */
-  #raisedRevision = 0;
+  #raised: RaisedRevision = NOT_RAISED;
   /** The higher of the two. */
   #revision: number;
-  /** The code in force relies on this revision. */
-  #neededRevision = 0;
   readonly #offer: SecretOffer;
   /** The digest of the studio's code that decides here. It's empty if none does. */
   #code = '';
@@ -247,7 +250,8 @@ class FeatureMachine implements StateMachine {
   /** The command that `headOf` has decoded last. `apply` needs it again. */
   #read: { readonly bytes: Uint8Array; readonly command: CommandEnvelope | undefined } | undefined;
 
-  constructor({ rules, here, failed, auditLog, sessions }: FeatureMachineOptions) {
+  constructor({ rules, here, failed, auditLog, sessions, loading }: FeatureMachineOptions) {
+    this.#loading = loading;
     this.#sessions = sessions;
     this.#failed = failed;
     this.#skipped = new SkippedRules(here.number, rules.skips?.() ?? [], () => this.#faults);
@@ -353,10 +357,9 @@ class FeatureMachine implements StateMachine {
     return this.dueToggle ?? this.#dueRevision() ?? this.#lossOpening();
   }
 
-  /** A new world's code may need a revision before all nodes have started. */
   #dueRevision(): Uint8Array | undefined {
     if (this.#revision === REVISION || this.#rules.commonRevision === undefined) return undefined;
-    const due = Math.max(this.#rules.commonRevision(), this.#neededRevision);
+    const due = this.#rules.commonRevision();
     return due > this.#revision ? reviseTo(due) : undefined;
   }
 
@@ -445,6 +448,9 @@ class FeatureMachine implements StateMachine {
     if (timeMs >= this.moves.expiresAtMs) this.moves.expire(timeMs);
     const command = this.#commandIn(bytes);
     if (command?.call === TOGGLE_RULES) return { reply: this.#toggleRules(command, index), notices: NO_NOTICES };
+    // A former engine may have worked in this entry already, so no timer runs in it.
+    if (this.#revision < REVISION && revisionRaisedBy(bytes) === REVISION)
+      return { reply: this.#revise(REVISION, index), notices: NO_NOTICES };
     const release = command?.call === RELEASE_GOODS ? releaseIn(command, this.#parts, this.#rules) : undefined;
     const wanted = command && editsIn(command);
     const gathering = wanted && this.#division.inPlaceOf(wanted);
@@ -524,7 +530,7 @@ class FeatureMachine implements StateMachine {
   #savedHead(): Uint8Array | undefined {
     const moves = [...this.moves.all.values()];
     return savedHead({
-      revision: this.#raisedRevision,
+      raised: this.#raised,
       rewinds: this.#rewinds,
       secret: this.#secret,
       faults: this.#faults,
@@ -537,12 +543,13 @@ class FeatureMachine implements StateMachine {
   }
 
   *restoreInSlices(snapshot: Uint8Array): Loading<undefined> {
-    const { revision, rewinds, secret, faults, moves, bytes } = headOf(snapshot);
+    const { raised, rewinds, secret, faults, moves, bytes } = headOf(snapshot);
+    this.#loading?.(raised.revision);
     const places = new Map<RunningFeature, readonly [number, number]>();
     const parts = yield* RunningFeatures.load(bytes, this.#rules, this.#here.number, (part, ...place) => {
       places.set(part, place);
     });
-    this.#setRevision(revision);
+    this.#setRevision(raised);
     this.#rewinds = rewinds;
     this.#secret = secret;
     this.#faults = faults;
@@ -675,15 +682,18 @@ class FeatureMachine implements StateMachine {
   #revise(revision: number, order: number): Uint8Array {
     const isChanged = revision > this.#revision;
     if (isChanged) {
-      this.#setRevision(revision);
+      const { crossedAtMs } = this.#raised;
+      this.#setRevision({ revision, crossedAtMs: this.#revision < FIRST_KEPT_REVISION ? this.#timeMs : crossedAtMs });
+      this.#settle();
       // A scope that can't save keeps its older steps. After an exception, it repeats each at its own revision.
       for (const scope of this.#scopes.all) unlessUnsaved(() => scope.replaced());
     }
     return valueReply(changeRules.value, done({ isChanged }), order);
   }
 
-  #setRevision(revision: number): void {
-    this.#raisedRevision = revision;
+  #setRevision(raised: RaisedRevision): void {
+    const { revision } = raised;
+    this.#raised = raised;
     this.#revision = Math.max(this.#foundingRevision, revision);
     this.sessionLimits = limitsBy(this.#parts.all, this.#revision);
     this.#rules.revised?.(revision);
@@ -702,8 +712,8 @@ class FeatureMachine implements StateMachine {
     this.#division.settle(this.#work.means);
     this.#code = studioCodeOf(this.featureVersions);
     this.#own = this.#code === '' ? undefined : this.#rules.allBy?.(this.#code);
-    this.#neededRevision = revisionNeededBy(this.#own ?? this.features);
-    for (const { state } of this.#parts.all) if (state instanceof SagaStates) state.knows(this.#rules);
+    const crossedAtMs = this.#revision < FIRST_KEPT_REVISION ? Infinity : this.#raised.crossedAtMs;
+    for (const { state } of this.#parts.all) if (state instanceof SagaStates) state.knows(this.#rules, crossedAtMs);
     this.goal.settle();
   }
 

@@ -5,7 +5,7 @@ import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { Faults } from './core/faults.ts';
 import { loadSecret, type LogSecret, saveSecret } from './core/chance.ts';
 import { NO_REWINDS, type RecordedRewinds, recordedRewinds } from './rewinds/lost-numbers.ts';
-import { loadRevision, saveRevision } from './core/revision.ts';
+import { loadRevision, type RaisedRevision, saveRevision } from './core/revision.ts';
 import { type KeptMove, savedMoves } from '../wire/space/moves.ts';
 
 /** These marks stand before the formats of features, in this order. */
@@ -15,8 +15,7 @@ const WITH_FAULTS = 255;
 const WITH_MOVES = 253;
 
 export interface LogHead {
-  /** It's 0 until an entry raises it. */
-  readonly revision: number;
+  readonly raised: RaisedRevision;
   readonly rewinds: RecordedRewinds;
   readonly secret: LogSecret | undefined;
   readonly faults: Faults;
@@ -24,9 +23,9 @@ export interface LogHead {
 }
 
 /** Returns `undefined` if there is nothing to save. */
-export function savedHead({ revision, rewinds, secret, faults, moves }: LogHead): Uint8Array | undefined {
+export function savedHead({ raised, rewinds, secret, faults, moves }: LogHead): Uint8Array | undefined {
   const writer = new ByteWriter();
-  if (revision > 0) saveRevision(writer, revision);
+  if (raised.revision > 0) saveRevision(writer, raised);
   if (rewinds.atMs > 0) recordedRewinds.encode(writer.u8(WITH_REWIND), rewinds);
   if (secret !== undefined) saveSecret(writer.u8(WITH_SECRET), secret);
   if (!faults.isEmpty) faults.save(writer.u8(WITH_FAULTS));
@@ -38,13 +37,13 @@ export function savedHead({ revision, rewinds, secret, faults, moves }: LogHead)
 export function headOf(snapshot: Uint8Array): LogHead & { readonly bytes: Uint8Array } {
   const reader = new ByteReader(snapshot);
   const has = (mark: number): boolean => snapshot[reader.offset] === mark && reader.u8() === mark;
-  const revision = loadRevision(reader, snapshot);
+  const raised = loadRevision(reader, snapshot);
   const rewinds = has(WITH_REWIND) ? recordedRewinds.decode(reader) : NO_REWINDS;
   const secret = has(WITH_SECRET) ? loadSecret(reader) : undefined;
   const faults = has(WITH_FAULTS) ? Faults.load(reader) : new Faults();
   const moves = has(WITH_MOVES) ? savedMoves.decode(reader) : [];
   return {
-    revision,
+    raised,
     rewinds,
     secret,
     faults,

@@ -12,7 +12,7 @@ import { objectsOn, openTiledMap } from '../../src/adapters/tiled/tiled-map.ts';
 import { checkedBlocks } from '../../src/base/blocks-option.ts';
 import { InvalidInputError } from '../../src/base/errors.ts';
 import { Random } from '../../src/base/random.ts';
-import { fileForPublish } from '../../src/host/code/code-levels.ts';
+import { fileForPublish } from '../../src/host/code/known-files.ts';
 import { mutatedJson } from '../fuzz/mutated-text.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 

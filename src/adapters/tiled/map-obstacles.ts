@@ -14,8 +14,6 @@ import type { DrawnLayer, TiledMap } from './tiled-map.ts';
 
 export interface ReadObstacles extends Obstacles, ReadReport, Pick<UsualRows, 'isContradicted'> {
   readonly warnings: readonly string[];
-  /** No layer's name and no pick gives a wall. Release 0.3.0 refuses such a map. */
-  readonly lacksWalls?: boolean;
 }
 
 /** Throws `InvalidInputError` if the walls are unknown. */
@@ -51,7 +49,6 @@ function byNames(map: TiledMap): ReadObstacles {
     edges: [],
     misfits: {},
     warnings: [`${doubt} Until then, the whole map is ground.`],
-    lacksWalls: true,
   };
 }
 
@@ -65,7 +62,7 @@ function byPicks(map: TiledMap, blocks: Blocks): ReadObstacles {
     return { rows, edges, misfits: {}, warnings: [] };
   const sentence = `${map.file}: nothing in it fits ${listed(wanted.map(asCode))}. ${adviceFor(map)}`;
   const warnings = namesLayer || seemsToBlock(map) ? [sentence] : [];
-  return { rows, edges, warnings, lacksWalls: true, misfits: isKnown(map, wanted) ? {} : { walls: sentence } };
+  return { rows, edges, warnings, misfits: isKnown(map, wanted) ? {} : { walls: sentence } };
 }
 
 /** Marks all that blocks only at its edges, so that it isn't also a wall or water. */

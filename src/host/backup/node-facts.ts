@@ -65,8 +65,7 @@ export class NodeFacts {
   /** A container may run its world file directly, beside a read-only topology. Its code is then kept in its own folder. */
   foldersWithCode(): readonly string[] {
     const { worldFolder, data, file } = this.#o;
-    if (file === undefined || isCodeKept(worldFolder, file.digest)) return [worldFolder];
-    keepCode(data, file);
+    if (file !== undefined && !isCodeKept(worldFolder, file.digest)) keepCode(data, file);
     return [worldFolder, data];
   }
 

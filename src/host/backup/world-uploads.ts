@@ -9,7 +9,7 @@ import { markOfKey, staffHalfOf } from '../../adapters/node/keys/world-key.ts';
 import type { Bucket } from '../../runtime/ports.ts';
 import { valueOf } from '../../services/backup/backup-error.ts';
 import type { Topology } from '../../services/topology/topology.ts';
-import { codeFolder, keptDigests } from '../core/kept-code.ts';
+import { codeFolder, keptNames } from '../core/kept-code.ts';
 import { keptSkips, skipId } from '../core/kept-skips.ts';
 import { CODE, CODE_FILES, factsFolder, KEYS, listNames, putJson, skipsFolder, sortable } from './bucket-files.ts';
 import type { NodeFacts, NotedFacts } from './node-facts.ts';
@@ -69,7 +69,7 @@ export class WorldUploads {
     const [{ bucket }, folder] = [this.#o, codeFolder(home)];
     const stored = new Set(await listNames(bucket, CODE));
     let hashes: Set<string> | undefined;
-    for (const digest of keptDigests(home)) {
+    for (const digest of keptNames(home)) {
       const version = `${digest}-${sha256(descriptionMark(folder, digest) ?? '').slice(0, 16)}`;
       if (stored.has(version)) continue;
       hashes ??= new Set(await listNames(bucket, CODE_FILES));

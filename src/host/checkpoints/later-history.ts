@@ -67,10 +67,23 @@ function replayWithout(failures: ReadonlyMap<number, string>, region: RegionName
   let [at, isOver] = [sequence, false];
   const isLeftOut = (index: number): boolean => failures.has((at = index));
   const steps = replayFrom(region, { copies, machine: newest.machine, isLeftOut }, sequence);
+  let [hasBegun, formerEnd]: [boolean, number | undefined] = [false, undefined];
+  const passFormer = (): void => {
+    const gap: ReplayStep = { kind: 'gap', index: formerEnd ?? sequence };
+    rows.endEntry(exchanges.see(gap), newest.parts(), renames.see(newest));
+    arrivals.see(gap.index, newest.parts());
+    unread.push(failedEntry(sequence + 1, gap.index, 'needs the engine of an earlier release'));
+    formerEnd = undefined;
+  };
   const advance = (): void => {
     const next: IteratorResult<ReplayStep> = steps.next();
+    if (next.done === true && formerEnd !== undefined) passFormer();
     if (next.done === true) return void (isOver = true);
     const [step, how] = [next.value, failures.get(at)];
+    // A former engine shows no entry's work, so its entries count as unread.
+    if (newest.former() !== undefined && hasBegun) return void (formerEnd = step.index);
+    hasBegun = true;
+    if (formerEnd !== undefined) passFormer();
     rows.endEntry(exchanges.see(step), newest.parts(), renames.see(newest));
     arrivals.see(step.index, newest.parts());
     if (step.kind !== 'gap') return;

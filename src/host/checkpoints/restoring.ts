@@ -29,7 +29,7 @@ import type { ReadDisk } from '../../runtime/ports.ts';
 import type { RegionName } from '../../runtime/stored-log.ts';
 import { serviceCommand, serviceValue } from '../../wire/calls/command.ts';
 import { regionRestored, REPLIES } from '../../wire/events/requests.ts';
-import { applyToggles } from '../../services/restore/past-log.ts';
+import { applyFirstCommands } from '../../services/restore/past-log.ts';
 import { zonesOf } from '../../services/topology/growth.ts';
 import { logRules, type WorldCode } from '../../services/topology/log-rules.ts';
 import { featuresNamed, surroundingsOf } from '../../services/topology/surroundings.ts';
@@ -277,7 +277,8 @@ function findIn(world: World, region: string, wanted: RestoreOptions, markStep =
     return { kind: 'refused', sentence: `Nothing was restored, because ${change}. ${cure}` };
   }
   const name = { number: plan.number, name: plan.name, world: topology.world };
-  const create = () => createVersionedMachine(logRules(plan, code), surroundingsOf(topology, plan.number));
+  const create = () =>
+    createVersionedMachine(logRules(plan, { ...code, topology }), surroundingsOf(topology, plan.number));
   const restored = create();
   const copies = copiesOf(world, plan).map(({ copy }) => lookInto(copy));
   let amended: Amended = { kept: {}, risks: [], needsConsent: false, replayed: undefined };
@@ -290,7 +291,7 @@ function findIn(world: World, region: string, wanted: RestoreOptions, markStep =
     beyond,
     machine: restored.machine,
     amend(places) {
-      applyToggles(restored, places.reached);
+      applyFirstCommands(restored, places.reached);
       amended = amend({ name, copies, create, restored }, places, wanted);
       noteWentBack(restored.machine, markStep);
     },

@@ -2,7 +2,7 @@
 //
 // `up.ts` asks here. A stored world never gets another file this way, because that would change its rules.
 import { hasFile } from '../../adapters/node/files/process-files.ts';
-import { readAsInWorld } from './code-levels.ts';
+import { readAsInWorld } from './known-files.ts';
 import type { FormerWorld } from '../core/world-change.ts';
 
 export interface DefaultWorldOptions {

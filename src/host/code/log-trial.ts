@@ -7,7 +7,7 @@ import { atOnce, unlessUnsaved } from '../../base/slices.ts';
 import { endOfState, type LogPlace, type StoredState } from '../../runtime/stored-log.ts';
 import { factsOf } from '../../services/counts/audit-facts.ts';
 import { heldByRemoved } from '../../services/counts/held-goods-fact.ts';
-import { applyToggles, replay } from '../../services/restore/past-log.ts';
+import { applyFirstCommands, replay } from '../../services/restore/past-log.ts';
 import type { HeldByFeature } from '../../wire/economy/held-goods.ts';
 import { type FeatureRegistry, type FeatureVersions, isSameRule } from '../../world/core/feature-versions.ts';
 import type { Feature, Surroundings } from '../../world/core/feature.ts';
@@ -15,7 +15,7 @@ import { holdings } from '../../system/holdings.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../world/group-machine.ts';
 import { studioFeatures } from '../../world/core/stock-mark.ts';
 import type { LostValues } from '../../world/tables/renaming.ts';
-import { reviseTo, REVISION } from '../../world/core/revision.ts';
+import { REVISE } from '../../world/core/revision.ts';
 import { trialRefusal } from '../../world/ledger/catalogue-change.ts';
 import { rollbackObstacles } from './rollback-obstacles.ts';
 
@@ -62,13 +62,13 @@ export interface LogToTry {
   /** The log's state, or `undefined` if nothing is stored yet. */
   readonly stored: StoredState | undefined;
   readonly here: Surroundings;
-  /** The highest revision that all nodes know. The default is the newest. */
-  readonly revision?: number | undefined;
   readonly clock: { monotonicMs(): number };
   /** Returns the log's rules. If the log keeps its old rules, `refused` gets the reason. */
   rules(refused: (sentence: string) => void): FeatureRegistry;
   /** Returns the rules that publishing the previous file would bring back. */
   readonly previousRules?: LogToTry['rules'] | undefined;
+  /** Called if a former engine has decided the log's last entry. The trial then takes the log over. */
+  crossing?(): void;
   /** Reports progress: the feature that is changing, or `undefined` while entries are replayed. */
   at(feature: string | undefined): void;
 }
@@ -96,7 +96,7 @@ export function tryLog(log: LogToTry): LogTrial | undefined {
   const command = first.machine.opening?.();
   if (command === undefined) return undefined;
   // Leaders raise their logs' revision before they change the rules.
-  const revising = { index: end.index + 1, timeMs: end.timeMs, command: reviseTo(log.revision ?? REVISION) };
+  const revising = { index: end.index + 1, timeMs: end.timeMs, command: REVISE };
   first.machine.apply(revising);
   const change = ({ machine }: VersionedMachine): void => {
     refusal = undefined;
@@ -142,7 +142,8 @@ export function tryLog(log: LogToTry): LogTrial | undefined {
 function replayForChange(versioned: VersionedMachine, log: LogToTry): Pick<LogPlace, 'index' | 'timeMs'> {
   replay(versioned, log);
   const { index, timeMs } = log.stored === undefined ? { index: 0, timeMs: 0 } : endOfState(log.stored);
-  applyToggles(versioned, { index, timeMs });
+  if (versioned.former() !== undefined) log.crossing?.();
+  applyFirstCommands(versioned, { index, timeMs });
   return { index, timeMs };
 }
 
@@ -170,7 +171,7 @@ function tryRollback(
     );
     const { machine, parts } = versioned;
     machine.restore(saved);
-    applyToggles(versioned, { index: index + 2, timeMs });
+    applyFirstCommands(versioned, { index: index + 2, timeMs });
     const [after, command] = [parts(), machine.opening?.()];
     if (command !== undefined) machine.apply({ index: index + 3, timeMs, command });
     return { refusals, obstacles: refusals.length > 0 ? [] : rollbackObstacles(after, parts()) };

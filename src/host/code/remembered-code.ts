@@ -5,8 +5,8 @@
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { WorldCode } from '../../services/topology/log-rules.ts';
 import { stockFeatures, worldFeatures } from '../../presets/registry.ts';
-import { readAsInWorld } from './code-levels.ts';
-import { isCodeKept, keptFeatures, keptFile, settleCode, studioCode } from '../core/kept-code.ts';
+import { readAsInWorld } from './known-files.ts';
+import { isCodeKept, keepCode, keptFeatures, keptFile, settleCode, studioCode } from '../core/kept-code.ts';
 import { planChange, type FormerWorld } from '../core/world-change.ts';
 import type { WorldFile } from '../core/world-file.ts';
 
@@ -33,7 +33,7 @@ export async function codeOf(world: FormerWorld): Promise<WorldCode> {
   const { folder, own } = world;
   if (own === undefined) {
     planChange(world, undefined);
-    return { features: stockFeatures };
+    return { features: stockFeatures, studio: studioCode(folder, '') };
   }
   await settleCode(folder);
   const studio = studioCode(folder, own.digest);
@@ -43,5 +43,7 @@ export async function codeOf(world: FormerWorld): Promise<WorldCode> {
   if (file === undefined || lines.length > 0) {
     throw new StartError(`${own.file} has changed since the world in ${folder} last ran: start the world first.`);
   }
+  // The former engine loads only kept code.
+  keepCode(folder, file);
   return { features: worldFeatures(file.features), studio };
 }

@@ -6,6 +6,7 @@
 import {
   DESCRIPTION,
   descriptionMark,
+  formerLevelIn,
   keepModule,
   keptModules,
   loadKept,
@@ -15,6 +16,9 @@ import {
   settleKept,
   type PackedModule,
 } from '../../adapters/node/code/kept-module.ts';
+import { engineName, isEngineName, keepEngine, keptEngines } from '../../adapters/node/code/kept-engines.ts';
+import { REVISION } from '../../world/core/revision.ts';
+import { formerEngines } from './former-engines.ts';
 import { publishJson, readJson } from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { DESCRIPTION_BYTES_MAX } from '../../services/calls/described-world.ts';
@@ -31,7 +35,7 @@ import { nextActionIn } from '../../world/test-players/deed.ts';
 import type { FeatureVersion } from '../../world/core/feature-versions.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import { exportedFeatures } from '../../presets/exported-features.ts';
-import { withoutRetiredStock } from '../../presets/changes/retired-stock.ts';
+import { retiredStockOf, withoutRetiredStock } from '../../presets/changes/retired-stock.ts';
 import type { FormerWorld, OwnFeatures } from '../../presets/changes/former-world.ts';
 import type { WorldFile } from './world-file.ts';
 import { keptSkips } from './kept-skips.ts';
@@ -63,10 +67,20 @@ export function keepCode(
   const folder = codeFolder(worldFolder);
   if (code !== undefined) keepModule(folder, digest, code);
   const described = readDescription('', descriptionOf(file));
-  // The same files have the same calls at every API level.
-  const digests = [digest, ...(code?.digests.byLevel ?? []), ...(code?.digests.released ?? [])];
+  // The same files have the same calls under each of their digests.
+  const digests = [digest, ...Object.values(code?.digests ?? {}).flat()];
   if (described === undefined || !digests.includes(described.code)) return;
   publishJson(`${folder}/${digest}`, DESCRIPTION, { ...described, code: digest });
+}
+
+/** Stores this release's engine, so that a later release can replay its entries. Call it before a node starts. */
+export function keepOwnEngine(worldFolder: string): void {
+  keepEngine(codeFolder(worldFolder), REVISION);
+}
+
+/** Lists what backups and other machines must get: each version of the code, and each engine. */
+export function keptNames(worldFolder: string): readonly string[] {
+  return [...keptDigests(worldFolder), ...keptEngines(codeFolder(worldFolder))];
 }
 
 /** Hides a world's code from the compiler of a project around it. No node may run in the folder. */
@@ -106,9 +120,14 @@ export function keptFeatures(worldFolder: string, digest: string): readonly Feat
     loadTimesMs.set(digest, elapsedMs());
     freedVersions.register(loaded, digest);
   }
-  const [features, retired] = [featuresIn(loaded), retiredIn(loaded)];
+  const known = featuresByModule.get(loaded);
+  if (known !== undefined) return known;
+  const level = formerLevelIn(folder, digest);
+  const features = exportedFeatures(loaded['default'] as readonly unknown[], level !== undefined);
   if (!namesByDigest.has(digest)) namesByDigest.set(digest, features.flatMap(namesIn));
-  return withoutRetiredStock({ features, retired });
+  const chosen = withoutRetiredStock({ features, retired: retiredStockOf(retiredIn(loaded), level) });
+  featuresByModule.set(loaded, chosen);
+  return chosen;
 }
 
 function namesIn({ name, events = [] }: Feature): readonly string[] {
@@ -138,17 +157,11 @@ function retiredIn({ retired = [] }: Readonly<Record<string, unknown>>): WorldFi
   return retired as WorldFile['retired'];
 }
 
-/** Converts the features in the same way as `world-file.ts` did before they were kept. */
-function featuresIn(loaded: Readonly<Record<string, unknown>>): readonly Feature[] {
-  const features = featuresByModule.get(loaded) ?? exportedFeatures(loaded['default'] as readonly unknown[]);
-  featuresByModule.set(loaded, features);
-  return features;
-}
-
 /** `digest` identifies the current code. */
 export function studioCode(worldFolder: string, digest: string): StudioCode {
   return {
     digest,
+    engines: formerEngines(worldFolder, digest),
     former: ({ name, version, code }: FeatureVersion) => {
       if (code === '') return findOtherVersion(name, version);
       if (!isCodeKept(worldFolder, code)) return undefined;
@@ -197,10 +210,11 @@ export { remembered, todaysStock } from '../../presets/changes/former-world.ts';
 
 // The machines of a world exchange code with the functions below.
 
-/** Lists what this machine has: the digest of each kept version, and the mark of each description. */
+/** Lists what this machine has: the digest of each kept version, the mark of each description, and each engine. */
 export function knownCode(worldFolder: string): readonly string[] {
   const folder = codeFolder(worldFolder);
-  return keptModules(folder).flatMap((digest) => [digest, descriptionMark(folder, digest) ?? []].flat());
+  const names = new Set([...keptNames(worldFolder), engineName(REVISION)]);
+  return [...names].flatMap((name) => [name, descriptionMark(folder, name) ?? []].flat());
 }
 
 /** Returns one kept version that `known` lacks or describes differently, or `undefined` if none is left. */
@@ -210,9 +224,9 @@ export function nextMissingCode(
   has: readonly string[] = [],
 ): PackedModule | undefined {
   const folder = codeFolder(worldFolder);
-  const digest = keptModules(folder).find(
-    (each) => !known.includes(each) || !known.includes(descriptionMark(folder, each) ?? each),
-  );
+  // A machine of 0.4.0 lists no engine, so it would ask for one again and again.
+  const names = known.some(isEngineName) ? keptNames(worldFolder) : keptModules(folder);
+  const digest = names.find((each) => !known.includes(each) || !known.includes(descriptionMark(folder, each) ?? each));
   return digest === undefined ? undefined : packKept(folder, digest, new Set(has));
 }
 

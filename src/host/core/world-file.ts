@@ -25,7 +25,12 @@ import { drawnCalls } from '../../world/test-players/drawn-calls.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import { exportedFeatures } from '../../presets/exported-features.ts';
 import { studioFeatures } from '../../world/core/stock-mark.ts';
-import { retiredFaults, type RetiringFile, withoutRetiredStock } from '../../presets/changes/retired-stock.ts';
+import {
+  retiredFaults,
+  retiredStockOf,
+  type RetiringFile,
+  withoutRetiredStock,
+} from '../../presets/changes/retired-stock.ts';
 import { orRefuse } from './refusals.ts';
 import { settingsFault } from './machine-reads.ts';
 
@@ -40,7 +45,7 @@ export interface WorldFile {
   readonly retired: readonly string[];
   /** The external services that players can log in with. */
   readonly logIns: LogIns;
-  /** Covers the file, all its imports, the files that they read while loading, and the API level. */
+  /** Covers the file, all its imports, and the files that they read while loading. */
   readonly digest: string;
   /** The world keeps this copy of the file. It is absent if the file comes from kept code. */
   readonly code?: ModuleCode;
@@ -87,7 +92,7 @@ export async function readDrawnWorldFile(file: string): Promise<DrawnWorldFile> 
 /** Throws `StartError` unless a kept copy of the file loads, and has the same features on every node. */
 export async function proveKept({ file, features, retired, code }: WorldFile): Promise<void> {
   if (code === undefined) return;
-  const fault = settingsFault({ file, code });
+  const fault = code.formerLevel === undefined ? settingsFault({ file, code }) : undefined;
   if (fault !== undefined) throw new StartError(fault);
   const cure = 'Import what it needs, or read it with readFileSync while the file loads (docs/build/change.md).';
   const exports = await tryKept(code).catch((cause: unknown) => {
@@ -96,7 +101,9 @@ export async function proveKept({ file, features, retired, code }: WorldFile): P
     throw new StartError(`${file} loads here, but the copy that servers would run doesn't: ${why}. ${cure}`, { cause });
   });
   const shown = (list: readonly Feature[]): string => list.map(({ name, version }) => `${name} ${version}`).join();
-  const kept = { features: featuresIn(file, exports['default'], true), retired };
+  const { formerLevel } = code;
+  const listed = featuresIn(file, exports['default'], { mayBeNone: true, formerLevel });
+  const kept = { features: listed, retired: retiredStockOf(retired, formerLevel) };
   if (shown(withoutRetiredStock(kept)) === shown(features)) return;
   throw new StartError(`${file} has other features or tables in the copy that servers would run. ${cure}`);
 }
@@ -139,29 +146,38 @@ function worldFileOf(file: string, { exports, digest, isAwaiting, ...code }: Loa
     () => readLogIns(exports['logIns']),
     (why) => `${file} can't be run: ${why}`,
   );
-  const features = featuresIn(file, exports['default'], Object.keys(logIns).length + retired.length > 0);
+  const [mayBeNone, { formerLevel }] = [Object.keys(logIns).length + retired.length > 0, code];
+  const features = featuresIn(file, exports['default'], { mayBeNone, formerLevel });
   const both = features.find(({ name }) => retired.includes(name));
   if (both !== undefined) {
     throw new StartError(`${file} has "${both.name}" in its list and in retired: take it out of one of them`);
   }
-  const chosen = featuresAfterRetiring(file, { features, retired });
+  const chosen = featuresAfterRetiring(file, { features, retired: retiredStockOf(retired, formerLevel) }, formerLevel);
   return { file, features: chosen, retired, logIns, digest, code, ...nextActionIn(exports) };
 }
 
-function featuresAfterRetiring(file: string, retiring: RetiringFile): readonly Feature[] {
+function featuresAfterRetiring(
+  file: string,
+  retiring: RetiringFile,
+  formerLevel: number | undefined,
+): readonly Feature[] {
   const faults = retiredFaults(retiring);
   if (faults.length > 0) throw new StartError(`${file} can't be run: ${faults.join('; ')}`);
   const features = withoutRetiredStock(retiring);
   // A studio's feature or saga may need a retired stock feature.
-  return features === retiring.features ? features : featuresIn(file, features, false);
+  return features === retiring.features ? features : featuresIn(file, features, { mayBeNone: false, formerLevel });
 }
 
 /** `mayBeNone` allows an empty list, because the file configures something else, such as logins. */
-function featuresIn(file: string, given: unknown, mayBeNone: boolean): readonly Feature[] {
+function featuresIn(
+  file: string,
+  given: unknown,
+  { mayBeNone, formerLevel }: { readonly mayBeNone: boolean; readonly formerLevel: number | undefined },
+): readonly Feature[] {
   if (!Array.isArray(given)) {
     throw new StartError(`${file} must export a list of features by default (${GUIDE})`);
   }
-  const features = exportedFeatures(given);
+  const features = exportedFeatures(given, formerLevel !== undefined);
   if (mayBeNone && given.length === 0) return features;
   orRefuse(
     () => refuseUnsound(given.length === 0 ? given : features),

@@ -31,6 +31,7 @@ import {
   FORMER_MAX,
   isCodeKept,
   keepCode,
+  keepOwnEngine,
   keptDigests,
   type PublishedCode,
   remembered,
@@ -194,6 +195,7 @@ export function publishWorld({
 }: World): void {
   keepOutOfGit(folder, [...GENERATED_NAMES, ...topology.nodes.map(({ name }) => name)]);
   if (worldFile !== undefined) keepCode(folder, worldFile);
+  keepOwnEngine(folder);
   const file = readJson(folder, WORLD_FILE);
   const former = file.kind === 'json' && isObject(file.value) ? file.value : undefined;
   if (former !== undefined && !isSameTopology(former['topology'], topology)) {

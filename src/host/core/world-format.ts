@@ -9,17 +9,25 @@ export const WORLD_FILE = 'world.json';
 const FOUNDED = 1;
 /** The world's rules have changed. */
 const CHANGED = 2;
-/** The world has finished its upgrade from 0.3.0. That release would take its nodes for damaged, and advise a loss. */
-const UPGRADED = 3;
+/** All nodes have run 0.4.0, so 0.3.0 refuses the folder. */
+const PREVIOUS = 3;
+/** All nodes have run this release. Release 0.4.0 then refuses the folder before it starts a node. */
+const UPGRADED = 4;
 export const NEWEST_FORMAT = UPGRADED;
 
 /** Returns the format of a `world.json` with this topology. `former` is the format of the file that it replaces. */
 export function formatOf({ groups, regions }: Topology, former?: unknown): number {
-  if (former === UPGRADED) return UPGRADED;
+  if (former === UPGRADED || former === PREVIOUS) return former;
   return [...groups, ...regions].some(({ began }) => began !== undefined) ? CHANGED : FOUNDED;
 }
 
-/** Makes 0.3.0 refuse the folder before it starts a node. Returns false if the disk has refused. */
+/** Whether the world in this folder has finished its upgrade, or was created by this release. */
+export function isMarkedUpgraded(folder: string): boolean {
+  const file = readJson(folder, WORLD_FILE);
+  return file.kind === 'json' && isObject(file.value) && file.value['format'] === UPGRADED;
+}
+
+/** Makes 0.4.0 refuse the folder before it starts a node. Returns false if the disk has refused. */
 export function markUpgraded(folder: string): boolean {
   const file = readJson(folder, WORLD_FILE);
   if (file.kind !== 'json' || !isObject(file.value)) return false;

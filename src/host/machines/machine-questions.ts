@@ -152,6 +152,8 @@ export interface SharedWorld {
   readonly regionHistoryBytes?: number | undefined;
   /** It's `REPORTED_API_LEVEL`. A machine with a lower one, or with none, is too old to run beside this release. */
   readonly apiLevel?: number | undefined;
+  /** The revision of the machine's own release. Release 0.4.0 reports none. */
+  readonly engineRevision?: number | undefined;
 }
 
 /** Identifies the operations that a change of the topology must tell apart. */

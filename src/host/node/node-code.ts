@@ -9,24 +9,37 @@ import type { Topology } from '../../services/topology/topology.ts';
 import type { LogIns } from '../../wire/accounts/log-ins.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import type { NodeFactsOptions } from '../backup/node-facts.ts';
-import { readAsDigest, readAsKept } from '../code/code-levels.ts';
-import { isCodeKept, keptFeatures, knownPublish, settleCode, studioCode } from '../core/kept-code.ts';
+import { readAsDigest, readAsInWorld } from '../code/known-files.ts';
+import {
+  isCodeKept,
+  keepCode,
+  keepOwnEngine,
+  keptDigests,
+  keptFeatures,
+  knownPublish,
+  settleCode,
+  studioCode,
+} from '../core/kept-code.ts';
+import type { WorldFile } from '../core/world-file.ts';
 import type { NodeOptions } from './node-options.ts';
 import { readTopology } from '../core/topology-file.ts';
+import { WORLD_FILE } from '../core/world-format.ts';
+import { readForNode } from './unsupervised-code.ts';
+import { hasFile } from '../../adapters/node/files/process-files.ts';
 import { findWorld } from '../core/world-folder.ts';
+
+export interface NodeCode extends WorldCode {
+  readonly topology: Topology;
+  readonly live: LiveFeatures;
+  readonly file?: NodeFactsOptions['file'];
+}
 
 /**
  * All that the nodes of a world must have alike. The code of a studio's features is that which the world keeps
  * beside its topology, whatever the file says by now; where none is kept, the file must be what all nodes have.
  */
-export async function readWorld({
-  topologyFile,
-  worldFile,
-  code,
-}: NodeOptions): Promise<
-  WorldCode & { readonly topology: Topology; readonly live: LiveFeatures; readonly file?: NodeFactsOptions['file'] }
-> {
-  const folder = folderOf(topologyFile);
+export async function readWorld({ topologyFile, worldFile, code, data }: NodeOptions): Promise<NodeCode> {
+  const folder = codeHome({ topologyFile, data });
   const known = (
     features: readonly Feature[],
     digest: string,
@@ -40,11 +53,13 @@ export async function readWorld({
     return { features, studio: { ...studio, logIns: logInsBy, live }, live };
   };
   if (worldFile === undefined) return { topology: readTopology(topologyFile, undefined), ...known(stockFeatures, '') };
+  const readWithoutDigest = (file: string): Promise<WorldFile> =>
+    folder === data ? readForNode(data, file) : readAsInWorld({ folder }, file);
   await settleCode(folder);
   const isKept = code !== undefined && isCodeKept(folder, code);
   const own = isKept
     ? { file: worldFile, features: keptFeatures(folder, code), digest: code, logIns: undefined }
-    : await (code === undefined ? readAsKept(folder, worldFile) : readAsDigest(worldFile, code));
+    : await (code === undefined ? readWithoutDigest(worldFile) : readAsDigest(worldFile, code));
   if (code !== undefined && own.digest !== code) {
     throw new StartError(
       `${worldFile}, or a module that it imports, is not what this world was started with, and copies that ` +
@@ -56,6 +71,19 @@ export async function readWorld({
     file: own,
     ...known(worldFeatures(own.features), own.digest, own.logIns),
   };
+}
+
+/** Returns the folder that keeps the node's code: its world's, or its own if its topology lies elsewhere. */
+function codeHome({ topologyFile, data }: Pick<NodeOptions, 'topologyFile' | 'data'>): string {
+  const folder = folderOf(topologyFile);
+  return hasFile(`${folder}/${WORLD_FILE}`) || keptDigests(folder).length > 0 ? folder : data;
+}
+
+/** A node without a world's folder keeps its code and its engine itself. Call this once it has claimed its folder. */
+export function keepNodeCode(options: NodeOptions, file: NodeCode['file']): void {
+  if (codeHome(options) !== options.data) return;
+  if (file !== undefined) keepCode(options.data, file);
+  keepOwnEngine(options.data);
 }
 
 /** Returns the publish that a supervised node starts with. If the code has just changed, the supervisor sends it later. */

@@ -20,7 +20,7 @@ import { stockFeatures, worldFeatures } from '../../presets/registry.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import { holdersIn } from '../../world/changes/removed-stock.ts';
 import { isSagas } from '../status/audits.ts';
-import { readAsDigest } from '../code/code-levels.ts';
+import { readAsDigest } from '../code/known-files.ts';
 import { spanOf } from '../core/duration.ts';
 import { isCodeKept, keptFeatures, settleCode, studioCode } from '../core/kept-code.ts';
 import { byteCount, grouped } from '../core/lines.ts';
@@ -45,7 +45,7 @@ const TRIAL_MS_MAX = 60_000;
 const UNREADABLE =
   "no copy of its rows could be read, so the change wasn't tried. Look at `bluemarble status`, and publish again";
 
-export interface ChangeToTry extends Pick<LogToTry, 'revision'> {
+export interface ChangeToTry {
   readonly folder: string;
   /** The topology after the change. */
   readonly topology: Topology;
@@ -63,12 +63,15 @@ export interface ChangeToTry extends Pick<LogToTry, 'revision'> {
 
 export interface ChangeTrial {
   readonly logs: readonly LogTrial[];
+  /** Whether a former engine still has one of these logs. */
+  readonly hasFormer?: boolean;
   /** A sentence that explains to the author why the change is refused. */
   readonly refusal?: string | undefined;
 }
 
 type TrialMessage =
   | { readonly kind: 'at'; readonly log: string; readonly feature: string | undefined }
+  | { readonly kind: 'crossed' }
   | { readonly kind: 'tried'; readonly trial: LogTrial }
   | { readonly kind: 'refused'; readonly sentence: string }
   | { readonly kind: 'done' };
@@ -86,7 +89,8 @@ export function tryChange(
   }: { readonly clock: Clock; readonly limitMs?: number | undefined; readonly stopped?: Promise<unknown> },
 ): Promise<ChangeTrial> {
   const logs: LogTrial[] = [];
-  const found = (refusal?: string): ChangeTrial => ({ logs, refusal });
+  let hasFormer = false;
+  const found = (refusal?: string): ChangeTrial => ({ logs, refusal, ...(hasFormer && { hasFormer }) });
   let at = 'its thread starts';
   removeHang(change.folder);
   return tryInThread<TrialMessage, ChangeTrial>(import.meta.url, change, {
@@ -96,7 +100,8 @@ export function tryChange(
     heard(said) {
       if (said.kind === 'refused') return found(said.sentence);
       if (said.kind === 'done') return found();
-      if (said.kind === 'tried') logs.push(said.trial);
+      if (said.kind === 'crossed') hasFormer = true;
+      else if (said.kind === 'tried') logs.push(said.trial);
       else at = `${said.log}: ${said.feature === undefined ? 'its entries are applied' : `"${said.feature}" changes`}`;
       return undefined;
     },
@@ -178,11 +183,11 @@ async function tryAll(change: ChangeToTry, say: (said: TrialMessage) => void): P
         const trial = tryLog({
           isRegion,
           stored: state,
-          revision: change.revision,
           here: surroundingsOf(change.topology, number),
           clock: systemClock,
           rules: (refused) => logRules(plan, { ...code, topology: change.topology }, { refused }),
           previousRules: previousRules(change, plan, code),
+          crossing: () => say({ kind: 'crossed' }),
           at: (feature) => say({ kind: 'at', log: name, feature }),
         });
         // To its rules, a zone has the name of its region.
@@ -230,7 +235,7 @@ function previousRules(
 }
 
 async function codeOf({ folder, own }: ChangeToTry): Promise<WorldCode> {
-  if (own === undefined) return { features: stockFeatures };
+  if (own === undefined) return { features: stockFeatures, studio: studioCode(folder, '') };
   return { features: worldFeatures(await featuresToTry(folder, own)), studio: studioCode(folder, own.digest) };
 }
 

@@ -4,16 +4,14 @@
 // supervisor (`publishing.ts`) repeatedly, until all logs have the new rules.
 import { askControl } from '../../adapters/node/processes/control.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
-import { API_LEVEL } from '../../base/api-level.ts';
 import { worldFeatures } from '../../presets/registry.ts';
 import { forgetGrids } from '../../world/terrain/known-grids.ts';
 import { holdersIn } from '../../world/changes/removed-stock.ts';
-import { revisionKnownAt } from '../../world/core/revision.ts';
 import { includesStock } from '../../world/core/stock-mark.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../core/commands.ts';
 import { ask, refuse } from '../control/ask-supervisor.ts';
 import { type ChangeToTry, logLines, lossLines, refusalOf, tryChange, withAllShards } from './change-trial.ts';
-import { fileForPublish, isSameFiles, levelOf } from '../code/code-levels.ts';
+import { isSameFiles, readAsInWorld } from '../code/known-files.ts';
 import { hiddenValueLines } from '../code/hidden-values.ts';
 import { keepCode, keptFile, remembered } from '../core/kept-code.ts';
 import { printResult } from '../core/lines.ts';
@@ -46,6 +44,9 @@ const ASK_EVERY_MS = 200;
 const SILENT_MS_MAX = 5_000;
 /** Together they last for two minutes. */
 const LOAD_TRIES_MAX = 8;
+const NOT_UPGRADED =
+  "Nothing was published: the world hasn't finished its upgrade, and a node of 0.4.0 can't load new code. " +
+  'Start each machine with this release, and publish again. `bluemarble status` names the nodes that are missing.';
 
 export interface PublishOptions extends AskOptions {
   /** An absolute path. */
@@ -71,10 +72,10 @@ export async function publishFile(options: PublishOptions, ports: CommandPorts):
     );
   }
   refuseWhileHanging(world, status.view);
-  const read = await fileForPublish(world, file, status.apiLevel);
+  const read = await readAsInWorld(world, file);
+  if (status.isUpgraded !== true && read.digest !== world.own?.digest) throw new StartError(NOT_UPGRADED);
   const { lines: loading, ...load } = forecastLoad(world.topology, await timedProof(world, read));
-  const notes = [...unkeptNotes(read), ...retiredNotes(world, read), ...levelNotes(world, read)];
-  notes.push(...bagWarnings(read.features));
+  const notes = [...unkeptNotes(read), ...retiredNotes(world, read), ...bagWarnings(read.features)];
   for (const line of notes) terminal.note(`${line}\n`);
   const isWayBack = world.inForce?.some((digest) => isSameFiles(folder, read, digest)) === true;
   const { topology, lines: planned, logs: changing } = changeInPlace(world, read, isWayBack);
@@ -93,7 +94,7 @@ export async function publishFile(options: PublishOptions, ports: CommandPorts):
       `This world had ${file} before. Publishing it again takes later changes back:\n${changes.map((line) => `  ${line}\n`).join('')}`,
     );
   }
-  const change = { world, read, topology, logs: changing, view: status.view, apiLevel: status.apiLevel };
+  const change = { world, read, topology, logs: changing, view: status.view };
   const { logs, rehearsed, rollback } = await runTrials(change, options, ports);
   const losses = [...lossLines(logs), ...hiddenValueLines(former, read.features)];
   const notify = (published?: Published): void => {
@@ -147,19 +148,16 @@ interface PlannedChange extends Pick<ChangeToTry, 'topology' | 'logs'> {
   readonly world: World;
   readonly read: WorldFile;
   readonly view: WorldView;
-  /** The highest API level that all machines can run. */
-  readonly apiLevel: number | undefined;
 }
 
 /** Runs all trials, and warns if the change can't be rolled back. Throws `StartError` if a trial fails. */
 async function runTrials(
-  { world, read, view, apiLevel, ...change }: PlannedChange,
+  { world, read, view, ...change }: PlannedChange,
   { folder, file, isDryRun, trialMs: limitMs, rehearse }: PublishOptions,
   { terminal, clock }: PublishPorts,
 ): Promise<{ readonly logs: readonly LogTrial[]; readonly rehearsed: readonly string[]; readonly rollback: Rollback }> {
   const wanted = { world, view, logs: withAllShards(change.topology, change.logs), terminal };
-  const revision = revisionKnownAt(apiLevel);
-  const toTry = { ...change, revision, folder, own: { file, digest: read.digest }, ends: logEnds(view) };
+  const toTry = { ...change, folder, own: { file, digest: read.digest }, ends: logEnds(view) };
   const tryOnRows = async (tried: ChangeToTry): Promise<readonly LogTrial[]> => {
     const { logs, refusal } = await tryChange(tried, { clock, limitMs });
     if (refusal !== undefined) throw new StartError(refusalOf(refusal));
@@ -236,8 +234,7 @@ async function restorePrevious(
   const isZoned =
     own !== undefined && needsEmptyTables(world.topology, formerFeaturesOf({ ...world, own }), read.features);
   if (leaving.length === 0 && !changesCatalogue(world, read) && !isZoned) return advice;
-  // A world's API level never falls, so the previous code must have the same level.
-  if (own !== undefined && levelOf({ ...world, own }) === read.code?.apiLevel) {
+  if (own !== undefined) {
     const answer = await askUntilDecided({ file: own.file, digest: own.digest, over: read.digest }, options, ports);
     if (answer?.kind === 'published' && answer.published.kind === 'in-force')
       return ['The previous file applies again.'];
@@ -253,11 +250,4 @@ function previousCode(world: World, stock: readonly string[]): World['own'] {
   const previous = keptFile(folder, { file: own.file, digest });
   const features = worldFeatures(previous.features);
   return stock.every((name) => includesStock(features, name)) ? remembered(previous) : undefined;
-}
-
-function levelNotes(world: World, { code, digest }: WorldFile): readonly string[] {
-  if (digest === world.own?.digest) return [];
-  const [from, to = API_LEVEL] = [levelOf(world), code?.apiLevel];
-  if (from === undefined || from === to) return [];
-  return [`This raises your features from API level ${from} to ${to}.`];
 }

@@ -3,7 +3,7 @@
 // Earlier entries always run with the code that decided them. Corrected code only gets the call itself.
 import { StartError } from '../../adapters/node/start-error.ts';
 import { isEqual } from '../../base/bytes.ts';
-import { openPastLog } from '../../services/restore/past-log.ts';
+import { applyFirstCommands, openPastLog } from '../../services/restore/past-log.ts';
 import { endOfState } from '../../runtime/stored-log.ts';
 import { logRules, type WorldCode } from '../../services/topology/log-rules.ts';
 import { surroundingsOf } from '../../services/topology/surroundings.ts';
@@ -37,9 +37,13 @@ export function logReplay(
   if (request === undefined)
     throw new StartError(`Entry ${index} of ${plan.name} is the log's own bookkeeping, and runs no rule.`);
   const stored = unlogged === undefined ? { ...history, entries: history.entries.slice(0, -1) } : history;
-  const [here, own] = [surroundingsOf(topology, plan.number), logRules(plan, code)];
+  const [here, own] = [surroundingsOf(topology, plan.number), logRules(plan, { ...code, topology })];
   const { machine: past, end } = openPastLog({ topology, code }, plan.number, stored);
-  eraseInParts(past.parts(), erased);
+  // Only this engine can run corrected code. The code of the time runs in the engine of the time.
+  if (corrected !== undefined && past.former() !== undefined) applyFirstCommands(past, end);
+  const former = past.former();
+  if (former === undefined) eraseInParts(past.parts(), erased);
+  else former.erase(erased);
   const { rules, state } =
     corrected === undefined
       ? { rules: own, state: past.machine.snapshot() }

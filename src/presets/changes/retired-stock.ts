@@ -71,3 +71,8 @@ export function listedIn(own: readonly Feature[]): readonly ListedFeature[] {
 export function retiredLine(names: readonly string[]): string {
   return `export const retired = [${[...new Set(names)].map((name) => `'${name}'`).join(', ')}]`;
 }
+
+/** Returns the names in `retired` that can retire a stock feature. In code that 0.1.0 kept, they meant only the studio's. */
+export function retiredStockOf(retired: readonly string[], formerLevel: number | undefined): readonly string[] {
+  return formerLevel === 1 ? [] : retired;
+}

@@ -6,12 +6,12 @@ import { HIDDEN_MESSAGE } from '../../runtime/troubles.ts';
 import { CROWDED_SESSIONS, FIRST_LIMITS } from '../../protocols/sessions.ts';
 import type { FeatureRegistry } from '../../world/core/feature-versions.ts';
 import { holdersIn } from '../../world/changes/removed-stock.ts';
-import { FIRST_REVISIONS, revisionNeededBy } from '../../world/core/revision.ts';
+import { REVISION } from '../../world/core/revision.ts';
 import { forgetFailures } from './failed-features.ts';
 import type { NodeSetting } from './node-role.ts';
 import { Opening } from './opening.ts';
 import { worldRevision } from './releases.ts';
-import { featuresNow, logRules } from '../topology/log-rules.ts';
+import { logRules } from '../topology/log-rules.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../topology/topology.ts';
 import { lastEntryOf, nearbyShards, openHomes, shardsOf, siteOfShard, wantsHomes } from '../topology/homes.ts';
 import type { HomeRegistry } from '../../world/homes/home-rules.ts';
@@ -109,7 +109,10 @@ function isNewCopy({ topology, node }: NodeSetting, number: number): boolean {
 
 /** Nodes may agree on new code a moment before they agree on the revision that it relies on. */
 function awaitsRevision(setting: NodeSetting): boolean {
-  return worldRevision(setting) < revisionNeededBy(featuresNow(setting));
+  const { engines, live } = setting.studio ?? {};
+  return (
+    worldRevision(setting) < REVISION && worldRevision(setting) < (engines?.leastRevision(live?.digest ?? '') ?? 0)
+  );
 }
 
 function noteChange({ ports, troubles, reconciler }: NodeSetting, name: string, since: number): void {
@@ -142,9 +145,7 @@ function engineGoals(
     const last = setting.topology.rewind;
     return last && { id: last.id, atMs: last.atMs, isLoss: last.cause === 'loss' };
   };
-  // Every node that can read a topology with homes knows their revision.
-  const commonRevision = () =>
-    Math.max(worldRevision(setting), nearbyHomes() === undefined ? 0 : FIRST_REVISIONS.homes);
+  const commonRevision = () => worldRevision(setting);
   const [keepers, lastEntry] = [() => keepersOf(setting.topology), () => lastEntryOf(setting.topology, log)];
   return { nearbyHomes, keepers, lastEntry, acceptedLoss, rewind, commonRevision };
 }

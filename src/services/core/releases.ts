@@ -2,7 +2,7 @@
 //
 // `node.ts` has one where machines are upgraded one by one. Nodes that one supervisor starts together announce nothing.
 // A node announces the rules for every log over each new link, and again after a publish. Leaders keep the current
-// rules until all nodes announce the same. An announcement ends with its link, because a node may come back with 0.3.0.
+// rules until all nodes announce the same. An announcement ends with its link, because a node may come back with the previous release.
 // `release-survey.ts` asks the unlinked nodes. Only a publish goes on without nodes that are down (`needed-nodes.ts`).
 import type { NodeId } from '../../base/id.ts';
 import { type Clock, isLinked, type Peers } from '../../runtime/ports.ts';
@@ -11,7 +11,7 @@ import type { LinkNews } from '../../wire/peers/link-news.ts';
 import { encodePeerMessage, type PeerMessage } from '../../wire/peers/peer.ts';
 import { STORE } from '../../wire/calls/levels.ts';
 import { isAskedAlike } from '../../world/core/feature-versions.ts';
-import { type RevisedBehaviour, REVISION, revisionHas } from '../../world/core/revision.ts';
+import { PREVIOUS_REVISION, type RevisedBehaviour, REVISION, revisionHas } from '../../world/core/revision.ts';
 import { networkOf } from '../topology/network.ts';
 import { AnnouncedRules, listedLogFor } from './announced-rules.ts';
 import { ReleaseSurvey } from './release-survey.ts';
@@ -89,7 +89,8 @@ export class Releases {
   get #excused(): ReadonlySet<NodeId> {
     const { studio, peers, topology } = this.#o;
     const { publish, digest } = studio?.live ?? {};
-    if (publish?.isFenced !== true || publish.digest !== digest || this.upgrade.common < REVISION) return new Set();
+    if (publish?.isFenced !== true || publish.digest !== digest || this.upgrade.common < PREVIOUS_REVISION)
+      return new Set();
     const down = new Set(this.#others.flatMap(({ id }) => (peers.connected(id) ? [] : id)));
     return down.difference(neededNodes(topology, down));
   }

@@ -73,7 +73,7 @@ export class AddedEntries {
     const schema = commands[call]?.args;
     invariant(schema !== undefined, `${name} has the command ${call}`);
     const command = encodeCommand({ ...OF_A_SERVICE, call: `${name}.${call}`, args: encodeWith(schema, args) });
-    for (const first of this.#log.machine.toggleCommands()) this.#append(first, timeMs);
+    for (const first of this.#log.machine.firstCommands()) this.#append(first, timeMs);
     const reply = decodeReply(this.#append(command, timeMs));
     return reply.kind === 'rejected' ? reply.reason : undefined;
   }
@@ -88,8 +88,8 @@ export class AddedEntries {
 }
 
 /** Turns off the rules that would hang, as a leader does first. Use it on a machine whose entries nobody stores. */
-export function applyToggles(log: VersionedMachine, { index, timeMs }: Pick<LogPlace, 'index' | 'timeMs'>): void {
-  for (const command of log.toggleCommands()) log.machine.apply({ index, timeMs, command });
+export function applyFirstCommands(log: VersionedMachine, { index, timeMs }: Pick<LogPlace, 'index' | 'timeMs'>): void {
+  for (const command of log.firstCommands()) log.machine.apply({ index, timeMs, command });
 }
 
 export interface LogToReplay {

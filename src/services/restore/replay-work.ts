@@ -51,6 +51,7 @@ export async function replayWork({ snapshot, entries }: StoredState, o: WorkRepl
           watch.apply(entry);
           toMs = entry.timeMs;
         }
+        watch.look();
       });
       if (!hasRun) return;
     }

@@ -53,6 +53,12 @@ export class WorkWatch {
     if (kind !== 'command') return;
     this.#findAnswers(data);
     this.#log.machine.machine.apply({ index, term, timeMs, command: data });
+    // Each look into a former engine copies the state. Work stays open until its answer, so a later look finds it.
+    if (this.#log.machine.former() === undefined) this.look();
+  }
+
+  /** Reports the work that has started since the last look. Call it after the last entry. */
+  look(): void {
     this.#findStarts(true);
   }
 
@@ -60,6 +66,7 @@ export class WorkWatch {
   #findAnswers(command: Uint8Array): void {
     const { call = '', args } = readable(() => decodeCommand(command)) ?? {};
     if (args === undefined || !call.endsWith(ANSWER)) return;
+    this.look();
     const part = this.#log.machine.parts().find(({ feature }) => feature.name + ANSWER === call);
     if (part === undefined || !(hasEffects(part.feature) || isSagaFeature(part.feature))) return;
     for (const answer of readable(() => decodeWith(answerSteps.args, args)) ?? []) {

@@ -19,8 +19,9 @@ export function outsideKey(
   running: { readonly feature: object | undefined; readonly sagas: SagaStates },
   { restoredMs = Infinity, former }: KeyFacts,
 ): string {
-  // The saga's own code decides, so a publish changes no key.
-  const afterMs = hasUniqueKeys(began === null ? running.feature : former?.(began)) ? 0 : restoredMs;
+  // Former code may have sent a shorter key already, and a running saga must keep it.
+  const isUnique = hasUniqueKeys(began === null ? running.feature : former?.(began));
+  const afterMs = isUnique ? 0 : Math.min(restoredMs, running.sagas.crossedAtMs);
   if (afterMs === Infinity) return key;
   const [feature, saga, ...rest] = key.split('/');
   const startedAtMs = running.sagas.find(Number(saga))?.startedAtMs ?? 0;

@@ -6,7 +6,7 @@ import type { LogIns } from '../../wire/accounts/log-ins.ts';
 import type { CallAnswers } from '../../wire/calls/world-description.ts';
 import { characters } from '../../system/characters.ts';
 import { emails } from '../../system/emails.ts';
-import { formerVersions, foundingVersions } from '../../system/frozen/released-features.ts';
+import { foundingVersions } from '../../system/frozen/released-features.ts';
 import { systemFeatures } from '../../system/system-features.ts';
 import { isOwnFeature } from '../../world/core/stock-mark.ts';
 import {
@@ -23,11 +23,16 @@ import type { Skip } from '../../wire/status/hangs.ts';
 import { homeFeatures } from '../../world/homes/home-features.ts';
 import { shardsOf } from './homes.ts';
 import type { HomeRegistry } from '../../world/homes/home-rules.ts';
+import { PREVIOUS_REVISION } from '../../world/core/revision.ts';
+import type { FormerLog } from '../../world/former-log.ts';
+import type { LogRegistry } from '../../world/group-machine.ts';
 
 /** The code of a studio's features, as the world's logs name it. */
 export interface StudioCode {
   /** The digest of today's code. */
   readonly digest: string;
+  /** It's absent in a world without a folder, which has no entries of earlier releases. */
+  readonly engines?: WorldEngines;
   /** Returns a feature of earlier code, or `undefined` if that code isn't kept. */
   former(featureVersion: FeatureVersion): Feature | undefined;
   /** Returns all of the studio's features in this code, or `undefined` if the code isn't kept. */
@@ -47,6 +52,19 @@ export interface StudioCode {
 }
 
 export type PlannedLog = Pick<RegionPlan, 'number' | 'features' | 'zoneOf'>;
+
+/** A former engine needs this to decide a log's entries. */
+export interface LogPast {
+  readonly plan: PlannedLog & Pick<GroupPlan, 'began'>;
+  readonly topology: Topology;
+}
+
+/** Finds the engines of earlier releases. See `LogEngines`. */
+export interface WorldEngines {
+  /** Returns the first revision whose engine can load this code. */
+  leastRevision(digest: string): number;
+  open(log: LogPast, revision: number): FormerLog | undefined;
+}
 
 /** Returns the region's number for a region and its zones, and 0 for all groups. */
 export function familyOf(plan: PlannedLog): number {
@@ -150,12 +168,22 @@ export function logRules(
   plan: PlannedLog & Pick<GroupPlan, 'began'>,
   { features, studio, topology }: WorldCode & { readonly topology?: Topology },
   listener: RulesListener = {},
-): HomeRegistry {
+): LogRegistry {
   const wanted =
     studio?.live?.wanted(plan) ?? featureVersionsOf(featuresNamed(plan.features, features), studio?.digest);
+  const find = (featureVersion: FeatureVersion): Feature | undefined => findIn({ features, studio }, featureVersion);
+  const { engines } = studio ?? {};
+  let founding: FeatureVersions | undefined;
   return {
-    founding: (plan.began ?? foundingOf(wanted)).map(withoutFormerVersion),
-    foundingRevision: 0,
+    get founding() {
+      return (founding ??= (plan.began ?? foundingOf(wanted)).map((each) => asToday(each, { features, studio })));
+    },
+    foundingRevision: PREVIOUS_REVISION,
+    engines: engines &&
+      topology && {
+        leastRevision: () => engines.leastRevision(studio?.live?.digest ?? studio?.digest ?? ''),
+        open: (revision) => engines.open({ plan, topology }, revision),
+      },
     get wanted() {
       return studio?.live?.wanted(plan) ?? wanted;
     },
@@ -168,14 +196,7 @@ export function logRules(
     },
     watch: (changed) => studio?.live?.watch(changed),
     watchSkips: (skipped) => studio?.live?.watchSkips(skipped),
-    find: (featureVersion) => {
-      const stock = featureVersion.code === '' ? findStock(featureVersion, { features, studio }) : undefined;
-      if (stock !== undefined) return stock;
-      const today = features.find((each) => isOf(each, featureVersion));
-      const isToday =
-        today !== undefined && featureVersionsOf([today], studio?.digest)[0]?.code === featureVersion.code;
-      return isToday ? today : studio?.former(featureVersion);
-    },
+    find,
     skips: () =>
       (studio?.live?.skips ?? studio?.skips?.())?.filter(
         ({ log, family }) => log === plan.number || family === familyOf(plan),
@@ -190,6 +211,21 @@ export function logRules(
   };
 }
 
+function findIn({ features, studio }: WorldCode, featureVersion: FeatureVersion): Feature | undefined {
+  const stock = featureVersion.code === '' ? findStock(featureVersion, { features, studio }) : undefined;
+  if (stock !== undefined) return stock;
+  const today = features.find((each) => isOf(each, featureVersion));
+  const isToday = today !== undefined && featureVersionsOf([today], studio?.digest)[0]?.code === featureVersion.code;
+  return isToday ? today : studio?.former(featureVersion);
+}
+
+/** A topology may name versions that only a former engine has. This engine founds a log with its own of that code. */
+function asToday(began: FeatureVersion, code: WorldCode): FeatureVersion {
+  if (findIn(code, began) !== undefined) return began;
+  const all = began.code === '' ? systemFeatures : (code.studio?.featuresOf?.(began.code) ?? []);
+  return { ...began, version: all.find(({ name }) => name === began.name)?.version ?? began.version };
+}
+
 /** Returns the part of the hub's rules that every home runs. */
 function homeRulesOf({ wanted, coming, find }: FeatureRegistry): Pick<FeatureRegistry, 'wanted' | 'coming'> {
   const atHome = (versions: FeatureVersions): FeatureVersions => {
@@ -201,26 +237,20 @@ function homeRulesOf({ wanted, coming, find }: FeatureRegistry): Pick<FeatureReg
 
 /** Finds any version of any stock feature, even one that the world has given up or has gained since the node started. */
 function findStock(featureVersion: FeatureVersion, code: WorldCode): Feature | undefined {
-  const findIn = (features: readonly Feature[]): Feature | undefined =>
+  const among = (features: readonly Feature[]): Feature | undefined =>
     features.find((each) => isOf(each, featureVersion) && !isOwnFeature(each));
   return (
-    findIn(code.features) ??
-    findIn(featuresNow(code)) ??
-    findIn(systemFeatures) ??
-    findIn([characters, emails] as Feature[]) ??
-    findIn(featuresNow(code).find(isSetup)?.otherVersions ?? []) ??
-    findIn(unlistedIn(code.features).flatMap(({ features }) => features))
+    among(code.features) ??
+    among(featuresNow(code)) ??
+    among(systemFeatures) ??
+    among([characters, emails] as Feature[]) ??
+    among(featuresNow(code).find(isSetup)?.otherVersions ?? []) ??
+    among(unlistedIn(code.features).flatMap(({ features }) => features))
   );
 }
 
 function isOf({ name, version }: Feature, featureVersion: FeatureVersion): boolean {
   return name === featureVersion.name && version === featureVersion.version;
-}
-
-/** Only the former engine has the first versions of some system features. A log of this engine begins with today's. */
-function withoutFormerVersion(first: FeatureVersion): FeatureVersion {
-  if (first.code !== '' || formerVersions[first.name] !== first.version) return first;
-  return { ...first, version: systemFeatures.find(({ name }) => name === first.name)?.version ?? first.version };
 }
 
 /** Returns the first rules of a log that records no change. Its stock features may have had older versions then. */
@@ -238,7 +268,9 @@ export function foundingOf(wanted: FeatureVersions): FeatureVersions {
 
 /** Records a new group's first rules, so that all members found it alike even if code is published meanwhile. */
 export function withFirstRules(group: GroupPlan, code: WorldCode | undefined): GroupPlan {
-  return code === undefined ? group : { ...group, began: logRules(group, code).founding };
+  return code === undefined
+    ? group
+    : { ...group, began: group.began ?? foundingOf(logRules(group, code).wanted ?? []) };
 }
 
 /** Returns the first rules of the logs that record no change and run by this code, by their numbers. */

@@ -78,6 +78,8 @@ export interface SagaContext {
 export class SagaStates {
   readonly #definitions: readonly Saga[];
   #rules: Pick<FeatureRegistry, 'find' | 'allBy'> | undefined;
+  /** Each saga that starts after this time has its start in its keys, whatever code runs it. */
+  crossedAtMs = 0;
   readonly undoLog: UndoLog = new UndoLog();
   readonly #heads = new SingleRow(
     { name: 'heads', columns: heads, first: { session: 0, lastTicket: 0 } },
@@ -95,8 +97,9 @@ export class SagaStates {
     this.#definitions = definitions;
   }
 
-  /** Where former code is found. */
-  knows(rules: Pick<FeatureRegistry, 'find' | 'allBy'>): void {
+  /** `rules` finds former code. The log has had revision 3 since `crossedAtMs`. */
+  knows(rules: Pick<FeatureRegistry, 'find' | 'allBy'>, crossedAtMs: number = 0): void {
+    this.crossedAtMs = crossedAtMs;
     this.#rules = rules;
   }
 

@@ -13,7 +13,7 @@ import {
   fileForStart,
   readAsDigest,
   readAsKept,
-} from '../../../src/host/code/code-levels.ts';
+} from '../../../src/host/code/known-files.ts';
 import { codeFolder } from '../../../src/host/core/kept-code.ts';
 import { planUp } from '../../../src/host/up.ts';
 import { readWorldFile, type WorldFile } from '../../../src/host/core/world-file.ts';

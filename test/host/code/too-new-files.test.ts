@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { fileForPublish, fileForStart } from '../../../src/host/code/code-levels.ts';
+import { fileForPublish, fileForStart } from '../../../src/host/code/known-files.ts';
 import { readWorldFile } from '../../../src/host/core/world-file.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 

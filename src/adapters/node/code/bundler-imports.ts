@@ -20,16 +20,11 @@ let library: typeof Resolver | undefined;
 /** It remembers what it has read, so each load of a world file makes its own. */
 export class BundlerImports {
   readonly #found: (path: string) => void;
-  readonly #helped: (specifier: string, importer: string) => void;
   #made: Resolver.ResolverFactory | undefined;
 
-  /** `found` gets each tsconfig.json that counts. `helped` gets each import that Node.js couldn't resolve alone. */
-  constructor(
-    found: (path: string) => void = () => {},
-    helped: (specifier: string, importer: string) => void = () => {},
-  ) {
+  /** `found` gets each tsconfig.json that counts. */
+  constructor(found: (path: string) => void = () => {}) {
     this.#found = found;
-    this.#helped = helped;
   }
 
   get #resolver(): Resolver.ResolverFactory {
@@ -53,7 +48,6 @@ export class BundlerImports {
       this.optionsFor(importer);
       const path = this.targetOf(specifier, importer);
       if (path === undefined) throw cause;
-      this.#helped(specifier, importer);
       return next(pathToFileURL(path).href, context);
     }
   };

@@ -28,13 +28,11 @@ export type { DataModule };
 export class DataImports {
   readonly #folder: string;
   readonly #found: (path: string) => void;
-  readonly #doubted: ((sentence: string) => void) | undefined;
   #bytes = 0;
   #hasParsedFile = false;
 
   /** Messages name files by their path from `folder`. `found` gets each file that a map needs, also a missing one. */
-  constructor(folder: string, found: (path: string) => void, doubted?: (sentence: string) => void) {
-    this.#doubted = doubted;
+  constructor(folder: string, found: (path: string) => void) {
     this.#folder = folder;
     this.#found = found;
     Reflect.set(globalThis, Symbol.for(PARSER), parseWithOrigins);
@@ -76,7 +74,7 @@ export class DataImports {
 
   #mapOptions(file: string): MapImportOptions {
     const count = (bytes: number): void => this.#countParsed(bytes, file);
-    return { file, folder: this.#folder, found: this.#found, doubted: this.#doubted, count };
+    return { file, folder: this.#folder, found: this.#found, count };
   }
 
   #countParsed(bytes: number, file: string): void {

@@ -1,13 +1,12 @@
 // Finds all modules that one load of a studio's file consists of.
 //
 // `module-file.ts` registers its hooks for the time of a load. Node caches each module for good, and then doesn't resolve its
-// imports again. So each load gets fresh copies, of packages too: they may read files, or make features at this load's level.
+// imports again. So each load gets fresh copies, of packages too: they may read files.
 import { readFileSync } from 'node:fs';
 import { createRequire, type LoadHookSync, Module, type ResolveHookSync } from 'node:module';
 import { dirname, isAbsolute, join, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { BundlerImports, withEndings } from './bundler-imports.ts';
-import { needApiLevel } from '../../../base/api-level.ts';
 import { compiledSource, packagePlaces } from './compiled-source.ts';
 import { type CountSteps, stepCounter } from './counted-source.ts';
 import type { DataImports, DataModule } from './data-imports.ts';
@@ -98,9 +97,7 @@ export class ImportTrace {
     this.#found = found;
     this.#data = data;
     this.#folder = dirname(fileURLToPath(url));
-    this.#imports = new BundlerImports(found, (specifier, importer) =>
-      this.#noteTooNew(`the short import or alias "${specifier}"`, importer),
-    );
+    this.#imports = new BundlerImports(found);
     this.isFirst = !lastTraced.has(url);
     this.entry = this.#add(url);
   }
@@ -143,7 +140,6 @@ export class ImportTrace {
       if (isScript && !url.includes('/node_modules/')) refuseUnreadable(bytes, relative(this.#folder, path));
       const compiled = compiledSource(url, this.#imports);
       if (compiled !== undefined) {
-        this.#noteTooNew('code that must be compiled', fileURLToPath(url));
         lastTraced.set(url, Object.assign(source, { text: Buffer.from(compiled), format: 'module' }));
         return this.#countSteps(address, { format: 'module', source: compiled, shortCircuit: true });
       }
@@ -203,11 +199,6 @@ export class ImportTrace {
       for (const target of imports.values()) if (!target.startsWith(OURS)) urls.add(target);
     }
     return sources;
-  }
-
-  /** The `up` of 0.3.0 loads only what Node.js itself can. */
-  #noteTooNew(what: string, path: string): void {
-    needApiLevel(4, `${what} (${relative(this.#folder, path)})`);
   }
 
   /** Returns the address of the module in this load. */

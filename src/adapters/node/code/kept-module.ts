@@ -10,14 +10,14 @@ import { tmpdir } from 'node:os';
 import { extname, join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { API_LEVEL, atApiLevel, FIRST_API_LEVEL } from '../../../base/api-level.ts';
+import { enterLoad } from '../../../base/former-code.ts';
 import { collectDataTables, type MadeTable } from '../../../base/data-file.ts';
 import { plainText, sha256 } from './code-digest.ts';
 import { type CountSteps, forgetCounted, stepCounter } from './counted-source.ts';
 import { contentNames, portablePath, type ReadRecord, recordedReader } from './file-reads.ts';
 import { forgetCommonJs, splitAtCommonJs } from './freeable-commonjs.ts';
 import { canFree, type Exports, linkFreeable } from './freeable-modules.ts';
-import { namesSealedLevel } from './load-marks.ts';
+import { FORMER_LEVELS, type FormerLevel } from './frozen/former-digests.ts';
 import { LoadedVersions } from './loaded-versions.ts';
 import { ownImportOf, urlOfOwnImport } from './own-imports.ts';
 import { guardRules, type ModuleCode } from './module-file.ts';
@@ -26,7 +26,7 @@ import { filesByHash, tryLink } from './shared-files.ts';
 import { withReader } from './routed-reads.ts';
 import { publishFile, syncFolder } from '../files/publish.ts';
 import { StartError } from '../start-error.ts';
-import { CONTENTS, type KeptContents, keptName, type KeptSource, renameSources } from './kept-contents.ts';
+import { CODE_FORMAT, CONTENTS, type KeptContents, keptName, type KeptSource, renameSources } from './kept-contents.ts';
 import { asStudioWork } from '../processes/stray-faults.ts';
 
 /** Absent if the code read no file, or if a release before 0.2.0 kept it. */
@@ -74,7 +74,7 @@ export function keepModule(folder: string, digest: string, code: ModuleCode): vo
 }
 
 function filesOf(code: ModuleCode): readonly NamedContent[] {
-  const { sources, apiLevel } = code;
+  const { sources, formerLevel: apiLevel = CODE_FORMAT } = code;
   const nameOf = new Map(sources.map(({ url }, place) => [url, keptName(`${place}${extname(fileURLToPath(url))}`)]));
   const files = sources.map(({ url, format, imports, exportNames }) => ({
     name: nameOf.get(url) ?? '',
@@ -120,9 +120,16 @@ export async function tryKept(code: ModuleCode): Promise<Exports> {
   }
 }
 
-/** The API level of kept code. Throws `StartError` if it isn't kept. */
-export function keptLevel(folder: string, digest: string): number {
-  return contentsOf(join(folder, digest)).apiLevel ?? FIRST_API_LEVEL;
+/** Returns the number with which a release up to 0.4.0 has kept this code, or `undefined` for any other digest. */
+export function formerLevelIn(folder: string, digest: string): FormerLevel | undefined {
+  const home = join(folder, digest);
+  if (!existsSync(join(home, CONTENTS))) return undefined;
+  const { apiLevel = 1 } = contentsOf(home);
+  return FORMER_LEVELS.find((level) => level === apiLevel);
+}
+
+export function isFormerCode(folder: string, digest: string): boolean {
+  return formerLevelIn(folder, digest) !== undefined;
 }
 
 /** Returns the reads that kept code made while it loaded, or `undefined` if none are recorded. */
@@ -182,7 +189,7 @@ export function keepReceived(folder: string, digest: string, files: readonly Nam
   const strange = [digest, ...files.map(([name]) => name)].find((name) => !/^\w[\w.-]*$/.test(name));
   if (strange !== undefined)
     throw new StartError(`Another machine has sent code under the name ${JSON.stringify(strange)}: it is not kept.`);
-  if (!keptModules(folder).includes(digest)) return keepWhole(folder, digest, files);
+  if (!existsSync(join(folder, digest))) return keepWhole(folder, digest, files);
   const [, description] = files.find(([name]) => name === DESCRIPTION) ?? [];
   if (description !== undefined) publishFile(join(folder, digest, DESCRIPTION), [description], 0o600);
 }
@@ -197,7 +204,7 @@ function keepWhole(folder: string, digest: string, files: readonly NamedContent[
     if (!tryLink(known.get(sha256(content)), path)) publishFile(path, [content], 0o600);
   }
   syncFolder(join(folder, draft));
-  // A machine before 0.3.0 may have sent these files.
+  // A backup of a release before 0.3.0 may have these files.
   renameSources(join(folder, draft), contentsOf);
   setAside(folder, draft, digest);
   syncFolder(folder);
@@ -261,12 +268,9 @@ export function keptSources(folder: string, digest: string): readonly { place: s
 }
 
 function loadFrom(home: string, mayFree: boolean = false): Exports {
-  const { apiLevel = FIRST_API_LEVEL, files } = contentsOf(home);
-  if (apiLevel > API_LEVEL) {
-    throw new StartError(
-      `The code kept in ${home} has API level ${apiLevel}. Start this world with a newer BlueMarble.`,
-    );
-  }
+  const { apiLevel: format = 1, files } = contentsOf(home);
+  if (format > CODE_FORMAT)
+    throw new StartError(`The code kept in ${home} has format ${format}. Start this world with a newer BlueMarble.`);
   const record = readsIn(home) ?? { cwd: '/', reads: [], isLate: false };
   const lost = contentNames(record).find((name) => !existsSync(join(home, name)));
   if (lost !== undefined) throw unreadable(join(home, lost), undefined);
@@ -275,19 +279,16 @@ function loadFrom(home: string, mayFree: boolean = false): Exports {
   const reader = isRouted ? recordedReader(record, { home, root: join(home, ROOT) }) : undefined;
   // A replay couldn't wait for the late reads of a second load.
   const isFreeable = mayFree && !record.isLate && files.every((file) => 'place' in file) && canFree();
-  // Both loaders share it, because it remembers the API level.
   const countSteps = stepCounter();
   const hooks = registerHooks(hooksFor(home, files, countSteps));
   guardRules();
+  const leaveLoad = enterLoad(format < CODE_FORMAT);
   try {
-    return atApiLevel(apiLevel, () =>
-      withReader(reader, () =>
-        asStudioWork(
-          () => (isFreeable ? loadFreeable(home, files, countSteps) : undefined) ?? load(pathOf(home, first)),
-        ),
-      ),
+    return withReader(reader, () =>
+      asStudioWork(() => (isFreeable ? loadFreeable(home, files, countSteps) : undefined) ?? load(pathOf(home, first))),
     ) as Exports;
   } finally {
+    leaveLoad();
     hooks.deregister();
   }
 }
@@ -312,8 +313,6 @@ function linkKept(home: string, files: readonly KeptSource[], countSteps: CountS
     const { format, exportNames = [] } = file;
     const source = textOf(file);
     if (split.linked.has(file)) modules.set(url, { format, source });
-    // Node.js would see that level before the first module runs.
-    else if (namesSealedLevel(source)) return undefined;
     if (split.imported.has(file)) commonJs.set(url, exportNames);
   }
   for (const [url, module] of modules) modules.set(url, countSteps(url, module));

@@ -2,16 +2,12 @@
 //
 // `counted-source.ts` inserts the marks. Each module draws its own numbers, by its file's name. So neither the order of
 // imports, nor an edit, nor the project's folder changes generated land.
-// `world()` runs last, but its imports need the API level first. So the level is read from the text.
-import { supports } from '../../../base/api-level.ts';
-import { guardMachine, sealMachine } from '../../../base/sealing/seal.ts';
+import { sealMachine } from '../../../base/sealing/seal.ts';
 import { seededFractions, type StandIn, useStandIn } from '../../../base/sealing/stand-in.ts';
 
 const [ENTER, LEAVE] = ['$bluemarbleLoads', '$bluemarbleLoaded'];
 /** A shebang and directives such as 'use strict' must stay first. */
 const PROLOGUE = /^(?:#!.*\r?\n)?(?:(?:\s|\/\/.*\r?\n|\/\*(?:[^*]|\*(?!\/))*\*\/)*(['"])use [\w ]+\1;?)*/;
-const NAMED_LEVEL = /\bapiLevel['"]?\s*:\s*(\d+)/g;
-const COMMENT_START = /^\s*\*|(?:^|\s)\/\/|\/\*(?!.*\*\/)/;
 const IMPORTS_WORLD = /\bimport\s*\{[^}]*\bworld\b[^}]*\}\s*from\s*['"]bluemarble['"]/;
 
 export interface Marks {
@@ -37,7 +33,6 @@ const running: { readonly url: string; readonly outer: StandIn | undefined }[] =
 /** Marks the modules of one load. */
 export class LoadMarks {
   readonly #scope: MarkScope;
-  #isSealed = false;
 
   constructor(scope: MarkScope = WHOLE_WORLD) {
     this.#scope = scope;
@@ -45,9 +40,7 @@ export class LoadMarks {
     Object.defineProperty(globalThis, LEAVE, { value: leave, configurable: true });
   }
 
-  /** Pass every module, because any of them may name the level. */
   of(url: string, text: string): Marks | undefined {
-    this.#isSealed ||= namesSealedLevel(text);
     if (!this.#scope.isMarked(url)) return undefined;
     const file = new URL(url).pathname.split('/').at(-1) ?? '';
     // The digest doesn't count the name of the world file.
@@ -65,8 +58,8 @@ export class LoadMarks {
   #standInOf(url: string, name: string, seed: string): StandIn | undefined {
     const role = this.#scope.roleOf(url);
     if (role === 'other') return undefined;
-    (this.#isSealed ? sealMachine : guardMachine)(globalThis);
-    const isSealed = this.#isSealed && role === 'world';
+    sealMachine(globalThis);
+    const isSealed = role === 'world';
     const isPackage = url.includes('/node_modules/');
     return {
       name,
@@ -74,18 +67,10 @@ export class LoadMarks {
       isSealed,
       loads: isPackage ? 'package' : 'own',
       nowMs: () => (isSealed ? 0 : undefined),
-      // A package may make an ID of its process, which a studio can't see. So fixing its numbers takes the API level.
-      random: isPackage && !this.#isSealed ? () => undefined : seededFractions(() => `load ${seed}`),
+      random: seededFractions(() => `load ${seed}`),
       prepareSealing: () => sealMachine(globalThis),
     };
   }
-}
-
-export function namesSealedLevel(text: string): boolean {
-  return text.matchAll(NAMED_LEVEL).some(({ index, 1: level }) => {
-    const before = text.slice(text.lastIndexOf('\n', index) + 1, index);
-    return supports({ apiLevel: Number(level) }, 'sealed-code') && !COMMENT_START.test(before);
-  });
 }
 
 function enter(url: string): void {

@@ -2,8 +2,7 @@
 //
 // `map-modules.ts` calls it. A module asks this process for the map, so `tilemaps` can still say what blocks. The kept
 // text has the rows that `tilemaps` got, so no replay needs the reader. Without `blocks`, it's the text of 0.2.0.
-import { needApiLevel } from '../../../base/api-level.ts';
-import { InvalidInputError } from '../../../base/errors.ts';
+import { refuseNewCode } from '../../../base/former-code.ts';
 import { type Blocks, type Obstacles, READ_ROWS, type ReadReport, type ReadRows } from '../../../base/map-blocks.ts';
 import type { MapData } from '../../../base/tile-grid.ts';
 import { obstaclesOn, type ReadObstacles } from '../../tiled/map-obstacles.ts';
@@ -20,8 +19,6 @@ interface Reading {
   readonly map: MapData;
   readonly text: Uint8Array;
   readonly hash: string;
-  /** Names its kind, if the reader of 0.3.0 refuses the way that it's drawn. */
-  readonly tooNew: string | undefined;
   /** The last text that had picked rows. All versions of an unchanged map share it. */
   picked?: { readonly all: readonly ReadObstacles[]; readonly text: Uint8Array };
 }
@@ -29,8 +26,6 @@ interface Reading {
 export interface MapImportOptions extends MapFile {
   /** Gets the size of the kept text, and then each change of that size. */
   count(bytes: number): void;
-  /** Gets the doubt about a map whose collisions contradict its walls. Without it, `tilemaps` throws. */
-  readonly doubted?: ((sentence: string) => void) | undefined;
 }
 
 export class MapImport {
@@ -47,7 +42,6 @@ export class MapImport {
     this.#reading = readMapFile(options, '', readingOf);
     this.text = this.#reading.text;
     options.count(this.text.length);
-    this.#noteTooNew(this.#reading.tooNew);
   }
 
   get hash(): string {
@@ -72,8 +66,7 @@ export class MapImport {
   #pick(blocks: Blocks | undefined, reports: ReadReport[]): Picked | undefined {
     const [reading, key] = [this.#reading, blocks && JSON.stringify(blocks)];
     const read = readObstacles(this.#o, blocks);
-    if (read.doubt !== undefined) this.#doubt(read.doubt, read);
-    if (read.lacksWalls === true) this.#noteTooNew('a map without walls');
+    if (read.doubt !== undefined) (read.isContradicted === true ? refuseNewCode : warnOnce)(read.doubt);
     reports.push(read);
     if (read.edges.length === 0 && isSame(read.rows, reading.map.rows)) return undefined;
     const all = [...this.#picked.set(key, read).values()];
@@ -82,19 +75,6 @@ export class MapImport {
     this.#o.count(reading.picked.text.length - this.text.length);
     this.text = reading.picked.text;
     return pickedOf(read);
-  }
-
-  /** Release 0.2.0 had no doubts, so most are only a warning here. `world()` knows the API level, and may refuse them. */
-  #doubt(sentence: string, { isContradicted }: ReadObstacles): void {
-    this.#noteTooNew('a map whose walls are in doubt');
-    if (isContradicted !== true) return warnOnce(sentence);
-    if (this.#o.doubted === undefined) throw new InvalidInputError(sentence);
-    this.#o.doubted(sentence);
-  }
-
-  /** Nodes of 0.3.0 could run the kept text, but its `up` couldn't read the file. An LDtk project has its own note. */
-  #noteTooNew(what: string | undefined): void {
-    if (what !== undefined && this.#o.level === undefined) needApiLevel(4, `${what} (${this.#o.file})`);
   }
 }
 
@@ -116,13 +96,7 @@ function readingOf(tiled: TiledMap): Reading {
   const { rows } = usualRows(tiled);
   const map: MapData = { kind: 'map', file: tiled.file, rows, objects: objectsOn(tiled) };
   const text = Buffer.from(`export default ${literalOf(map)};\n`);
-  return { map, text, hash: sha256(text), tooNew: newDrawingOf(tiled) };
-}
-
-function newDrawingOf({ part, projection: { tile } }: TiledMap): string | undefined {
-  const orientation = part.text('orientation', 'orthogonal');
-  if (orientation !== 'orthogonal') return `a map with the orientation ${orientation}`;
-  return tile.x === tile.y ? undefined : "a map whose tiles aren't square";
+  return { map, text, hash: sha256(text) };
 }
 
 function pickedText(map: MapData, picked: ReadonlyMap<string | undefined, Obstacles>): Uint8Array {

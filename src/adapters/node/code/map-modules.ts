@@ -2,7 +2,6 @@
 //
 // `data-imports.ts` calls it. Each module asks this process for its maps. That keeps it short, and Node never frees a module.
 import { resolve } from 'node:path';
-import { needApiLevel } from '../../../base/api-level.ts';
 import { READ_MAP } from '../../../base/map-blocks.ts';
 import { isObject } from '../../../wire/json-checks.ts';
 import { LDTK_FILE } from '../../ldtk/ldtk-project.ts';
@@ -36,7 +35,6 @@ export function mapModule(options: MapImportOptions): DataModule {
 }
 
 function projectModule(options: MapImportOptions): DataModule {
-  needApiLevel(4, `an LDtk project (${options.file})`);
   const levels = readLevelNames(options).map((level) => [level, new MapImport({ ...options, level })] as const);
   const map = (): unknown => Object.fromEntries(levels.map(([name, level]) => [name, level.map()]));
   const source = `export default ${registered(options, { map })}(); // ${sha256(levels.map(([, { hash }]) => hash).join())}\n`;
@@ -51,7 +49,6 @@ function projectModule(options: MapImportOptions): DataModule {
 export function jsonMapModule(options: MapImportOptions, bytes: Uint8Array, parsed: string): DataModule {
   let imported: MapImport | undefined;
   const value = (): unknown => {
-    needApiLevel(4, `a map that ends in .json (${options.file})`);
     return (imported ??= withReader(undefined, () => new MapImport(options))).map();
   };
   const map = (json: unknown): unknown =>

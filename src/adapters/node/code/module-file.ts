@@ -7,11 +7,12 @@ import { dirname } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { format, inspect } from 'node:util';
-import { API_LEVEL, enterApiLevel } from '../../../base/api-level.ts';
+import { enterLoad } from '../../../base/former-code.ts';
 import { install } from '../../../base/sealing/guard.ts';
 import { collectVariables, guardMachine } from '../../../base/sealing/seal.ts';
 import { outputGuards } from '../../../base/rule-output.ts';
 import { type CodeDigests, codeDigests } from './code-digest.ts';
+import type { FormerLevel } from './frozen/former-digests.ts';
 import { markOfReads, ReadRecorder, type RecordedReads } from './file-reads.ts';
 import { hideCommonJs, ImportTrace, type ModuleSource, OURS, withoutLoadSuffix } from './import-trace.ts';
 import { withReader } from './routed-reads.ts';
@@ -26,35 +27,30 @@ export interface ModuleCode {
   readonly sources: readonly ModuleSource[];
   /** The files that they read while they loaded. */
   readonly reads: RecordedReads;
-  readonly apiLevel: number;
+  /** It's absent unless the module has loaded as former code. */
+  readonly formerLevel?: FormerLevel | undefined;
   readonly digests: CodeDigests;
-  /** Names what the code uses that 0.3.0 can't load. */
-  readonly tooNew: readonly string[];
   /** Names what its own sealed modules read from the environment. */
   readonly variables?: readonly string[];
-  /** Has a sentence for each map whose walls are in doubt. See `acceptsDoubts`. */
-  readonly doubts?: readonly string[];
 }
 
 export interface LoadedModule extends ModuleCode {
   /** Unchecked. */
   readonly exports: Readonly<Record<string, unknown>>;
-  /** Equal in two processes that load the same files at the same level. */
+  /** Equal in two processes that load the same files in the same way. */
   readonly digest: string;
   /** It awaits something on its top level, so it can't be kept. Only the first load of a file finds that out. */
   readonly isAwaiting: boolean;
 }
 
 export interface LoadOptions {
-  /** The newest, unless a world needs another. */
-  readonly apiLevel?: number;
-  /** A map whose walls are in doubt loads as in 0.2.0, because a world may run it already. */
-  readonly acceptsDoubts?: boolean;
+  /** Loads the files as former code, which a release up to 0.4.0 has kept with this number. */
+  readonly formerLevel?: FormerLevel | undefined;
   /** Hears of each file that the module imports or reads, also where it can't be loaded. */
   found?(path: string): void;
 }
 
-/** The process has one API level and one cache of CommonJS, so each load waits for the one before. */
+/** The process has one mark for former code and one cache of CommonJS, so each load waits for the one before. */
 let lastLoad: Promise<unknown> = Promise.resolve();
 
 /**
@@ -78,16 +74,13 @@ export async function loadModule(file: string, absent: string, options: LoadOpti
 }
 
 async function loadTraced(path: string, options: LoadOptions): Promise<LoadedModule> {
-  const { apiLevel = API_LEVEL, found = () => {} } = options;
+  const { formerLevel, found = () => {} } = options;
   // Nodes run kept code, so they never need the readers of CSV files and maps.
   const { DataImports } = await import('./data-imports.ts');
-  const doubts: string[] = [];
-  const doubted = options.acceptsDoubts === true ? (sentence: string) => void doubts.push(sentence) : undefined;
-  const trace = new ImportTrace(pathToFileURL(path).href, found, new DataImports(dirname(path), found, doubted));
+  const trace = new ImportTrace(pathToFileURL(path).href, found, new DataImports(dirname(path), found));
   const recorder = new ReadRecorder(found);
   const hooks = registerHooks({ resolve: trace.resolve, load: trace.load });
-  const tooNew = new Set<string>();
-  const leaveLevel = enterApiLevel(apiLevel, tooNew);
+  const leaveLoad = enterLoad(formerLevel !== undefined);
   const showCommonJs = hideCommonJs();
   const endWatch = trace.watchRequires();
   const variables = new Set<string>();
@@ -101,24 +94,22 @@ async function loadTraced(path: string, options: LoadOptions): Promise<LoadedMod
     const reads = recorder.finish();
     const sources = trace.sources(await trace.exportNames());
     const digests = codeDigests(sources, markOfReads(reads));
-    const digest = digests.byLevel[apiLevel - 1] ?? '';
+    const digest = formerLevel === undefined ? digests.current : (digests.byLevel[formerLevel - 1] ?? '');
     return {
       exports,
       sources,
       reads,
-      apiLevel,
+      formerLevel,
       digests,
       digest,
-      doubts,
       variables: [...variables],
-      tooNew: [...tooNew],
       isAwaiting: trace.isFirst && isAwaiting(trace.entry),
     };
   } finally {
     collectVariables(undefined);
     endWatch();
     showCommonJs();
-    leaveLevel();
+    leaveLoad();
     hooks.deregister();
   }
 }

@@ -1,7 +1,7 @@
 // Finds the expressions of a studio's module that can make a value of any size in one step.
 //
 // `counted-source.ts` passes each of them through a counter of `base/value-sizes.ts`.
-// Logs replay by these lists. Change one only together with the API level (`base/api-level.ts`).
+// Logs replay by these lists. Change one only together with the revision (`world/core/revision.ts`).
 import type { SizeKind } from '../../../base/value-sizes.ts';
 import { addedElementsOf, addsElements, quoteOf } from './added-elements.ts';
 import { storedBy, withoutWrappers } from './stored-values.ts';
