@@ -20,8 +20,8 @@ const IN_TEXT = /(?<!\/)\\?`(?:npx |npm run )?bluemarble(?: --)? ([a-z-]+[^`\\&]
 const BARE = /`((?!node (?:--|bin))[a-z-]+ (?:[^`\n]* )?--[a-z][^`\n]*)`/g;
 const LONE_OPTION = /`(--[a-z-]+)` is (?:the|an) option of `(?:bluemarble )?([a-z -]+)`/g;
 const COMMANDS = [...makeProgram('').commands.map((each) => each.name()), ...FORMER_SPELLINGS.keys()];
-/** These pages describe released versions, with the spellings of then. */
-const OF_RELEASES = /^CHANGELOG\.md$|^docs\/upgrade\/0\.[23]\.0\.md$/;
+/** This page lists the former spellings. */
+const UPGRADE_PAGE = /^docs\/upgrade\/\d/;
 /** A former word with arguments, or one that can only mean a command. */
 const FORMER_SPELLING = new RegExp(
   `(?<=^|[ (\\[])\`(?!export const|kill -9)(?:(?:${[...FORMER_SPELLINGS.keys()].join('|')}) [^\`]+|sim|chaos|certs|move-log|replace-key|end-sessions|remove-guests|sign-out)\``,
@@ -98,8 +98,7 @@ test('each command of the manual and of messages is one that the program takes',
   });
   assert.ok(named.length > 200, `${named.length} commands are named`);
   const faults = named.flatMap(({ where, words, isMessage }) => {
-    const today = OF_RELEASES.test(where) ? FORMER_SPELLINGS.get(words[0] ?? '') : undefined;
-    const fault = faultOf(makeProgram(''), today ? [...today.split(' '), ...words.slice(1)] : words, isMessage);
+    const fault = faultOf(makeProgram(''), words, isMessage);
     return fault === undefined ? [] : [`${where}: bluemarble ${words.join(' ')}: ${fault}`];
   });
   assert.deepEqual(faults, []);
@@ -107,7 +106,7 @@ test('each command of the manual and of messages is one that the program takes',
 
 test('the manual names no former spelling, also without the name of the program', () => {
   assert.equal('Run `ban ada`, `sim` or `player ban ada`.'.match(FORMER_SPELLING)?.length, 2);
-  const pages = [...readTree(ROOT)].filter(([path]) => MANUAL.test(path) && !OF_RELEASES.test(path));
+  const pages = [...readTree(ROOT)].filter(([path]) => MANUAL.test(path) && !UPGRADE_PAGE.test(path));
   assert.deepEqual(
     pages.flatMap(([path, text]) => text.match(FORMER_SPELLING)?.map((found) => `${path}: ${found}`) ?? []),
     [],
