@@ -24,6 +24,7 @@ export const ALWAYS_QUICK: readonly string[] = [
 export const LONG_PROCESSES: readonly string[] = [
   'accounts/accounts',
   'client/browser-bundle',
+  'cli/cli',
   'client/client',
   'client/live-typescript',
   'client/vectors-typescript',
@@ -46,7 +47,6 @@ export const LONG_PROCESSES: readonly string[] = [
   'peers/peers',
   'restore/restore',
   'sim/planted',
-  'upgrade/cli',
   'upgrade/released',
   'upgrade/world-life',
 ].map((name) => `${PROCESSES}${name}.test.ts`);

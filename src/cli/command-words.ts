@@ -43,7 +43,7 @@ function refuseMistyped(program: Command, command: Command, word: string | undef
   const expected = wordsAfter(command);
   if (word === undefined || word === 'help' || word.startsWith('-') || expected.includes(word)) return;
   const own = expected.map((name) => ({ name, spelling: `${spellingOf(command)} ${name}`.trimStart() }));
-  const near = nearestSpellings(word, own, isGroup(command) ? candidatesIn(program) : []);
+  const near = nearestSpellings(word, own, isGroup(command) ? candidatesIn(program, word) : []);
   // The parser deals with a free argument, and lists the choices for a word that is near none of them.
   if (near.length === 0 && !isGroup(command)) return;
   const nearest = meant.length > 0 ? meant : near;
@@ -72,10 +72,13 @@ interface Candidate {
 }
 
 /** Returns the commands of the whole tree: first by their names, then by the other words that may mean them. */
-function candidatesIn(program: Command): readonly (readonly Candidate[])[] {
+function candidatesIn(program: Command, word: string): readonly (readonly Candidate[])[] {
   const commands = commandsBelow(program);
   const byName = commands.map((each) => ({ name: each.name(), spelling: spellingOf(each) }));
-  const byWord = commands.flatMap((each) => wordsFor(each).map((name) => ({ name, spelling: spellingOf(each) })));
+  // A typo in a part of a name would fit too many words: `logs` doesn't mean `move-log`.
+  const byWord = commands
+    .filter((each) => wordsFor(each).includes(word.toLowerCase()))
+    .map((each) => ({ name: word.toLowerCase(), spelling: spellingOf(each) }));
   return [[...USUAL_WORDS, ...byName], byWord];
 }
 

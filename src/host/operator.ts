@@ -11,7 +11,7 @@ import { type LockedName, locks as lockKeeper } from '../stock/locks.ts';
 import { callOf } from '../world/core/named-calls.ts';
 import { findSaga, type NamedSaga, type SagaSources, sagasIn, type ShardView, shardsIn } from './status/audits.ts';
 import type { ChangeableWorld } from './repair/changeable-world.ts';
-import { REPORTED_API_LEVEL } from './machines/machine-questions.ts';
+import { REPORTED_API_LEVEL } from '../wire/peers/oldest-release.ts';
 import type { Machines } from './machines/machines.ts';
 import { beginLogMove } from './repair/move-log.ts';
 import { FAULTS_MAX, type Network } from './faults/network.ts';

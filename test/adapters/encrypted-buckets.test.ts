@@ -163,17 +163,15 @@ test("a restore reuses an earlier try's downloads of an encrypted backup", async
   assert.deepEqual(resumed, [false, false, true, true]);
 });
 
-test('a new backup needs a finished upgrade and one key everywhere, and a failed start decides nothing', async (t) => {
+test('a new backup needs one key everywhere, and a failed start decides nothing', async (t) => {
   const folder = emptyFolder(t);
-  const check = (keys: string, isUpgraded = true) =>
-    checkEncryption(openBucket(folder, { keys }), { keyId: () => OURS.id, isUpgraded });
-  await assert.rejects(check(OURS.key, false), /older release/);
+  const check = (keys: string) => checkEncryption(openBucket(folder, { keys }), () => OURS.id);
   await assert.rejects(check(OTHER.key), /would get the key/);
   await done(openBucket(folder, { keys: '' }).put(OWNER, BYTES));
   await assert.rejects(check(OURS.key), /wouldn't be encrypted/);
   await done(openBucket(folder, { keys: OTHER.key }).clearUnused());
   await check(OURS.key);
-  await checkEncryption((await backup(t, '')).bucket, { keyId: () => OURS.id, isUpgraded: false });
+  await checkEncryption((await backup(t, '')).bucket, () => OURS.id);
 });
 
 test('objects that an earlier version has encrypted still open', async (t) => {

@@ -30,7 +30,6 @@ test("each spelling of 0.3.0 is refused, and gets today's", async () => {
   for (const [word, today] of FORMER_SPELLINGS) {
     const said = await refusalOf(word, '--data', 'ban');
     const [, offered = ''] = /^error: unknown command .*\n\(Did you mean (?:one of )?(.*)\?\)/.exec(said) ?? [];
-    if (offered !== today) console.log('AMBIG', word, offered);
     assert.ok(offered.split(', ').includes(today), said);
   }
 });

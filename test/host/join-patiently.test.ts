@@ -97,7 +97,7 @@ test('`up --join` keeps asking if the world answers only once', { skip }, async 
   const terminal = { print() {}, note: (line: string) => assert.fail(line) } as unknown as Terminal;
   await makeCertificates({ topologyFile, out, days: 1, renewsAll: false, isJson: true }, terminal);
   const certificates = new Certificates({ folder: join(out, '127.0.0.1'), name: 'global-1', world: topology.world });
-  const answers = [{ kind: 'machine', topology, apiLevel: 3 }];
+  const answers = [{ kind: 'machine', topology, apiLevel: 4 }];
   const plan = { hosts: ['127.0.0.1'], port: topology.operatorPort, certificates };
   const server = await openMachineServer(plan, async () => answers.shift());
   t.after(() => server.close());

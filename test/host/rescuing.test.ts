@@ -57,7 +57,7 @@ function statusesOf(topology: Topology, logs: Logs): ReadonlyMap<string, NodeSta
             replaced: ageOf(topology),
             revision,
             staleLogIns: 0,
-            isRevised: true,
+            engineRevision: 2,
             peersConnected: [],
           } as unknown as NodeStatus,
         ];
@@ -70,7 +70,7 @@ interface Told {
   /** Of those that do not answer; else `away`. */
   readonly conditions?: Readonly<Record<string, NodeCondition>>;
   readonly before?: Topology;
-  /** Runs a release before 0.3.0. */
+  /** Runs a release before 0.4.0. */
   readonly older?: string;
   /** What another machine has in hand, as a look tells. */
   readonly elsewhere?: string;
@@ -88,7 +88,7 @@ async function rescue(
   const statusesNow = (): ReadonlyMap<string, NodeStatus> => {
     const statuses = [...statusesOf(topology, logs)];
     return new Map(
-      statuses.map(([name, status]) => [name, name === older ? { ...status, isRevised: undefined } : status]),
+      statuses.map(([name, status]) => [name, name === older ? { ...status, engineRevision: undefined } : status]),
     );
   };
   const view = (): WorldView => {
@@ -218,12 +218,12 @@ test('a group that lost a second member before the first one had a successor goe
   assert.deepEqual([topology.lost, topology.nodes.some((node) => node.id === id)], [[2], true]);
 });
 
-test('nothing is given up while a node runs a release before 0.3.0', async () => {
+test('nothing is given up while a node runs a release before 0.4.0', async () => {
   const { text, topology } = await rescue({ acceptLoss: true }, { ...TWO_LEFT, older: 'global-5' });
-  assert.match(text, /^global-5 runs a release before 0\.3\.0.*upgrade each to 0\.3\.0 first\.$/);
+  assert.match(text, /^global-5 runs a release before 0\.4\.0.*upgrade each to 0\.4\.0 first\.$/);
   assert.equal(topology, founded);
   const statuses = statusesOf({ ...founded, lost: [1, 2, 3].map(nodeId) }, TWO_LEFT.logs);
-  const older = new Map([...statuses].map(([name, status]) => [name, { ...status, isRevised: undefined }]));
+  const older = new Map([...statuses].map(([name, status]) => [name, { ...status, engineRevision: undefined }]));
   assert.deepEqual(takeOversIn({ ...founded, lost: [1, 2, 3].map(nodeId) }, older), []);
 });
 

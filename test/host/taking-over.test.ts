@@ -181,7 +181,7 @@ function machineAt(
       const facts = here.map((name) => factsOf(name));
       return {
         kind: 'machine',
-        apiLevel: 3,
+        apiLevel: 4,
         keyMark: '',
         nodes: facts,
         inHand: inHand.work,
@@ -257,28 +257,32 @@ test('a machine that was cut off takes what it missed as soon as it sees another
   const second = await read(rules('b'));
   away.add(HOSTS[2]);
   const { kind, text } = await publishAt(one, second);
-  assert.deepEqual([kind, text], ['later', `no supervisor answers at ${HOSTS[2]}`]);
+  assert.equal(kind, 'in-force');
+  assert.match(text, /These nodes get it when they return: global-3, spare\./);
   haveTaken([one, two], second);
   assert.ok(!three.codes().includes(second.digest));
   away.clear();
   await three.world.view();
   await keepUp(three.world);
   haveTaken(machines, second);
+  const { number } = one.home.world().published ?? assert.fail();
   assert.equal((await publishAt(one, second)).kind, 'in-force');
-  assert.equal(one.home.world().published?.number, 1, 'the same command again is the same change');
+  assert.equal(one.home.world().published?.number, number, 'the same command again is the same change');
 });
 
-test('of two files that were published on both sides of a cut, all machines take the same one', async (t) => {
+test('only the larger side of a cut can publish, and all machines take its file', async (t) => {
   const { machines, away, read } = await threeMachines(t);
   const [one, , three] = machines;
   const [left, right] = [await read(rules('left')), await read(rules('right'))];
   away.add(HOSTS[2]);
   await publishAt(one, left);
-  await publishAt(three, right);
+  const { kind, text } = await publishAt(three, right);
+  assert.equal(kind, 'later');
+  assert.match(text, /can't reach .*which may have a later file/);
   away.clear();
   for (const { world } of machines) await world.view();
   for (const { world } of machines) await keepUp(world);
-  haveTaken(machines, left.digest > right.digest ? left : right);
+  haveTaken(machines, left);
 });
 
 test('nodes that were stopped before they had the file take it with the next look', async (t) => {
@@ -296,16 +300,16 @@ test('nodes that were stopped before they had the file take it with the next loo
   haveTaken([one], second);
 });
 
-test('a change of what calls mean waits until all machines are there, since players could not make such calls meanwhile', async (t) => {
+test('a change of what calls mean waits until enough machines are there, and then needs no others', async (t) => {
   const { machines, away, read } = await threeMachines(t);
-  const [one] = machines;
-  away.add(HOSTS[1]);
+  const [one, , three] = machines;
+  away.add(HOSTS[1]).add(HOSTS[2]);
   const changed = await read(rules('a', ', to: t.text(9)'));
   const { kind, text } = await publishAt(one, changed);
   assert.equal(kind, 'later');
-  assert.match(text, /^Not published: .*players could not call notes\.write until global-2, east is back or replaced/);
+  assert.match(text, /^Not published: .*can't reach global-2 and global-3/);
   assert.equal(one.home.world().published, undefined);
-  away.clear();
+  away.delete(HOSTS[2]);
   assert.equal((await publishAt(one, changed)).kind, 'in-force');
-  haveTaken(machines, changed);
+  haveTaken([one, three], changed);
 });

@@ -43,9 +43,6 @@ import { askNodesToWrite, type WriteQuestion } from '../audit/write-request.ts';
 import type { NodeWriting } from '../../wire/staff/written-lines.ts';
 import type { Skip } from '../../wire/status/hangs.ts';
 
-/** Machines of 0.4.0 run their newest code only beside machines that report this. It can go in the next release. */
-export const REPORTED_API_LEVEL = 4;
-
 export type TakeOverStep = 'fetch' | 'keep' | 'take';
 
 export type MachineQuestion =

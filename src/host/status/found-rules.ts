@@ -10,7 +10,7 @@ export function foundRules(statuses: Iterable<Pick<NodeStatus, 'findings'>>): re
   return [...new Map(all.map((each) => [each.text, each])).values()].toSorted((a, b) => (a.text < b.text ? -1 : 1));
 }
 
-/** Returns why dividing needs the operator's consent. Code below API level 3 needs none. */
+/** Returns why dividing needs the operator's consent. A finding that isn't strict needs none. */
 export function findingsRefusal(findings: readonly Finding[]): string | undefined {
   const strict = findings.filter(({ isStrict }) => isStrict).map(({ text }) => `${text}.`);
   if (strict.length === 0) return undefined;

@@ -20,7 +20,7 @@ export function presentRisks(view: Pick<WorldView, 'machines' | 'nodes' | 'unfin
   return sentencesOf(machines, isWhole ? cure : 'first bring all nodes back');
 }
 
-/** Completes "The world survives". Returns `undefined` for the view of an older supervisor. */
+/** Completes "The world survives". Returns `undefined` for a view without these figures. */
 export function survivedLosses(view: Pick<WorldView, 'machines' | 'nodes' | 'spareNodes'>): string | undefined {
   const { machines = [], spareNodes } = view;
   if (spareNodes === undefined) return undefined;

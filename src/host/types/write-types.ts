@@ -20,7 +20,7 @@ import { type ReadDescription, readDescription } from '../../codegen/read-descri
 import { GENERATED_MARK, worldSource } from '../../codegen/world-source.ts';
 
 /** Files that 0.4.0 and earlier releases wrote have this mark. It alone doesn't make such a file outdated. */
-const FORMER_MARK = /\/\/ Written by `bluemarble types --csharp`\./;
+const FORMER_MARK = /\/\/ Written by .bluemarble types --csharp.\./;
 
 const EXIT_NOT_DONE = 1;
 

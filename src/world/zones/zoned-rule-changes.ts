@@ -27,7 +27,8 @@ export type OwnSessions = Pick<SessionMachine, 'learn' | 'all'>;
 
 const MERGE_FIRST = "while the region has zones, because its rows would be stranded. Merge the region's zones first";
 const MAPS_COME =
-  "the world can't get maps while zones have tiles, because an edge could cut a map. Run `bluemarble region zone merge` first";
+  "the world can't get maps while zones have tiles, because an edge could cut a map. " +
+  'Run `bluemarble region zone merge ZONE` for each zone first';
 
 export function zoneStateIn({ all }: { readonly all: readonly HeldState[] }): ZoneState | undefined {
   return all.find(({ feature }) => feature.name === ZONES)?.state as ZoneState | undefined;

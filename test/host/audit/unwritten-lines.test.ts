@@ -18,12 +18,12 @@ const skip = !existsSync(FULL) && `this machine has no ${FULL}`;
 const CHECKPOINT = markOf(COVERED, 1, 0);
 const CALL = { ...CHECKPOINT, call: 'give' };
 
-function openOn(t: TestContext, device: string | undefined, hasChecksums = true) {
+function openOn(t: TestContext, device: string | undefined) {
   const folder = mkdtempSync(join(tmpdir(), 'bm-lines-'));
   t.after(() => rmSync(folder, { recursive: true }));
   const history = new AuditHistoryFiles(folder);
   const failure = Promise.withResolvers<unknown>();
-  const write = history.open(LOG, failure.resolve, () => hasChecksums);
+  const write = history.open(LOG, failure.resolve);
   t.after(() => write.close?.());
   if (device !== undefined) symlinkSync(device, auditFileOf(folder, LOG, 1));
   return { folder, history, write, failed: failure.promise };
@@ -46,9 +46,9 @@ test('an audit log that is still open says so if a sync has failed', { skip }, a
   assert.equal(await history.written(LOG), false);
 });
 
-test('before an upgrade ends, a log that opens again shows a gap if a write has failed', { skip }, async (t) => {
+test('a log that opens again shows a gap if a write has failed', { skip }, async (t) => {
   for (const device of [undefined, FULL]) {
-    const { history, write } = openOn(t, device, false);
+    const { history, write } = openOn(t, device);
     for (const order of [1, 2]) write({ ...CALL, order });
     write.close?.();
     write({ ...CALL, order: 3 });

@@ -59,7 +59,7 @@ test('a machine that was cut off undoes nothing that was decided without it', as
 test('a machine changes no members before it knows what the others do', async () => {
   const near = { ...founded, nodes: founded.nodes.map((node, at) => ({ ...node, host: `10.0.0.${at}` })) };
   const known = async (topology: Topology): Promise<string | undefined> => {
-    const answer: ControlAnswer = { kind: 'answered', answer: { kind: 'machine', apiLevel: 3, topology, nodes: [] } };
+    const answer: ControlAnswer = { kind: 'answered', answer: { kind: 'machine', apiLevel: 4, topology, nodes: [] } };
     const caller = { ask: () => Promise.resolve(answer) };
     const machines = new Machines({ caller, topology: () => near, here: () => ['global-1'] });
     await machines.look();

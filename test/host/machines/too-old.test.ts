@@ -1,4 +1,4 @@
-// What a supervisor does with a machine that runs a release before 0.3.0.
+// What a supervisor does with a machine that runs a release before 0.4.0.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Machines } from '../../../src/host/machines/machines.ts';
@@ -13,7 +13,7 @@ async function besideMars(name: string) {
       node.name === name ? { ...node, host: 'mars', ...(name === 'gate-1' && { isGateway: true as const }) } : node,
     ),
   };
-  const mars = { apiLevel: 2 };
+  const mars = { apiLevel: 3 };
   const ask = async (_to: unknown, question: unknown) => {
     const { kind } = question as { readonly kind: string };
     return {
@@ -26,16 +26,16 @@ async function besideMars(name: string) {
   return { machines, mars };
 }
 
-test('a machine that is too old gives and takes no orders but `down --all`, until it runs 0.3.0', async () => {
+test('a machine that is too old gives and takes no orders but `down --all`, until it runs 0.4.0', async () => {
   const { machines, mars } = await besideMars('west');
   const kill = { kind: 'act', node: 'west', action: 'kill' } as const;
   const down = { kind: 'world-ends', isOver: true } as const;
   assert.equal(machines.reports.size, 0);
-  assert.throws(() => machines.refuseTooOld(), /mars runs a release before 0\.3\.0/);
+  assert.throws(() => machines.refuseTooOld(), /mars runs a release before 0\.4\.0/);
   assert.deepEqual([await machines.notifyAll(kill), await machines.notifyAll(down)], [['mars'], []]);
   assert.partialDeepStrictEqual(machines.refusalFor('west', kill), { kind: 'refused' });
   assert.equal(machines.refusalFor('west', down), undefined);
-  mars.apiLevel = 3;
+  mars.apiLevel = 4;
   await machines.look();
   machines.refuseTooOld();
   assert.deepEqual([await machines.notifyAll(kill), machines.refusalFor('west', kill)], [[], undefined]);
@@ -44,5 +44,5 @@ test('a machine that is too old gives and takes no orders but `down --all`, unti
 test("a gateway's machine that is too old is named, but keeps no other from starting", async () => {
   const { machines } = await besideMars('gate-1');
   machines.refuseTooOld();
-  assert.match(machines.whySilent('mars') ?? '', /before 0\.3\.0/);
+  assert.match(machines.whySilent('mars') ?? '', /before 0\.4\.0/);
 });

@@ -65,12 +65,6 @@ test('an interrupted transfer keeps no code, and goes on with the missing and to
   assert.deepEqual([readdirSync(there), packKept(there, 'first')], [['first'], packKept(here, 'first')]);
 });
 
-test('a command of 0.2.0 sends all files in one request', async (t) => {
-  const { there, ask } = computers(t);
-  await ask({ kind: 'relay-code', digest: 'small', files: [{ name: '0.csv', base64: btoa('a') }] });
-  assert.deepEqual(keptModules(there), ['small']);
-});
-
 test('an offer with a wrong name or hash keeps nothing', async (t) => {
   const { there, ask } = computers(t);
   const offer = (name: string, hash: string) =>

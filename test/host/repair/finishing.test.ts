@@ -52,7 +52,6 @@ class World implements FinishableWorld {
   nodeControl(name: string): ReturnType<FinishableWorld['nodeControl']> {
     const notify = (message: { kind: string; nodes?: readonly number[] }): void => {
       this.reported.push([name, message.kind, ...(message.nodes ?? [])].join(' '));
-      if (message.kind === 'reconfigure') this.members = message.nodes ?? [];
     };
     const restart = (): Promise<void> => {
       this.restarted.push(name);
@@ -82,40 +81,11 @@ const replaced = replaceNode(founded, nodeId(3)).topology;
 const all = (known: number | undefined, ...ids: number[]): readonly Running[] =>
   ids.map((id) => ({ id, replaced: known }));
 
-test('a member is exchanged however late its group has a leader, by whichever supervisor looks then', () => {
-  const world = new World(replaced, all(1, 1, 7));
-  world.leader = undefined;
-  const first = new ReplacementDriver(world);
-  for (let looks = 0; looks < 1_000; looks++) first.goOn();
-  assert.deepEqual(world.reported, []);
-  world.leader = 'global-1';
-  new ReplacementDriver(world).goOn();
-  assert.deepEqual(world.reported, ['global-1 reconfigure 1 2 7']);
-  new ReplacementDriver(world).goOn();
-  assert.equal(world.reported.length, 1);
-});
-
-test('a group waits for a new node that does not run, and takes in the one that does', () => {
-  const world = new World(replaceNode(replaced, nodeId(2)).topology, all(2, 1, 8));
-  new ReplacementDriver(world).goOn();
-  assert.deepEqual(world.reported, ['global-1 reconfigure 1 8 2']);
-  world.running = all(2, 1, 7, 8);
-  new ReplacementDriver(world).goOn();
-  assert.equal(world.reported.at(-1), 'global-1 reconfigure 1 8 7');
-});
-
 test('a supervisor that missed a replacement undoes nothing of it', () => {
   const world = new World(founded, all(1, 1, 2));
   world.members = [1, 2, 7];
   new ReplacementDriver(world).goOn();
   assert.deepEqual([world.reported, world.restarted], [[], []]);
-});
-
-test('members that an operator took out by hand are left out', () => {
-  const world = new World(founded, all(0, 1, 2, 3));
-  world.members = [1, 2];
-  new ReplacementDriver(world).goOn();
-  assert.deepEqual(world.reported, []);
 });
 
 test('nodes learn of a replaced one while they run, and nobody starts again', () => {

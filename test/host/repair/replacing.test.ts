@@ -7,7 +7,6 @@ import { replacementHindrance } from '../../../src/host/repair/replacing.ts';
 import { ReplacementDriver, type FinishableWorld } from '../../../src/host/repair/finishing.ts';
 import { beginReplacement } from '../../../src/host/repair/replacing.ts';
 import type { WorldView } from '../../../src/host/status/view.ts';
-import type { Operation } from '../../../src/services/calls/operation.ts';
 import { seedTopology, type Topology } from '../../../src/services/topology/topology.ts';
 import { skippingClock } from '../../support/skipping-clock.ts';
 
@@ -18,7 +17,7 @@ async function whenDone({ inHand }: World): Promise<void> {
   while (inHand.work !== undefined) await new Promise((resolve) => setImmediate(resolve));
 }
 
-/** A world whose economy has other members than its topology says, until it is told to exchange one. */
+/** A world whose economy has other members than its topology says, until its leader exchanges one. */
 class World implements FinishableWorld {
   nowMs = 0;
   /** When it ends. */
@@ -41,7 +40,7 @@ class World implements FinishableWorld {
   /** What goes wrong when a topology is to be written. */
   fault: Error | undefined;
   readonly clock: FinishableWorld['clock'] = skippingClock(this);
-  #topology: Topology = seedTopology({ world: 'tests' });
+  #topology: Topology = { ...seedTopology({ world: 'tests' }), revision: 1 };
 
   topology(): Topology {
     return this.#topology;
@@ -52,6 +51,8 @@ class World implements FinishableWorld {
     const leader = this.nowMs >= this.ledFromMs ? 'global-1' : undefined;
     const groups = this.#topology.groups.map(({ name }) => ({ group: name, leader, members: [] }));
     this.#finishing.goOn();
+    if (this.obeys)
+      this.members = this.#topology.groups.find(({ name }) => name === 'economy')?.members ?? this.members;
     return Promise.resolve({ nodes: [], groups, regions: [] } as unknown as WorldView);
   }
 
@@ -71,9 +72,7 @@ class World implements FinishableWorld {
   }
 
   nodeControl(name: string): ReturnType<FinishableWorld['nodeControl']> {
-    const notify = (operation: Operation): void => {
-      if (this.obeys && operation.group === 'economy') this.members = operation.nodes;
-    };
+    const notify = (): void => {};
     const restart = (): Promise<void> => {
       this.restarts.push(name);
       return Promise.resolve();
@@ -103,7 +102,7 @@ test('a dead node gets a successor, and no other node starts again', async () =>
   assert.deepEqual(world.reported, ['global-5 is replaced: its new identity is 10, 5 is never used again']);
 });
 
-test('a world that ends is not held up by a replacement, and its next start does what is left', async () => {
+test('a world that ends is not held up by a replacement', async () => {
   const world = new World();
   world.obeys = false;
   world.endsAtMs = 500;
@@ -112,12 +111,13 @@ test('a world that ends is not held up by a replacement, and its next start does
   assert.ok(world.nowMs < 1_000, `${world.nowMs} ms`);
   assert.ok(!world.reported.some((text) => text.includes('is replaced')), 'it is not done, and not said to be');
   assert.deepEqual(world.members, ECONOMY);
+});
 
-  const again = new World();
-  again.adopt(world.topology());
-  await again.view();
-  const wanted = world.topology().groups.find(({ name }) => name === 'economy')?.members;
-  assert.deepEqual(again.members, wanted);
+test("a world whose topology isn't in its log yet replaces no node, and says what to do", async () => {
+  const [world, founded] = [new World(), seedTopology({ world: 'tests' })];
+  world.adopt(founded);
+  assert.match((await beginReplacement(world, 'global-5'))?.sentence ?? '', /Start all nodes once/);
+  assert.deepEqual([world.topology(), world.inHand.work], [founded, undefined]);
 });
 
 test('a node that led is replaced once others lead its groups, and not where nobody can', async () => {

@@ -53,7 +53,7 @@ test('an ill-formed question gets a sentence, and one of another kind is left to
     { kind: 'relay-page', node: 'west', path: '/metrics', answerMs: 1 },
     { kind: 'relay-service-key', name: 'shop', endsAtMs: 'soon', calls: null },
     { kind: 'relay-caller-key', name: { toString: 1 } },
-    { kind: 'relay-code', digest: '../up', files: [] },
+    { kind: 'relay-code-offer', digest: '../up', files: [] },
   ];
   for (const question of wrong) {
     assert.equal((await answerRelayed(world, question, systemClock))?.kind, 'refused', JSON.stringify(question));

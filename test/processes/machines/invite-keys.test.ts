@@ -115,11 +115,10 @@ test('a replaced machine that starts again says that the others refuse it, and a
     const found = { folder: replaced.folder, basePort: 7_400, topology };
     return (await askOthers(found.folder, (line) => notes.push(line))({ found, given, here: ['eu'] })) ?? assert.fail();
   };
-  checkUnseenMachines(await ask({ ...given, operatorPort: await freeBasePort() }), true);
+  checkUnseenMachines(await ask({ ...given, operatorPort: await freeBasePort() }));
   assert.equal(notes.length, 0, 'a stopped supervisor is no hindrance');
   const known = await ask(given);
-  assert.match(checkUnseenMachines(known, false).join(), /^Warning: 127.0.0.1 can't be reached/);
-  assert.throws(() => checkUnseenMachines(known, true), /127.0.0.1 can't be reached and may still run/);
+  assert.throws(() => checkUnseenMachines(known), /127.0.0.1 can't be reached and may still run/);
   assert.match(notes.join(), /127.0.0.1 seems to refuse this machine's certificate.*replaced/);
 });
 
