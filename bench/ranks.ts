@@ -3,7 +3,6 @@
 // It measures the table alone, without the log around it. All rows are in one season. Each case checks its ranks against
 // a count of all rows.
 import { type Row, WrittenRows } from '../src/authoring/core/rows.ts';
-import { API_LEVEL } from '../src/base/api-level.ts';
 import { Random } from '../src/base/random.ts';
 import { t } from '../src/wire/columns.ts';
 import { Table } from '../src/world/tables/table.ts';
@@ -55,7 +54,7 @@ class Board {
       told: [],
     };
     const following = { nextId: () => 0, nowMs: () => 0, deleted: () => {} };
-    this.rows = new WrittenRows(new Table<Row>(plan, this.#log), {}, following, API_LEVEL);
+    this.rows = new WrittenRows(new Table<Row>(plan, this.#log), {}, following);
     this.#scores = scores;
     for (let player = 1; player <= players; player++) this.score(player);
   }

@@ -23,7 +23,12 @@ const byName: ReadonlyMap<string, Feature> = new Map(
   [...systemFeatures, ...listableFeatures.flatMap(({ features }) => features)].map((each) => [each.name, each]),
 );
 
-/** Lists the features of a world without a file, and of former code without options. This list never grows. */
+/**
+ * Lists the features of a world without a file, and of former code without options. This list never grows.
+ *
+ * @example
+ * const faults = validateTopology(topology, stockFeatures);
+ */
 export const stockFeatures: readonly Feature[] = defaultFeatureNames.map((name) => {
   const feature = byName.get(name);
   invariant(feature !== undefined, `the released feature "${name}" still exists`);

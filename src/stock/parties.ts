@@ -80,7 +80,12 @@ const mine = {
   ticket: t.object({ queue: queueName, since: t.int }).optional,
 };
 
-/** Players form parties, and wait in queues for a dungeon. Call it once, and list the result in `stock`. */
+/**
+ * Players form parties, and wait in queues for a dungeon. Call it once, and list the result in `stock`.
+ *
+ * @example
+ * export default world({ dungeon }, { stock: [parties({ max: 5 })] });
+ */
 export function parties<Queue extends string = never>(options: PartyOptions<Queue>): Parties<Queue> {
   const sizes = readPartyOptions(options);
   const { kind, guarantee, parts, '~plan': plan } = partyFeature(sizes);

@@ -68,7 +68,7 @@ for (const [name, load] of Object.entries(FILES)) {
 
 test("a player of a world without stock has no gold, and can't claim the demo's quests", async () => {
   const game = await simulate(world({}, { apiLevel: 4 }));
-  const ann = await game.join('ann');
+  const ann = await game.player('ann');
   assert.equal('quests' in ann, false);
   const { gold, items } = await ann.holdings.mine().orThrow();
   assert.deepEqual([gold, items], [0, []]);

@@ -28,7 +28,9 @@ const smith = feature('linearizable', { goods }).commands({
     unless(goods.give(player, kind, { count })),
   ),
   wear: takes({ item: t.int }, ({ goods, player }, { item }) => unless(goods.equip(player, item))),
-  hone: takes({ item: t.int, bonus: t.int }, ({ goods }, { item, bonus }) => unless(goods.setProps(item, { bonus }))),
+  hone: takes({ item: t.int, bonus: t.int }, ({ goods, player }, { item, bonus }) =>
+    unless(goods.setProps(item, { bonus }, player)),
+  ),
 });
 const options = { stock: [mail, auctions, rewards], newPlayers: { gold: 100, items: ['sword'] } };
 const [before, after] = [world({}, options), world({ smith }, options)];

@@ -23,7 +23,7 @@ const item = { spends: ({ item: id }: { item: number }) => ({ items: [id] }) };
 const armory = feature('linearizable', { goods }).commands({
   loot: takes({}, (c) => unless(c.goods.give(c.player, 'flask')), { spends: () => ({}) }),
   equip: takes({ item: t.int }, (c, args) => unless(c.goods.equip(c.player, args.item)), item),
-  sharpen: takes({ item: t.int }, (c, args) => unless(c.goods.setProps(args.item, { bonus: 3 })), item),
+  sharpen: takes({ item: t.int }, (c, args) => unless(c.goods.setProps(args.item, { bonus: 3 }, c.player)), item),
 });
 const game = world({ armory }, { stock: [parties({ max: 3 })], newPlayers: { gold: 500, items: ['sword'] } });
 

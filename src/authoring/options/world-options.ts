@@ -19,7 +19,12 @@ import type { MadeStock } from '../core/names.ts';
 import { isTopologyName, type TopologyName } from '../../wire/topology/topology-names.ts';
 import type { SomeFeature } from '../core/plan.ts';
 
-/** The options of `world()`. A world has only the system's features, the listed ones and your own. */
+/**
+ * The options of `world()`. A world has only the system's features, the listed ones and your own.
+ *
+ * @example
+ * const options: WorldOptions = { stock: [chat, mail], newPlayers: { gold: 100 }, trade: 'gifts' };
+ */
 export interface WorldOptions<Listed extends ListedFeature | MadeStock = ListedFeature> {
   /** The stock features that players can use, from `bluemarble/stock`. The default is none. */
   readonly stock?: readonly Listed[];

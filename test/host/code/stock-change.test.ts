@@ -290,11 +290,12 @@ test("a stock feature can't take the name of a convergent feature that the studi
   assert.ok(changeInPlace(dropped, fileOf(['avatars']), false).lines.includes('"avatars" comes in'));
 });
 
-test('a misspelled name in retired gets a warning that says what to write', async (t) => {
-  const typo = await read(t, retiring('lnad'));
+test('a misspelled name in retired gets a warning that says what to write', () => {
+  const typo = formerFile({ shop }, ['lnad']);
   for (const former of [founded(), undefined]) {
     assert.match(retiredNotes(former, typo).join(), /^"lnad" in retired removes nothing.*write 'land' there\.$/);
   }
+  assert.match(retiredNotes(founded(fileOf(['land'])), fileOf([], ['lnad'])).join(), /write 'land' there/);
   const former = founded(fileOf([], [], { shop: feature('linearizable', rows) }));
   assert.match(retiredNotes(former, fileOf([], ['Shops'])).join(), /write 'shop' there/);
   assert.match(retiredNotes(former, fileOf([], ['bazaar'])).join(), /Check its spelling/);
