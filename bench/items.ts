@@ -18,7 +18,7 @@ const PLAYERS = 20_000;
 const EACH = 10;
 const TRADES_PER_PLAYER = 5;
 const STACKS = Array.from({ length: EACH }, (_, place) => ({ kind: `potion-${place}`, stack: 20 }));
-const OPTIONS = { stock: [], newPlayers: { gold: 1_000, items: [] } };
+const OPTIONS = { trade: 'gifts' as const, stock: [], newPlayers: { gold: 1_000, items: [] } };
 
 const goods = holdings.with({
   kinds: [{ kind: 'sword' }, ...STACKS],

@@ -25,7 +25,10 @@ const armory = feature('linearizable', { goods }).commands({
   equip: takes({ item: t.int }, (c, args) => unless(c.goods.equip(c.player, args.item)), item),
   sharpen: takes({ item: t.int }, (c, args) => unless(c.goods.setProps(args.item, { bonus: 3 }, c.player)), item),
 });
-const game = world({ armory }, { stock: [parties({ max: 3 })], newPlayers: { gold: 500, items: ['sword'] } });
+const game = world(
+  { armory },
+  { trade: 'gifts', stock: [parties({ max: 3 })], newPlayers: { gold: 500, items: ['sword'] } },
+);
 
 /** Returns a function that lists the players whose watches have run since its last call. */
 function countRuns({ mock }: TestContext): () => readonly number[] {

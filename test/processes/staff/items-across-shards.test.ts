@@ -28,7 +28,7 @@ const forge = feature('linearizable', { goods }).commands({
   equip: takes({ item: t.int }, ({ goods, player }, { item }) => unless(goods.equip(player, item)), withItem),
   hone: takes({ item: t.int }, ({ goods }, { item }) => unless(goods.setProps(item, { bonus: 9 })), withItem),
 });
-export default world({ forge }, { stock: [mail], newPlayers: { gold: 100, items: ['sword'] } });
+export default world({ forge }, { trade: 'gifts', stock: [mail], newPlayers: { gold: 100, items: ['sword'] } });
 `;
 const COMMANDS = ['forge.dig', 'forge.make', 'forge.equip', 'forge.hone', 'gifts.take'];
 

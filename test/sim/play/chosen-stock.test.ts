@@ -82,7 +82,7 @@ test('a check that no player exercised is not checked, although the world has it
 });
 
 test('gold that only goes from player to player counts as moved', async () => {
-  const features = world({ clicks }, { stock: [], newPlayers: { gold: 500, items: [] } });
+  const features = world({ clicks }, { trade: 'gifts', newPlayers: { gold: 500, items: [] } });
   const giving = worldOf(features, (random, _player, { players }) => ({
     call: 'trade.give',
     args: { to: random.pick(players) ?? 1, gold: random.integer(1, 9), items: [] },

@@ -11,7 +11,7 @@ const ROME = { lat: 419_000_000, lon: 125_000_000 };
 const notes = feature('linearizable', { notes: table({ id: t.id, text: t.text(20) }) }).commands({
   write: takes({ text: t.text(20) }, ({ notes }, note) => notes.insert(note).id),
 });
-const board = world({ notes }, { stock: [], newPlayers: { gold: 100 } });
+const board = world({ notes }, { trade: 'gifts', newPlayers: { gold: 100 } });
 
 const camp = feature('regional', { fires: table({ id: t.id, place: t.place, wood: t.int.seen }) })
   .commands({ light: takes({ place: t.place }, ({ fires }, { place }) => fires.insert({ place, wood: 1 }).id) })

@@ -55,7 +55,7 @@ const smith = feature('linearizable', { goods }).commands({
     { spends: ({ item }) => ({ items: [item], stacks: { gems: 10 } }) },
   ),
 });
-const ALL = worldFeatures(world({ smith }, { stock: [] }));
+const ALL = worldFeatures(world({ smith }, { trade: 'gifts', stock: [] }));
 const SHARDED = ALL.filter(({ name }) => [SETUP, 'holdings', 'trade', SHARDS].includes(name));
 const FEATURES = [...SHARDED, ...ALL.filter(({ name }) => name === 'smith')];
 const TOPOLOGY: Topology = withOlderShards(
