@@ -162,7 +162,7 @@ test('a file takes a world back only if it was in force before, and says so firs
   keepCode(folder, await readWorldFile(neverInForce));
   const server = await serveControl({ folder, inUse: '' }, async () => ({
     kind: 'status',
-    apiLevel: 3,
+    apiLevel: 4,
     view: { nodes: [], groups: [], regions: [], troubles: [] },
   }));
   t.after(() => server.close());

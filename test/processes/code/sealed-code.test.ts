@@ -27,12 +27,12 @@ function project(t: TestContext, files: Record<string, string>) {
   };
 }
 
-function shop(top: string, rule: string, apiLevel = 4): Record<string, string> {
+function shop(top: string, rule: string): Record<string, string> {
   return {
     'world.ts': `${HEAD}
       ${top}
       const shop = feature('linearizable', { sales: table({ id: t.id, gold: t.int }) }).commands({ buy: ${rule} });
-      export default world({ shop }, { apiLevel: ${apiLevel}, stock: [], topology: 'small' });`,
+      export default world({ shop }, { stock: [], topology: 'small' });`,
   };
 }
 
@@ -90,8 +90,8 @@ test('a setting from the environment is refused, though no play would guess its 
   }
 });
 
-test("a number that a rule leaves in a module's variable is found, and only warned of below level 4", (t) => {
-  const { code, text } = project(t, shop('let luck;', '() => (luck ??= Math.random())', 3))('test');
+test("a number that a rule leaves in a module's variable is found", (t) => {
+  const { code, text } = project(t, shop('let luck;', '() => (luck ??= Math.random())'))('test');
   assert.match(text, /disagree about the answer of shop.buy/);
-  assert.equal(code, 0);
+  assert.notEqual(code, 0);
 });

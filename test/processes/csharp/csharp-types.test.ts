@@ -195,6 +195,17 @@ test('a description with a byte order mark, CRLF or UTF-16 gives the same file',
   }
 });
 
+test('a file of 0.4.0 stays up to date although it names a former spelling, and is replaced after a change', async (t) => {
+  const { file, types } = studio(t);
+  await types();
+  const today = readFileSync(file, 'utf8');
+  writeFileSync(file, today.replace('bluemarble feature types', 'bluemarble types'));
+  assert.notEqual(readFileSync(file, 'utf8'), today);
+  assert.equal((await types({ isCheck: true })).code, 0);
+  assert.equal((await types({ namespace: 'Studio.Game' })).code, 0);
+  assert.match(readFileSync(file, 'utf8'), /bluemarble feature types[^]*Studio\.Game/);
+});
+
 test("a studio's own World.cs is never replaced", async (t) => {
   const { file, types } = studio(t);
   writeFileSync(file, 'class World {}');

@@ -127,7 +127,7 @@ test('a joining machine asks the next supervisor if the first one is behind', as
   const topology = seedTopology({ world: 'w' });
   const join: string[] = [];
   for (const nodes of [[], topology.nodes]) {
-    const report = { kind: 'machine', apiLevel: 3, relays: true, topology: { ...topology, nodes } };
+    const report = { kind: 'machine', apiLevel: 4, topology: { ...topology, nodes } };
     join.push(`127.0.0.1:${await supervisorIn(t, folder, report)}`);
   }
   const terminal = { note: (line: string): void => assert.fail(line) } as Terminal;

@@ -1,6 +1,4 @@
 // A project of `bluemarble new` is played on one machine, and then on three: with its data, and without a changed line.
-//
-// The commands are those of the manual of 0.2.0, which must keep working.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
