@@ -21,7 +21,7 @@ import {
 import { movedBy } from '../host/core/topology-file.ts';
 import { remembered, todaysStock } from '../host/core/kept-code.ts';
 import type { WorldFile } from '../host/core/world-file.ts';
-import { DEV_WORLD, findWorld, KEY_FILE, publishWorld, type World } from '../host/core/world-folder.ts';
+import { DEV_WORLD, findWorld, KEY_FILE, saveWorld, type World } from '../host/core/world-folder.ts';
 import { Checkpoints } from '../runtime/checkpoints.ts';
 import { COPIES_FOLDER, type CopyStorage } from '../runtime/copy-journal.ts';
 import { Journal } from '../runtime/journal.ts';
@@ -160,7 +160,7 @@ export class DevFolder {
       own: remembered(file),
       stock: todaysStock(file.features),
     };
-    publishWorld(world);
+    saveWorld(world);
     this.#world = { ...world, file };
   }
 

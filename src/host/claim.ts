@@ -21,7 +21,7 @@ import {
   KEY_FILE,
   leftInPlace,
   livingNodes,
-  publishWorld,
+  saveWorld,
   setNodeAside,
   type World,
 } from './core/world-folder.ts';
@@ -64,7 +64,7 @@ export async function claimWorld(
     for (const node of [...(world.gone ?? []), ...leftInPlace(world)]) setNodeAside(world, node);
     hideFromProject(folder);
     removeWorkFolder(folder);
-    publishWorld(world);
+    saveWorld(world);
     // A folder that has a key and no world would not be taken for one of ours.
     const keyFile = `${folder}/${KEY_FILE}`;
     if (world.here === undefined) loadOrCreateWorldKey(keyFile);

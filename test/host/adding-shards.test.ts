@@ -7,7 +7,7 @@ import { systemEntropy } from '../../src/adapters/node/keys/secrets.ts';
 import { type AskOthers, knownWorld } from '../../src/host/joining/joining.ts';
 import type { MachineReport } from '../../src/host/machines/machine-questions.ts';
 import { planUp } from '../../src/host/up.ts';
-import { publishWorld, withFolder, type World } from '../../src/host/core/world-folder.ts';
+import { saveWorld, withFolder, type World } from '../../src/host/core/world-folder.ts';
 import { hasHomes } from '../../src/services/topology/homes.ts';
 import { shardsOf, withOlderShards } from '../../src/services/topology/shards.ts';
 import { folderOf } from '../support/real-world.ts';
@@ -35,7 +35,7 @@ function machines(t: TestContext): Start {
     const ask: AskOthers = async (known) => knownWorld({ folder, keyMark: '', ...known, heard });
     const options = { folder, topologyFile, worldFile: undefined, basePort: undefined, only: ONLY[machine], shards };
     const { world } = await planUp(options, systemEntropy, ask);
-    publishWorld(withFolder(world));
+    saveWorld(withFolder(world));
     return world;
   };
 }
@@ -79,10 +79,10 @@ test('rules without `spends` need consent only for further shards of the older p
   const plan = async (more: { readonly shards?: number; readonly acceptsMissingSpends?: true }): Promise<World> =>
     withFolder((await planUp({ ...options, ...more }, systemEntropy, () => assert.fail('it has one machine'))).world);
   const first = await plan({});
-  publishWorld(first);
+  saveWorld(first);
   assert.ok(hasHomes((await plan({ shards: 2 })).topology));
-  publishWorld({ ...first, topology: withOlderShards(first.topology, 2) });
+  saveWorld({ ...first, topology: withOlderShards(first.topology, 2) });
   await assert.rejects(plan({ shards: 3 }), /without `spends`: bank\.deposit\b.*--accept-missing-spends/);
-  publishWorld(await plan({ shards: 3, acceptsMissingSpends: true }));
+  saveWorld(await plan({ shards: 3, acceptsMissingSpends: true }));
   assert.ok(!hasHomes((await plan({ shards: 3 })).topology));
 });

@@ -17,7 +17,7 @@ import { keepUp, takeOver } from '../../src/host/joining/catching-up.ts';
 import type { NodeFacts, WorldView } from '../../src/host/status/view.ts';
 import { remembered, todaysStock } from '../../src/host/core/kept-code.ts';
 import { readWorldFile, type WorldFile } from '../../src/host/core/world-file.ts';
-import { findWorld, publishWorld, type World } from '../../src/host/core/world-folder.ts';
+import { findWorld, saveWorld, type World } from '../../src/host/core/world-folder.ts';
 import { LiveFeatures } from '../../src/services/topology/live-features.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import type { Clock } from '../../src/runtime/ports.ts';
@@ -107,7 +107,7 @@ function machineAt(
   const here = topology.nodes.filter((node) => node.host === host).map(({ name }) => name);
   keepCode(folder, first);
   let world: World = { folder, basePort: 7_400, topology, own: remembered(first), stock: todaysStock(), here };
-  publishWorld(world);
+  saveWorld(world);
   const start = (): LiveFeatures =>
     new LiveFeatures(worldFeatures(first.features), findWorld(folder)?.own?.digest ?? '');
   const nodes = new Map(here.map((name) => [name, start()]));
@@ -132,7 +132,7 @@ function machineAt(
     world: () => world,
     publish(next: Topology, code: Partial<World>) {
       world = { ...world, ...code, topology: next };
-      publishWorld(world);
+      saveWorld(world);
     },
   } as unknown as WorldHome;
   const isCut = (other: string): boolean => away.has(host) || away.has(other);

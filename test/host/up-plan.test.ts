@@ -14,7 +14,7 @@ import { publishedAfter } from '../../src/host/core/kept-code.ts';
 import { type PlannedWorld, planUp, runUp } from '../../src/host/up.ts';
 import { remembered, todaysStock } from '../../src/host/core/kept-code.ts';
 import { readWorldFile, type WorldFile } from '../../src/host/core/world-file.ts';
-import { publishWorld, withFolder } from '../../src/host/core/world-folder.ts';
+import { saveWorld, withFolder } from '../../src/host/core/world-folder.ts';
 import type { Topology } from '../../src/services/topology/topology.ts';
 import { smallTopology } from '../support/small-topology.ts';
 import { studioFolder } from '../support/studio-folder.ts';
@@ -87,7 +87,7 @@ test("a new machine in a replaced one's place goes by what was published, with a
 test('a machine that was down does not read its own file, which may be half written', async (t) => {
   const { first, folder, second, start, topology } = await stage(t);
   keepCode(folder, first);
-  publishWorld({ folder, basePort: 7_400, topology, own: remembered(first), stock: todaysStock(), here: HERE });
+  saveWorld({ folder, basePort: 7_400, topology, own: remembered(first), stock: todaysStock(), here: HERE });
   writeFileSync(first.file, 'export default wor');
   const { changes, world } = await start();
   assert.deepEqual([world.own?.digest, world.published?.number, changes], [second.digest, 1, []]);
@@ -113,7 +113,7 @@ test('a service creates a world from its file, and then ignores a changed, broke
   const options = { folder, topologyFile: undefined, basePort: undefined, topologyName: 'small' } as const;
   const start = (worldFile: string, isService: boolean = true): Promise<PlannedWorld> =>
     planUp({ ...options, worldFile, isService }, systemEntropy, () => assert.fail('no other machine'));
-  publishWorld((await start(first.file)).world);
+  saveWorld((await start(first.file)).world);
   const third = await read('third.ts', rules('c'));
   writeFileSync(first.file, 'export default wor');
   for (const file of [third.file, first.file, join(folder, 'missing.ts')]) {
@@ -140,7 +140,7 @@ test("a start without --port serves the game's page beside the port that the wor
   const { world } = await planUp({ ...settings, basePort: 8_400 }, systemEntropy, () =>
     assert.fail('no other machine'),
   );
-  publishWorld(withFolder(world));
+  saveWorld(withFolder(world));
   // A page that fails ends the start before any node runs.
   const servePage = (basePort: number | undefined) => Promise.reject(new Error(`beside ${basePort}`));
   const options = {

@@ -5,7 +5,7 @@ import type { TestContext } from 'node:test';
 import { claimDataFolder } from '../../src/adapters/node/files/data-folder.ts';
 import { openFolder } from '../../src/adapters/node/files/disk.ts';
 import { copiesOf, findRestorable, type RestoreOptions, restoreRegion } from '../../src/host/checkpoints/restoring.ts';
-import { publishWorld } from '../../src/host/core/world-folder.ts';
+import { saveWorld } from '../../src/host/core/world-folder.ts';
 import { COPY_SEGMENT_BYTES } from '../../src/runtime/copy-journal.ts';
 import { writeRestored } from '../../src/runtime/copy-restore.ts';
 import { Journal } from '../../src/runtime/journal.ts';
@@ -21,7 +21,7 @@ export function restorerOf(context: TestContext, game: StoredWorld) {
   /** One copy has the entries up to `keptUpTo`, and another has a checkpoint of the newest state. */
   const store = async (keptUpTo: number): Promise<string> => {
     const stored = { ...game.stored, folder: join(studioFolder(context), 'node_modules'), basePort: 7_400 };
-    publishWorld(stored);
+    saveWorld(stored);
     const plan = stored.topology.regions.find(({ number }) => number === EU) ?? assert.fail();
     for (const { id, data } of copiesOf(stored, plan))
       claimDataFolder({ folder: data, world: stored.topology.world, node: id }).release();

@@ -16,7 +16,7 @@ import type { Topology } from '../../services/topology/topology.ts';
 import { integer, list, object, oneOf, text } from '../../wire/schema.ts';
 import type { CommandPorts } from '../core/commands.ts';
 import { timeText } from '../core/past-time.ts';
-import { KEY_FILE, parseWorld, publishWorld } from '../core/world-folder.ts';
+import { KEY_FILE, parseWorld, saveWorld } from '../core/world-folder.ts';
 import { WORLD_FILE } from '../core/world-format.ts';
 import { getJson, KEYS, listNames, missing, putJson } from './bucket-files.ts';
 import { type FetchWorld, fetchWorld, finishDraft, newDraft } from './from-bucket.ts';
@@ -116,7 +116,7 @@ export function laterPart(key: string, name: string): FetchWorld {
       return added.map(({ log: _, ...entry }) => entry);
     });
     if (plan.owedErasures > 0) noteOwedErasures(draft, plan.owedErasures);
-    publishWorld(world);
+    saveWorld(world);
     if (!(await hasPart(bucket, key))) throw unusable('a later restore has replaced this one');
     publishJson(draft, TAKEN_FILE, { address, key });
     finishDraft(start, timeText(atMs));

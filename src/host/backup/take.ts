@@ -28,7 +28,7 @@ import { printResult } from '../core/lines.ts';
 import { editedOffline, withKeptTopologies } from '../core/logged-topology.ts';
 import type { WorldView } from '../status/view.ts';
 import { pauseUntil, repeat, waitFor } from '../core/waits.ts';
-import { KEY_FILE, publishWorld } from '../core/world-folder.ts';
+import { KEY_FILE, saveWorld } from '../core/world-folder.ts';
 import { CONTENTS_FILE, type BackupContents, readContents, whatLacks } from './contents.ts';
 import { EtcdTails } from './etcd-tails.ts';
 import { type FetchedFile, openParts, type Parts } from './parts.ts';
@@ -304,7 +304,7 @@ async function describe(
   draft: string,
 ): Promise<readonly ChecksummedFile[]> {
   const { own, stock, basePort, inForce, regionHistoryBytes } = world;
-  publishWorld({ folder: draft, basePort, topology, own, stock, inForce, regionHistoryBytes });
+  saveWorld({ folder: draft, basePort, topology, own, stock, inForce, regionHistoryBytes });
   const described = ['world.json', 'topology.json'].map((path) => withChecksum(draft, path));
   if (isApart) return described;
   const keys = KEYS.flatMap((name) => filesBelow(world.folder, name));

@@ -36,7 +36,7 @@ import { codeFolder, FORMER_MAX, type PublishedCode } from '../core/kept-code.ts
 import { freeBasePort } from '../core/free-base-port.ts';
 import { count } from '../core/lines.ts';
 import { type PastTime, timeText } from '../core/past-time.ts';
-import { BASE_PORT, isHere, KEY_FILE, publishWorld, type World } from '../core/world-folder.ts';
+import { BASE_PORT, isHere, KEY_FILE, saveWorld, type World } from '../core/world-folder.ts';
 import { successorId } from './bucket-claim.ts';
 import { noteOwedErasures } from './owed-erasures.ts';
 import { fetchAuditLog, fetchKey } from './fetch-files.ts';
@@ -95,7 +95,7 @@ export async function writeMoment(
   const { world } = await atCut(versionAt(past.versions, past.atMs, running), past.cut);
   const { rewind: _, ...features } = world.topology;
   const topology = parseTopology(withHistory(placed.topology, features));
-  publishWorld({ ...world, basePort: placed.basePort, topology, here: wanted.here, published: pinned(world) });
+  saveWorld({ ...world, basePort: placed.basePort, topology, here: wanted.here, published: pinned(world) });
   for (const warning of latest.warnings) ports.terminal.note(`${warning}\n`);
   if (!wanted.isSealed && groupsInEtcd(past.cut.topology).length > 0) ports.terminal.note(`${LOGS_ARE_EMBEDDED}\n`);
   return past.atMs;

@@ -1,6 +1,6 @@
 // A world is a folder on disk. This file reads that folder, plans the world's next start, and saves the plan.
 //
-// `up.ts` calls `planWorld`, locks the folder, and then calls `publishWorld`. Other commands call `findWorld`.
+// `up.ts` calls `planWorld`, locks the folder, and then calls `saveWorld`. Other commands call `findWorld`.
 //
 //   world.json      the topology, and which code the world runs
 //   topology.json   a copy of that topology, which the nodes read
@@ -134,7 +134,7 @@ export interface WorldPlanOptions {
   readonly here?: readonly string[] | undefined;
 }
 
-/** Plans the world and creates its folder. The caller locks the folder, and then calls `publishWorld`. */
+/** Plans the world and creates its folder. The caller locks the folder, and then calls `saveWorld`. */
 export function openWorld(options: WorldPlanOptions): World {
   return withFolder(planWorld(options));
 }
@@ -181,7 +181,7 @@ function planHistoryLimit(former: World | undefined, o: WorldPlanOptions): numbe
  * Two files can't change in one step. So `world.json` first announces the new topology as `next`.
  * After a crash, the next start can then distinguish a half-finished save from an operator's edit.
  */
-export function publishWorld({
+export function saveWorld({
   folder,
   basePort,
   topology,

@@ -14,7 +14,7 @@ import type { Machines } from '../machines/machines.ts';
 import type { WorldHome } from '../repair/changeable-world.ts';
 import type { Statuses } from '../status/awaited-members.ts';
 import type { Supervisor } from '../supervisor/supervisor.ts';
-import { isHere, leftInPlace, publishWorld, retiredFolder, setNodeAside, type World } from '../core/world-folder.ts';
+import { isHere, leftInPlace, saveWorld, retiredFolder, setNodeAside, type World } from '../core/world-folder.ts';
 
 export const ALL_DRAINED =
   'All nodes of this machine have left the world, which runs on without it. You can switch the machine off.';
@@ -86,7 +86,7 @@ export class LocalWorld {
     const topology = withLatestRevision(given, before.topology);
     const isNewTopology = !haveSameNodes(topology, before.topology);
     const world = { ...before, ...code, topology, here: isNewTopology ? nodesHere(before, topology) : before.here };
-    publishWorld(world);
+    saveWorld(world);
     this.#world = world;
     if (!isNewTopology) return;
     this.#o.changed();

@@ -12,7 +12,7 @@ import { keepCode, keptFeatures } from '../../../src/host/core/kept-code.ts';
 import { atlasOf } from '../../../src/host/code/map-changes.ts';
 import { readWorldFile } from '../../../src/host/core/world-file.ts';
 import { planUp } from '../../../src/host/up.ts';
-import { openWorld, publishWorld } from '../../../src/host/core/world-folder.ts';
+import { openWorld, saveWorld } from '../../../src/host/core/world-folder.ts';
 import { type BlocksOption, tilemaps } from '../../../src/index.ts';
 import type { Feature } from '../../../src/world/core/feature.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
@@ -133,7 +133,7 @@ test('a world of 0.2.0 starts with its doubtful walls, until its files change', 
     );
   await assert.rejects(start(), /unclear what blocks/);
   const released = await readWorldFile(file, undefined, { acceptsDoubts: true });
-  publishWorld(openWorld({ folder, basePort: undefined, entropy, file: released }));
+  saveWorld(openWorld({ folder, basePort: undefined, entropy, file: released }));
   assert.equal(
     readFileSync(join(folder, 'code', released.digest, '1.TMX'), 'utf8'),
     'export default {"kind":"map","file":"town.TMX","rows":["....#"],"objects":[]};\n',

@@ -25,7 +25,7 @@ import { type RegionHistory, removeSurplus, surplusFiles } from '../../../src/ho
 import { saidBefore, saidInArchive } from '../../../src/host/audit/said-before.ts';
 import { keepForgetting } from '../../../src/host/audit/forgetting.ts';
 import { storyAbout } from '../../../src/host/staff/audit.ts';
-import { nodeCommand, planWorld, publishWorld, type WorldPlanOptions } from '../../../src/host/core/world-folder.ts';
+import { nodeCommand, planWorld, saveWorld, type WorldPlanOptions } from '../../../src/host/core/world-folder.ts';
 import { zoneName } from '../../../src/services/topology/growth.ts';
 import { type AuditLine, encodeLine, RESUMED } from '../../../src/wire/staff/audit-log.ts';
 import { ReadSpans } from '../../../src/wire/staff/audit-spans.ts';
@@ -40,7 +40,7 @@ function emptyFolder(t: TestContext) {
   t.after(() => rmSync(home, { recursive: true }));
   const start = (more: Partial<WorldPlanOptions> = {}) => {
     const world = planWorld({ folder: home, basePort: undefined, entropy: systemEntropy, ...more });
-    publishWorld(world);
+    saveWorld(world);
     return world;
   };
   return { home, start };

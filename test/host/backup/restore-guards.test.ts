@@ -7,7 +7,7 @@ import test from 'node:test';
 import { openBucket } from '../../../src/adapters/buckets/open.ts';
 import { OWNER, putJson } from '../../../src/host/backup/bucket-files.ts';
 import { replacedWorld } from '../../../src/host/backup/replaced-folder.ts';
-import { publishWorld } from '../../../src/host/core/world-folder.ts';
+import { saveWorld } from '../../../src/host/core/world-folder.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { awaitOwedErasures, noteOwedErasures } from '../../../src/host/backup/owed-erasures.ts';
 import { refuseRepeated, refuseYesterday } from '../../../src/host/backup/mistaken-times.ts';
@@ -71,7 +71,7 @@ test('a stopped folder counts as replaced only once a restore owns its bucket', 
   const folder = mkdtempSync(join(tmpdir(), 'bm-replaced-'));
   t.after(() => rmSync(folder, { recursive: true }));
   const backup = { to: mkdtempSync(join(folder, 'bucket-')), keepMs: 60_000 };
-  publishWorld({ folder, basePort: 7_400, topology: { ...seedTopology({ world: 'test' }), backup, backupId: 'a' } });
+  saveWorld({ folder, basePort: 7_400, topology: { ...seedTopology({ world: 'test' }), backup, backupId: 'a' } });
   const bucket = openBucket(backup.to);
   await putJson(bucket, OWNER, { id: 'a', world: 'test', probe: 'p' });
   assert.equal(await replacedWorld(folder), undefined);

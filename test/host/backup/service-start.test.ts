@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { DRAFT, WHOLE } from '../../../src/host/backup/contents.ts';
 import { type ServiceLine, serviceStart } from '../../../src/host/backup/service-start.ts';
-import { publishWorld } from '../../../src/host/core/world-folder.ts';
+import { saveWorld } from '../../../src/host/core/world-folder.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 
 /** Nothing listens there, and nothing asks. */
@@ -21,7 +21,7 @@ function emptyDisk(t: TestContext): ServiceLine {
 function diskWithWorld(t: TestContext): ServiceLine {
   const line = emptyDisk(t);
   const topology = { ...seedTopology({ world: 'test' }), backup: { to: address, keepMs: 60_000 }, backupId: 'a' };
-  publishWorld({ folder: line.folder, basePort: 7_400, topology });
+  saveWorld({ folder: line.folder, basePort: 7_400, topology });
   mkdirSync(join(line.folder, 'global-1'));
   return line;
 }

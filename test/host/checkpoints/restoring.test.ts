@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { openFolder } from '../../../src/adapters/node/files/disk.ts';
 import { copiesOf, findRestorable } from '../../../src/host/checkpoints/restoring.ts';
-import { publishWorld } from '../../../src/host/core/world-folder.ts';
+import { saveWorld } from '../../../src/host/core/world-folder.ts';
 import { world } from '../../../src/index.ts';
 import { freight, stash } from '../../../src/presets/stock.ts';
 import { writeRestored } from '../../../src/runtime/copy-restore.ts';
@@ -36,7 +36,7 @@ test('a restore to a point at which a retired feature held goods is refused unti
 
   const restoreTo = (state: Uint8Array): string => {
     const stored = { ...game.stored, folder: join(studioFolder(t), 'node_modules'), basePort: 7_400 };
-    publishWorld(stored);
+    saveWorld(stored);
     const { topology } = stored;
     const plan = topology.regions.find(({ number }) => number === EU) ?? assert.fail();
     const at = { sequence: 50, timeMs: game.log(EU).timeMs };

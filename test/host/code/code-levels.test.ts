@@ -17,7 +17,7 @@ import {
 import { codeFolder } from '../../../src/host/core/kept-code.ts';
 import { planUp } from '../../../src/host/up.ts';
 import { readWorldFile, type WorldFile } from '../../../src/host/core/world-file.ts';
-import { openWorld, publishWorld } from '../../../src/host/core/world-folder.ts';
+import { openWorld, saveWorld } from '../../../src/host/core/world-folder.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 
 const RULES = `import { feature, t, table, world } from 'bluemarble';
@@ -41,7 +41,7 @@ async function releasedWorld(t: TestContext, rules: (prices: string) => string =
   writeFileSync(file, text);
   writeFileSync(prices, '5');
   const world = openWorld({ folder, basePort: undefined, entropy, file: { ...(await readWorldFile(file)), digest } });
-  publishWorld(world);
+  saveWorld(world);
   const home = join(codeFolder(folder), digest);
   const contents = readFileSync(join(home, 'module.json'), 'utf8');
   writeFileSync(join(home, 'module.json'), contents.replaceAll(/"(?:place|apiLevel)": .*/g, ''));
@@ -49,7 +49,7 @@ async function releasedWorld(t: TestContext, rules: (prices: string) => string =
   const start = async () => {
     const options = { folder, topologyFile: undefined, worldFile: file, basePort: undefined };
     const { world: next, changes } = await planUp(options, entropy, async ({ found }) => found);
-    publishWorld(next);
+    saveWorld(next);
     return { digest: next.own?.digest, changes, kept: loadKept(codeFolder(folder), next.own?.digest ?? '') };
   };
   return { world, file, prices, digest, start };
@@ -88,7 +88,7 @@ test('beside 0.3.0, a file of level 3 is published or started, and one of level 
     return readWorldFile(file);
   };
   const world = openWorld({ folder: first.folder, basePort: undefined, entropy, file: await write(2) });
-  publishWorld(world);
+  saveWorld(world);
   const start = (read: WorldFile, apiLevel: number) => fileForStart({ ...world, others: [{ apiLevel }] }, read, false);
   const third = await write(3);
   assert.equal((await fileForPublish(world, file, commonLevel([{ apiLevel: 3 }, undefined]))).digest, third.digest);
@@ -112,7 +112,7 @@ test("publish raises the level of a changed file even while a machine doesn't an
   assert.notEqual(raised.digest, digest);
   const next = openWorld({ folder: world.folder, basePort: undefined, entropy, file: raised });
   assert.equal((await readAsKept(world.folder, file)).digest, digest);
-  publishWorld(next);
+  saveWorld(next);
   assert.equal((await readAsKept(world.folder, file)).digest, raised.digest, 'a node without a digest follows');
   assert.equal((await fileForPublish(next, file, 3)).digest, raised.digest, 'the level never falls');
   assert.equal(loadKept(codeFolder(world.folder), first)['level'], 1, 'old entries keep their level');
@@ -159,7 +159,7 @@ test('the first start keeps the prices that released code reads, so a later edit
   const plan = () => planUp(options, entropy, async ({ found }) => found);
   const first = await plan();
   assert.deepEqual([first.world.own?.digest, first.changes], [digest, []]);
-  publishWorld(first.world);
+  saveWorld(first.world);
   writeFileSync(prices, '500');
   assert.deepEqual((await plan()).changes, ['your features run their changed code']);
   assert.equal(loadKept(codeFolder(world.folder), digest)['price'], '5');

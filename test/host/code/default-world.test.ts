@@ -7,7 +7,7 @@ import demo from '../../../examples/demo.ts';
 import { systemEntropy } from '../../../src/adapters/node/keys/secrets.ts';
 import { defaultFileFor } from '../../../src/host/code/default-world.ts';
 import { type PlannedWorld, planUp, type UpPlanOptions } from '../../../src/host/up.ts';
-import { publishWorld } from '../../../src/host/core/world-folder.ts';
+import { saveWorld } from '../../../src/host/core/world-folder.ts';
 import { stockFeatures, worldFeatures } from '../../../src/presets/registry.ts';
 import { SETUP } from '../../../src/world/core/world-setup.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
@@ -21,7 +21,7 @@ function clone(t: TestContext) {
   const start = async (more: Partial<UpPlanOptions>): Promise<PlannedWorld> => {
     const options = { folder, topologyFile: undefined, worldFile: undefined, basePort: undefined, ...more };
     const plan = await planUp(options, systemEntropy, () => assert.fail('one machine asks no other'));
-    publishWorld(plan.world);
+    saveWorld(plan.world);
     return plan;
   };
   return { root, defaultFile, start };

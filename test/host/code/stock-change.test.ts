@@ -9,7 +9,7 @@ import { retiredNotes } from '../../../src/host/code/retired-notes.ts';
 import { changeInPlace } from '../../../src/host/publish/publishing.ts';
 import { planChange, type FormerWorld, type NamedFeatures } from '../../../src/host/core/world-change.ts';
 import { proveKept, readWorldFile, type WorldFile } from '../../../src/host/core/world-file.ts';
-import { findWorld, publishWorld } from '../../../src/host/core/world-folder.ts';
+import { findWorld, saveWorld } from '../../../src/host/core/world-folder.ts';
 import { feature, t as type, table, world, type WorldOptions } from '../../../src/index.ts';
 import { retiredFaults, withoutRetiredStock } from '../../../src/presets/changes/retired-stock.ts';
 import { planFeatureChange } from '../../../src/presets/changes/feature-change.ts';
@@ -208,7 +208,7 @@ test('old entries find the log of a removed feature that came by an upgrade', ()
 test("a world's folder remembers the chosen and the removed stock features", (t) => {
   const folder = join(studioFolder(t), 'node_modules');
   const next = changed(founded(fileOf(['chat', 'friends', 'land'])), fileOf(['friends'], ['chat', 'land']));
-  publishWorld({ ...next, folder, basePort: 7_400 });
+  saveWorld({ ...next, folder, basePort: 7_400 });
   const found = findWorld(folder);
   assert.deepEqual([found?.own?.stock, found?.topology.removed], [['friends'], next.topology.removed]);
 });

@@ -17,7 +17,7 @@ import { parseTopology, type Topology } from '../../../src/services/topology/top
 import { smallTopology } from '../../support/small-topology.ts';
 import { noteRewind } from '../../../src/host/backup/backup-rewind.ts';
 import { beginFromBackup } from '../../../src/host/backup/contents.ts';
-import { findWorld, publishWorld } from '../../../src/host/core/world-folder.ts';
+import { findWorld, saveWorld } from '../../../src/host/core/world-folder.ts';
 
 const FOUNDED = parseTopology(smallTopology({ basePort: 7_400, gateways: 0 }));
 const OLD: Topology = { ...FOUNDED, revision: 9 };
@@ -90,7 +90,7 @@ test('two restores of one backup refuse each other, unless several machines rest
   t.after(() => rmSync(root, { recursive: true }));
   const [backup, node] = [join(root, 'backup'), FOUNDED.nodes[0]?.name ?? ''];
   mkdirSync(join(backup, node), { recursive: true });
-  publishWorld({ folder: backup, basePort: 7_400, topology: FOUNDED });
+  saveWorld({ folder: backup, basePort: 7_400, topology: FOUNDED });
   const known = `${node}/incarnations.json`;
   writeFileSync(join(backup, known), JSON.stringify([{ node: 1, incarnation: 'a'.repeat(32), isSettled: true }]));
   const files = ['world.json', known].map((path) => {
@@ -121,7 +121,7 @@ test('a restore records its time, also on several machines', (t) => {
     const folder = mkdtempSync(join(tmpdir(), 'bm-rewind-'));
     t.after(() => rmSync(folder, { recursive: true }));
     const nodes = FOUNDED.nodes.map((node, at) => ({ ...node, host: `127.0.0.${1 + (at % machines)}` }));
-    publishWorld({ folder, basePort: 7_400, topology: { ...FOUNDED, nodes } });
+    saveWorld({ folder, basePort: 7_400, topology: { ...FOUNDED, nodes } });
     noteRewind(folder, 5, '');
     return Object.keys(findWorld(folder)?.topology.rewind ?? {});
   };

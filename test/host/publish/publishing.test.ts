@@ -11,7 +11,7 @@ import { PUBLISH_STEPS, type PublishStep, takePublished } from '../../../src/hos
 import type { NodeCondition, WorldView } from '../../../src/host/status/view.ts';
 import { remembered, todaysStock } from '../../../src/host/core/kept-code.ts';
 import { readWorldFile, type WorldFile } from '../../../src/host/core/world-file.ts';
-import { findWorld, publishWorld, type World } from '../../../src/host/core/world-folder.ts';
+import { findWorld, saveWorld, type World } from '../../../src/host/core/world-folder.ts';
 import { LiveFeatures } from '../../../src/services/topology/live-features.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
@@ -178,7 +178,7 @@ test('a world knows all code that was in force, also in a backup and on a machin
   const [first = '', own] = [world.own?.digest, remembered(await read('second.ts', RULES('b')))];
   for (const more of [{ inForce: [first] }, { published: { number: 2, own, former: [first] } }]) {
     const folder = mkdtempSync(join(world.folder, 'another-'));
-    publishWorld({ ...world, ...more, folder, own });
+    saveWorld({ ...world, ...more, folder, own });
     assert.deepEqual(findWorld(folder)?.inForce, [first, own.digest]);
   }
 });

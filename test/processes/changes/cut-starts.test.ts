@@ -9,7 +9,7 @@ import { claimWorld } from '../../../src/host/claim.ts';
 import { keptFeatures } from '../../../src/host/core/kept-code.ts';
 import { rememberedFile } from '../../../src/host/code/remembered-code.ts';
 import { readWorldFile, type WorldFile } from '../../../src/host/core/world-file.ts';
-import { findWorld, openWorld, publishWorld, type World } from '../../../src/host/core/world-folder.ts';
+import { findWorld, openWorld, saveWorld, type World } from '../../../src/host/core/world-folder.ts';
 import { EndingDisk } from '../../support/ending-disk.ts';
 import { freeBasePort } from '../../support/free-base-port.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
@@ -78,7 +78,7 @@ async function endEverywhere({ home, open, start }: Studio, begun: string, file:
   const started = (from: string, next: WorldFile | undefined): readonly unknown[] => {
     const folder = `${from}-${(copies += 1)}`;
     cpSync(from, folder, { recursive: true });
-    publishWorld(open(folder, next));
+    saveWorld(open(folder, next));
     return writtenIn(folder);
   };
   const before = started(begun, await rememberedFile(findWorld(begun)));
@@ -102,7 +102,7 @@ test('a start that ends at any step of a change leaves a world that has changed,
   const [first, second, third] = all.files;
   assert.ok(first !== undefined && second !== undefined && third !== undefined);
   const world = join(all.home, 'world');
-  publishWorld(all.open(world, first));
+  saveWorld(all.open(world, first));
   const half = await endEverywhere(all, world, second);
   assert.ok(half !== '');
   await endEverywhere(all, half, third);

@@ -11,7 +11,7 @@ import { keepCode } from '../../../src/host/core/kept-code.ts';
 import { publishFile } from '../../../src/host/publish/publish.ts';
 import { dryRun } from '../../../src/host/up.ts';
 import { readWorldFile } from '../../../src/host/core/world-file.ts';
-import { openWorld, publishWorld } from '../../../src/host/core/world-folder.ts';
+import { openWorld, saveWorld } from '../../../src/host/core/world-folder.ts';
 import { withOwnFeatures } from '../../../src/services/topology/own-features.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
@@ -48,7 +48,7 @@ async function homeOf(t: TestContext): Promise<Home> {
   };
   const world = join(home, 'world');
   const file = await readWorldFile(write('former.ts', FORMER));
-  publishWorld(openWorld({ folder: world, file, basePort: undefined, entropy: systemEntropy }));
+  saveWorld(openWorld({ folder: world, file, basePort: undefined, entropy: systemEntropy }));
   return { world, write };
 }
 
@@ -122,7 +122,7 @@ test('a world whose kept code is gone says what to put back, and keeps it again 
   rmSync(join(folder, 'code'), { recursive: true });
   await assert.rejects(tried(folder, better), /is not kept there, and its logs need it to change: put the former file/);
   const open = async (file: string): Promise<void> =>
-    publishWorld(openWorld({ folder, basePort: undefined, entropy: systemEntropy, file: await readWorldFile(file) }));
+    saveWorld(openWorld({ folder, basePort: undefined, entropy: systemEntropy, file: await readWorldFile(file) }));
   await open(write('former.ts', FORMER));
   await open(better);
   assert.match((await tried(folder, better)).out, /^The next start changes nothing/);
@@ -157,7 +157,7 @@ test('a world of the first release, which kept no code, takes what the stock wor
 test('a file takes a world back only if it was in force before, and says so first', async (t) => {
   const { world: folder, write } = await homeOf(t);
   const later = await readWorldFile(write('later.ts', FORMER.replace('[sign]', "[sign, { ...sign, name: 'flag' }]")));
-  publishWorld(openWorld({ folder, file: later, basePort: undefined, entropy: systemEntropy }));
+  saveWorld(openWorld({ folder, file: later, basePort: undefined, entropy: systemEntropy }));
   const neverInForce = write('never.ts', FORMER.replace('harbour', 'bridge'));
   keepCode(folder, await readWorldFile(neverInForce));
   const server = await serveControl({ folder, inUse: '' }, async () => ({

@@ -13,7 +13,7 @@ import { systemEntropy } from '../../../src/adapters/node/keys/secrets.ts';
 import { type Client, connect } from '../../../src/client/index.ts';
 import { HEALTHY } from '../../../src/host/faults/network.ts';
 import type { WorldView } from '../../../src/host/status/view.ts';
-import { openWorld, publishWorld } from '../../../src/host/core/world-folder.ts';
+import { openWorld, saveWorld } from '../../../src/host/core/world-folder.ts';
 import type { Traces } from '../../../src/chaos/leave-traces.ts';
 import type { Verdict } from '../../../src/chaos/verdict.ts';
 import { freeBasePort } from '../../support/free-base-port.ts';
@@ -116,7 +116,7 @@ test(
     const file = join(parent, 'file');
     writeFileSync(file, 'no folder');
     const past = join(parent, 'past');
-    publishWorld(openWorld({ folder: past, basePort: undefined, entropy: systemEntropy }));
+    saveWorld(openWorld({ folder: past, basePort: undefined, entropy: systemEntropy }));
     for (const [words, sentence] of [
       [['--for', '1s', '--seed', '3', '--clients', '4'], /No fault has room in 1s/],
       [['--for', '2s', '--data', file], /file/],

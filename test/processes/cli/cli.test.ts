@@ -11,7 +11,7 @@ import { fileURLToPath } from 'node:url';
 import type { Command } from 'commander';
 import { spellingOf } from '../../../src/cli/command-tree.ts';
 import { makeProgram } from '../../../src/cli/commands.ts';
-import { openWorld, publishWorld } from '../../../src/host/core/world-folder.ts';
+import { openWorld, saveWorld } from '../../../src/host/core/world-folder.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { validateTopology } from '../../../src/services/topology/topology-rules.ts';
 import { parseTopology, seedTopology } from '../../../src/services/topology/topology.ts';
@@ -191,7 +191,7 @@ test('nodes that nobody supervises are named by the next start, and ended by dow
   const folder = freshFolder(t);
   const basePort = await freeBasePort();
   const topology = withAllFeatures(smallTopology({ basePort, gateways: 0 }), []);
-  publishWorld({ folder, basePort, topology });
+  saveWorld({ folder, basePort, topology });
   const claim = { folder: join(folder, 'global-1'), world: topology.world, node: 1 };
   const code = `import { claimDataFolder } from '${DATA_FOLDER}';
     claimDataFolder(${JSON.stringify(claim)});

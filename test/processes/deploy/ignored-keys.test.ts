@@ -8,7 +8,7 @@ import test, { type TestContext } from 'node:test';
 import { openSqliteArchive } from '../../../src/adapters/archive/sqlite.ts';
 import type { Terminal } from '../../../src/adapters/node/terminal.ts';
 import { makeCertificates } from '../../../src/host/machines/certs.ts';
-import { publishWorld } from '../../../src/host/core/world-folder.ts';
+import { saveWorld } from '../../../src/host/core/world-folder.ts';
 import { smallTopology } from '../../support/small-topology.ts';
 import { writeText } from '../../../src/adapters/node/files/drill-files.ts';
 
@@ -61,7 +61,7 @@ test("a world in a repository's own folder hides its data from git, and none of 
   for (const name of ['.editorconfig', '.gitignore']) {
     const [folder, topology] = [repository(t), smallTopology({ basePort: 7400, gateways: 0 })];
     writeFileSync(join(folder, name), '');
-    publishWorld({ folder, topology, basePort: 7400 });
+    saveWorld({ folder, topology, basePort: 7400 });
     for (const node of topology.nodes) writeText(join(folder, node.name), 'node.json', '');
     for (const later of ['world.key', 'world.ts']) writeText(folder, later, '');
     assert.deepEqual(new Set(addedByGit(folder)), new Set([name, '.gitignore', 'world.ts']));

@@ -7,7 +7,7 @@ import { tryChange, tryDivision } from '../../../src/dev/division-trial.ts';
 import type { TwinResult } from '../../../src/dev/twin-seeds.ts';
 import { keepCode, remembered, todaysStock } from '../../../src/host/core/kept-code.ts';
 import { readWorldFile } from '../../../src/host/core/world-file.ts';
-import { publishWorld } from '../../../src/host/core/world-folder.ts';
+import { saveWorld } from '../../../src/host/core/world-folder.ts';
 import { firstTopology, withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { freeBasePort } from '../../support/free-base-port.ts';
 import { untilNight } from '../../support/nightly.ts';
@@ -47,7 +47,7 @@ test("no twin test runs for a realm that the world's code doesn't allow", async 
   const [file, folder] = [await readWorldFile(fileWith(t, STRICT)), folderOf(t)];
   const topology = withAllFeatures(firstTopology({ world: 'test' }, file.features), file.features);
   keepCode(folder, file);
-  publishWorld({ folder, basePort: 7400, topology, own: remembered(file), stock: todaysStock(file.features) });
+  saveWorld({ folder, basePort: 7400, topology, own: remembered(file), stock: todaysStock(file.features) });
   const change = { kind: 'add-realm', name: 'asia', nodes: [], playersMax: null } as const;
   assert.equal(await tryChange(folder, change, { note: assert.fail }), undefined);
 });

@@ -10,7 +10,7 @@ import { openTerminal } from '../../../src/adapters/node/terminal.ts';
 import { loadOrCreateWorldKey, loadWorldKey } from '../../../src/adapters/node/keys/world-key.ts';
 import { takeBackup } from '../../../src/host/backup/take.ts';
 import { replaceKey } from '../../../src/host/staff/replace-key.ts';
-import { KEY_FILE, publishWorld } from '../../../src/host/core/world-folder.ts';
+import { KEY_FILE, saveWorld } from '../../../src/host/core/world-folder.ts';
 import { issueKey } from '../../../src/services/outside/service-key.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import type { Feature } from '../../../src/world/core/feature.ts';
@@ -34,7 +34,7 @@ function stoppedWorld(t: TestContext): string {
     mkdirSync(join(folder, name), { recursive: true });
     writeFileSync(join(folder, name, 'incarnations.json'), '{}');
   }
-  publishWorld({ folder, topology, basePort: 7_400 });
+  saveWorld({ folder, topology, basePort: 7_400 });
   loadOrCreateWorldKey(join(folder, KEY_FILE));
   return folder;
 }

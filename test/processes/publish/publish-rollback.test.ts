@@ -10,7 +10,7 @@ import { readWorldFile } from '../../../src/host/core/world-file.ts';
 import { tryChange } from '../../../src/host/publish/change-trial.ts';
 import { changeInPlace } from '../../../src/host/publish/publishing.ts';
 import { planRollback, rollbackLines, triedRollback } from '../../../src/host/publish/rollback.ts';
-import { openWorld, publishWorld } from '../../../src/host/core/world-folder.ts';
+import { openWorld, saveWorld } from '../../../src/host/core/world-folder.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 
 const HEAD = `import { feature, holdings, t, table, tilemaps, world } from 'bluemarble';
@@ -25,7 +25,7 @@ async function tried(t: TestContext, before: string, after: string, ends = new M
   };
   const [file, next] = [await read('first.ts', before), await read('next.ts', after)];
   const world = openWorld({ folder: join(project, 'data'), file, basePort: undefined, entropy });
-  publishWorld(world);
+  saveWorld(world);
   const change = changeInPlace(world, next, false);
   const planned = planRollback(world, next, change.topology);
   const own = { file: next.file, digest: next.digest };

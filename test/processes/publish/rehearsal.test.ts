@@ -7,7 +7,7 @@ import { systemEntropy } from '../../../src/adapters/node/keys/secrets.ts';
 import { rehearseChange } from '../../../src/dev/rehearsal.ts';
 import { changeInPlace } from '../../../src/host/publish/publishing.ts';
 import { readWorldFile } from '../../../src/host/core/world-file.ts';
-import { findWorld, openWorld, publishWorld } from '../../../src/host/core/world-folder.ts';
+import { findWorld, openWorld, saveWorld } from '../../../src/host/core/world-folder.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { player, valueOf } from '../../support/players.ts';
 import { allUp, end, until, upSmall } from '../../support/real-world.ts';
@@ -45,7 +45,7 @@ async function rehearsed(
     string,
   ];
   writeFileSync(former, source);
-  publishWorld(openWorld({ folder, file: await readWorldFile(former), basePort: undefined, entropy: systemEntropy }));
+  saveWorld(openWorld({ folder, file: await readWorldFile(former), basePort: undefined, entropy: systemEntropy }));
   writeFileSync(file, change(source));
   return rehearsedIn(folder, file);
 }

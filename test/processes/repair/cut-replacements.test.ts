@@ -8,7 +8,7 @@ import test from 'node:test';
 import { systemClock } from '../../../src/adapters/node/clock.ts';
 import { claimDataFolder } from '../../../src/adapters/node/files/data-folder.ts';
 import { claimWorld } from '../../../src/host/claim.ts';
-import { findWorld, openWorld, publishWorld, setNodeAside } from '../../../src/host/core/world-folder.ts';
+import { findWorld, openWorld, saveWorld, setNodeAside } from '../../../src/host/core/world-folder.ts';
 import { replaceNode } from '../../../src/services/topology/replacement.ts';
 import { EndingDisk } from '../../support/ending-disk.ts';
 import { freeBasePort } from '../../support/free-base-port.ts';
@@ -20,7 +20,7 @@ test('a replacement that is cut off at any step leaves no node in the folder of 
   const basePort = await freeBasePort();
   const begun = join(home, 'world');
   const world = openWorld({ folder: begun, basePort, entropy });
-  publishWorld(world);
+  saveWorld(world);
   const old = world.topology.nodes[2] ?? assert.fail('there is a third node');
   const claimOf = (folder: string, node: number): { release(): void } =>
     claimDataFolder({ folder: join(folder, old.name), world: world.topology.world, node: node as typeof old.id });
@@ -33,7 +33,7 @@ test('a replacement that is cut off at any step leaves no node in the folder of 
     const disk = new EndingDisk(steps);
     disk.begin();
     try {
-      publishWorld({ ...world, folder, topology });
+      saveWorld({ ...world, folder, topology });
       setNodeAside({ ...world, folder }, old);
     } catch (cause) {
       if (!disk.hasEnded) throw cause;

@@ -8,7 +8,7 @@ import test, { type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '../../../src/client/index.ts';
 import { planChange, type FormerWorld } from '../../../src/host/core/world-change.ts';
-import { findWorld, publishWorld } from '../../../src/host/core/world-folder.ts';
+import { findWorld, saveWorld } from '../../../src/host/core/world-folder.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { withOlderShards } from '../../../src/services/topology/shards.ts';
 import { parseTopology, type Topology } from '../../../src/services/topology/topology.ts';
@@ -143,7 +143,7 @@ test('0.3.0 refuses an upgraded world before it starts a node, even with --accep
   assert.equal(await exitOf(late), 2);
   assert.match(await late.err, /^[^\n]*has format 3 .* start it with a newer BlueMarble\.\n$/);
   // A start writes the file anew, and may fail before it learns the revision.
-  publishWorld(findWorld(folder) ?? assert.fail());
+  saveWorld(findWorld(folder) ?? assert.fail());
   assert.match(await upBy(former, t, folder, words).err, /has format 3/);
 });
 

@@ -5,7 +5,7 @@ import test from 'node:test';
 import { openFolder } from '../../../src/adapters/node/files/disk.ts';
 import { copiesOf, findRestorable } from '../../../src/host/checkpoints/restoring.ts';
 import { forgottenMoves } from '../../../src/host/repair/forgotten-moves.ts';
-import { publishWorld } from '../../../src/host/core/world-folder.ts';
+import { saveWorld } from '../../../src/host/core/world-folder.ts';
 import { rewindToBackup } from '../../../src/services/topology/rewind.ts';
 import { nodePlan } from '../../../src/services/topology/topology.ts';
 import type { VirtualDisk } from '../../../src/sim/machine/disk.ts';
@@ -43,7 +43,7 @@ test('neither `restore` nor `promote --accept-loss` takes a log back past a move
   assert.equal(promote(primary.name), undefined);
 
   const stored = { folder: studioFolder(t), basePort: 7_400, topology: world.latestTopology };
-  publishWorld(stored);
+  saveWorld(stored);
   const restore = (log: string, sequence: number): string => {
     for (const { id, copy } of copiesOf(stored, world.planOf(log) ?? assert.fail())) {
       const [from, to] = [world.copyDisks.get(`${id}/${log}`) ?? assert.fail(), openFolder(copy)];

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { openFolder } from '../../../src/adapters/node/files/disk.ts';
 import { joined } from '../../../src/base/bytes.ts';
 import { copiesOf, findRestorable } from '../../../src/host/checkpoints/restoring.ts';
-import { publishWorld } from '../../../src/host/core/world-folder.ts';
+import { saveWorld } from '../../../src/host/core/world-folder.ts';
 import type { AppliedEntry, Entry } from '../../../src/protocols/state-machine.ts';
 import { stateHead, toJournalMark } from '../../../src/runtime/copy-journal.ts';
 import type { RestoreTarget } from '../../../src/runtime/copy-restore.ts';
@@ -27,7 +27,7 @@ export function restoreRegion({ topology, code }: PastRules, region: PlayedRegio
   const { plan } = region;
   const world = { folder: mkdtempSync(join(tmpdir(), 'bm-every-part-')), basePort: 7_400, topology };
   try {
-    publishWorld(world);
+    saveWorld(world);
     const disk = openFolder(copiesOf(world, plan)[0]?.copy ?? assert.fail());
     new FirstJournal(disk).add(plan.number, { snapshot: undefined, entries: journalOf(region) });
     const find = (target: RestoreTarget) => findRestorable(world.folder, plan.name, { target, code });
