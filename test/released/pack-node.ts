@@ -1,18 +1,11 @@
 // Packs the sources of a release, and the tool that builds its program: `pack-node.ts CHECKOUT COMMIT`. See README.md.
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pack } from './archive.ts';
 
-const START = `// One node of this release: \`run-node.ts TOPOLOGY NAME FOLDER\`.
-import { runNode } from './src/cli/node.ts';
-
-const [topologyFile = '', name = '', data = ''] = process.argv.slice(2);
-await runNode({ topologyFile, name, data, worldFile: undefined, code: undefined, tap: undefined, letsOpenLinks: false });
-`;
 const [checkout = '', commit = ''] = process.argv.slice(2);
 const folder = mkdtempSync(join(tmpdir(), 'bm-node-'));
-writeFileSync(join(folder, 'run-node.ts'), START);
 for (const path of ['package.json', 'src', 'tools/build-program.ts']) {
   cpSync(join(checkout, path), join(folder, path), { recursive: true });
 }
