@@ -307,7 +307,7 @@ test('a change of what calls mean waits until enough machines are there, and the
   const changed = await read(rules('a', ', to: t.text(9)'));
   const { kind, text } = await publishAt(one, changed);
   assert.equal(kind, 'later');
-  assert.match(text, /^Not published: .*can't reach global-2 and global-3/);
+  assert.match(text, /^Not published: .*can't reach global-2, global-3/);
   assert.equal(one.home.world().published, undefined);
   away.delete(HOSTS[2]);
   assert.equal((await publishAt(one, changed)).kind, 'in-force');

@@ -9,13 +9,14 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import type { Command } from 'commander';
-import { spellingOf } from '../../../src/cli/command-tree.ts';
+import { commandAt, spellingOf } from '../../../src/cli/command-tree.ts';
 import { makeProgram } from '../../../src/cli/commands.ts';
 import { openWorld, saveWorld } from '../../../src/host/core/world-folder.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { validateTopology } from '../../../src/services/topology/topology-rules.ts';
 import { parseTopology, seedTopology } from '../../../src/services/topology/topology.ts';
 import { stockFeatures } from '../../../src/presets/registry.ts';
+import { FORMER_SPELLINGS } from '../../support/former-spellings.ts';
 import { freeBasePort } from '../../support/free-base-port.ts';
 import { PROGRAM } from '../../support/program.ts';
 import { refusalOf } from '../../support/refused-words.ts';
@@ -68,7 +69,8 @@ test('every command has a help with examples', () => {
     command.configureOutput({ writeOut: (text) => (out += text) }).outputHelp();
     return out;
   };
-  for (const command of program.commands.flatMap((each) => [each, ...each.commands])) {
+  const grouped = [...FORMER_SPELLINGS.values()].map((words) => commandAt(program, words.split(' ')).command);
+  for (const command of [...program.commands, ...grouped]) {
     const out = helpOf(command);
     assert.match(out, new RegExp(`Examples?:\\n(?:  bluemarble .*\\n)*  bluemarble ${spellingOf(command)}`));
     assert.match(out, /Exit codes: 0 /, spellingOf(command));
@@ -249,7 +251,7 @@ test(
 test('worlds that are damaged, or of a newer version, are refused', (t) => {
   const folder = freshFolder(t);
   const worlds: readonly (readonly [string, RegExp])[] = [
-    ['{"format":4}', /has format 4 .*newer BlueMarble/],
+    ['{"format":99}', /has format 99 .*newer BlueMarble/],
     ['{"format":1,"basePort":7400,"topology":{}}', /is damaged: topology\.world/],
     ['{"form', /can't be read/],
     ['[]', /not one of ours/],
