@@ -30,7 +30,6 @@ import { proveKept, readWorldFile, unkeptNotes, type WorldFile } from '../host/c
 import type { World } from '../host/core/world-folder.ts';
 import type { Clock } from '../runtime/ports.ts';
 import type { NodePlan } from '../services/topology/topology.ts';
-import { hearFindings, withWayOut } from '../world/findings/findings.ts';
 import { DevFolder, devTopology, GATEWAY } from './dev-folder.ts';
 import { bagWarnings } from '../world/ledger/bag-changes.ts';
 import { delayedPlayers } from './delayed-players.ts';
@@ -173,11 +172,6 @@ export class Development {
   #worldIn(folder: DevFolder): DevWorld {
     const [isLand, nodesClock] = [landWhenAsked(), steadyClock(clock)];
     this.#open.push(async () => nodesClock.stop());
-    // A rule with a strict finding throws instead.
-    hearFindings(({ text, isStrict }) => {
-      if (!isStrict) this.#showOnce(text, { kind: 'warning', text: withWayOut(text) });
-    });
-    this.#open.push(async () => void hearFindings(undefined));
     hearOrderAlerts(({ text }) => this.#showOnce(text, { kind: 'warning', text }));
     this.#open.push(async () => void hearOrderAlerts(undefined));
     return new DevWorld({

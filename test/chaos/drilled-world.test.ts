@@ -35,6 +35,7 @@ test('a drill names what it can’t check, and why', () => {
     'auctions, because this world lacks the stock feature auctions',
     'items sent through regions, because this world lacks the stock feature freight',
     'land claims, because this world lacks the stock feature land',
+    "the order of gifts between players, because this world lacks the option trade: 'gifts'",
     'the CRDT store, because none of your features is convergent or tunable',
   ]);
 });

@@ -7,9 +7,9 @@ import { Merchants } from '../../src/chaos/merchants.ts';
 import type { Playing } from '../../src/chaos/party.ts';
 import type { CallOptions, Client } from '../../src/client/index.ts';
 import { type Note, Player } from '../../src/crowd/player.ts';
+import { world } from '../../src/index.ts';
 import { type AnyCalls, type PlayerSession, simulate } from '../../src/sim/simulate/index.ts';
-import type { Feature } from '../../src/world/core/feature.ts';
-import { purse } from '../support/purse-feature.ts';
+import { DEMO_OPTIONS } from '../support/demo-options.ts';
 
 const REGIONS = ['na-east', 'na-west', 'eu', 'asia'] as const;
 /** So many times in a row, each of them acts. */
@@ -27,7 +27,7 @@ function playerOf(entered: Entered, notes: readonly Note[]): Player {
 }
 
 test('merchants deal in a simulated world while servers die, and have what they earned', () =>
-  simulate([purse() as Feature], { seed: 5, regions: true }, async (game) => {
+  simulate(world({}, DEMO_OPTIONS), { seed: 5, regions: true }, async (game) => {
     const done = new Set<string>();
     const note: Note =
       ({ call }) =>

@@ -82,8 +82,8 @@ export const inAnswers: readonly PlantedFault[] = [
     changes: [
       {
         file: 'runtime/applied-state.ts',
-        from: `const { reply, notices, hasNewCode } = machine.apply({ index, term: entry.term, timeMs, command: data, isOwn });`,
-        to: `const { reply, notices, hasNewCode } = machine.apply({
+        from: `const applied = machine.apply({ index, term: entry.term, timeMs, command: data, isOwn });`,
+        to: `const applied = machine.apply({
       index,
       timeMs: Math.max(timeMs, this.#o.clock.wallMs()),
       command: data,

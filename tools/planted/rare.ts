@@ -10,8 +10,8 @@ export const inRareItems: readonly PlantedFault[] = [
     changes: [
       {
         file: 'system/holdings.ts',
-        from: `      if (reason === '') ledger.consume(item, claim);`,
-        to: `      if (reason === '' && job < 0) ledger.consume(item, claim);`,
+        from: `      if (reason === '') ledger.consume(item, nameOfJob(request, context));`,
+        to: `      if (reason === '' && job < 0) ledger.consume(item, nameOfJob(request, context));`,
       },
     ],
   },

@@ -62,8 +62,8 @@ let copies = 0;`,
     changes: [
       {
         file: 'services/topology/log-rules.ts',
-        from: `      return isToday ? today : studio?.former(featureVersion);`,
-        to: `      return today ?? studio?.former(featureVersion);`,
+        from: `  return isToday ? today : studio?.former(featureVersion);`,
+        to: `  return today ?? studio?.former(featureVersion);`,
       },
     ],
   },

@@ -65,7 +65,7 @@ export const inStaffLimits: readonly PlantedFault[] = [
   {
     name: 'staff-record-rewritten',
     what: 'the record of a call loses its reason',
-    changes: [{ file: 'system/staff.ts', from: `      ...rest,\n`, to: `      ...rest,\n      why: '',\n` }],
+    changes: [{ file: 'system/staff.ts', from: `    ...rest,\n`, to: `    ...rest,\n    why: '',\n` }],
   },
   {
     name: 'staff-log-in-as-player',

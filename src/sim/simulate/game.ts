@@ -138,9 +138,7 @@ export class SimulatedGame implements Growth {
   readonly #leftBehind: LeftBehind;
   readonly #story: Story;
   readonly #rules: WatchedRules;
-  readonly #zones = new ZoneCheck((sentence) => {
-    if (this.#options.isDrawn !== true) this.#warnOnce(sentence);
-  });
+  readonly #zones = new ZoneCheck();
   readonly #growth: GameGrowth;
   readonly #options: GameOptions;
   readonly #twin: GameTwin | undefined;

@@ -7,7 +7,7 @@ import { ruleUnderWay } from '../../base/rule-guard.ts';
 import { shownTables } from '../../authoring/staff/shown-tables.ts';
 import type { Finding } from '../../wire/status/findings.ts';
 import type { Feature, NeededStates } from '../../world/core/feature.ts';
-import { type FindingKind, withWayOut } from '../../world/findings/findings.ts';
+import type { FindingKind } from '../../world/findings/findings.ts';
 import { reach } from '../../world/findings/rule-reach.ts';
 import { isOwnFeature } from '../../world/core/stock-mark.ts';
 import { zonedFeatures } from '../../world/zones/zoned-features.ts';
@@ -25,18 +25,12 @@ export class ZoneCheck {
   /** By feature. */
   readonly #scans = new Map<string, Set<string>>();
   readonly #findings = new Map<string, FindingKind>();
-  readonly #warn: (sentence: string) => void;
-
-  constructor(warn: (sentence: string) => void) {
-    this.#warn = warn;
-  }
 
   get findings(): readonly string[] {
     return [...this.#findings.keys()].toSorted();
   }
 
-  readonly note = ({ text, isStrict }: Finding, kind: FindingKind): void => {
-    if (!isStrict && !this.#findings.has(text)) this.#warn(withWayOut(text));
+  readonly note = ({ text }: Finding, kind: FindingKind): void => {
     this.#findings.set(text, kind);
   };
 

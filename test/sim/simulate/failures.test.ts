@@ -41,54 +41,92 @@ test('under Node’s own runner a test needs no function around it to fail with 
     test('never looked at', () => paid(2));
     test('sound', () => paid(3));`;
   const { NODE_TEST_CONTEXT: _, ...environment } = process.env;
-  const words = [...process.execArgv.filter((word) => !word.startsWith('--test')), '--test-reporter=tap', '--input-type=module', '--eval', program];
-  const { stdout, stderr } = spawnSync(process.execPath, words, { cwd: import.meta.dirname, encoding: 'utf8', env: environment });
-  assert.match(stdout, /^not ok 1 - asserted$[^]*seed 5: [^]*tolls\.pay\(\{ gold: 1 \}\) → \{ paid: 1 \}[^]*^not ok 2 - never looked at$[^]*no such hour[^]*^ok 3 - sound$/m, stderr);
+  const words = [
+    ...process.execArgv.filter((word) => !word.startsWith('--test')),
+    '--test-reporter=tap',
+    '--input-type=module',
+    '--eval',
+    program,
+  ];
+  const { stdout, stderr } = spawnSync(process.execPath, words, {
+    cwd: import.meta.dirname,
+    encoding: 'utf8',
+    env: environment,
+  });
+  assert.match(
+    stdout,
+    /^not ok 1 - asserted$[^]*seed 5: [^]*tolls\.pay\(\{ gold: 1 \}\) → \{ paid: 1 \}[^]*^not ok 2 - never looked at$[^]*no such hour[^]*^ok 3 - sound$/m,
+    stderr,
+  );
 });
 
 test('a call that is not done and was to throw says so, with the seed', async () => {
   const game = await simulate(tollWorld(), { seed: 6 });
   const ann = await game.player('ann');
-  await assert.rejects(ann.tolls.pay({ gold: 0 }).orThrow(), { name: 'CallError', reason: 'too-little', message: /too-little[^]*^seed 6: [^]*ann/m });
+  await assert.rejects(ann.tolls.pay({ gold: 0 }).orThrow(), {
+    name: 'CallError',
+    reason: 'too-little',
+    message: /too-little[^]*^seed 6: [^]*ann/m,
+  });
 });
 
 test('what a rule throws comes out of the call itself, with the line of the rule', async () => {
   const own = new TypeError('the bridge is down');
-  const game = await simulate(tollWorld({ rule: () => { throw own; } }));
+  const game = await simulate(
+    tollWorld({
+      rule: () => {
+        throw own;
+      },
+    }),
+  );
   const ann = await game.player('ann');
-  await assert.rejects(async () => ann.tolls.try(), (error) => error === own);
+  await assert.rejects(
+    async () => ann.tolls.try(),
+    (error) => error === own,
+  );
   // Nothing of it has happened, and the world goes on.
   assert.deepEqual(await ann.tolls.pay({ gold: 1 }).orThrow(), { paid: 1 });
   game.check();
 });
 
-test('clocks, chance and waiting in a rule throw what to use instead, at the line of the rule', async () => {
+test('waiting in a rule throws what to use instead, at the line of the rule', async () => {
   for (const [rule, sentence] of [
-    [() => Date.now(), /tolls\.try calls Date\.now\(\).*take `now` from the context/],
-    [() => new Date().getTime(), /calls new Date\(\)/],
-    [() => Math.random(), /calls Math\.random\(\).*take `random`/],
-    [() => performance.now(), /calls performance\.now\(\)/],
     [() => setTimeout(() => {}, 1), /calls setTimeout\(\).*into \.at\(\)/],
     [() => Promise.resolve(), /tolls\.try waits for something/],
   ] as const) {
     const game = await simulate(tollWorld({ rule }));
     const ann = await game.player('ann');
-    await assert.rejects(async () => ann.tolls.try(), (error: Error) => {
-      assert.match(error.message, sentence);
-      if (!sentence.source.includes('waits')) assert.match(error.stack?.split('\n    at ')[1] ?? '', /failures\.test\.ts/);
-      return true;
-    });
+    await assert.rejects(
+      async () => ann.tolls.try(),
+      (error: Error) => {
+        assert.match(error.message, sentence);
+        if (!sentence.source.includes('waits'))
+          assert.match(error.stack?.split('\n    at ')[1] ?? '', /failures\.test\.ts/);
+        return true;
+      },
+    );
   }
-  // A date of the log's time is the same everywhere.
-  const years: number[] = [];
-  const game = await simulate(tollWorld({ rule: (nowMs) => void years.push(new Date(nowMs).getUTCFullYear()) }));
+});
+
+test("a hand-written rule's clocks give the log's time, and all copies draw the same numbers", async () => {
+  const seen = new Set<string>();
+  const rule = (nowMs: number): void =>
+    void seen.add(`${Date.now() - nowMs} ${new Date().getTime() - nowMs} ${Math.random()}`);
+  const game = await simulate(tollWorld({ rule }));
   await (await game.player('ann')).tolls.try().orThrow();
-  assert.equal(years[0], 2027);
+  game.check();
+  assert.match([...seen].join(), /^0 0 0\.\d+$/);
   assert.ok(Math.random() < 1 && Date.now() > 0, 'outside of rules all is as it was');
 });
 
 test('what due work throws is thrown where the test lets time pass', async () => {
-  const game = await simulate(tollWorld({ due: () => { throw new RangeError('no such hour'); } }));
+  const game = await simulate(
+    tollWorld({
+      due: () => {
+        throw new RangeError('no such hour');
+      },
+    }),
+  );
   const ann = await game.player('ann');
   await ann.tolls.pay({ gold: 1 }).orThrow();
   await assert.rejects(game.pass('2 h'), { name: 'RangeError', message: /no such hour[^]*seed 1/ });
@@ -96,12 +134,21 @@ test('what due work throws is thrown where the test lets time pass', async () =>
 });
 
 test('what due work throws fails a test that looks at nothing', async () => {
-  const missed = simulate(tollWorld({ dueMs: 50, due: () => { throw new RangeError('no such hour'); } }), { seed: 3 }, async (game) => {
-    const ann = await game.player('ann');
-    await ann.tolls.pay({ gold: 1 }).orThrow();
-    game.kill('leader of economy');
-    for (let call = 0; call < 100; call++) await ann.tolls.paid();
-  });
+  const missed = simulate(
+    tollWorld({
+      dueMs: 50,
+      due: () => {
+        throw new RangeError('no such hour');
+      },
+    }),
+    { seed: 3 },
+    async (game) => {
+      const ann = await game.player('ann');
+      await ann.tolls.pay({ gold: 1 }).orThrow();
+      game.kill('leader of economy');
+      for (let call = 0; call < 100; call++) await ann.tolls.paid();
+    },
+  );
   await assert.rejects(missed, /no such hour[^]*seed 3/);
 });
 

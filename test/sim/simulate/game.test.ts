@@ -2,7 +2,9 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import test from 'node:test';
+import { world as worldOf } from 'bluemarble';
 import { type Game, simulate } from 'bluemarble/test';
+import { DEMO_GOODS } from '../../support/demo-options.ts';
 import { collectGarbage } from '../../support/freed.ts';
 import { type TollWorld, tollWorld } from '../../support/toll-feature.ts';
 
@@ -126,14 +128,14 @@ test('a process whose test forgot to end its game ends by itself', () => {
     await ann.tolls.pay({ gold: 1 });`;
   const { status, stderr } = spawnSync(
     process.execPath,
-    [...process.execArgv, '--input-type=module', '--eval', program],
+    [...process.execArgv.filter((word) => !word.startsWith('--test')), '--input-type=module', '--eval', program],
     { encoding: 'utf8' },
   );
   assert.equal(status, 0, stderr);
 });
 
 test('a player whose gateway dies goes on at another one, and hears pushes there', async () => {
-  const game = await simulate(world, { regions: true });
+  const game = await simulate(worldOf({}, DEMO_GOODS), { regions: true });
   const [ann, bob] = [await game.player('ann', 'eu'), await game.player('bob', 'asia')];
   const heard: number[] = [];
   ann.trade.received.on(({ gold }) => heard.push(gold));

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import woods from '../../../examples/woods.ts';
-import { feature, t, table, takes, tilemaps, world } from '../../../src/index.ts';
+import { call, feature, t, table, takes, tilemaps, world } from '../../../src/index.ts';
 import { ChangeError, simulate } from '../../../src/sim/simulate/index.ts';
 
 const PARIS = { lat: 488_566_000, lon: 23_522_000 };
@@ -15,7 +15,7 @@ const board = world({ notes }, { trade: 'gifts', newPlayers: { gold: 100 } });
 
 const camp = feature('regional', { fires: table({ id: t.id, place: t.place, wood: t.int.seen }) })
   .commands({ light: takes({ place: t.place }, ({ fires }, { place }) => fires.insert({ place, wood: 1 }).id) })
-  .queries({ count: ({ fires }) => [...fires].length });
+  .queries({ count: call({ perZone: true }, ({ fires }) => [...fires].length) });
 
 function failsWith(reason: ChangeError['reason'], message: RegExp): (error: unknown) => boolean {
   return (error) => {

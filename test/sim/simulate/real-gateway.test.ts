@@ -99,7 +99,7 @@ test('a call that comes much too early is unavailable until its time has passed'
 test('arguments that are too large for a frame are refused, though the call would take them', () =>
   simulate(inns, {}, async (game) => {
     const ann = await game.player('ann');
-    await assert.rejects(async () => ann.inn.write({ text: 'a'.repeat(20_000) }), /do not fit in a frame/);
+    await assert.rejects(ann.inn.write({ text: 'a'.repeat(20_000) }).orThrow(), /bad-arguments.*do not fit in a frame/);
     await ann.inn.write({ text: 'a'.repeat(15_000) }).orThrow();
     assert.equal(await ann.inn.count().orThrow(), 1);
   }));
@@ -122,13 +122,12 @@ test('a player stays in their region when their session ends, and when their gat
   });
 });
 
-test('regions run for a stock feature that the world lists, and a call that lacks them says what to write', async () => {
+test('regions run for a stock feature that the world lists, and a fault that lacks them says what to write', async () => {
   const hello = { channel: 'region', text: 'hello' };
   await simulate(world({ inn }, { stock: [chat] }), {}, async (game) => {
     await (await game.player('ann')).chat.say(hello).orThrow();
   });
-  await simulate(inns, {}, async (game) => {
-    const ann = await game.player('ann');
-    await assert.rejects(async () => ann.chat.say(hello), /no region for chat\.say.*\{ regions: true \}/);
+  await simulate(world({ inn }), {}, async (game) => {
+    assert.throws(() => game.kill('primary of eu'), /no primary of eu.*\{ regions: true \}/);
   });
 });

@@ -1,7 +1,8 @@
 // The twin test finds the rules that an edge between zones changes.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ChangeError, simulate } from '../../../src/sim/simulate/index.ts';
+import { SimulatedGame } from '../../../src/sim/simulate/game.ts';
+import { ChangeError, type Game, simulate } from '../../../src/sim/simulate/index.ts';
 import { playTwin } from '../../../src/sim/simulate/twin-play.ts';
 import land from './land.ts';
 
@@ -10,21 +11,33 @@ const TILE = 2 ** 16;
 const north = (metres: number) => ({ lat: 7_454 * TILE + 90 * metres, lon: 358.5 * TILE });
 const divided = { shards: 1, zones: [{ at: north(1_300), km: 1 }] };
 
-test('a twin test fails with its seed if a rule misses a row beyond an edge', async () => {
+/** In a test that a studio has written, a finding throws before the twin compares. With drawn calls it doesn't. */
+async function drawnGame(seed: number, accept: readonly string[] = []): Promise<SimulatedGame & Game<typeof land>> {
+  const game = new SimulatedGame(land, { ...divided, seed, regions: true, twin: { accept }, isDrawn: true });
+  await game.start();
+  return game as SimulatedGame & Game<typeof land>;
+}
+
+test('a twin test fails with its seed if a rule would miss a row beyond an edge', async () => {
   const played = simulate(land, { ...divided, twin: true, seed: 7 }, async (game) => {
-    const ann = await game.player('ann');
-    await ann.land.build({ place: north(-5) });
-    await ann.land.build({ place: north(3) });
+    await (await game.player('ann')).land.build({ place: north(3) });
   });
-  await assert.rejects(played, /land\.build gives another answer.*divided: done.*whole: +rejected: taken.*seed 7/is);
+  await assert.rejects(played, /land\.build calls land\.stores\.near.*seed 7/s);
+  const game = await drawnGame(7);
+  await (await (game as Game<typeof land>).player('ann')).land.build({ place: north(3) });
+  await assert.rejects(game.conclude(), /land\.build .*divided: rejected: across-zones.*whole: +done.*seed 7/is);
 });
 
 test('the comparison goes on after an accepted rule, and finds calls and timers that need two zones', async () => {
   const accept = ['land.build', 'land.compare', 'land.carts.arrivesAt'];
-  const game = await simulate(land, { ...divided, twin: { accept } });
+  const drawn = await drawnGame(1, accept);
+  // The timer's error has no caller.
+  drawn.onUnasked = () => {};
+  const game: Game<typeof land> = drawn;
   const ann = await game.player('ann');
-  const from = await ann.land.build({ place: north(-5) }).orThrow();
-  const to = await ann.land.build({ place: north(3) }).orThrow();
+  const from = await ann.land.build({ place: north(-30) }).orThrow();
+  const to = await ann.land.build({ place: north(30) }).orThrow();
+  await ann.land.build({ place: north(3) });
   await ann.land.compare({ one: from, other: to });
   await ann.land.send({ from, to }).orThrow();
   await game.pass('1 s');
