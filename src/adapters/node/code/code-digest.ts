@@ -7,7 +7,9 @@ import { sep } from 'node:path';
 import { decodeFormerText, formerEncodingOf } from './frozen/former-text.ts';
 import { named, type Source } from './frozen/first-digests.ts';
 import { type FormerDigests, formerDigests } from './frozen/former-digests.ts';
-import { CODE_FORMAT } from './kept-contents.ts';
+
+/** Code that this release keeps has this number. Releases up to 0.4.0 refuse it with a sentence. */
+export const CODE_FORMAT = 5;
 
 /** All digests that a world may have for the same files. */
 export interface CodeDigests extends FormerDigests {

@@ -32,7 +32,7 @@ let loading: Promise<Decider> | undefined;
 
 port.on('message', ([call, ...args]: readonly [string, ...unknown[]]) => void answer(call, args));
 // A studio's old code may leave a promise or a timer behind. The caller would wait for a dead thread.
-process.on('uncaughtException', (cause) => console.error(cause));
+process.on('uncaughtException', (cause) => process.emitWarning(cause));
 
 async function answer(call: string, args: readonly unknown[]): Promise<void> {
   let decider: Decider | undefined;

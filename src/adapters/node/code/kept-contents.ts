@@ -9,8 +9,6 @@ import { publishFile } from '../files/publish.ts';
 import type { OwnImport } from './own-imports.ts';
 
 export const CONTENTS = 'module.json';
-/** Code that this release keeps has this number. Releases up to 0.4.0 refuse it with a sentence. */
-export const CODE_FORMAT = 5;
 /** Matches kept code in a tsconfig.json. Its folders are named by a long digest. */
 export const KEPT_CODE_PATTERN: string = `**/code/${'?'.repeat(32)}*/*`;
 const SOURCE_NAME = /^\d+\.[cm]?[jt]sx?$/;

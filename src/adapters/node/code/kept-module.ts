@@ -12,7 +12,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { enterLoad } from '../../../base/former-code.ts';
 import { collectDataTables, type MadeTable } from '../../../base/data-file.ts';
-import { plainText, sha256 } from './code-digest.ts';
+import { CODE_FORMAT, plainText, sha256 } from './code-digest.ts';
 import { type CountSteps, forgetCounted, stepCounter } from './counted-source.ts';
 import { contentNames, portablePath, type ReadRecord, recordedReader } from './file-reads.ts';
 import { forgetCommonJs, splitAtCommonJs } from './freeable-commonjs.ts';
@@ -26,7 +26,7 @@ import { filesByHash, tryLink } from './shared-files.ts';
 import { withReader } from './routed-reads.ts';
 import { publishFile, syncFolder } from '../files/publish.ts';
 import { StartError } from '../start-error.ts';
-import { CODE_FORMAT, CONTENTS, type KeptContents, keptName, type KeptSource, renameSources } from './kept-contents.ts';
+import { CONTENTS, type KeptContents, keptName, type KeptSource, renameSources } from './kept-contents.ts';
 import { asStudioWork } from '../processes/stray-faults.ts';
 
 /** Absent if the code read no file, or if a release before 0.2.0 kept it. */
