@@ -15,14 +15,8 @@ import type { Topology } from '../services/topology/topology.ts';
 import type { Feature } from '../world/core/feature.ts';
 import { EXIT_USAGE } from './core/commands.ts';
 import { onceBooted, requireHosts } from './machines/booting.ts';
-import {
-  type ChangeToTry,
-  type ChangeTrial,
-  logLines,
-  lossLines,
-  refusalOf,
-  tryChange,
-} from './publish/change-trial.ts';
+import { type ChangeTrial, logLines, lossLines } from './publish/change-trial.ts';
+import { planTrial, type StartTrial, tryStart } from './publish/start-trial.ts';
 import { sweepPreviews } from './staff/rows/saved-preview.ts';
 import { claimWorld } from './claim.ts';
 import {
@@ -33,12 +27,10 @@ import {
   type KnownWorld,
   refuseFewerShards,
 } from './joining/joining.ts';
-import { firstStartLines, refuseBesidePrevious } from './code/first-start.ts';
+import { refuseBesidePrevious } from './code/first-start.ts';
 import { isSameFiles, readAsInWorld } from './code/known-files.ts';
-import { isMarkedUpgraded } from './core/world-format.ts';
-import { logsOf } from '../services/changes/unfinished-changes.ts';
 import { defaultFileFor, type DefaultWorldOptions } from './code/default-world.ts';
-import { isCodeKept, keepCode, keptFile, remembered, todaysStock } from './core/kept-code.ts';
+import { isCodeKept, keptFile, remembered, todaysStock } from './core/kept-code.ts';
 import { useToken } from './invites/use-token.ts';
 import { keepCertificates } from './machines/own-certificates.ts';
 import { networkOf } from '../services/topology/network.ts';
@@ -58,7 +50,6 @@ import { retiredNotes } from './code/retired-notes.ts';
 import { proveKept, readWorldFile, unkeptNotes, type WorldFile } from './core/world-file.ts';
 import { olderShardWarnings } from '../services/changes/added-shards.ts';
 import { addsShards, findWorld, livingNodes, planWorld, withFolder, type World } from './core/world-folder.ts';
-import { isLogHere } from './publish/fetched-logs.ts';
 import type { TopologyName } from '../wire/topology/topology-names.ts';
 import { worldFeatures } from '../presets/registry.ts';
 
@@ -144,14 +135,10 @@ async function runPlanned(options: UpOptions, ports: RunPorts): Promise<number> 
   await keepCertificates(world);
   const run = new Run(world, { ...options, gameAddress, isChanging: changes.length > 0 && toTry !== undefined }, ports);
   const tryIt = async (): Promise<void> => {
-    if (toTry === undefined) return;
-    keepFormerCode(world);
-    const trial = await tryChange(toTry, { clock, limitMs: options.trialMs, stopped: run.stopped });
-    const { logs, refusal, hasFormer } = trial;
-    if (refusal !== undefined) throw new StartError(refusalOf(refusal));
-    if (run.isStopping) throw new StartError('Stopped. Nothing was changed.');
-    const upgrade = hasFormer === true ? firstStartLines({ ...world, ...former }) : [];
-    for (const line of [...upgrade, ...lossLines(logs)]) terminal.note(`${line}\n`);
+    const trial = await tryStart({ former, world, toTry }, { clock, limitMs: options.trialMs, stopped: run.stopped });
+    if (trial.error !== undefined) throw new StartError(trial.error);
+    if (toTry !== undefined && run.isStopping) throw new StartError('Stopped. Nothing was changed.');
+    for (const line of [...trial.upgradeLines, ...lossLines(trial.logs)]) terminal.note(`${line}\n`);
   };
   const claim = await claimWorld(world, { clock, answer: (question) => run.answer(question), prepare: tryIt });
   const sweeps = sweepPreviews(world.folder, ports);
@@ -161,11 +148,6 @@ async function runPlanned(options: UpOptions, ports: RunPorts): Promise<number> 
     await sweeps.stop();
     await claim.release();
   }
-}
-
-/** The first release kept no code, and the former engine loads only kept code. */
-function keepFormerCode({ folder, file }: World): void {
-  if (file?.code?.formerLevel !== undefined) keepCode(folder, file);
 }
 
 /** Throws `StartError` for members that can't be given up by a start. */
@@ -204,15 +186,15 @@ export async function dryRun(options: DryRunOptions, ports: Omit<RunPorts, 'scri
   for (const line of plan.world.file === undefined ? [] : retiredNotes(plan.former, plan.world.file)) {
     terminal.note(`${line}\n`);
   }
-  keepFormerCode(plan.world);
-  const trial = plan.toTry === undefined ? { logs: [] } : await tryChange(plan.toTry, { clock, limitMs });
+  const trial = await tryStart(plan, { clock, limitMs });
+  for (const line of trial.upgradeLines) terminal.note(`${line}\n`);
   printResult(terminal, isJson, reportOf(plan, trial), linesOf(plan, trial));
-  if (trial.refusal === undefined) return 0;
-  terminal.note(`${refusalOf(trial.refusal)}\n`);
+  if (trial.error === undefined) return 0;
+  terminal.note(`${trial.error}\n`);
   return EXIT_USAGE;
 }
 
-function reportOf({ world, former, changes, untried = [] }: PlannedWorld, { logs, refusal }: ChangeTrial): object {
+function reportOf({ world, former, changes, untried }: PlannedWorld, { logs, refusal }: ChangeTrial): object {
   return {
     world: world.topology.world,
     isNew: former === undefined,
@@ -223,7 +205,7 @@ function reportOf({ world, former, changes, untried = [] }: PlannedWorld, { logs
   };
 }
 
-function linesOf({ world, former, changes, untried = [] }: PlannedWorld, { logs }: ChangeTrial): readonly string[] {
+function linesOf({ world, former, changes, untried }: PlannedWorld, { logs }: ChangeTrial): readonly string[] {
   if (former === undefined) return [`There is no world in ${world.folder} yet. The next start creates one.`];
   if (changes.length === 0) return ['The next start changes nothing.'];
   return [
@@ -264,16 +246,12 @@ export interface UpPlanOptions extends DefaultWorldOptions {
   readonly joined?: Joined | undefined;
 }
 
-export interface PlannedWorld {
+export interface PlannedWorld extends Omit<StartTrial, 'lines'> {
   /** `undefined`: the folder has none yet. */
   readonly former: World | undefined;
   readonly world: World;
   /** A line for each thing that changes. */
   readonly changes: readonly string[];
-  /** `undefined` where no log changes. */
-  readonly toTry: ChangeToTry | undefined;
-  /** The logs that change, and that only other machines have. Each machine tries its own when it starts. */
-  readonly untried?: readonly string[];
   /** The file that was named, where something newer was published. */
   readonly passedOver: string | undefined;
   /** Says what the topology file doesn't change. */
@@ -329,21 +307,13 @@ export async function planUp(wanted: UpPlanOptions, entropy: Entropy, askOthers:
   ];
   refuseFewerShards(world.topology, reported?.others);
   if (reported !== undefined && addsShards(reported, world)) checkUnseenMachines(reported);
-  const change = former === undefined ? { lines: [], logs: [] } : planChange(former, file);
-  const mayCross = found !== undefined && !isMarkedUpgraded(folder);
-  // The crossing converts the tables of unchanged files, which is no change of the studio's.
-  const lines = mayCross && file !== undefined && file.digest === former?.own?.digest ? [] : change.lines;
-  const crossing = mayCross ? logsOf(found.topology).flatMap(({ name }) => (isLogHere(world, name) ? name : [])) : [];
-  const logs = [...new Set([...change.logs, ...crossing])];
-  const code = file === undefined ? undefined : { file: file.file, digest: file.digest };
-  const untried = logs.filter((log) => !isLogHere(world, log));
-  const toTry = { folder, topology: world.topology, logs: logs.filter((log) => !untried.includes(log)), own: code };
+  const { lines, toTry, untried } = planTrial(former, world, found !== undefined);
   const known = new Set(former?.topology.groups.map(({ name }) => name));
   const further = former === undefined ? [] : world.topology.groups.filter(({ name }) => !known.has(name));
   const added = further.map(({ name }) => `${name} is new, and takes new players`);
   const changes = [...lines, ...added, ...historyChanges(former, world)];
   const passedOver = published === undefined ? undefined : named?.file;
-  return { former, world, changes, toTry: logs.length === 0 ? undefined : toTry, untried, passedOver, notes };
+  return { former, world, changes, toTry, untried, passedOver, notes };
 }
 
 /**

@@ -67,6 +67,8 @@ export interface LogToTry {
   rules(refused: (sentence: string) => void): FeatureRegistry;
   /** Returns the rules that publishing the previous file would bring back. */
   readonly previousRules?: LogToTry['rules'] | undefined;
+  /** The trial then ends after the replay and the crossing. */
+  readonly keepsRules?: boolean;
   /** Called if a former engine has decided the log's last entry. The trial then takes the log over. */
   crossing?(): void;
   /** Reports progress: the feature that is changing, or `undefined` while entries are replayed. */
@@ -94,7 +96,7 @@ export function tryLog(log: LogToTry): LogTrial | undefined {
   const first = createVersionedMachine(rules, here);
   const end = replayForChange(first, log);
   const command = first.machine.opening?.();
-  if (command === undefined) return undefined;
+  if (command === undefined || log.keepsRules === true) return undefined;
   // Leaders raise their logs' revision before they change the rules.
   const revising = { index: end.index + 1, timeMs: end.timeMs, command: REVISE };
   first.machine.apply(revising);

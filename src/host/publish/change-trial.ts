@@ -51,6 +51,8 @@ export interface ChangeToTry {
   readonly topology: Topology;
   /** The groups and regions that change. */
   readonly logs: readonly string[];
+  /** These of them keep their rules. The trial only takes them over from a former engine. */
+  readonly crossing?: readonly string[];
   /** The studio's world file, and the digest that it had when it was read. */
   readonly own: { readonly file: string; readonly digest: string } | undefined;
   /** A folder with copies of the logs that other machines have. It's laid out like the world's. */
@@ -187,6 +189,7 @@ async function tryAll(change: ChangeToTry, say: (said: TrialMessage) => void): P
           clock: systemClock,
           rules: (refused) => logRules(plan, { ...code, topology: change.topology }, { refused }),
           previousRules: previousRules(change, plan, code),
+          keepsRules: change.crossing?.includes(name) === true,
           crossing: () => say({ kind: 'crossed' }),
           at: (feature) => say({ kind: 'at', log: name, feature }),
         });
