@@ -112,6 +112,7 @@ export class Progress {
 
   /** The pipeline was lost: ask where the logs meet, from `next`. */
   probe(next: number = this.match + 1): void {
+    invariant(this.match < next, 'a probe starts after the entries that the member has');
     this.state = 'probe';
     this.#forgetSent();
     this.next = next;

@@ -1,4 +1,5 @@
 // Ends a job, and gives its outcome to whoever waits for it: a session, a region or another shard.
+import { invariant } from '../../base/errors.ts';
 import { decodeReply, encodeReply } from '../../wire/calls/command.ts';
 import type { Work } from '../../wire/economy/home-letters.ts';
 import { homeFound } from '../../wire/economy/homes.ts';
@@ -21,8 +22,16 @@ const ASK_AGAIN = refused('too-many-outstanding');
 
 export function finish(shard: Shard, job: Job, outcome: Outcome): void {
   const { work } = job;
+  invariant(
+    outcome.result !== 'undone' || isCall(work) || work.kind === 'request' || work.kind === 'timer',
+    'only work that somebody repeats is undone',
+  );
   remove(shard, job);
   if (job.sender !== 0) return answerShard(shard, job, outcome);
+  invariant(
+    outcome.result === 'decided' || outcome.result === 'undone',
+    "a log keeps its own job until it's decided or undone",
+  );
   if (work.kind === 'timer' && outcome.result === 'undone') keepSeed(shard, work);
   if (isCall(work)) answerSession(shard, job, outcome);
   if (work.kind === 'request') answerRegion(shard, work, outcome);

@@ -2,6 +2,7 @@
 //
 // A slot's journey books no goods. Instead, a line has a later time than all lines that its slots have seen elsewhere.
 // So every reader gets the order of deciding by sorting by time, however the clocks differ.
+import { invariant } from '../../base/errors.ts';
 import type { Letter } from '../../wire/economy/home-letters.ts';
 import { HOMES_FACT, type HomesAudit } from '../../wire/economy/homes.ts';
 import type { HomeTraffic } from '../division/home-hooks.ts';
@@ -31,10 +32,12 @@ export function bookArrival(shard: Shard, { kind, body }: Letter): boolean {
   const isEarly = bookedMs(shard, shard.nowMs) <= leftMs;
   if (isEarly && shard.hasSentSlot) return false;
   if (isEarly || shard.state.head.get().bookedMs === 0) raiseTime(shard, leftMs + 1);
+  invariant(bookedMs(shard, shard.nowMs) > leftMs, 'a line is later than all lines that its slots have seen');
   return true;
 }
 
 function raiseTime({ state: { head, facts }, number, hub }: Shard, toMs: number): void {
+  invariant(toMs >= head.get().bookedMs, 'the time of the audit log never goes back');
   if (head.get().bookedMs === 0) facts.note(HOMES_FACT, number, { hub });
   head.update({ bookedMs: toMs });
 }

@@ -2,6 +2,7 @@
 //
 // A deal travels with its slot. `promote --accept-loss` takes one shard back, and the other then knows what is lost.
 // Each direction counts its deals from 1, and letters keep their order. So only a loss makes two counts differ.
+import { invariant } from '../../base/errors.ts';
 import { isEqual } from '../../base/bytes.ts';
 import { listed } from '../../base/listed.ts';
 import type { Deal, LetterBody, Slot, SlotGoods } from '../../wire/economy/home-letters.ts';
@@ -118,6 +119,7 @@ export function reportLost(shard: Shard, log: number, way: Way, { after, upTo }:
 }
 
 function keep(shard: Shard, log: number, way: Way, deal: Deal): void {
+  invariant(deal.number === countsWith(shard, log)[way] + 1, 'each direction counts its deals without a gap');
   shard.state.deals.put({ place: placeOf(log, way, deal.number), deal });
   shard.state.dealCounts.put({ ...countsWith(shard, log), [way]: deal.number });
 }

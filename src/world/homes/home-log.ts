@@ -1,7 +1,7 @@
 // Turns the calls, events and timers of a shard into jobs, and ends each entry with the work of `$homes`.
 //
 // `home-division.ts` and the features call it. docs/internals/homes.md explains the protocol.
-import { type Decision, done, InvalidInputError, rejected } from '../../base/errors.ts';
+import { type Decision, done, InvalidInputError, rejected, invariant } from '../../base/errors.ts';
 import { type CommandEnvelope, encodeReply, type QueryEnvelope } from '../../wire/calls/command.ts';
 import { RELEASE_GOODS } from '../../wire/economy/held-goods.ts';
 import type { Work } from '../../wire/economy/home-letters.ts';
@@ -239,6 +239,7 @@ export class HomeLog implements HomeHooks {
   /** Reads the letters that have arrived, runs the jobs that may go on, and sends slots away. */
   finish(): void {
     const { shard } = this;
+    invariant(this.guard.needs === undefined, 'no rule is under way at the end of an entry');
     announceRules(shard);
     const changed = shard.means.changed();
     readLetters(shard);
@@ -252,6 +253,7 @@ export class HomeLog implements HomeHooks {
       if (outcome !== undefined) finish(shard, job, outcome);
     }
     shard.effort = 0;
+    invariant(shard.guest === 0, "a guest's slot leaves in the entry that has brought it");
     sweepSlots(shard);
     settleLoans(shard);
     forgetSeeds(shard);

@@ -2,6 +2,7 @@
 //
 // 1. A shard reads a letter of other code only once both logs run the same code. So rows are converted forwards only.
 // 2. A visit never waits. Its slot goes back in the same entry.
+import { invariant } from '../../base/errors.ts';
 import { decodeLetter, type JobAnswer, type Letter, type LetterBody } from '../../wire/economy/home-letters.ts';
 import { CHANGES_MAX } from '../tables/undo-log.ts';
 import { finish } from './answers.ts';
@@ -91,8 +92,10 @@ function takeJob(shard: Shard, sender: number, { job: sendersJob, work, guest }:
 }
 
 function host(shard: Shard, job: Job, guest: LetterBody<'job'>['guest']): Outcome {
+  invariant(!shard.isHub && shard.guest === 0, 'a home hosts one visit at a time, and the hub hosts none');
   let slot = guest && countTaken(shard, job.sender, guest);
   let outcome = LACKING;
+  const waiting = shard.state.jobs.size;
   const isAlike = job.work.rules === shard.rules && (slot === null || slot.layout === shard.layout);
   if (isAlike && (slot === null || (!shard.holds(slot.player) && putSlot(shard, slot) === undefined))) {
     shard.guest = slot?.player ?? 0;
@@ -100,6 +103,7 @@ function host(shard: Shard, job: Job, guest: LetterBody<'job'>['guest']): Outcom
     slot &&= takeSlot(shard, slot.player, slot.ticket);
     shard.guest = 0;
   }
+  invariant(shard.state.jobs.size === waiting, 'a visit never waits');
   if (guest !== null && slot !== null)
     postSlot(shard, job.sender, slot, termsOf(guest.slot, slot, withPartners([], slot.player, outcome.players)));
   return outcome;

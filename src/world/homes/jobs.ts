@@ -4,8 +4,8 @@
 // 2. Work that was sent away is never given up, so it's decided once.
 // 3. If a visit fails, the hub gathers for the job.
 // 4. Work with `perRealm` goes to its player's home, and waits there for lent slots.
-import { InvalidInputError } from '../../base/errors.ts';
-import type { JobAnswer, Work } from '../../wire/economy/home-letters.ts';
+import { InvalidInputError, invariant } from '../../base/errors.ts';
+import type { CountedSlot, JobAnswer, Work } from '../../wire/economy/home-letters.ts';
 import { SHARD_AWAY } from '../../wire/economy/homes.ts';
 import { openEvent } from '../../wire/events/events.ts';
 import { ACROSS_SHARDS } from '../findings/rule-reach.ts';
@@ -219,6 +219,8 @@ function sendOff(shard: Shard, job: Job, { players }: Pick<Try, 'players'>, to: 
   const { nowMs, state, hub } = shard;
   const { work } = job;
   const { player } = work;
+  invariant(job.sentTo === 0, 'work is under way to one log at most');
+  invariant(!isBehind(shard, job), 'only the first job of a line is under way');
   const reached = reach(shard, to);
   const visit = players.has(player) ? state.away.get(player) : undefined;
   const isVisiting = visit !== undefined && visit.log !== hub;
@@ -237,8 +239,14 @@ function sendOff(shard: Shard, job: Job, { players }: Pick<Try, 'players'>, to: 
   const isNeeded = players.has(player) || (to === hub && state.needCaller.has(work.rule));
   const goesAlong = isNeeded && !shard.isHub && shard.holds(player);
   if (goesAlong && to === hub) lend(shard, player);
-  const guest = goesAlong && to !== hub ? countSent(shard, to, sendAway(shard, player, to)) : null;
+  const guest = goesAlong && to !== hub ? sendOnVisit(shard, player, to) : null;
   return void post(shard, to, { kind: 'job', body: { job: id, work, guest } });
+}
+
+function sendOnVisit(shard: Shard, player: number, to: number): CountedSlot {
+  invariant(!shard.state.wanted.has(player), 'a slot that the hub wants goes nowhere else');
+  invariant(waitingTimers(shard, player).length === 0, 'a slot stays with its waiting timers');
+  return countSent(shard, to, sendAway(shard, player, to));
 }
 
 /** The player's later work goes on without an answer that is overdue. */
@@ -258,6 +266,7 @@ function isRefusable({ work, draw }: Job): boolean {
 /** A shard is away. Timers rest, and most calls are refused. Other work leaves its line until the shard is back. */
 function giveUp(shard: Shard, job: Job, awaited: Partial<Job>): Outcome | undefined {
   const { work } = job;
+  invariant(job.sentTo === 0, 'work that was sent away is never given up');
   if (isCall(work) && work.player === 0 && hasSpends(shard, work))
     return { result: 'decided', reply: refused(SHARD_AWAY) };
   if (work.kind === 'timer') {

@@ -2,6 +2,7 @@
 //
 // Three kinds of line keep an order: a player's calls and events, one log's events to the hub, and a feature's timers.
 // A rule also waits for the due timers of the features that it touches. No step here looks at all jobs.
+import { invariant } from '../../base/errors.ts';
 import type { Work } from '../../wire/economy/home-letters.ts';
 import { firstIn, frontOf, type Job, nextSerial, placeIn } from './home-state.ts';
 import type { Shard } from './shard.ts';
@@ -104,6 +105,7 @@ export function timerBefore({ state: { jobs } }: Shard, { id, work }: Job, { tim
 
 /** Stores a job. It then waits only for what `changes` names, and for the slots that it needs. */
 export function park(shard: Shard, job: Job, changes: Partial<Job>): Job {
+  invariant(job.id === NEW_JOB || shard.state.jobs.has(job.id), 'a job that has ended never waits again');
   const id = job.id === NEW_JOB ? nextSerial(shard.state, shard.nowMs) : job.id;
   const { line = job.line, needs = job.needs } = changes;
   const place = line === '' ? null : placeIn(line, id);
@@ -123,6 +125,7 @@ export function park(shard: Shard, job: Job, changes: Partial<Job>): Job {
 
 export function remove(shard: Shard, job: Job): void {
   if (job.id === NEW_JOB) return;
+  invariant(shard.state.jobs.has(job.id), 'a job ends once');
   shard.state.jobs.delete(job.id);
   wakeFollowers(shard, job);
   release(shard, job.needs);

@@ -3,6 +3,7 @@
 // 1. Only the hub borrows, so nothing can deadlock, and no slot is ever recalled.
 // 2. The hub keeps a slot while a job needs it.
 // 3. A player gets another home only while the hub has their slot. So the hub's directory is always right.
+import { invariant } from '../../base/errors.ts';
 import type { Deal, Slot } from '../../wire/economy/home-letters.ts';
 import { HOMES } from '../../wire/economy/homes.ts';
 import { firstDue, firstIn, nextSerial } from './home-state.ts';
@@ -129,6 +130,7 @@ export function receive(shard: Shard, origin: number, arrived: Slot, deal: Deal 
   }
   if (shard.isHub) keepInHub(shard, player, slot);
   else keepAtHome(shard, origin, slot);
+  invariant(isBagNumber(player) || shard.holds(player), 'a log holds the slot that it has put');
   wakeAll(shard, 'needing', player);
 }
 
@@ -175,6 +177,7 @@ export function move(shard: Shard, player: number, wanted: number): void {
   if (from === hub) keepInHub(shard, player, null);
   else post(shard, from, { kind: 'moved', body: { player, log: to, deal: makeDeal(shard, from, terms) } });
   state.loans.update(player, { ticket: 0, arrived: null });
+  invariant(shard.has(player), 'a player gets another home only while the hub has their slot');
   announceMove(shard, player, [from, to]);
   if (to !== hub) return shards.livesIn(player, to);
   shards.tables.homes.delete(player);
@@ -221,7 +224,9 @@ export function settleLoans(shard: Shard): void {
 function giveBack(shard: Shard, player: number): void {
   const { loans, jobs } = shard.state;
   if (jobs.count('needing', player) > 0) return void loans.update(player, { dueMs: null });
-  const { ticket = 0, arrived = null, partners = [] } = loans.get(player) ?? {};
+  const loan = loans.get(player);
+  invariant(loan?.isHere === true, 'the hub returns only a slot that it has');
+  const { ticket, arrived, partners } = loan;
   const slot = takeSlot(shard, player, ticket);
   loans.delete(player);
   if (!isBagNumber(player)) noteDeparture(shard, slot);

@@ -4,7 +4,7 @@
 // 1. Any shard can take any player's work. So a wrong route costs time, and never changes an answer.
 // 2. A route changes only when its shard has finished all that it got for the player. So their work keeps its order.
 // 3. No route leads into another realm. It would be wrong when the traveller returns, and strand their work in a cut.
-import { done } from '../../base/errors.ts';
+import { done, invariant } from '../../base/errors.ts';
 import {
   type FoundHome,
   homeFound,
@@ -125,9 +125,14 @@ export class Routes {
 
   /** Sends an event to one handler. Without a player it goes to the hub. Returns `false` if it finds no room. */
   send(player: number, { taker: name, body }: Omit<RoutedEvent, 'serial'>, heedsOwners = false): boolean {
-    const { emit, nowMs } = this.#context;
-    const last = this.#state.routes.get(player)?.serial ?? 0;
+    const { emit, nowMs, here } = this.#context;
+    const route = this.#state.routes.get(player);
+    const last = route?.serial ?? 0;
     const [to, serial] = player > 0 ? [this.logOf(player), serialAfter(last, nowMs)] : [this.hub, 0];
+    invariant(
+      route === undefined || route.log === to || here.realm !== undefined || player === 0 || this.#isIdle(route),
+      "a route changes only when its shard has finished the player's work",
+    );
     const isSent = emit(routedEvent, { serial, taker: name, body }, { to, keep: 'always', heedsOwners });
     if (isSent && player > 0) this.#keep({ player, log: to, serial });
     return isSent;

@@ -2,6 +2,7 @@
 //
 // 1. A try that lacked something leaves no row, push, event, number or fault.
 // 2. All tries of a job draw the same random numbers.
+import { invariant } from '../../base/errors.ts';
 import { octetText } from '../../base/bytes.ts';
 import { outputMark, undoOutput } from '../../base/rule-output.ts';
 import { visitor } from '../../wire/accounts/visit-calls.ts';
@@ -44,6 +45,7 @@ export interface TryOptions {
 export function tryJob(shard: Shard, job: Job, { run, isEarly = false }: TryOptions = {}): Try {
   const { means, watch } = shard;
   const { work } = job;
+  invariant(job.sentTo === 0, 'a log runs no work that it has sent away');
   const tried = new Try(job, isEarly);
   const feature = shard.guarded(work.feature)?.feature;
   if (feature === undefined || !runsAtHome(feature)) {
@@ -52,6 +54,7 @@ export function tryJob(shard: Shard, job: Job, { run, isEarly = false }: TryOpti
   }
   if (shard.state.jobs.size > 0) tried.timers = { lines: new Set([timerLine(work.feature, 0)]), rows: new Set() };
   const takeBack = means.mark();
+  const changed = means.changed();
   const printed = outputMark;
   // A player may use the number of an undone call again. They must not change their bet and keep its draws.
   const name = work.session === 0 ? work.seed : `${work.seed} ${work.rule} ${octetText(work.body)}`;
@@ -66,6 +69,7 @@ export function tryJob(shard: Shard, job: Job, { run, isEarly = false }: TryOpti
   tried.isKept = !isDoomed(shard, tried);
   if (tried.isKept) return tried;
   takeBack();
+  invariant(means.changed() <= changed, "a try that doesn't count leaves no row or event");
   undoOutput(printed);
   return tried;
 }

@@ -5,6 +5,7 @@
 //    repeat may go to any log of the region, and still runs once.
 // 2. A session that has ended in one log has ended in each log that gets the partition later, whatever its clock says.
 // 3. The region's log keeps what it answered before it had zones. A zone asks for that before it first uses an old session.
+import { invariant } from '../../base/errors.ts';
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { readSession } from '../../protocols/session-table.ts';
 import { OUTSTANDING_MAX, type SessionMachine, type SessionRefusal, WIDE_LIMITS } from '../../protocols/sessions.ts';
@@ -82,6 +83,16 @@ export function remember(
   { reply, value }: { readonly reply: Uint8Array; readonly value: Schema<unknown> },
 ): void {
   const below = answeredBelow(known, command);
+  invariant(zone.has(command.player), "a command counts only in the log that has its caller's partition");
+  invariant(
+    known.answers.every(({ number }) => number !== command.number),
+    'a command runs once',
+  );
+  invariant(
+    command.number >= below && command.number < below + OUTSTANDING_MAX,
+    "a command runs only within its session's window",
+  );
+  invariant(!hasEnded(zone, known.expiresAtMs), 'no command of an ended session runs');
   const answer = { number: command.number, layout: layoutNumber(value), reply };
   const answers = [...known.answers.filter(({ number }) => number >= below), answer];
   store(zone.state, command.player, { ...known, answeredBelow: below, answers });
@@ -90,6 +101,7 @@ export function remember(
 /** Replaces the answer of a command that has asked another log. The caller's partition must be here. */
 export function answerLate(zone: Zone, late: Caller & Pick<KeptAnswer, 'number' | 'reply'>): void {
   const { player, session, number, reply } = late;
+  invariant(zone.has(player), "a late answer is stored in its caller's partition");
   const { earlierUntilMs: expiresAtMs } = zone.head;
   const known = zone.state.sessions.get(idOf(late)) ?? { session, expiresAtMs, answeredBelow: PARTIAL, answers: [] };
   const answers = [{ number, layout: 0, reply }];

@@ -30,9 +30,14 @@ export function hasCopies({ zoned }: Zone): boolean {
   return zoned.some(({ feature }) => feature.zoning?.copying !== undefined);
 }
 
+/** Returns whether the log `to` needs no introduction from this one. */
+export function isIntroduced(zone: Zone, to: number): boolean {
+  return !zone.isRegion || zone.peer(to).isIntroduced || !hasCopies(zone);
+}
+
 /** Call it before a tile or a player goes to the log `to`. */
 export function introduce(zone: Zone, to: number): void {
-  if (!zone.isRegion || zone.peer(to).isIntroduced || !hasCopies(zone)) return;
+  if (isIntroduced(zone, to)) return;
   zone.setPeer(to, { isIntroduced: true });
   for (const { feature, state } of zone.zoned) feature.zoning?.copying?.introduce(state, to, linkOf(zone));
 }

@@ -3,8 +3,9 @@
 // 1. A claim may move a player only if no older claim names them. So the oldest claim never waits for another, and no
 //    two logs can deadlock or starve each other.
 // 2. A claim is granted once each of its players is here or already with the claimant.
+import { invariant } from '../../base/errors.ts';
 import type { PlayerPartition } from '../../wire/zones/zone-letters.ts';
-import { introduce } from './copied-news.ts';
+import { introduce, isIntroduced } from './copied-news.ts';
 import { post } from './letters.ts';
 import { SENT_ROWS_PER_ENTRY_MAX } from './moving-rows.ts';
 import { HOLD_MS, pointAfter, SENT_PER_ENTRY_MAX, takePartitions } from './player-moves.ts';
@@ -66,9 +67,13 @@ function recall(
 
 /** Grants claims of the region's own log. */
 function keep(zone: Zone, granted: readonly Claim[]): void {
-  const { claims, asked, held } = zone.state;
+  const { claims, asked, held, away } = zone.state;
   const untilMs = zone.nowMs + HOLD_MS;
   for (const { id, key, players } of granted) {
+    invariant(
+      players.every((player) => !away.has(player)),
+      "the region's log grants itself only players who are here",
+    );
     claims.delete(id);
     asked.delete(key);
     for (const player of players) held.put({ player, untilMs, isLeaving: false, bound: 0, dueMs: untilMs });
@@ -78,7 +83,7 @@ function keep(zone: Zone, granted: readonly Claim[]): void {
 
 /** Grants a zone's claims until their rows fill `room`. Returns how many rows it has taken. */
 function grant(zone: Zone, log: number, ready: readonly Claim[], room: number): number {
-  const { claims, away } = zone.state;
+  const { claims, away, held } = zone.state;
   introduce(zone, log);
   const granted: Claim[] = [];
   const partitions: PlayerPartition[] = [];
@@ -86,6 +91,14 @@ function grant(zone: Zone, log: number, ready: readonly Claim[], room: number): 
   for (const claim of ready) {
     if (count >= room) break;
     const here = claim.players.filter((each) => !away.has(each));
+    invariant(
+      claim.players.every((player) => (away.get(player)?.at ?? log) === log),
+      'no other zone has a player of a granted claim',
+    );
+    invariant(
+      here.every((player) => !held.has(player)),
+      "the region's log gives away no player whom it holds",
+    );
     const taken = takePartitions(zone, here);
     count += taken?.reduce((sum, { rows }) => sum + rows.length, 0) ?? SENT_ROWS_PER_ENTRY_MAX;
     if (taken === undefined) break;
@@ -95,6 +108,7 @@ function grant(zone: Zone, log: number, ready: readonly Claim[], room: number): 
   }
   if (granted.length === 0) return count;
   const [keys, players] = [granted.map(({ key }) => key), granted.flatMap((claim) => claim.players)];
+  invariant(isIntroduced(zone, log), 'a zone hears of the copied rows before it gets a player');
   sendMoves(zone, log, partitions);
   sendRules(zone, log, partitions);
   const stamp = post(zone, log, 'granted', { keys, held: players, slots: partitions });

@@ -3,6 +3,7 @@
 // 1. Letters to one log arrive once and in order, because events do. They leave only once their entry is committed.
 // 2. Sending never fails. Pieces for which the outbox has no room wait in the backlog.
 // 3. Taking a piece only stores it, so it can't fail, and no piece ends among the skipped events.
+import { invariant } from '../../base/errors.ts';
 import { joined } from '../../base/bytes.ts';
 import { encodeEvent } from '../../wire/events/events.ts';
 import {
@@ -44,6 +45,7 @@ export function isBehind({ state }: Zone, to: number): boolean {
 export function post<Kind extends LetterKind>(zone: Zone, to: number, kind: Kind, body: LetterBody<Kind>): number {
   const { clock, othersMs, earlierUntilMs } = zone.head;
   const stamp = clock + 1;
+  invariant(stamp > zone.peer(to).sent, 'a letter has a higher stamp than each earlier one');
   zone.set({ clock: stamp });
   zone.setPeer(to, carries(kind) ? { sent: stamp } : {});
   const letter = encodeLetter({ kind, stamp, nowMs: Math.max(zone.nowMs, othersMs), earlierUntilMs }, body);
@@ -62,7 +64,10 @@ export function sendBacklog(zone: Zone): void {
   const { backlog, peers } = zone.state;
   for (const { log } of backlog.size === 0 ? [] : peers) {
     if (!zone.events.outboxes.hasRoom(log, ALWAYS_EVENTS_MAX)) continue;
+    let lastId = 0;
     for (const { id, body } of backlog.by('to', log)) {
+      invariant(id > lastId, 'the pieces of letters leave in order');
+      lastId = id;
       if (!emit(zone, log, body)) break;
       backlog.delete(id);
     }

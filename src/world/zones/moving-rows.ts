@@ -4,7 +4,7 @@
 // 2. A row with a place and the rows that belong to it are put together, or kept together. A player counts as absent
 //    while any of their rows are kept.
 // 3. A row of newer code is kept until this log has that code. Converting it back would lose its new columns.
-import { InvalidInputError } from '../../base/errors.ts';
+import { InvalidInputError, invariant } from '../../base/errors.ts';
 import type { MovingRow, PlayerPartition } from '../../wire/zones/zone-letters.ts';
 import { ZONES } from '../../wire/zones/zones.ts';
 import type { Feature } from '../core/feature.ts';
@@ -132,6 +132,7 @@ export function sendStrays(zone: Zone): void {
 }
 
 export function sendRows(zone: Zone, to: number, rows: readonly MovingRow[]): void {
+  invariant(to !== zone.number, 'rows leave for another log');
   sendRules(zone, to, rows);
   point(zone, rows, to, post(zone, to, 'rows', rows));
 }

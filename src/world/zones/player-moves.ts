@@ -5,6 +5,7 @@
 // 1. A claim names all players that a rule needs, also those who are here. They are granted together.
 // 2. A log holds a granted player for `HOLD_MS`, so that the rule can run before another log gets them.
 // 3. A partition travels in one letter. If it's large, it leaves and enters the tables in several entries.
+import { invariant } from '../../base/errors.ts';
 import { firstWithin } from '../../base/reached-limits.ts';
 import type { LetterBody, PlayerPartition } from '../../wire/zones/zone-letters.ts';
 import { putSessions, takeSessions } from './answers.ts';
@@ -40,6 +41,7 @@ export function claim(zone: Zone, sets: readonly (readonly number[])[]): void {
 
 /** Only the region's log has this queue. A claim with an empty key is made for `log` by somebody else. */
 export function queueClaims(zone: Zone, claims: LetterBody<'claims'>, log: number): void {
+  invariant(zone.isRegion, "only the region's log queues claims");
   const { claims: queue, away } = zone.state;
   for (const { key, players } of claims) {
     const isQueued = queue.by('player', players[0] ?? 0).some((each) => each.log === log && each.key === key);
@@ -88,6 +90,7 @@ export function letGo({ state: { held } }: Zone, players: readonly number[], bou
 }
 
 export function takeGranted(zone: Zone, { keys, held: players, slots: partitions }: LetterBody<'granted'>): void {
+  invariant(!zone.isRegion, 'only a zone gets players by a grant');
   const { asked, held } = zone.state;
   const arrived = new Set(partitions.map(({ player }) => player));
   const untilMs = zone.nowMs + HOLD_MS;
@@ -110,6 +113,7 @@ export function returnPlayers(zone: Zone): void {
   const returned = [];
   let room = SENT_ROWS_PER_ENTRY_MAX;
   for (let due = held.first('dueMs'); due && due.dueMs <= zone.nowMs; due = held.first('dueMs')) {
+    invariant(due.untilMs <= zone.nowMs, 'a zone returns no player before the hold has ended');
     const [partition] = takePartitions(zone, [due.player]) ?? [];
     if (partition === undefined) {
       held.update(due.player, { isLeaving: true });
@@ -121,12 +125,14 @@ export function returnPlayers(zone: Zone): void {
   }
   if (returned.length === 0) return;
   const partitions = returned.map(({ slot: partition }) => partition);
+  invariant(!zone.isRegion, 'only a zone returns players');
   sendMoves(zone, zone.region, partitions);
   sendRules(zone, zone.region, partitions);
   pointAfter(zone, partitions, zone.region, post(zone, zone.region, 'returned', returned));
 }
 
 export function takeReturned(zone: Zone, returned: LetterBody<'returned'>): void {
+  invariant(zone.isRegion, "players return only to the region's log");
   const partitions = returned.map(({ slot: partition }) => partition);
   putPartitions(zone, partitions);
   for (const { slot: partition, bound } of returned) {

@@ -3,6 +3,7 @@
 // 1. A pointer is written in the entry that sends its row. It stays while that row exists anywhere.
 // 2. A row that comes back deletes its pointer, and those of the rows that belonged to it. So pointers form no circle.
 // The log asks now and then whether a row still exists. That bounds the pointers by the rows.
+import { invariant } from '../../base/errors.ts';
 import type { LetterBody, MovingRow } from '../../wire/zones/zone-letters.ts';
 import { hasId, noteEnded } from './birth-logs.ts';
 import { post } from './letters.ts';
@@ -22,6 +23,10 @@ export function rowId(table: string, key: string): string {
 
 /** A log that keeps rows which fit no table points to itself. */
 export function point(zone: Zone, rows: readonly MovingRow[], to: number, stamp: number): void {
+  invariant(
+    to === zone.number || stamp === zone.peer(to).sent,
+    'a pointer names the letter that has just taken its row',
+  );
   for (const { table, key, anchor } of rows) {
     const id = rowId(table, key);
     zone.state.pointers.put({ id, anchor, to, stamp, dueMs: checkMs(zone, { table, id, anchor, to }) });

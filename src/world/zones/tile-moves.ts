@@ -4,7 +4,7 @@
 //    entry that takes the last of them.
 // 2. A move never times out or turns back. Only a new move brings a tile back.
 // 3. Only its own seals and openings change which tiles a log serves.
-import { type Decision, done, InvalidInputError, rejected } from '../../base/errors.ts';
+import { type Decision, done, InvalidInputError, rejected, invariant } from '../../base/errors.ts';
 import {
   isInside,
   quartersOf,
@@ -65,6 +65,10 @@ export function seal(
     return rejected(refusal);
   }
   zone.learn(owner);
+  invariant(
+    piecesOf(zone.owners, tile).every(({ log }) => log === to),
+    'a log serves no part of a tile that it has sealed',
+  );
   sendAlong(zone, players, to);
   return done({ generation: owner.generation });
 }
@@ -109,6 +113,7 @@ function sendPortion(zone: Zone, owner: TileOwner): void {
 }
 
 function sendLast(zone: Zone, owner: TileOwner, rows: readonly MovingRow[]): void {
+  invariant(owner.log !== zone.number, 'a tile leaves for another log');
   sendRules(zone, owner.log, rows);
   const stamp = post(zone, owner.log, 'tile', { owner, rows });
   zone.setPeer(owner.log, { tile: stamp });
@@ -134,11 +139,13 @@ function rowsIn(zone: Zone, tile: ZoneTile): readonly MovingRow[] | undefined {
 }
 
 export function takePortion(zone: Zone, { owner, rows }: LetterBody<'portion'>): void {
+  invariant(owner.log === zone.number, "only a map's next owner gets its portions");
   zone.state.moving.put({ id: tileName(owner), owner, stamp: 0 });
   putPlaced(zone, rows);
 }
 
 export function open(zone: Zone, { owner, rows }: LetterBody<'tile'>): void {
+  invariant(owner.log === zone.number, 'a tile opens only in the log for which it was sealed');
   zone.set({ isSpare: false });
   zone.state.moving.delete(tileName(owner));
   zone.learn(owner);

@@ -3,7 +3,7 @@
 // 1. The entry that undoes a handler also sends the event on or lists it. So each handler takes each event once.
 // 2. An event follows its thing behind the letter that carries that thing, so it never arrives first.
 // 3. An event doesn't overtake an older one that waits for one of its players.
-import { InvalidInputError } from '../../base/errors.ts';
+import { InvalidInputError, invariant } from '../../base/errors.ts';
 import { openEvent } from '../../wire/events/events.ts';
 import { SKIPPED_EVENTS_MAX } from '../../wire/events/skipped-events.ts';
 import type { MovingEvent } from '../../wire/zones/zone-letters.ts';
@@ -105,9 +105,9 @@ export class WaitingEvents {
   }
 }
 
-function sendOn(zone: Zone, to: number, event: MovingEvent, seed: string | undefined): void {
-  if (seed === undefined) post(zone, to, 'event', event);
-  else post(zone, to, 'seededEvent', { event, seed });
+function sendOn(zone: Zone, to: number, event: MovingEvent, seed: string): void {
+  invariant(to !== zone.number && event.hops <= HOPS_MAX, 'an event goes on to another log, and not for ever');
+  post(zone, to, 'seededEvent', { event, seed });
 }
 
 /** Lists an event that another log has sent on. It runs at the end of this entry. */
@@ -138,7 +138,7 @@ function canRun({ events }: Zone, { origin }: WaitingEvent): boolean {
   return events.outboxes.hasRoom(origin, ANSWERED_EVENTS_MAX) && events.skipped.size < SKIPPED_EVENTS_MAX / 2;
 }
 
-function wait(zone: Zone, event: WaitingEvent, needs: Needs, seed: string | undefined): void {
+function wait(zone: Zone, event: WaitingEvent, needs: Needs, seed: string): void {
   const { pointer, hasFound, lacksPlayers, awaits } = needs;
   const { waiting } = zone.state;
   if (waiting.size >= WAITING_FROM_REGION_MAX) return skip(zone, event, 'too many events wait for players');
@@ -146,7 +146,7 @@ function wait(zone: Zone, event: WaitingEvent, needs: Needs, seed: string | unde
   if (isTorn) doubt(zone, pointer);
   // The body may be a view of a whole batch.
   waiting.insert({ ...event, body: Uint8Array.from(event.body), hops: event.hops + Number(isTorn) });
-  if (seed !== undefined) noteEvent(zone, event.id, seed, awaits);
+  noteEvent(zone, event.id, seed, awaits);
   if (lacksPlayers) claim(zone, [event.players]);
   zone.wake('eventsMs', zone.nowMs + WAITING_AGAIN_MS);
 }

@@ -2,6 +2,7 @@
 //
 // `log-division.ts` has one for its log. In a log without `$zones`, `hooks` is `undefined` and nothing else runs.
 // Invariant: all that this file changes happens within a step of the rollback scope, so a reload repeats it.
+import { invariant } from '../../base/errors.ts';
 import type { TileOwners } from '../../base/zone-tiles.ts';
 import type { Applied, Notice } from '../../protocols/state-machine.ts';
 import type { CommandEnvelope, QueryEnvelope } from '../../wire/calls/command.ts';
@@ -129,11 +130,13 @@ export class ZoneLog implements ZoneHooks {
     const seeded = (): Uint8Array => this.reruns.command(command, run);
     const outcome = runCommand(this.zone, this.#watch, { command, value: call.value, run: seeded });
     if (outcome instanceof Uint8Array) return outcome;
+    invariant(outcome !== this.zone.number, 'a log never sends a caller to itself');
     if (outcome === undefined) this.#underWayAt = this.zone.index;
     return replyFor(outcome, this.zone.index);
   }
 
   finish(): void {
+    invariant(this.zone.index === this.zone.means.step().index, 'all work of $zones belongs to the step under way');
     endEntry(this.zone, this.#watch, this.#events);
   }
 

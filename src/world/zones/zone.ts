@@ -1,6 +1,7 @@
 // One log's view of its region: its number, its zoned features, its tiles, and the entry under way.
 //
 // `zone-log.ts` makes one for each set of rules. All files of the protocol work on it. It stores nothing itself.
+import { invariant } from '../../base/errors.ts';
 import type { LatLon } from '../../base/earth.ts';
 import { outputMark, undoOutput } from '../../base/rule-output.ts';
 import { type TileOwner, TileOwners } from '../../base/zone-tiles.ts';
@@ -79,9 +80,11 @@ export class Zone {
   /** Marks the start of a rule's try. The result takes back what the try has changed and printed. */
   markTry(): () => void {
     const takeBack = this.means.mark();
+    const changed = this.means.changed();
     const printed = outputMark;
     return () => {
       takeBack();
+      invariant(this.means.changed() <= changed, 'an undone rule leaves no row, letter or pointer');
       undoOutput(printed);
     };
   }
