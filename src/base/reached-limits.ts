@@ -25,7 +25,6 @@ export type Limit =
   | 'link-queue'
   | 'relayed-pushes'
   | 'edge-players'
-  | 'kept-holds'
   | 'unended-holds'
   | 'shown-gold'
   | 'unfilled-stacks'

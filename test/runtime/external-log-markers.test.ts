@@ -4,7 +4,7 @@ import test from 'node:test';
 import { type NodeId, nodeId } from '../../src/base/id.ts';
 import { momentOfEntry } from '../../src/base/moment.ts';
 import { Checkpoints } from '../../src/runtime/checkpoints.ts';
-import { decodeBatch, encodeBatch, withoutMarker } from '../../src/runtime/external-log.ts';
+import { decodeBatch, encodeBatch } from '../../src/runtime/external-log.ts';
 import { ExternalLogGroup } from '../../src/runtime/external-log-group.ts';
 import { VirtualDisk } from '../../src/sim/machine/disk.ts';
 import { MemoryLog } from '../support/memory-log.ts';
@@ -17,7 +17,6 @@ class Members {
   readonly log = new MemoryLog();
   readonly groups = new Map<NodeId, ExternalLogGroup>();
   readonly moment = { now: 0, wakes: 0, reach: () => {}, wake: () => void (this.moment.wakes += 1) };
-  mayMark = true;
 
   start(id: number): ExternalLogGroup {
     const self = nodeId(id);
@@ -32,7 +31,6 @@ class Members {
       checkpoints: new Checkpoints(new VirtualDisk()),
       restored: undefined,
       log: this.log.seen(),
-      mayMark: () => this.mayMark,
       connected: (other) => this.groups.has(other),
       send: (to, body) => this.clock.defer(() => this.groups.get(to)?.receive(self, body)),
       onNotices: () => {},
@@ -80,25 +78,17 @@ test('a marker that the log has refused still precedes the next entry', async ()
   assert.deepEqual([members.entries[0], members.entries.at(-1)], [10, 'c2']);
 });
 
-for (const mayMark of [true, false]) {
-  test(`a state brings its moment to a member ${mayMark ? 'after' : 'not during'} an upgrade`, async () => {
-    const { members } = await led();
-    members.moment.now = 10;
-    await members.clock.live(200);
-    [members.log.batches, members.mayMark] = [[], mayMark];
-    const { state } = members.start(2).backedLog();
-    await members.clock.live(1_500);
-    assert.deepEqual([state.mark.index, state.moment], [1, mayMark ? 10 : 0]);
-  });
-}
-
-test('during an upgrade, a batch has the bytes that 0.3.0 reads', async () => {
-  const { members, leader } = await led();
-  [members.mayMark, members.moment.now] = [false, 10];
-  leader.propose(Uint8Array.of(1), () => {});
+test('a state brings its moment to a member', async () => {
+  const { members } = await led();
+  members.moment.now = 10;
   await members.clock.live(200);
-  assert.deepEqual(members.entries, ['c1']);
+  members.log.batches = [];
+  const { state } = members.start(2).backedLog();
+  await members.clock.live(1_500);
+  assert.deepEqual([state.mark.index, state.moment], [1, 10]);
+});
+
+test('a batch keeps the moment of its marker', () => {
   const marker = { index: 5, term: 2, kind: 'noop', timeMs: 3, data: Uint8Array.of(10) } as const;
-  assert.deepEqual([...encodeBatch([withoutMarker(marker)]).subarray(0, -4)], [4, 2, 1, 3, 0]);
   assert.deepEqual(decodeBatch(encodeBatch([marker])), [marker]);
 });

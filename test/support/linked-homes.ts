@@ -16,7 +16,6 @@ import {
   versionOfFeature,
 } from '../../src/world/core/feature-versions.ts';
 import { wantedOf } from '../../src/world/built-in/joined-features.ts';
-import { REVISION } from '../../src/world/core/revision.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../src/world/group-machine.ts';
 import { homeFeatures } from '../../src/world/homes/home-features.ts';
 import { homesFeature } from '../../src/world/homes/homes-feature.ts';
@@ -46,13 +45,13 @@ export class WatchedLog extends AskedGroup {
   readonly #codes: Map<string, readonly Feature[]>;
   onEntry: ((command: Uint8Array) => void) | undefined;
 
-  constructor(features: readonly Feature[], here: Surroundings, faults: Fault[], foundingRevision = REVISION) {
+  constructor(features: readonly Feature[], here: Surroundings, faults: Fault[]) {
     const current = {} as WatchedLog['current'];
     const [codes, facts] = [new Map([['', features]]), new Array<Fact>()];
     const find: FeatureRegistry['find'] = (version) => onlyThese(codes.get(version.code) ?? []).find(version);
     const machineOf = () => {
       current.versioned = createVersionedMachine(
-        { ...onlyThese(features), find, foundingRevision },
+        { ...onlyThese(features), find },
         here,
         (fault) => faults.push(fault),
         (line) => facts.push(...(line.facts ?? [])),
@@ -120,7 +119,7 @@ export class LinkedHomes extends LogLinks {
   #numbers = new Map();
 
   /** With `isRealm`, the region and the second shard form a realm. */
-  constructor(own: readonly Feature[], count = 3, { isOlder = false, isRealm = false, revision = REVISION } = {}) {
+  constructor(own: readonly Feature[], count = 3, { isOlder = false, isRealm = false } = {}) {
     const [all, faults] = [worldFeatures(own), new Array<Fault>()];
     const topology = withShards(withAllFeatures(seedTopology({ world: 'homes' }), own), count);
     const numbers = shardsOf(topology).map(({ number }) => number);
@@ -129,7 +128,7 @@ export class LinkedHomes extends LogLinks {
     const realm = { name: 'asia', region: topology.regions[0]?.number ?? 0, shard: numbers[1] ?? 0 };
     const realmOf = (log: number) => isRealm && (log === realm.region || log === realm.shard) && { realm };
     const open = (features: readonly Feature[], number = 0) =>
-      new WatchedLog(features, { ...surroundingsOf(topology, number), ...realmOf(number) }, faults, revision);
+      new WatchedLog(features, { ...surroundingsOf(topology, number), ...realmOf(number) }, faults);
     // One log has no homes.
     const joined = count > 1 ? [homesFeature] : [];
     const shards = numbers.map((log, at) => open([...(at === 0 ? inHub : homeFeatures(inHub)), ...joined], log));

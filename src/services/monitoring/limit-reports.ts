@@ -39,8 +39,6 @@ const SENTENCES: Readonly<Record<Limit, string>> = {
   'relayed-pushes':
     'A relay got over 4 MiB of pushes in a second, so players who have just connected may miss some. Send less',
   'edge-players': 'Over 20,000 players stood just beyond the edges of a region or zone, so it shows no further ones',
-  'kept-holds':
-    "endOffers: 'all' left a player the goods that this feature holds. To reach them, write apiLevel: 4, and give the feature an .endOffers rule",
   'unended-holds':
     "endOffers: 'all' left a player the goods that this feature holds. Give the feature an .endOffers rule, and publish it",
   'shown-gold':

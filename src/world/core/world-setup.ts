@@ -26,7 +26,7 @@ export interface WorldSetup {
   /** How many characters an account may have. */
   readonly characters?: number;
   readonly catalogue?: Catalogue;
-  /** It's absent below API level 4. */
+  /** The limits of trade. A world without them allows all trade. */
   readonly trade?: TradeLimits;
 }
 
@@ -99,7 +99,7 @@ export function setupFeature(
   return { ...WITHOUT_RULES, setup, listed, unlisted: [] };
 }
 
-/** A file without options has this form of `$setup` from API level 4. It selects no stock features. */
+/** A stored file that has no option but its level has this form of `$setup`. It selects no stock features. */
 export function bareSetup(trade: TradeLimits): Feature {
   return { ...WITHOUT_RULES, trade } as Feature;
 }

@@ -51,12 +51,12 @@ export class Findings {
   }
 
   /** `access` continues a sentence that begins with the rule. It must not contain a player's text. */
-  count(rule: string, kind: FindingKind, access: string, isStrict: boolean = true): void {
+  count(rule: string, kind: FindingKind, access: string): void {
     const ofRule = this.#byRule.get(rule) ?? new Map<string, Finding & { times: number }>();
     let finding = ofRule.get(access);
     if (finding === undefined) {
       const text = describeFinding(rule, kind, access);
-      finding = { rule, breaksIn: divisionOf(kind), text, isStrict, times: 0 };
+      finding = { rule, breaksIn: divisionOf(kind), text, isStrict: true, times: 0 };
       if (ofRule.size < PER_RULE_MAX) this.#byRule.set(rule, ofRule.set(access, finding));
     }
     finding.times += 1;

@@ -1,6 +1,6 @@
-// Counts the refused orders of one world file, and remembers its rules whose orders may end half done.
+// Counts the refused orders of one world file.
 //
-// `authoring/region-goods` reports here. Nodes show both in `status`, and `dev` and `simulate` listen.
+// `authoring/region-goods` reports here. Nodes show the counts in `status`, and `dev` and `simulate` listen.
 // Invariant: no decision of a log reads the counts. A node restarts them when it starts, and at each publish.
 import { entryTimeMs } from '../../base/running-rule.ts';
 import type { RefusedInLog, RefusedOrders } from '../../wire/status/order-counts.ts';
@@ -25,10 +25,9 @@ export function hearOrderAlerts(next: Listener | undefined): Listener | undefine
 
 type Refused = Pick<RefusedOrders, 'rule' | 'reason'>;
 
-/** Both maps are bounded by the code, because no key has a player's text. */
+/** The map is bounded by the code, because no key has a player's text. */
 export class OrderAlerts {
   readonly refused = new Map<string, RefusedInLog>();
-  readonly risks = new Map<string, string>();
   #sinceMs = 0;
 
   /** Forgets the refusals so far. Earlier entries don't count either, because a replay refuses their orders again. */
@@ -48,12 +47,6 @@ export class OrderAlerts {
   unhandled(here: Surroundings, refused: Refused, isStrict: boolean): void {
     this.count(here, refused, false);
     if (!runsAgain(here)) listener?.({ text: describeUnhandled(refused), isStrict });
-  }
-
-  /** Warns of a rule below the API level that would make it safe. `text` continues a sentence that begins with the rule. */
-  risky(rule: string, text: string): void {
-    this.risks.set(rule, `${rule} ${text}`);
-    listener?.({ text: `${rule} ${text}`, isStrict: false });
   }
 }
 
@@ -77,8 +70,7 @@ export function alertsOf(features: readonly HasOrderAlerts[]): OrderAlerts | und
 /** Returns the fields of a node's status. */
 export function orderAlertsIn(features: readonly HasOrderAlerts[]): {
   readonly refusedOrders?: readonly RefusedInLog[];
-  readonly riskyRules?: readonly string[];
 } {
   const alerts = alertsOf(features);
-  return alerts ? { refusedOrders: [...alerts.refused.values()], riskyRules: [...alerts.risks.values()] } : {};
+  return alerts ? { refusedOrders: [...alerts.refused.values()] } : {};
 }

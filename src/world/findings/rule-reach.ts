@@ -58,7 +58,6 @@ class RuleReach {
   /** This error is made at the access, so its stack shows the author's line. */
   #error: Error | undefined;
   #unknown: Access | undefined;
-  #warning: Access | undefined;
   /** Most rules touch one or two players, and a set would cost each rule an allocation. */
   readonly #players: number[] = [];
   #playerCount = 0;
@@ -107,15 +106,10 @@ class RuleReach {
     this.#first = undefined;
     this.#error = undefined;
     this.#unknown = undefined;
-    this.#warning = undefined;
   }
 
   get isChecking(): boolean {
     return this.#rule !== undefined;
-  }
-
-  get isStrict(): boolean {
-    return this.isChecking;
   }
 
   /** Returns whether the rule has a finding already. Only its first one counts. */
@@ -127,18 +121,13 @@ class RuleReach {
   finds(kind: FindingKind, access: string): void {
     if (this.#rule === undefined || this.#first !== undefined) return;
     this.#first = { kind, access };
-    if (this.isStrict && this.#log?.[FAILS_EARLY] === true)
+    if (this.#log?.[FAILS_EARLY] === true)
       this.#error = new InvalidInputError(withWayOut(describeFinding(this.#rule.at, kind, access)));
-  }
-
-  /** Only a later API level makes this access a finding that fails. */
-  warns(kind: FindingKind, access: string): void {
-    this.#warning ??= { kind, access };
   }
 
   /** This log is divided, and can't know the true result of the access. */
   lacks(kind: FindingKind, access: string): void {
-    if (this.isStrict) this.#unknown ??= { kind, access };
+    if (this.isChecking) this.#unknown ??= { kind, access };
   }
 
   /** The rule makes an access whose true result no shard knows. */
@@ -176,8 +165,6 @@ class RuleReach {
     if (rule === undefined) return undefined;
     if (this.#first !== undefined && !runsAgain(this.#log))
       rule.findings?.count(rule.at, this.#first.kind, this.#first.access);
-    else if (this.#warning !== undefined && !runsAgain(this.#log))
-      rule.findings?.count(rule.at, this.#warning.kind, this.#warning.access, false);
     if (this.#error !== undefined) throw this.#error;
     if (this.#unknown === undefined) return undefined;
     const { kind, access } = this.#unknown;

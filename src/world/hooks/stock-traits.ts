@@ -59,7 +59,7 @@ export interface Withdrawal {
   readonly player: PlayerId;
   /** Without it, only trade offers end. */
   readonly isAll: boolean;
-  /** From API level 4, `'all'` also ends the player's bids, and their lots that have one. */
+  /** Whether the player's bids end too, and their lots that have one. */
   readonly endsBids: boolean;
   readonly tell: (player: PlayerId, push: string, value: unknown) => void;
 }

@@ -49,7 +49,7 @@ const SENDER_SHARES = 8;
 /** Every trade asks, and a log's list of features changes only as a whole. */
 const known = new WeakMap<readonly RunningFeature[], TradeLimits | null>();
 
-/** Returns `null` below API level 4. */
+/** Returns `null` in a log without `$setup`. */
 export function tradeLimitsOf(here: Surroundings): TradeLimits | null {
   const parts = runningFeaturesOf({ here });
   let limits = known.get(parts);

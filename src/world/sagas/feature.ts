@@ -135,7 +135,7 @@ export function isSagaFeature(feature: Feature): feature is SagaFeature {
   return 'sagas' in feature && 'outside' in feature;
 }
 
-/** `world()` adds this to the sagas of API level 3. */
+/** `world()` adds this to a feature with sagas. Their idempotency keys then have the saga's start. */
 export const UNIQUE_KEYS = { '~hasUniqueKeys': true } as const;
 
 export function hasUniqueKeys(feature: object | undefined): boolean {

@@ -39,23 +39,20 @@ test("two nodes that write their maps back at once don't mix or lose pages, also
   ]);
 });
 
-test('a change that 0.2.0 wrote replays without a line in the audit log', () => {
-  const linesAt = (foundingRevision: number): number => {
-    let lines = 0;
-    const rules = { ...onlyThese([topologyFeature as Feature]), foundingRevision };
-    const { machine } = createVersionedMachine(
-      rules,
-      surroundingsOf(seedTopology({ world: 'seed' }), 4),
-      undefined,
-      () => (lines += 1),
-    );
-    const write = { from: 0, to: 1, isWhole: true, isLast: true, parts: [{ key: 'a', json: '1' }] };
-    machine.apply({
-      index: 1,
-      timeMs: 1,
-      command: serviceCommand({ name: `${TOPOLOGY_FEATURE}.write`, shape: writeTopology }, write),
-    });
-    return lines;
-  };
-  assert.deepEqual([0, 1].map(linesAt), [0, 1]);
+test('a change of the topology leaves a line in the audit log', () => {
+  let lines = 0;
+  const rules = onlyThese([topologyFeature as Feature]);
+  const { machine } = createVersionedMachine(
+    rules,
+    surroundingsOf(seedTopology({ world: 'seed' }), 4),
+    undefined,
+    () => (lines += 1),
+  );
+  const write = { from: 0, to: 1, isWhole: true, isLast: true, parts: [{ key: 'a', json: '1' }] };
+  machine.apply({
+    index: 1,
+    timeMs: 1,
+    command: serviceCommand({ name: `${TOPOLOGY_FEATURE}.write`, shape: writeTopology }, write),
+  });
+  assert.equal(lines, 1);
 });

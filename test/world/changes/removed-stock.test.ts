@@ -8,18 +8,14 @@ import { heldGoodsFact } from '../../../src/services/counts/held-goods-fact.ts';
 import type { HoldingsView } from '../../../src/wire/calls/calls.ts';
 import { decodeCommand, decodeReply, serviceCommand } from '../../../src/wire/calls/command.ts';
 import { retryEvents, SKIPPED_EVENTS } from '../../../src/wire/events/skipped-events.ts';
-import { changeRules, onlyThese, RULES_CHANGE, STOCK_IS_CHECKED } from '../../../src/world/core/feature-versions.ts';
+import { changeRules, RULES_CHANGE, STOCK_IS_CHECKED } from '../../../src/world/core/feature-versions.ts';
 import { decodeWith, nothing } from '../../../src/wire/schema.ts';
 import type { Feature } from '../../../src/world/core/feature.ts';
 import { type Answer, AskedGroup, reasonOf } from '../../support/asked-group.ts';
 import { exported, personalRows } from '../../support/personal-rows.ts';
 import { ASIA, ECONOMY, EU, GUILD, StoredWorld } from '../../support/stored-world.ts';
 import { LinkedHomes } from '../../support/linked-homes.ts';
-import { createVersionedMachine } from '../../../src/world/group-machine.ts';
 import { shape } from '../../../src/wire/calls/call-shape.ts';
-import { REVISE } from '../../../src/world/core/revision.ts';
-import { surroundingsOf } from '../../../src/services/topology/surroundings.ts';
-import { seedTopology } from '../../../src/services/topology/topology.ts';
 
 const [ANN, BEN] = [7, 8];
 const ALL = listableFeatures.map(({ name }) => name);
@@ -187,7 +183,6 @@ test('a region keeps crafting while a job has a rare item, until staff deliver i
   }
   valueOf(game.log(EU).ask(ANN, 'crafting.start', { recipe: 'beacon', item: items[0] }));
   assert.match(game.publish(without('crafting'), ['crafting']).join(), /"crafting" .* holds rare items in 1 workshop/);
-  game.log(EU).apply(REVISE);
   assert.deepEqual(valueOf(game.log(EU).serve('crafting.returnGoods', null)), { sent: 0, left: 1 });
   exchange(game, EU);
   followAdvice(game, game.repeat());
@@ -213,9 +208,7 @@ for (const { names, hold } of HOLDERS.slice(2)) {
     const before = mine();
     hold(game, items.slice(-1));
     exchange(game, GUILD);
-    assert.match(game.publish(without(...names), names).join(), /No command does that/);
-    for (const log of [ECONOMY, GUILD, EU]) game.log(log).apply(REVISE);
-    followAdvice(game, game.repeat());
+    followAdvice(game, game.publish(without(...names), names));
     assert.deepEqual([game.repeat(), mine()], [[], before]);
   });
 }
@@ -242,15 +235,6 @@ test('staff empty the stashes of players in all shards, from either side', () =>
   }
 });
 
-test('a log of 0.3.0 knows no returnGoods, as its older copies do', () => {
-  const features = worldFeatures([]).filter(({ name }) => name === 'stash');
-  const here = surroundingsOf(seedTopology({ world: 'old' }), EU);
-  const open = () => createVersionedMachine({ ...onlyThese(features), foundingRevision: 1 }, here).machine;
-  const log = new AskedGroup(features, undefined, open);
-  assert.equal(reasonOf(log.serve('stash.returnGoods', null)), 'unknown-call');
-  assert.equal(reasonOf(log.ask(ANN, 'stash.returnGoods', null)), 'unknown-call', 'no other check comes first');
-});
-
 test('a leader offers a refused removal anew when the file is published again', () => {
   const { game, items } = played();
   HOLDERS[0]?.hold(game, items);
@@ -261,14 +245,14 @@ test('a leader offers a refused removal anew when the file is published again', 
   assert.notDeepEqual(game.log(ECONOMY).machine.opening?.(), refused);
 });
 
-test('a removal that an earlier release wrote replays without the check', () => {
+test('a removal is checked also without its mark', () => {
   const { game, items } = played();
   HOLDERS[0]?.hold(game, items);
   game.publish(without('auctions'), ['auctions']);
   const { args } = decodeCommand(game.log(ECONOMY).machine.opening?.() ?? assert.fail());
   const to = decodeWith(changeRules.args, args).filter(({ name }) => name !== STOCK_IS_CHECKED);
   const reply = game.log(ECONOMY).apply(serviceCommand({ name: RULES_CHANGE, shape: changeRules }, to));
-  assert.equal(decodeReply(reply).kind, 'done');
+  assert.partialDeepStrictEqual(decodeReply(reply), { reason: 'rules-refused' });
 });
 
 test('an item that is on its way to a removed stash waits there, and holds up no later event', () => {

@@ -124,32 +124,27 @@ test('a log refuses new code whose save throws at the present state', () => {
   assert.deepEqual([add(-3), publish().kind, add(5)], [-3, 'rejected', 2]);
 });
 
-test('an unrevised log takes such code if it has an undo log, as 0.2.0 did', () => {
+test('a log refuses such code also if it has an undo log', () => {
   const undoLog = new UndoLog();
-  const rules = { ...rulesOf(sound, { ...badSave, undoLog: () => undoLog }), foundingRevision: 0 };
+  const rules = rulesOf(sound, { ...badSave, undoLog: () => undoLog });
   const { machine } = createVersionedMachine(rules, HERE);
   machine.apply({ index: 1, timeMs: 1, command: serviceCommand(ADD, -3) });
   const { reply } = machine.apply({ index: 2, timeMs: 1, command: machine.opening?.() ?? assert.fail() });
-  assert.equal(decodeReply(reply).kind, 'done');
+  assert.partialDeepStrictEqual(decodeReply(reply), { reason: 'rules-refused' });
 });
 
-for (const [foundingRevision, behaviour] of [
-  [0, 'tried-saves'],
-  [1, 'api-level-4'],
-] as const) {
-  test(`a log that can't save leaves revision ${foundingRevision}, and an exception repeats each entry at its own revision`, () => {
-    const doubling = command('operator', ADD.shape, (purse: Purse, more, { here }) =>
-      done((purse.coins += isRevised(here, behaviour) ? 2 * more : more)),
-    );
-    const rules = { ...rulesOf({ ...badSave, commands: { add: doubling } }), foundingRevision };
-    const { machine } = createVersionedMachine(rules, HERE);
-    let index = 0;
-    const apply = (bytes: Uint8Array) => machine.apply({ index: ++index, timeMs: 1, command: bytes }).reply;
-    const add = (coins: number) => serviceValue(ADD, apply(serviceCommand(ADD, coins)));
-    assert.deepEqual([add(-3), decodeReply(apply(REVISE)).kind], [-3, 'done']);
-    assert.deepEqual([add(-99), add(-1), add(-99), add(-1)], [undefined, -5, undefined, -7]);
-  });
-}
+test("a log that can't save leaves its revision, and an exception repeats each entry at its own revision", () => {
+  const doubling = command('operator', ADD.shape, (purse: Purse, more, { here }) =>
+    done((purse.coins += isRevised(here, 'all-events-kept') ? 2 * more : more)),
+  );
+  const rules = { ...rulesOf({ ...badSave, commands: { add: doubling } }), foundingRevision: 2 };
+  const { machine } = createVersionedMachine(rules, HERE);
+  let index = 0;
+  const apply = (bytes: Uint8Array) => machine.apply({ index: ++index, timeMs: 1, command: bytes }).reply;
+  const add = (coins: number) => serviceValue(ADD, apply(serviceCommand(ADD, coins)));
+  assert.deepEqual([add(-3), decodeReply(apply(REVISE)).kind], [-3, 'done']);
+  assert.deepEqual([add(-99), add(-1), add(-99), add(-1)], [undefined, -5, undefined, -7]);
+});
 
 test('a copy that skips a hanging save decides a publish like the others', (t) => {
   skipInReads(new Set([skipKey('purse.save')]));

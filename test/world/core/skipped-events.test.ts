@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { event, feature, t, table, world } from 'bluemarble';
-import { atApiLevel, FIRST_API_LEVEL } from '../../../src/base/api-level.ts';
 import { keptEvents } from '../../../src/host/status/skipped-events.ts';
 import { heldGoodsFact } from '../../../src/services/counts/held-goods-fact.ts';
 import { deliverEvents, encodeEvent, EVENTS_PER_BATCH_MAX } from '../../../src/wire/events/events.ts';
@@ -14,6 +13,7 @@ import {
   SKIPPED_EVENTS,
   SKIPPED_EVENTS_MAX,
 } from '../../../src/wire/events/skipped-events.ts';
+import { reviseTo } from '../../../src/world/core/revision.ts';
 import type { Feature } from '../../../src/world/core/feature.ts';
 import { ChangingLog } from '../../support/changing-log.ts';
 
@@ -113,13 +113,15 @@ test('a full log leaves a failing event with its sender, until an operator makes
   log.restart();
 });
 
-test('a log of an earlier release forgets a skipped event, until this release changes its rules', () => {
-  const released = (): readonly Feature[] => atApiLevel(FIRST_API_LEVEL, () => fileOf(13));
-  const log = new BountyLog(released());
-  log.publishAsReleased(released());
+test('a log without a mark forgets a skipped event as 0.4.0 does, and its state keeps them from revision 3', () => {
+  const { renaming: _, ...handWritten } = fileOf(13)[0] ?? assert.fail();
+  const log = new BountyLog([handWritten], undefined, 2);
   log.deliver(13);
   assert.deepEqual([log.skipped, log.retry()], [undefined, 'unknown-call']);
-  log.publish(released());
+  log.restart();
+  log.write(reviseTo(3));
+  log.restart();
+  assert.deepEqual(log.retry(), { taken: 0, left: 0, next: 0 });
   log.deliver(13);
   assert.deepEqual(log.skipped, [{ event: killed.name, count: 1 }]);
   log.restart();

@@ -6,10 +6,8 @@ import { setImmediate } from 'node:timers/promises';
 import { simulate } from 'bluemarble/test';
 import { loadModule } from '../../../src/adapters/node/code/module-file.ts';
 import { REDUCED_STEPS_MAX, STEPS_MAX } from '../../../src/base/step-budget.ts';
-import { REVISE } from '../../../src/world/core/revision.ts';
 import { AuthoredGroup } from '../../support/authored-group.ts';
 import type * as Endless from '../../support/endless-world.ts';
-import { unrevisedMachine } from '../../support/unrevised-machine.ts';
 
 async function loaded() {
   const { exports } = await loadModule(join(import.meta.dirname, '../../support/endless-world.ts'), '');
@@ -138,20 +136,4 @@ test('a long timer behind endless ones gets its full budget later', async () => 
     ann('smith.melt', { ore: 0 });
   }
   assert.deepEqual(ann('smith.stock'), { bars: 0, ovens: 2 });
-});
-
-test('entries before the revision replay without a budget, also behind a checkpoint', async () => {
-  const { group } = await loaded();
-  const open = () => unrevisedMachine(group.features);
-  const restart = () => {
-    const saved = group.machine.snapshot();
-    group.machine = open();
-    group.machine.restore(saved);
-  };
-  const melt = () => group.player(1)('smith.melt', { ore: 2 * STEPS_MAX });
-  restart();
-  assert.equal(melt(), STEPS_MAX);
-  group.apply(REVISE);
-  restart();
-  assert.equal(melt(), 'faulty-call');
 });

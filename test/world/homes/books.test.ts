@@ -114,7 +114,7 @@ test('status names a rule that needs the hub, and a shard that is silent', () =>
   assert.match(homeTroubles(view)[0]?.text ?? '', /^economy-3 doesn't answer/);
 });
 
-function gatheringsAt(revision: number): readonly string[] {
+function gatherings(): readonly string[] {
   const dues = table({ player: t.player.key, to: t.player, dueAt: t.time }).ownedBy('player');
   const rent = feature('linearizable', { holdings, dues })
     .commands({
@@ -123,9 +123,7 @@ function gatheringsAt(revision: number): readonly string[] {
       give: (it) => void it.holdings.pay(it.player, 2, 1),
     })
     .at('dues.dueAt', (it, { player, to }) => void (it.dues.delete(player), it.holdings.pay(player, to, 1)));
-  const homes = new LinkedHomes(world({ rent }, { stock: [], newPlayers: { gold: 100 } }), 5, {
-    revision,
-  });
+  const homes = new LinkedHomes(world({ rent }, { stock: [], newPlayers: { gold: 100 } }), 5);
   for (const player of [1, 2, 3]) homes.enter(player);
   homes.pass(120_000);
   for (const [call, args] of [
@@ -140,8 +138,7 @@ function gatheringsAt(revision: number): readonly string[] {
 }
 
 test('status names a rule for which the hub gathers players of several homes, although it has no shared table', () => {
-  assert.deepEqual(gatheringsAt(1), [], 'a hub of 0.3.0 counts none');
-  assert.deepEqual(gatheringsAt(2), [
+  assert.deepEqual(gatherings(), [
     'rent.share needs players of several shards (1 ×)',
     'rent.dues.dueAt needs players of several shards (1 ×)',
   ]);

@@ -205,15 +205,14 @@ test('a shared table, a list by age and a list without perRealm fail alike in on
 test('world() refuses perRealm for a rule that has no realm', () => {
   const base = feature('linearizable', { rows: table({ id: t.id, at: t.time }), sent: event({ id: t.int }) });
   const idle = () => {};
-  for (const [wrong, advice, apiLevel = 4] of [
+  for (const [wrong, advice] of [
     [base.at('rows.at', idle, PER_REALM), /add .ownedBy/],
     [base.on(base, 'sent', idle, PER_REALM), /name its player/],
     [base.commandsBy('operator', { idle }, PER_REALM), /no player calls idle/],
     [base.left(idle).left(idle, PER_REALM), /give the option to each/],
     [feature('regional', {}).commands({ idle }, PER_REALM), /leave it out/],
-    [base.commands({ idle }, PER_REALM), /apiLevel: 4/, 3],
   ] as Loose[])
-    assert.throws(() => world({ wrong }, { ...OPTIONS, apiLevel }), advice);
+    assert.throws(() => world({ wrong }, OPTIONS), advice);
 });
 
 test("a publish can't list rows that are still on their way home", () => {

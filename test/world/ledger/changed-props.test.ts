@@ -9,9 +9,8 @@ const withWear = (...limits: number[]): Catalogue =>
     props: limits.map((max) => ({ name: 'wear', form: formOf(integer(0, max)), initial: 0 })),
   }) as unknown as Catalogue;
 
-test('entries of 0.2.0 can widen a property of items, but neither narrow nor remove it', () => {
-  const faults = (isRevised: boolean): readonly number[] =>
-    [withWear(20), withWear(5), withWear()].map((after) => propFaults(withWear(10), after, isRevised).length);
-  assert.deepEqual(faults(false), [0, 1, 1]);
-  assert.deepEqual(faults(true), [0, 0, 0]);
+test('a catalogue can widen, narrow or remove a property of items, but not change its default', () => {
+  const faults = (after: Catalogue): number => propFaults(withWear(10), after).length;
+  assert.deepEqual([withWear(20), withWear(5), withWear()].map(faults), [0, 0, 0]);
+  assert.equal(faults({ ...withWear(10), props: withWear(10).props.map((prop) => ({ ...prop, initial: 1 })) }), 1);
 });

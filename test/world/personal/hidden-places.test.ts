@@ -2,13 +2,14 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { event, feature, holdings, t, table, world } from 'bluemarble';
-import { atApiLevel, FIRST_API_LEVEL } from '../../../src/base/api-level.ts';
 import { hindrancesIn } from '../../../src/host/staff/erasures.ts';
 import { Troubles } from '../../../src/runtime/troubles.ts';
 import { eraseInLog } from '../../../src/services/erasures/erase-in-log.ts';
 import { failedFeatures } from '../../../src/services/core/failed-features.ts';
 import type { NodeSetting } from '../../../src/services/core/node-role.ts';
 import { decodeReply, serviceQuery } from '../../../src/wire/calls/command.ts';
+import { keptSchema } from '../../../src/wire/columns.ts';
+import type { Schema } from '../../../src/wire/schema.ts';
 import { deliverEvents, encodeEvent } from '../../../src/wire/events/events.ts';
 import { EDIT_ROWS, editRows, ERASED } from '../../../src/wire/personal.ts';
 import { RETRY_EVENTS, retryEvents } from '../../../src/wire/events/skipped-events.ts';
@@ -73,7 +74,7 @@ for (const isRestarted of [false, true]) {
 }
 
 test("the audit log hears of an erasure in a removed feature, and of that feature's columns", async () => {
-  const log = afterWinter(atApiLevel(FIRST_API_LEVEL, () => world({ winter: wall() })));
+  const log = afterWinter(world({ winter: wall() }));
   log.restart();
   await erase(log, 1);
   const facts = log.audited.filter(({ call }) => call === EDIT_ROWS).flatMap((line) => line.facts ?? []);
@@ -156,20 +157,26 @@ const needsMore = { ...sent, stamp: t.int };
 const ways: Readonly<
   Record<
     string,
-    { readonly first: readonly Feature[]; readonly next?: readonly Feature[]; readonly sender?: readonly Feature[] }
+    {
+      readonly first: readonly Feature[];
+      readonly next?: readonly Feature[];
+      readonly sender?: readonly Feature[];
+      readonly isByPosition?: boolean;
+    }
   >
 > = {
   'whose handler threw': { first: post(true) },
-  'that has its values by position': { first: post(true), sender: atApiLevel(FIRST_API_LEVEL, () => post(true)) },
+  'that has its values by position': { first: post(true), isByPosition: true },
   "that its taker can't read": { first: post(false, needsMore), sender: post(false) },
   'whose taker was removed': { first: post(false), next: [] },
 };
 
-for (const [way, { first, next, sender = first }] of Object.entries(ways)) {
+for (const [way, { first, next, sender = first, isByPosition }] of Object.entries(ways)) {
   test(`a skipped event ${way} loses the erased player's text, and keeps its gold`, async () => {
     const log = new ChangingLog(first);
     if (next !== undefined) log.publish(next);
-    const shape = sender[0]?.events?.[0]?.event ?? assert.fail();
+    const named = sender[0]?.events?.[0]?.event ?? assert.fail();
+    const shape = isByPosition ? { ...named, args: keptSchema(sent) as Schema<unknown> } : named;
     const events = [1, 2].map((player) => ({
       number: player,
       body: encodeEvent(shape, { player, text: `from ${player}`, gold: 5 }),

@@ -46,10 +46,6 @@ test('an election after lost appointments waits for each copy that may still hol
   );
   assert.ok(succeeded(promisedBy([1, 2]), (node) => node === 3, 0));
   assert.ok(succeeded(promisedBy([1, 2, 3]), () => false, 0));
-  assert.ok(
-    succeeded(promisedBy([1, 2]), () => false, 0, false),
-    'old entries replay as they were decided',
-  );
 });
 
 test("the recorded primary doesn't vouch for a blank copy, since a lost primary may have had more", () => {

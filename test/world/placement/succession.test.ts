@@ -230,16 +230,15 @@ test('a blank copy counts beside the primary of the newest epoch, which has all 
 test('blank copies replace a failed primary only while its log has served nobody', () => {
   const [primary, ...others] = [nodeId(6), nodeId(7), nodeId(8)] as const;
   const start = { epoch: 0, sequence: 0 };
-  const heir = ({ isBegun = false, heard = start, isRevised = true }): NodeId | undefined => {
+  const heir = ({ isBegun = false, heard = start }): NodeId | undefined => {
     const first = { number: 1, copies: [primary, ...others], epoch: 2, primary, start, isBegun, appointments: [] };
     const sought = search({ ...first, search: null }, { cause: 'failed', to: null }, 0);
     const words = others.map((node) => ({ region: 1, epoch: 3, node, last: start, isBlank: true, heard }));
-    return succeeded(words.reduce(promised, sought), (node) => node === primary, 0, isRevised)?.primary;
+    return succeeded(words.reduce(promised, sought), (node) => node === primary, 0)?.primary;
   };
   assert.equal(heir({}), others[0]);
   assert.equal(heir({ isBegun: true }), undefined);
   assert.equal(heir({ heard: { epoch: 2, sequence: 2 } }), undefined);
-  assert.equal(heir({ isRevised: false }), undefined, 'old entries replay as they were decided');
 });
 
 /** Elects a primary among blank copies whose logs end at `sequence`. */
@@ -280,7 +279,7 @@ test('empty entries that were lost with their primaries excuse no later entry', 
 
 test("a move that misses its target counts as an operator's choice only if the primary was one before", () => {
   const copies = [1, 2, 3].map(nodeId);
-  const moved = (from: SoughtRegion, to: number, ahead: number, isRevised = true): SoughtRegion => {
+  const moved = (from: SoughtRegion, to: number, ahead: number): SoughtRegion => {
     const sought = copies.reduce(
       (region, node) => {
         const last = { epoch: from.epoch, sequence: node === ahead ? 9 : 8 };
@@ -288,7 +287,7 @@ test("a move that misses its target counts as an operator's choice only if the p
       },
       search(from, { cause: 'moved', to: nodeId(to) }, 0),
     );
-    return succeeded(sought, () => false, 0, isRevised) ?? assert.fail();
+    return succeeded(sought, () => false, 0) ?? assert.fail();
   };
   const start = { epoch: 2, sequence: 1 };
   const away = {
@@ -302,18 +301,15 @@ test("a move that misses its target counts as an operator's choice only if the p
     appointments: [],
   };
   const chosen = moved(away, 3, 3);
-  const all = [moved(away, 3, 2), chosen, moved(chosen, 2, 3), moved(chosen, 1, 2), moved(away, 3, 2, false)];
+  const all = [moved(away, 3, 2), chosen, moved(chosen, 2, 3), moved(chosen, 1, 2)];
   assert.deepEqual(
     all.map(({ appointments }) => appointments.at(-1)?.cause),
-    ['returned', 'moved', 'moved', 'returned', 'moved'],
+    ['returned', 'moved', 'moved', 'returned'],
   );
 });
 
 /** Elects among three copies, of which the first was primary. A copy without an answer hasn't promised. */
-function electedAfter(
-  answers: readonly ('cut' | 'blank' | number)[],
-  { failed = 0, isRevised = true } = {},
-): SoughtRegion | undefined {
+function electedAfter(answers: readonly ('cut' | 'blank' | number)[], { failed = 0 } = {}): SoughtRegion | undefined {
   const start = { epoch: 1, sequence: 1 };
   const record = { number: 1, copies: [1, 2, 3].map(nodeId), epoch: 2, primary: nodeId(1), start, isBegun: true };
   let region = search({ ...record, appointments: [], search: null }, { cause: 'failed', to: null }, 0);
@@ -323,7 +319,7 @@ function electedAfter(
     const heard = answer === 'cut' ? { epoch: UNKNOWN_END, sequence: 9 } : last;
     region = promised(region, { region: 1, epoch: 3, node: nodeId(at + 1), last, heard, isBlank });
   }
-  return succeeded(region, (node) => node === failed, 60_000, isRevised);
+  return succeeded(region, (node) => node === failed, 60_000);
 }
 
 test("a primary that has dropped a write doesn't win beside a blank copy while another is missing", () => {
@@ -331,7 +327,6 @@ test("a primary that has dropped a write doesn't win beside a blank copy while a
   assert.equal(electedAfter(['cut', 'blank', 9])?.primary, 3);
   assert.equal(electedAfter(['cut', 'blank', 'blank'])?.primary, 1);
   assert.equal(electedAfter([8, 'blank'])?.primary, 1);
-  assert.equal(electedAfter(['cut', 'blank'], { isRevised: false })?.primary, 1);
 });
 
 test('an election that needs a copy with a dropped write waits for each running copy', () => {

@@ -11,7 +11,6 @@ import { nothing } from '../../../src/wire/schema.ts';
 import { command, type Feature } from '../../../src/world/core/feature.ts';
 import { createVersionedMachine } from '../../../src/world/group-machine.ts';
 import { rewindCommand } from '../../../src/world/rewinds/lost-numbers.ts';
-import { REVISE } from '../../../src/world/core/revision.ts';
 import { type Answer, AskedGroup, reasonOf } from '../../support/asked-group.ts';
 import { valueIn } from '../../support/idle-world.ts';
 import type { Loose } from '../../support/linked-homes.ts';
@@ -36,8 +35,8 @@ function loses(log: AskedGroup, play: () => unknown): void {
   log.index = index;
 }
 
-function logWith(names: string, rewind: () => KnownRewind | undefined, foundingRevision = 1): AskedGroup {
-  const rules = { ...onlyThese(stock(names)), rewind, foundingRevision };
+function logWith(names: string, rewind: () => KnownRewind | undefined): AskedGroup {
+  const rules = { ...onlyThese(stock(names)), rewind };
   const here = surroundingsOf(topology, HUB);
   return new AskedGroup(stock(names), here, () => createVersionedMachine(rules, here).machine);
 }
@@ -113,13 +112,6 @@ test('a gift keeps its number when an exception after a rewind makes the log rep
   log.apply(rewindCommand(LOSS));
   assert.equal(reasonOf(log.serve('faulty.fail', null)), 'faulty-call');
   assert.equal(address(), before);
-});
-
-test('a log records a rewind only after its upgrade', () => {
-  const log = logWith('holdings', () => LOSS, 0);
-  assert.equal(log.machine.opening?.(), undefined);
-  log.apply(REVISE);
-  assert.deepEqual(log.machine.opening?.(), rewindCommand(LOSS));
 });
 
 test('a leader that stays in office records a loss before its next command', { skip: untilNight }, async () => {

@@ -101,14 +101,17 @@ test('a saga ends with the steps, the functions and the keys that it began with,
   for (const other of [replayed, restored]) assert.deepEqual(other.snapshot(), machine.snapshot());
 });
 
-for (const levels of [
-  ['2', '3'],
-  ['3', '2'],
+for (const codes of [
+  ['plain', 'unique'],
+  ['unique', 'plain'],
 ]) {
-  test(`only sagas of API level 3 have their start in their keys, also across a publish from ${levels.join(' to ')}`, () => {
-    const built = new Map(levels.map((level) => [level, world({}, { apiLevel: +level }, shop('shop', 'thanks'))]));
+  test(`the code that began a saga decides whether its key has its start, also across a publish from ${codes.join(' to ')}`, () => {
+    const built = new Map<string, readonly unknown[]>([
+      ['plain', [shop('shop', 'thanks')]],
+      ['unique', world({}, {}, shop('shop', 'thanks'))],
+    ]);
     const find = ({ code }: { readonly code: string }) => built.get(code)?.at(-1) as Feature & SagaFeature;
-    const [founding = [], wanted = []] = levels.map((code) => [versionOfFeature(find({ code }), code)]);
+    const [founding = [], wanted = []] = codes.map((code) => [versionOfFeature(find({ code }), code)]);
     const { machine, parts } = createVersionedMachine({ founding, wanted, find }, NOWHERE);
     const buy = (number: number): void => {
       const head = { session: 7, sessionExpiresAtMs: 9e12, number, answeredBelow: number, player: 7 };
@@ -131,7 +134,7 @@ for (const levels of [
       clock.advance(1_000);
       return keys;
     };
-    const expected = levels.map((level, at) => `shop/${1 + 2 * at}${level === '3' ? '-rs' : ''}/payment`);
+    const expected = codes.map((code, at) => `shop/${1 + 2 * at}${code === 'unique' ? '-rs' : ''}/payment`);
     buy(1);
     assert.deepEqual(keysOfNewLeader(), expected.slice(0, 1));
     machine.apply({ index: 2, timeMs: 1_000, command: machine.opening?.() ?? assert.fail() });

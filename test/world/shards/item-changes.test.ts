@@ -16,7 +16,6 @@ import { joinRules, RULES_JOIN } from '../../../src/world/core/feature-versions.
 import { piece } from '../../../src/world/shards/item-events.ts';
 import { serviceCommand } from '../../support/asked-group.ts';
 import { ECONOMY, StoredWorld } from '../../support/stored-world.ts';
-import { REVISE } from '../../../src/world/core/revision.ts';
 import { PIECE_BYTES_MAX } from '../../../src/wire/events/wide-events.ts';
 
 const [ANN, BOB] = [1, 2];
@@ -130,7 +129,6 @@ test('goods that travel arrive after a publish has brought the catalogue', () =>
 test("stacks wait with their sender while their player's shard doesn't have the catalogue", () => {
   const { game, second } = threeShards(PLAIN);
   // Only the hub holds no numbered axe, so only the hub accepts this catalogue.
-  assert.equal(game.publish(fileWith({ stack: 5 })).length, 2);
   fill(game, ANN, 0);
   const { origin, events } = game.links.pending(ECONOMY, second) ?? assert.fail();
   const delivery = serviceCommand('events.deliver', encodeWith(deliverEvents.args, { origin, events }));
@@ -142,9 +140,6 @@ test("stacks wait with their sender while their player's shard doesn't have the 
 
 test('all shards take a catalogue, and a player keeps an item that they got after the trial', () => {
   const { game, second } = threeShards(fileWith());
-  // Logs of earlier releases decide one by one, and must replay like that.
-  assert.equal(game.publish(fileWith({ stack: 5 })).length, 2);
-  for (const { number } of shardsOf(game.stored.topology)) game.log(number).apply(REVISE);
   for (const file of [fileWith({ stack: 5 }), fileWith()]) {
     assert.deepEqual(game.publish(file), []);
     game.restart();
@@ -158,7 +153,6 @@ test('the hub takes a catalogue like an added shard that has no players yet', ()
     withOlderShards(withAllFeatures(seedTopology({ world: 'stored' }), fileWith()), 2),
   );
   const hub = game.log(ECONOMY);
-  for (const { number } of shardsOf(game.stored.topology)) game.log(number).apply(REVISE);
   hub.apply(hub.command(ANN, 'holdings.open', null));
   hub.apply(serviceCommand(RULES_JOIN, encodeWith(joinRules.args, HUB_MARK)));
   assert.deepEqual(game.publish(fileWith({ stack: 5 })), []);
@@ -175,7 +169,6 @@ test('a call with `spends` may read the equipment of a player whose holdings are
   const file = world({ guard }, { stock: [], newPlayers });
   const { game, second } = threeShards(file);
   const hub = game.log(ECONOMY);
-  hub.apply(REVISE);
   hub.serve('shards.settle', { player: 3, among: [second] });
   const { args } = file.find(({ name }) => name === 'guard')?.commands['search'] ?? assert.fail();
   assert.equal(decodeReply(hub.apply(serviceCommand('guard.search', encodeWith(args, { player: 3 })))).kind, 'done');
@@ -192,7 +185,6 @@ test('a command that is on its way while a publish raises its price pays the new
     return world({ shop }, { stock: [], newPlayers });
   };
   const { game, second } = threeShards(shopAt(6));
-  for (const { number } of shardsOf(game.stored.topology)) game.log(number).apply(REVISE);
   const { args } = shopAt(6).find(({ name }) => name === 'shop')?.commands['sharpen'] ?? assert.fail();
   const journey = { log: ECONOMY, partner: 0, likely: 0, isFirst: false, isAtMost: false, gold: 6, items: [1] };
   const carried = encodeWith(carry.args, { ...journey, call: 'shop.sharpen', args: encodeWith(args, {}) });

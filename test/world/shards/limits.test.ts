@@ -1,4 +1,4 @@
-// No amount and no length stops the goods between shards, and a world that release 0.2.0 left stuck recovers.
+// No amount and no length stops the goods between shards, and stored work that was stuck goes on.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { takeReachedLimits } from '../../../src/base/reached-limits.ts';
@@ -7,12 +7,15 @@ import { simulate } from '../../../src/sim/simulate/index.ts';
 import { GOLD_MAX } from '../../../src/wire/calls/calls.ts';
 import { encodeWith } from '../../../src/wire/schema.ts';
 import { retryEvents } from '../../../src/wire/events/skipped-events.ts';
-import { REVISE, reviseTo, REVISION } from '../../../src/world/core/revision.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
+import { onlyThese } from '../../../src/world/core/feature-versions.ts';
+import { type createGroupMachine, createVersionedMachine } from '../../../src/world/group-machine.ts';
+import { goodsReturned, returnDue } from '../../../src/world/shards/events.ts';
+import { encodeEvent } from '../../../src/wire/events/events.ts';
 import { lead, wrappedSum } from '../../../src/world/shards/flow-totals.ts';
 import { RETURNED_AT_ONCE } from '../../../src/world/shards/older/due-returns.ts';
 import { reasonOf, serviceCommand } from '../../support/asked-group.ts';
-import { HUB, LinkedShards, SECOND, THIRD } from '../../support/linked-shards.ts';
-import { unrevisedMachine } from '../../support/unrevised-logs.ts';
+import { EU, HUB, LinkedShards, SECOND, THIRD } from '../../support/linked-shards.ts';
 import { olderShards } from '../../support/older-shards.ts';
 
 const [ANN, BOB] = [1, 2];
@@ -107,7 +110,7 @@ test('a `spends` that throws fails its own call, with its own error', () =>
     assert.equal((await ann.holdings.mine().orThrow()).gold, 95);
   }));
 
-function opened(machineOf?: typeof unrevisedMachine): LinkedShards {
+function opened(machineOf?: typeof createGroupMachine): LinkedShards {
   const shards = new LinkedShards(world({ town: townWith(holdings) }), machineOf);
   for (const player of [ANN, BOB]) shards.enter(player, SECOND);
   shards.settle();
@@ -116,11 +119,6 @@ function opened(machineOf?: typeof unrevisedMachine): LinkedShards {
 
 function goldOf(shards: LinkedShards, player: number): number {
   return (shards.look(player) as { value: { gold: number } }).value.gold;
-}
-
-function revise(shards: LinkedShards, revision: number = REVISION): void {
-  for (const log of shards.logs) log.apply(reviseTo(revision));
-  shards.settle();
 }
 
 function moveRichAnn(shards: LinkedShards, to: number): void {
@@ -139,13 +137,6 @@ test('a command whose answer fits no frame changes nothing', () => {
   }
 });
 
-test('an entry of 0.2.0 whose answer fits no frame replays with its effect', () => {
-  const shards = opened(unrevisedMachine);
-  shards.enter(3, HUB);
-  shards.play(3, 'town.tome');
-  assert.notEqual(goldOf(shards, 3), 1_000);
-});
-
 test('a player with more than the most gold moves with all of it', () => {
   const shards = opened();
   moveRichAnn(shards, THIRD);
@@ -162,58 +153,70 @@ test('an answer that shows less gold than the player has reports it', () => {
   assert.partialDeepStrictEqual(takeReachedLimits(), [{ limit: 'shown-gold' }]);
 });
 
-test('a long answer waits for a shard that is not revised yet, and survives a restart between its pieces', () => {
-  const shards = opened(unrevisedMachine);
-  assert.equal(reasonOf(shards.play(ANN, 'town.chest', { length: 5_000 })), 'answer-too-long', 'old entries replay');
-  shards.hub.apply(REVISE);
+test('a long answer survives a restart between its pieces', () => {
+  const shards = opened();
   const number = shards.ask(ANN, 'town.chest', { length: 5_000 });
   shards.send(SECOND, HUB);
   const batch = shards.pending(HUB, SECOND) ?? assert.fail('the hub has answered');
-  shards.deliver(batch);
-  assert.equal(shards.isAnswered(ANN, number), false);
-  shards.log(SECOND).apply(REVISE);
   shards.deliver({ ...batch, events: batch.events.slice(0, -1) });
+  assert.equal(shards.isAnswered(ANN, number), false);
   shards.log(SECOND).restart();
   shards.settle();
   assert.partialDeepStrictEqual(shards.answer(ANN, number, 'town.chest'), { value: 'x'.repeat(5_000) });
 });
 
-for (const revision of [1, REVISION]) {
-  test(`a hub that a fraction has stopped fetches and returns all goods once it has revision ${revision}`, () => {
-    const shards = opened(unrevisedMachine);
-    shards.hub.ask(ANN, 'town.rent');
-    shards.wait(1_000);
-    shards.hub.serve('town.prize', { player: BOB, gold: 50 });
-    shards.settle();
-    assert.deepEqual([goldOf(shards, ANN), goldOf(shards, BOB)], [1_000, 1_000]);
-    revise(shards, revision);
-    assert.deepEqual([goldOf(shards, ANN), goldOf(shards, BOB)], [993, 1_050]);
+test('a hub fetches a fraction for a timer, and goes on returning goods', () => {
+  const shards = opened();
+  shards.hub.ask(ANN, 'town.rent');
+  shards.wait(1_000);
+  shards.hub.serve('town.prize', { player: BOB, gold: 50 });
+  shards.settle();
+  assert.deepEqual([goldOf(shards, ANN), goldOf(shards, BOB)], [993, 1_050]);
+});
+
+/** Opens shards whose feature `shards` has other hooks. They bring about the states that earlier releases have left. */
+function openedWith(hooksOf: (real: Feature) => Partial<Feature>): LinkedShards {
+  return opened((features, here) => {
+    const changed = features.map((each) => (each.name === 'shards' ? { ...each, ...hooksOf(each) } : each));
+    return createVersionedMachine(onlyThese(changed), here ?? assert.fail()).machine;
   });
 }
 
-test('the stranded goods of many players return, also if the hub has restarted from a checkpoint', () => {
-  const shards = opened(unrevisedMachine);
-  shards.hub.ask(ANN, 'town.rent');
-  shards.wait(1_000);
+test('a stored event returns the stranded goods of many players', () => {
+  let isStuck = false;
+  const shards = openedWith((real) => ({ after: (...words) => (isStuck ? undefined : real.after?.(...words)) }));
+  isStuck = true;
   const players = Array.from({ length: RETURNED_AT_ONCE + 1 }, (_, at) => 10 + at);
   for (const player of players) {
     shards.hub.serve('shards.settle', { player, among: [THIRD] });
     shards.hub.ask(player, 'holdings.open');
   }
+  isStuck = false;
   shards.hub.restart();
   shards.settle();
   assert.throws(() => goldOf(shards, 10));
-  revise(shards);
+  shards.deliver({ origin: EU, to: HUB, events: [{ number: 1, body: encodeEvent(returnDue, { after: 0 }) }] });
+  shards.settle();
   assert.deepEqual(new Set(players.map((player) => goldOf(shards, player))), new Set([1_000]));
 });
 
 for (const isOvertaken of [false, true]) {
   test(`a retry completes a move that was skipped${isOvertaken ? ' before other events' : ''}`, () => {
-    const shards = opened(unrevisedMachine);
+    let isSkipping = false;
+    const shards = openedWith(({ events = [] }) => ({
+      events: events.map((taker) => ({
+        ...taker,
+        take(state, args, context) {
+          if (isSkipping && taker.event === goodsReturned && context.here.number === HUB) throw new Error('a bug');
+          taker.take(state, args, context);
+        },
+      })),
+    }));
+    isSkipping = true;
     moveRichAnn(shards, HUB);
+    isSkipping = false;
     assert.throws(() => shards.look(ANN), /lives nowhere/);
     if (isOvertaken) shards.play(BOB, 'town.chest', { length: 1 });
-    revise(shards);
     shards.hub.apply(serviceCommand('events.retry', encodeWith(retryEvents.args, { after: 0 })));
     shards.play(BOB, 'town.chest', { length: 1 });
     assert.equal(goldOf(shards, ANN), GOLD_MAX);

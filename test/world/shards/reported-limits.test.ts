@@ -9,11 +9,9 @@ import { undo } from '../../../src/system/undo.ts';
 import type { Feature } from '../../../src/world/core/feature.ts';
 import type { ItemsView } from '../../../src/wire/economy/goods.ts';
 import { ItemLedger } from '../../../src/world/ledger/item-ledger.ts';
-import { REVISE } from '../../../src/world/core/revision.ts';
 import { ItemShards } from '../../../src/world/shards/item-shards.ts';
 import { LinkedShards, SECOND } from '../../support/linked-shards.ts';
 import { timesReached } from '../../support/reached-limits.ts';
-import { unrevisedMachine } from '../../support/unrevised-logs.ts';
 import { olderShards } from '../../support/older-shards.ts';
 
 const KINDS = Array.from({ length: 65 }, (_, place) => `herb${place}`);
@@ -54,71 +52,51 @@ test('undo takes every kind of its refund back from another shard', (context) =>
     await game.pass('1 s');
     const { stacks, items } = await ann.holdings.mine().orThrow();
     assert.deepEqual([stacks, items.map(({ id }) => id)], [[], [item]]);
-    assert.doesNotMatch(game.timeline, /refund-kinds/);
   }));
 
-for (const [title, isRevised, kept] of [
-  ['a give-back of 0.2.0 replays with 16 kinds of its refund, and reports the rest', false, 984],
-  ['a revised log takes back the largest refund', true, 0],
-] as const) {
-  test(title, () => {
-    const currencies = Array.from({ length: 1_000 }, (_, place) => String(place).padEnd(32, 'x'));
-    const bank = feature('linearizable', { goods: holdings.with({ kinds: [{ kind: 'axe' }], currencies }) });
-    const all = worldFeatures(world({ bank }, { stock: [], newPlayers: { items: ['axe'] } }));
-    const named = (...names: string[]) => all.filter(({ name }) => names.includes(name));
-    const shards = new LinkedShards(
-      named('undo'),
-      unrevisedMachine,
-      [],
-      named('holdings', 'trade', 'shards', '$setup'),
-    );
-    if (isRevised) for (const log of shards.logs) log.apply(REVISE);
-    shards.enter(1, SECOND);
-    shards.settle();
-    const held = () => (shards.look(1) as { readonly value: ItemsView }).value;
-    const [items, one] = [held().items.map(({ id }) => id), { plan: 1, player: 1 }];
-    const stacksRefund = currencies.map((kind) => ({ kind, count: 1 }));
-    const loss = { player: 1, gold: 0, items, refund: 0, stacks: [], stacksRefund, verdict: 'guilty', evidence: '' };
-    shards.hub.serve('undo.open', { cause: 'a forge', planned: 1 });
-    shards.hub.serve('undo.add', { plan: 1, losses: [loss] });
-    shards.hub.serve('undo.approve', { plan: 1, revision: 1, why: 'ticket 9', text: 'Sorry.' });
-    shards.step(1, 'undo.take', { ...one, goldLeft: 0, itemsLeft: items, stacksLeft: [] });
-    shards.settle();
-    assert.equal(held().stacks.length, 1_000);
-    takeReachedLimits();
-    shards.step(2, 'undo.giveBack', one);
-    shards.hub.restart();
-    shards.settle();
-    assert.deepEqual([held().stacks.length, held().items.length], [kept, 1]);
-    assert.equal(timesReached('refund-kinds') > 0, !isRevised);
-  });
-}
+test('a log takes back the largest refund', () => {
+  const currencies = Array.from({ length: 1_000 }, (_, place) => String(place).padEnd(32, 'x'));
+  const bank = feature('linearizable', { goods: holdings.with({ kinds: [{ kind: 'axe' }], currencies }) });
+  const all = worldFeatures(world({ bank }, { stock: [], newPlayers: { items: ['axe'] } }));
+  const named = (...names: string[]) => all.filter(({ name }) => names.includes(name));
+  const shards = new LinkedShards(named('undo'), undefined, [], named('holdings', 'trade', 'shards', '$setup'));
+  shards.enter(1, SECOND);
+  shards.settle();
+  const held = () => (shards.look(1) as { readonly value: ItemsView }).value;
+  const [items, one] = [held().items.map(({ id }) => id), { plan: 1, player: 1 }];
+  const stacksRefund = currencies.map((kind) => ({ kind, count: 1 }));
+  const loss = { player: 1, gold: 0, items, refund: 0, stacks: [], stacksRefund, verdict: 'guilty', evidence: '' };
+  shards.hub.serve('undo.open', { cause: 'a forge', planned: 1 });
+  shards.hub.serve('undo.add', { plan: 1, losses: [loss] });
+  shards.hub.serve('undo.approve', { plan: 1, revision: 1, why: 'ticket 9', text: 'Sorry.' });
+  shards.step(1, 'undo.take', { ...one, goldLeft: 0, itemsLeft: items, stacksLeft: [] });
+  shards.settle();
+  assert.equal(held().stacks.length, 1_000);
+  shards.step(2, 'undo.giveBack', one);
+  shards.hub.restart();
+  shards.settle();
+  assert.deepEqual([held().stacks.length, held().items.length], [0, 1]);
+});
 
-for (const [title, isRevised, kept] of [
-  ['without a catalogue, a give-back of 0.2.0 replays without its refund, and reports that', false, 40],
-  ['without a catalogue, a revised log takes the refund back from another shard', true, 0],
-] as const) {
-  test(title, () => {
-    const shards = new LinkedShards([undo as Feature], unrevisedMachine);
-    if (isRevised) for (const log of shards.logs) log.apply(REVISE);
-    shards.enter(1, SECOND);
-    shards.settle();
-    const held = () => (shards.look(1) as { readonly value: ItemsView }).value;
-    const [{ gold }, items, one] = [held(), held().items.map(({ id }) => id), { plan: 1, player: 1 }];
-    const loss = { player: 1, gold: 0, items, refund: 40, verdict: 'guilty', evidence: '' };
-    shards.hub.serve('undo.open', { cause: 'a forge', planned: 1 });
-    shards.hub.serve('undo.add', { plan: 1, losses: [loss] });
-    shards.hub.serve('undo.approve', { plan: 1, revision: 1, why: 'ticket 9', text: 'Sorry.' });
-    shards.step(1, 'undo.take', { ...one, goldLeft: 0, itemsLeft: items });
-    shards.settle();
-    assert.equal(held().gold, gold + 40);
-    takeReachedLimits();
-    shards.step(2, 'undo.giveBack', one);
-    shards.settle();
-    assert.deepEqual([held().gold, held().items.length], [gold + kept, items.length]);
-    assert.equal(timesReached('undo-refunds') > 0, !isRevised);
-  });
-}
+test('without a catalogue, a log takes the refund back from another shard', () => {
+  const shards = new LinkedShards([undo as Feature]);
+  shards.enter(1, SECOND);
+  shards.settle();
+  const held = () => (shards.look(1) as { readonly value: ItemsView }).value;
+  const [{ gold }, items, one] = [held(), held().items.map(({ id }) => id), { plan: 1, player: 1 }];
+  const loss = { player: 1, gold: 0, items, refund: 40, verdict: 'guilty', evidence: '' };
+  shards.hub.serve('undo.open', { cause: 'a forge', planned: 1 });
+  shards.hub.serve('undo.add', { plan: 1, losses: [loss] });
+  shards.hub.serve('undo.approve', { plan: 1, revision: 1, why: 'ticket 9', text: 'Sorry.' });
+  shards.step(1, 'undo.take', { ...one, goldLeft: 0, itemsLeft: items });
+  shards.settle();
+  assert.equal(held().gold, gold + 40);
+  takeReachedLimits();
+  shards.step(2, 'undo.giveBack', one);
+  shards.settle();
+  assert.deepEqual([held().gold, held().items.length], [gold, items.length]);
+  assert.equal(timesReached('undo-refunds'), 0);
+});
 
 test('a command whose `spends` grows on its way reports the items that stay at home', () => {
   let items: readonly number[] = [];

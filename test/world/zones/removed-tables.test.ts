@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, t, table, world } from '../../../src/index.ts';
 import { placeIn } from '../../sim/steps/zones/zone-game.ts';
-import { ZonedRegion } from '../../sim/steps/zones/zoned-region.ts';
 import { by, SEAL, text, zoned } from '../../support/zoned-logs.ts';
 
 const placed = () => table({ id: t.id, place: t.place.seen });
@@ -12,16 +11,6 @@ const withTents = world({
   camp: feature('regional', { fires: placed(), tents: placed() }).commands({
     pitch: ({ tents }) => void tents.insert({ place: placeIn(0) }),
   }),
-});
-
-test('a log of 0.3.0 still refuses to give up an empty table', () => {
-  const kinds = [1, 2].map((revision) => {
-    const all = new ZonedRegion(withTents, revision);
-    all.join();
-    all.region.append('$zones.seal', SEAL);
-    return all.publish(all.region, previous).kind;
-  });
-  assert.deepEqual(kinds, ['rejected', 'done']);
 });
 
 test('a row that arrives after its table has gone is reported, and returns with the table', () => {

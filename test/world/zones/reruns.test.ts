@@ -76,8 +76,8 @@ const gate = feature('regional', { purses: table({ player: t.player.key, gold: t
 const game = world({ bank, field, gate });
 
 /** The east has the first quarter and player 1. Each log has a secret of its own. */
-function divided({ secret = 0, revision = 1 } = {}) {
-  const all = new ZonedRegion(game, revision);
+function divided({ secret = 0 } = {}) {
+  const all = new ZonedRegion(game);
   const [region, east, west] = [all.region, all.log(EAST), all.log(WEST)];
   const settle = (ms = 0): void => {
     all.nowMs += ms;
@@ -145,15 +145,11 @@ const RERUNS: Record<string, (logs: ReturnType<typeof divided>) => void> = {
 };
 
 for (const [what, play] of Object.entries(RERUNS)) {
-  test(`${what} draws the same number at each try, unless the logs are unrevised`, () => {
-    const countDraws = (revision: number): number => {
-      const logs = divided({ revision });
-      play(logs);
-      assert.equal(logs.paid(), 1);
-      return new Set(draws).size;
-    };
-    assert.equal(countDraws(1), 1);
-    assert.ok(countDraws(0) > 1);
+  test(`${what} draws the same number at each try`, () => {
+    const logs = divided();
+    play(logs);
+    assert.equal(logs.paid(), 1);
+    assert.equal(new Set(draws).size, 1);
   });
 }
 
@@ -272,9 +268,4 @@ test('a loop that updates 50 absent players takes two tries, and still fails for
     settle();
     assert.equal(call('payAll'), answer);
   }
-});
-
-test('an unrevised zone still takes a bid before its waiting timer, as its old entries did', () => {
-  const { call, open } = divided({ revision: 0 });
-  assert.equal(call('bid', open(0)), 'accepted');
 });

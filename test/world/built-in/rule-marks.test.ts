@@ -1,19 +1,26 @@
-// What a log does when a million players come in a day: `protocols/sessions.test.ts` has all else about sessions.
+// Before revision 3, a log writes and reads the marks that nodes of 0.4.0 need. From then on, it needs none.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { ByteWriter } from '../../../src/base/bytes.ts';
 import { done } from '../../../src/base/errors.ts';
 import { shape } from '../../../src/wire/calls/call-shape.ts';
-import { decodeReply, encodeCommand } from '../../../src/wire/calls/command.ts';
-import { encodeWith, integer, nothing } from '../../../src/wire/schema.ts';
+import { decodeCommand, decodeReply, encodeCommand } from '../../../src/wire/calls/command.ts';
+import { decodeWith, encodeWith, integer, nothing } from '../../../src/wire/schema.ts';
 import {
   type FeatureRegistry,
+  changeRules,
+  EVENTS_ARE_KEPT,
+  LOG_RULES,
   MANY_SESSIONS,
   onlyThese,
+  SAGAS_KEEP_CODE,
+  STOCK_IS_CHECKED,
   versionOfFeature,
 } from '../../../src/world/core/feature-versions.ts';
 import { command, type Feature } from '../../../src/world/core/feature.ts';
+import { reviseTo } from '../../../src/world/core/revision.ts';
 import { createVersionedMachine } from '../../../src/world/group-machine.ts';
+import { sagaFeature } from '../../../src/world/sagas/feature.ts';
 
 const ALONE = { number: 0, name: 'alone', otherRegions: [], homeOf: () => undefined };
 const NOW_MS = 1_000;
@@ -33,7 +40,7 @@ const counter: Feature<{ sum: number }> = {
     return { sum: reader.varint() };
   },
 };
-const RULES = onlyThese([counter as Feature]);
+const RULES = { ...onlyThese([counter as Feature]), foundingRevision: 2 };
 
 /** A log in which so many players have asked something today. */
 function logWith(
@@ -117,7 +124,9 @@ test('the room stays when the features of a world change', () => {
   const [before, after] = [{ ...RULES, wanted: [versionOfFeature(counter)] }, onlyThese([counter as Feature, other])];
   const log = logWith(50_000, { rules: before });
   log.apply(log.machine.opening?.() ?? assert.fail('it asks for no room'));
-  const next = logWith(0, { rules: { ...after, founding: RULES.founding, wanted: after.founding } });
+  const next = logWith(0, {
+    rules: { ...after, foundingRevision: 2, founding: RULES.founding, wanted: after.founding },
+  });
   next.machine.restore(log.machine.snapshot());
   assert.equal(next.apply(next.machine.opening?.() ?? assert.fail('it has its rules')), 'done');
   assert.deepEqual(
@@ -129,4 +138,53 @@ test('the room stays when the features of a world change', () => {
     ],
   );
   assert.equal(next.machine.opening?.(), undefined);
+});
+
+test('from revision 3, a log has the room without a mark, also after a restart', () => {
+  const log = logWith(100_000);
+  assert.deepEqual([log.ask(100_001), log.apply(reviseTo(3)), log.ask(100_001)], ['too-many-sessions', 'done', 'done']);
+  const restarted = logWith(0);
+  restarted.machine.restore(log.machine.snapshot());
+  assert.deepEqual([restarted.machine.opening?.(), restarted.ask(100_002)], [undefined, 'done']);
+  assert.deepEqual(restarted.featureVersions(), [versionOfFeature(counter)]);
+});
+
+/** Returns the marks in the change by which a leader at this revision goes from one list of features to the other. */
+function marksOf(foundingRevision: number, before: readonly Feature[], after: readonly Feature[]): readonly string[] {
+  const versions = (features: readonly Feature[], code: string) =>
+    features.map((each) => versionOfFeature(each, each.stockName === undefined ? code : ''));
+  const { find } = onlyThese([...before, ...after]);
+  const rules = { find, foundingRevision, founding: versions(before, 'first'), wanted: versions(after, 'next') };
+  const change = createVersionedMachine(rules, ALONE).machine.opening?.() ?? assert.fail('nothing changes');
+  return decodeWith(changeRules.args, decodeCommand(change).args)
+    .map(({ name }) => name)
+    .filter((name) => LOG_RULES.includes(name));
+}
+
+test('a leader marks a change as 0.4.0 does, until the log has revision 3', () => {
+  const own = counter as Feature;
+  const [stock, taking] = [
+    { ...own, name: 'stock', stockName: 'stock' },
+    { ...own, events: [] },
+  ];
+  const sagas = sagaFeature({ name: 'shop', version: 1, sagas: [] }) as Feature;
+  for (const [before, after, marks] of [
+    [[own], [own], []],
+    [[taking], [taking], [EVENTS_ARE_KEPT]],
+    [[stock, taking], [taking], [STOCK_IS_CHECKED]],
+    [[stock, sagas], [sagas], [STOCK_IS_CHECKED, SAGAS_KEEP_CODE]],
+  ] as const) {
+    assert.deepEqual(marksOf(2, before, after), marks);
+    assert.deepEqual(marksOf(3, before, after), []);
+  }
+});
+
+test('a state with all five marks loads at revision 3, and keeps them', () => {
+  const marked = [...RULES.founding, ...LOG_RULES.map((name) => versionOfFeature({ name, version: 1 }))];
+  const rules = { ...RULES, founding: marked, wanted: RULES.founding };
+  const stored = createVersionedMachine(rules, ALONE).machine.snapshot();
+  const { machine, featureVersions } = createVersionedMachine({ ...rules, foundingRevision: 3 }, ALONE);
+  machine.restore(stored);
+  assert.deepEqual([featureVersions(), machine.opening?.()], [marked, undefined]);
+  assert.ok(LOG_RULES.includes('values and hidden state follow each rename'));
 });
