@@ -28,6 +28,8 @@ export const FIRST_REVISIONS = {
   'all-events-kept': 3,
   /** A leader adds no mark of `LOG_RULES` to a change of rules. */
   'unmarked-changes': 3,
+  /** A hub keeps an event once, also if its handler throws and needs too many slots. */
+  'events-kept-once': 3,
 } as const;
 
 export type RevisedBehaviour = keyof typeof FIRST_REVISIONS;

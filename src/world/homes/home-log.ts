@@ -11,6 +11,7 @@ import { type Request, requested } from '../../wire/events/requests.ts';
 import { readEvent } from '../core/events.ts';
 import type { Command, Feature } from '../core/feature.ts';
 import type { NestedCommand } from '../core/nested-context.ts';
+import { isRevised } from '../core/revision.ts';
 import type { LocatedCall, Step } from '../core/rollback-scope.ts';
 import { finish } from './answers.ts';
 import { runsAtHome } from './home-features.ts';
@@ -142,7 +143,10 @@ export class HomeLog implements HomeHooks {
       ...ownerOf(taker, body),
     });
     let result: Result | undefined;
-    return this.#submit(work, () => void (result = run()))?.result === 'decided' ? result : undefined;
+    const outcome = this.#submit(work, () => void (result = run()));
+    // The refusal has kept the event. The exception of the undone try would keep it again, and a retry would run it twice.
+    if (outcome?.isRefused === true && isRevised(this.shard.here, 'events-kept-once')) return undefined;
+    return outcome?.result === 'decided' ? result : undefined;
   }
 
   replies(reply: Uint8Array): void {

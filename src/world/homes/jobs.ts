@@ -40,6 +40,8 @@ export interface Outcome extends Pick<JobAnswer, 'result' | 'reply'> {
   readonly players?: ReadonlySet<number>;
   /** A visit that was in vain has drawn random numbers. */
   readonly hasDrawn?: boolean;
+  /** The hub has refused the work, and no try of it counts. */
+  readonly isRefused?: boolean;
 }
 
 export const UNDONE: Outcome = { result: 'undone', reply: NO_REPLY };
@@ -164,7 +166,7 @@ function refuse(shard: Shard, job: Job, fault: Error): Outcome | undefined {
   shard.means.failed(rule, fault);
   if (kind === 'timer') return giveUp(shard, job, {});
   if (kind === 'event') shard.events.state.skipped.keep({ event: openEvent(body).name, origin, body, taker });
-  return { result: 'decided', reply: refused(ACROSS_SHARDS, fault.message) };
+  return { result: 'decided', reply: refused(ACROSS_SHARDS, fault.message), isRefused: true };
 }
 
 function decided(shard: Shard, { job: { work }, reply, players, cause: shared, usesSharedTable }: Try): Outcome {
