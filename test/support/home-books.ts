@@ -38,7 +38,7 @@ const forge = feature('linearizable', { goods, streaks })
     look: takes({ at: t.player }, ({ goods: held }, { at }) => held.of(at)?.gold ?? 0),
   })
   .queries({ streak: ({ streaks: rows, player }) => rows.get(player)?.made ?? 0 });
-export const forgeWorld = world({ forge }, { stock: [], newPlayers: { gold: 10, items: ['sword'] } });
+export const forgeWorld = world({ forge }, { stock: [], trade: 'gifts', newPlayers: { gold: 10, items: ['sword'] } });
 
 /** Players 1 and 4 live in the second shard, 2 and 5 in the third, and 3 and 6 in the hub. */
 export function forgeHomes() {

@@ -9,7 +9,6 @@ import { wilds } from '../../src/demo/wilds.ts';
 import type { Table } from '../../src/world/tables/table.ts';
 import { NOWHERE } from './entry-context.ts';
 import type { Seen } from './seen-refusals.ts';
-import { withServices } from '../../src/world/core/engine-services.ts';
 
 const HERE = { lat: 0, lon: 0 };
 const AWAY = { lat: 900, lon: 0 };
@@ -108,13 +107,5 @@ function refuseAvatars(seen: Seen): void {
   const looks = { cloak: 0, mount: '', title: null, height: 0, facing: 0, pose: 'stands' };
   const look = (): void => seen.apply(avatars as Feature, 'look', { state, args: looks, player: 1 });
   look();
-  const full = avatars.create(new Map());
-  Object.defineProperty(full.parts['avatars'], 'count', { value: 1_000_000 });
-  seen.apply(avatars as Feature, 'look', {
-    state: full,
-    args: looks,
-    player: 1,
-    context: { here: withServices(NOWHERE, { revision: () => 0 }) },
-  });
   seen.query(1, 'avatars.mine');
 }

@@ -4,7 +4,7 @@ import test from 'node:test';
 import { InvalidInputError } from '../../src/base/errors.ts';
 import { Random } from '../../src/base/random.ts';
 import type { AuditLine } from '../../src/wire/staff/audit-log.ts';
-import { decodeReply } from '../../src/wire/calls/command.ts';
+import { decodeReply, serviceValue } from '../../src/wire/calls/command.ts';
 import { deliverEvents, encodeEvent } from '../../src/wire/events/events.ts';
 import { EDIT_ROWS, editRows } from '../../src/wire/personal.ts';
 import { decodeWith, encodeWith } from '../../src/wire/schema.ts';
@@ -17,7 +17,7 @@ import type { Command, Feature } from '../../src/world/core/feature.ts';
 import { chatHeard } from '../../src/stock/chat.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
 import { namedCalls } from '../../src/world/core/named-calls.ts';
-import { argsOf, refusal } from '../../src/world/core/replies.ts';
+import { argsOf } from '../../src/world/core/replies.ts';
 import { AskedGroup, reasonOf, serviceCommand } from '../support/asked-group.ts';
 import { NOWHERE } from '../support/entry-context.ts';
 import { type StockCall, StockCalls } from '../support/stock-calls.ts';
@@ -175,8 +175,7 @@ test('a stock event that throws is kept until a retry takes it, and the others o
   log.machine.restore(log.machine.snapshot());
   isBroken = false;
   retry();
-  // Earlier releases may share this log, so it answers as they do once it keeps nothing.
-  assert.deepEqual(retry(), refusal('unknown-call', log.index));
+  assert.deepEqual(serviceValue({ name: RETRY_EVENTS, shape: retryEvents }, retry()), { taken: 0, left: 0, next: 0 });
   assert.deepEqual(heard().toSorted(), ['bad', 'one', 'three']);
 });
 

@@ -23,7 +23,7 @@ const PARIS = { cell: '8a1fb46622dffff', isLand: true, place: { lat: 488_566_000
 
 function without(...names: readonly string[]): readonly Feature[] {
   const stock = listableFeatures.filter(({ name }) => !names.includes(name));
-  return world({}, { stock, newPlayers: { gold: 1_000, items: ['lantern', 'compass', 'rope'] } });
+  return world({}, { stock, trade: 'gifts', newPlayers: { gold: 1_000, items: ['lantern', 'compass', 'rope'] } });
 }
 
 function valueOf<Value = unknown>(answer: Answer): Value {

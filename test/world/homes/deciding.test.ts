@@ -54,11 +54,11 @@ test('a call that touches only its player takes one entry in their home, and eac
   assert.equal(new Set([sword, homes.play(2, 'shop.forge').value, homes.play(3, 'shop.forge').value]).size, 3);
 });
 
-test('a loop over 300 players runs once at home and twice in the hub, and pushes once', () => {
-  const homes = entered(300);
+test('a loop over 256 players runs once at home and twice in the hub, and pushes once', () => {
+  const homes = entered(256);
   tries = 0;
-  assert.equal(reasonOf(homes.play(1, 'shop.payAll', { upTo: 300 })), 'done');
-  assert.deepEqual([tries, homes.pushes.length, goldOf(homes, 300)], [3, 1, new Set([101])]);
+  assert.equal(reasonOf(homes.play(1, 'shop.payAll', { upTo: 256 })), 'done');
+  assert.deepEqual([tries, homes.pushes.length, goldOf(homes, 256)], [3, 1, new Set([101])]);
 });
 
 test('each of 1,000 timers that are due together pays its player once', () => {

@@ -241,7 +241,7 @@ test("a timer that runs before the hub hears of its loss repeats no item's numbe
       buy: ({ holdings: held, player }) => held.make(player, 'cake'),
     })
     .at('loaves.doneAt', ({ holdings: held }, { player }) => void held.make(player, 'loaf'));
-  const homes = new LinkedHomes(world({ oven }, { stock: [], newPlayers: { gold: 1, items: [] } }));
+  const homes = new LinkedHomes(world({ oven }, { stock: [], trade: 'gifts', newPlayers: { gold: 1, items: [] } }));
   homes.enter(3);
   homes.play(3, 'oven.bake');
   loses(homes.hub, () => assert.equal(homes.play(3, 'oven.buy').value, 1));

@@ -10,7 +10,7 @@ const goods = holdings.with({ kinds: [{ kind: 'sword' }], props: { bonus: t.int(
 const smith = feature('linearizable', { goods }).commands({
   forge: ({ goods: own, player }) => own.make(player, 'sword', { bonus: 7 }),
 });
-const game = world({ smith }, { stock: [], newPlayers: { gold: 100 } });
+const game = world({ smith }, { stock: [], trade: 'gifts', newPlayers: { gold: 100 } });
 
 function offered() {
   const homes = new LinkedHomes(game);

@@ -32,7 +32,7 @@ const diary = feature('linearizable', {
 const pawn = feature('linearizable', { holdings }).commands({
   pledge: ({ holdings: goods, player }) => goods.hold(player, { gold: 4, items: [goods.make(player, 'lamp')] }),
 });
-const options = { stock: [], newPlayers: { gold: 10 } } as const;
+const options = { stock: [], trade: 'gifts', newPlayers: { gold: 10 } } as const;
 const diaries = world({ diary }, options);
 
 function written() {

@@ -128,12 +128,15 @@ test('goods that travel arrive after a publish has brought the catalogue', () =>
 
 test("stacks wait with their sender while their player's shard doesn't have the catalogue", () => {
   const { game, second } = threeShards(PLAIN);
-  // Only the hub holds no numbered axe, so only the hub accepts this catalogue.
+  const unchanged = game.log(second).machine.snapshot();
+  assert.deepEqual(game.publish(fileWith()), []);
+  // The publish has yet to reach this shard.
+  game.log(second).machine.restore(unchanged);
   fill(game, ANN, 0);
   const { origin, events } = game.links.pending(ECONOMY, second) ?? assert.fail();
   const delivery = serviceCommand('events.deliver', encodeWith(deliverEvents.args, { origin, events }));
   assert.equal(game.log(second).machine.mustWait?.(delivery, 'command'), true);
-  assert.deepEqual(game.publish(fileWith()), []);
+  assert.deepEqual(game.repeat(), []);
   settle(game);
   assert.equal(heldIn(game, second, ANN).stacks.length, COINS.length);
 });

@@ -44,7 +44,7 @@ const thirst = feature('linearizable', { goods }).on(
   (state, { player }) => unless(state.goods.take(player, { stacks: { flask: 1 } })),
   { spends: ({ player }) => ({ player, stacks: { flask: 1 } }) },
 );
-const file = world({ smith, field, thirst }, { stock: [auctions, mail], newPlayers: { gold: 100 } });
+const file = world({ smith, field, thirst }, { stock: [auctions, mail], trade: 'gifts', newPlayers: { gold: 100 } });
 
 const some = (kind: string, count: number) => [{ kind, count }];
 const free = (kind: string, count: number) => ({ kind, count, locked: 0 });

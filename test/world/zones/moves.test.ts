@@ -37,10 +37,14 @@ function signs(more: object = {}): readonly Feature[] {
       ),
     })
     .commands({
-      write: takes({ id: t.int, quarter: t.int }, (rule, { id, quarter }) => {
-        rule.signs.insert({ id, place: placeIn(quarter), author: rule.player, words: 'hello' });
-      }),
-      remove: takes({ id: t.int }, (rule, { id }) => void rule.signs.delete(id)),
+      write: takes(
+        { id: t.int, quarter: t.int },
+        (rule, { id, quarter }) => {
+          rule.signs.insert({ id, place: placeIn(quarter), author: rule.player, words: 'hello' });
+        },
+        { perZone: true },
+      ),
+      remove: takes({ id: t.int }, (rule, { id }) => void rule.signs.delete(id), { perZone: true }),
       compare: takes(
         { one: t.int, other: t.int },
         (rule, { one, other }) => rule.signs.get(one) === rule.signs.get(other),
@@ -169,13 +173,24 @@ test("a search for a player's rows waits for their partition, and a player in a 
   assert.match(JSON.stringify(region.query(FIND_PERSONAL, { player: 1, from: null })), /field\.purses/);
 });
 
-test('a query follows its player, an idle player returns to the region, and the zone is empty then', () => {
-  const { region, east, settle, standing } = zoned(zoneGame);
-  region.append('field.open', { player: 1 });
+test("staff's query follows a player, their own fetches them, and an idle player leaves the zone empty", () => {
+  const field = feature('regional', {
+    wells: table({ id: t.id, place: t.place }),
+    purses: table({ player: t.player.key, gold: t.counter }),
+  })
+    .commands({ earn: ({ purses, player }) => void purses.add(player, { gold: 1 }) })
+    .queries({ mine: ({ purses, player }) => purses.get(player) })
+    .queriesBy('operator', { purse: takes({ of: t.player }, ({ purses }, { of }) => purses.get(of)) });
+  const { region, east, settle, standing } = zoned(world({ field }));
+  region.append('field.earn', null, by(1, 1));
   east.append('$zones.claim', [1]);
   settle();
-  const answers = (): readonly string[] => [region, east].map((log) => text(log.query('field.purse', null, 1)));
+  const answers = (): readonly string[] => [region, east].map((log) => text(log.query('field.purse', { of: 1 })));
   assert.deepEqual([...answers(), standing(EAST).isEmpty], [`in-another-zone ${EAST}`, 'done', false]);
+  assert.deepEqual(
+    [region, east].map((log) => text(log.query('field.mine', null, 1))),
+    ['rows-under-way 1', 'done'],
+  );
   settle(IDLE_MS);
   assert.deepEqual([...answers(), standing(EAST).isEmpty], ['done', `in-another-zone ${REGION}`, true]);
 });

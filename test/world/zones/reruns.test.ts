@@ -14,6 +14,7 @@ import { EAST, START_MS, type TailedLog, WEST, ZonedRegion } from '../../sim/ste
 /** Every try adds its draw, on primaries and copies alike. */
 const draws: number[] = [];
 const draw = (random: Chance): void => void draws.push(random.int(0, 2 ** 39));
+const PER_ZONE = { perZone: true } as const;
 const SELLER = 5 as never;
 
 const bank = feature('linearizable', { taxed: event({ id: t.int }) })
@@ -35,14 +36,14 @@ const field = feature('regional', {
       return lots.insert({ place: placeIn(0), endsAt: now + ms, rotsAt: rots ? now + ms + 1 : null }).id;
     }),
     bid: takes({ id: t.int }, ({ lots }, { id }) => (lots.get(id) ? 'accepted' : reject('ended'))),
-    browse: takes({}, ({ lots }) => lots.near(placeIn(0), 10).length),
-    tally: takes({}, ({ lots }) => lots.count),
+    browse: takes({}, ({ lots }) => lots.near(placeIn(0), 10).length, PER_ZONE),
+    tally: takes({}, ({ lots }) => lots.count, PER_ZONE),
     curse: takes({}, ({ curses, player }) => void curses.put({ player, endsAt: START_MS })),
     howl: takes({}, ({ wolves, now }) => wolves.insert({ place: placeIn(0), bitesAt: now }).id),
     borrow: takes({}, ({ ask }) => ask(bank, 'lend', {})),
   })
   .queries({ isOpen: takes({ id: t.int }, ({ lots }, { id }) => lots.get(id) !== undefined) })
-  .queries({ offers: takes({}, ({ lots }) => lots.count), pack: takes({}, ({ wolves }) => wolves.count) })
+  .queries({ offers: takes({}, ({ lots }) => lots.count), pack: takes({}, ({ wolves }) => wolves.count) }, PER_ZONE)
   .queriesBy('operator', { inspect: takes({ id: t.int }, ({ lots }, { id }) => lots.get(id) !== undefined) })
   .on(bank, 'taxed', ({ lots, purses, random }, { id }) => {
     draw(random);
