@@ -4,6 +4,7 @@
 // shipped one: WebSocket adapter, gateway, session, region. There are no groups, so nothing but
 // `account.resume` and `position.*` is answered; tokens are minted by whoever knows the key.
 // As `bare` it is the WebSocket library alone: what a connection costs before there is any of ours.
+import { randomBytes } from 'node:crypto';
 import { createServer } from 'node:http';
 import { getHeapSpaceStatistics } from 'node:v8';
 import { WebSocketServer } from 'ws';
@@ -25,6 +26,13 @@ import { RegionCalls } from '../../src/services/calls/region-calls.ts';
 import { Route } from '../../src/services/calls/route.ts';
 import { Spaces } from '../../src/services/space/spaces.ts';
 import type { Topology } from '../../src/services/topology/topology.ts';
+import type { NodePorts } from '../../src/services/core/node-role.ts';
+import { CatchUps } from '../../src/services/gateway/catch-ups.ts';
+import { openFinder } from '../../src/services/gateway/gateway-finder.ts';
+import { MailSender } from '../../src/services/log-ins/mail-sender.ts';
+import { openRealmParts } from '../../src/services/region-node.ts';
+import { openZoneRouting } from '../../src/services/zones/open-zones.ts';
+import { nodeSetting } from '../../test/support/node-setting.ts';
 
 export interface ServerOptions {
   readonly kind: 'region' | 'bare';
@@ -108,12 +116,16 @@ async function openRegion(): Promise<Opened> {
   const calls = new GroupCalls({ route, logger, topology, features: [] });
   const secrets = openSecrets(Buffer.from(options.key, 'hex'));
   const cache = new MemoryCache(clock);
-  const accounts = new Accounts({ cache, calls, secrets, clock, region: whole.name });
+  const ports = { clock, logger, peers: nobody, secrets } as NodePorts;
+  const setting = nodeSetting({ node: self, topology, features: [], ports });
+  const mailing = { entropy: { bytes: randomBytes }, sender: new MailSender({ clock, logger, mailer: () => undefined }) };
+  const accounts = new Accounts({ cache, calls, secrets, clock, region: whole.name, mailing });
   const spaces = new Spaces({ self, clock, logger, sender, regions, isLand: () => true });
   const { presences } = spaces;
   const standsIn = (player: PlayerId): string | undefined => presences.regionOf(player)?.name;
-  const regional = new RegionCalls({ calls, self, regions, home: whole.name, standsIn });
-  const gateway = new Gateway({
+  const regional = new RegionCalls({ calls, self, regions, home: whole.name, standsIn, zones: openZoneRouting(setting, spaces, route) });
+  const live = new LiveQueries({ clock, calls, regionFor: () => undefined, survey: (args) => args as never });
+  const gateway: Gateway = new Gateway({
     clock,
     logger,
     calls,
@@ -124,7 +136,12 @@ async function openRegion(): Promise<Opened> {
     profiles: new Profiles({ cache, clock, calls, presences }),
     arrive: (_, welcome) => welcome(),
     survey: (args) => args as never,
-    live: new LiveQueries({ clock, calls, regionFor: () => undefined, survey: (args) => args as never }),
+    live,
+    catchUps: new CatchUps({ clock, route, calls, live, regionFor: () => undefined, topology: () => topology }),
+    poses: spaces.poses,
+    nearPushes: spaces.nearPushes,
+    finder: openFinder(setting, () => gateway.links),
+    ...openRealmParts(setting, { route, clock, accounts }),
     sanctions: new Sanctions({ clock, calls, logs: [] }),
   });
   spaces.start();

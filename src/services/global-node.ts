@@ -115,7 +115,7 @@ function openParts(setting: LinkedSetting, storage: Storage, probe: GlobalProbe)
   const groupLoop = openGroupLoop(setting, storage, {
     requestServer: () => requestServer,
     turned: (): void => dispatcher.turned(),
-    elected: (): void => setting.reconciler?.wake(),
+    elected: (): void => setting.reconciler.wake(),
     tuning: probe.tuning,
   });
   const auditor = new Auditor(clock);
@@ -123,7 +123,7 @@ function openParts(setting: LinkedSetting, storage: Storage, probe: GlobalProbe)
   const changed = (): void => outboxes.adopt();
   const held = new HeldGroups(setting, { storage, groupLoop, logged, auditor, probe, changed });
   const { groups } = held;
-  const sender = new BatchedSender(clock, peers, setting.links?.pushes);
+  const sender = new BatchedSender(clock, peers, setting.links.pushes);
   const route = openRoute(setting, sender);
   const outboxes = new GroupOutboxes(setting, { groups, partsOf: held.partsOf, route, outside: probe.outside });
   const { dispatcher } = outboxes;
@@ -136,11 +136,11 @@ function openParts(setting: LinkedSetting, storage: Storage, probe: GlobalProbe)
   });
   const clusterJoin = new ClusterJoin(setting, sender, held);
   const witness = new Witnesses(setting, { groups, sender, route });
-  setting.reconciler?.add(new GroupChanges(setting, { groupLoop, logged, held, route }));
-  setting.reconciler?.add(new HomeChanges(setting, held, route));
-  for (const source of [realmOpenings, realmClosings]) setting.reconciler?.add(source(setting, held, route));
-  setting.reconciler?.add(new DoubtHolds(setting, held, route));
-  setting.reconciler?.add(costRefunds(held, route));
+  setting.reconciler.add(new GroupChanges(setting, { groupLoop, logged, held, route }));
+  setting.reconciler.add(new HomeChanges(setting, held, route));
+  for (const source of [realmOpenings, realmClosings]) setting.reconciler.add(source(setting, held, route));
+  setting.reconciler.add(new DoubtHolds(setting, held, route));
+  setting.reconciler.add(costRefunds(held, route));
   return { groupLoop, logged, auditor, held, route, forwarding, outboxes, requestServer, clusterJoin, witness };
 }
 
@@ -183,7 +183,7 @@ function openGlobal(
 ): GroupRequestServer {
   const { clock, peers } = setting.ports;
   let [readHere, late] = [readAnywhere(setting.topology), LateAnswers.open(clock, setting.topology)];
-  setting.topologyLog?.watch(() => {
+  setting.topologyLog.watch(() => {
     readHere = readAnywhere(setting.topology);
     late ??= LateAnswers.open(clock, setting.topology);
     late?.adopt(setting.topology);

@@ -33,10 +33,10 @@ export function listenToPeers(parts: ListeningParts, role: NodeRole, probe: Node
         common.askIfAlone();
         if (message.kind === 'clock' || message.kind === 'clock-asked') common.received(from, message);
         else if (message.kind === 'release') setting.releases?.received(from, message);
-        else if (message.kind === 'prepared') setting.preparations?.received(from, message);
-        else if (message.kind === 'outcomes') setting.outcomeChecks?.received(from, message);
-        else if (message.kind === 'full') setting.playerRoom?.heardFull();
-        else if (message.kind === 'full-shard') setting.playerRoom?.heardFullShard(message.log);
+        else if (message.kind === 'prepared') setting.preparations.received(from, message);
+        else if (message.kind === 'outcomes') setting.outcomeChecks.received(from, message);
+        else if (message.kind === 'full') setting.playerRoom.heardFull();
+        else if (message.kind === 'full-shard') setting.playerRoom.heardFullShard(message.log);
         else if (message.kind === 'link') for (const part of [links, setting.releases]) part?.heard(from, message.news);
         else if (message.kind === 'map') {
           topologyLog.hinted(message.revision);
@@ -52,14 +52,14 @@ export function listenToPeers(parts: ListeningParts, role: NodeRole, probe: Node
       troubles.end(`link ${node}`);
       if (links.comparesClockWith(node, common.isChecked)) common.up(node);
       setting.releases?.up(node);
-      setting.outcomeChecks?.forget(node);
+      setting.outcomeChecks.forget(node);
       links.up(node);
       role.up(node);
       topologyLog.up(node);
     },
     lost(node) {
       setting.releases?.lost(node);
-      setting.preparations?.lost(node);
+      setting.preparations.lost(node);
       links.lost(node);
       role.lost(node);
     },

@@ -73,8 +73,8 @@ export function openRegionNode(setting: LinkedSetting, probe: RegionProbe = {}):
   const { clock } = setting.ports;
   const parts = openParts(setting, probe);
   const { route, events, copies, store, spaces, gateway, fromOutside, identities, appointments } = parts;
-  setting.reconciler?.add(openTileMover(setting, spaces, { route, sets: copies.sets }, probe.whereabouts));
-  setting.reconciler?.add(openZoneBalancer(setting, spaces, copies.sets, probe));
+  setting.reconciler.add(openTileMover(setting, spaces, { route, sets: copies.sets }, probe.whereabouts));
+  setting.reconciler.add(openZoneBalancer(setting, spaces, copies.sets, probe));
   probe.opened?.(parts);
   /** Since a supervisor has asked. */
   let sharing: Sharing | undefined;
@@ -92,7 +92,7 @@ export function openRegionNode(setting: LinkedSetting, probe: RegionProbe = {}):
       if (message.kind === 'leads') for (const part of [route, gateway.parts.live]) part.led(from, message);
       else if (message.kind === 'news') gateway.parts.live.told(from, message);
       else if (message.kind === 'beat-heard') appointments.heard(from, message);
-      else if (message.kind === 'room' || message.kind === 'room-asked') gateway.parts.finder?.received(from, message);
+      else if (message.kind === 'room' || message.kind === 'room-asked') gateway.parts.finder.received(from, message);
       else if (message.kind === 'incarnations') hearRefusal(setting, from, message);
       else if (message.kind === 'space') spaces.received(from, message.region, message.body);
       else if (message.kind !== 'notice') void (store.received(from, message) || copies.received(from, message));
@@ -144,7 +144,7 @@ interface RegionParts extends ReturnType<typeof openGateway>, ProbedRegionParts 
 function openParts(setting: LinkedSetting, probe: RegionProbe): RegionParts {
   const { topology, features, ports } = setting;
   const { clock, logger, peers } = ports;
-  const sender = new BatchedSender(clock, peers, setting.links?.pushes);
+  const sender = new BatchedSender(clock, peers, setting.links.pushes);
   const route = openRoute(setting, sender, (node) => appointments.isDoubted(node));
   const events = openEvents(setting, route);
   const space = spaceOf(
@@ -165,7 +165,7 @@ function openParts(setting: LinkedSetting, probe: RegionProbe): RegionParts {
     placed: placedFor(setting, { route, spaces, gateway }),
     described(region) {
       copies.described(region);
-      setting.reconciler?.wake();
+      setting.reconciler.wake();
     },
   });
   const changes = new CopyChanges(setting, {
@@ -173,7 +173,7 @@ function openParts(setting: LinkedSetting, probe: RegionProbe): RegionParts {
     sets: copies.sets,
     placed: (region) => appointments.region(region),
   });
-  setting.reconciler?.add(changes);
+  setting.reconciler.add(changes);
   copies.onChanged = () => appointments.copiesChanged();
   return { route, events, copies, store, spaces, gateway, fromOutside, identities, appointments };
 }
@@ -289,7 +289,7 @@ function openSpaces(
     zoneFault: ({ features }) => zonedFeatures(featuresNow(setting), features).faults[0],
     // A single region settles by itself which connection has a player.
     gateways: () => (regionsServedBy(setting.topology, self).length > 1 ? gatewaysBeside(setting.topology, self) : []),
-    search: setting.links?.search,
+    search: setting.links.search,
     seesQuitters() {
       const features = featuresNow(setting);
       // On a map, the primary itself keeps a player who has quit.
@@ -318,7 +318,7 @@ function openGateway(
   const shards = knownShards(setting, asked);
   const cache = ports.cache ?? new MemoryCache(clock);
   const isHidden = (player: PlayerId): boolean => o.spaces.isHidden(player);
-  const profiles = new Profiles({ cache, clock, calls, presences, isHidden, realmNames: setting.links?.names });
+  const profiles = new Profiles({ cache, clock, calls, presences, isHidden, realmNames: setting.links.names });
   const { identities, browser } = openIdentities(setting, cache);
   const accounts = openAccounts(setting, { cache, calls, region: home, shards, identities });
   const standsIn = (player: PlayerId): string | undefined => (presences.mapsRegion ?? presences.regionOf(player))?.name;
@@ -351,7 +351,7 @@ function openGateway(
     survey,
     ...watching,
     visits,
-    subscriptions: setting.links?.subscriptions,
+    subscriptions: setting.links.subscriptions,
     sanctions,
     ...openRealmParts(setting, { route: asked, clock, accounts }),
   });
@@ -359,7 +359,8 @@ function openGateway(
   return { gateway, identities, fromOutside: { call, logInPages: (request) => browser.answer(request) } };
 }
 
-function openRealmParts(
+/** Opens the parts of a gateway that deal with realms. */
+export function openRealmParts(
   setting: LinkedSetting,
   o: Omit<RealmDoorOptions, 'residence'>,
 ): Pick<Gateway['parts'], 'door' | 'residence' | 'travels'> {
@@ -372,7 +373,7 @@ function knownShards(setting: NodeSetting, route: AskingRoute): KnownShards {
   return new KnownShards({
     route,
     logger: setting.ports.logger,
-    isFull: (log) => setting.playerRoom?.isShardFull(log) === true,
+    isFull: (log) => setting.playerRoom.isShardFull(log),
     get site() {
       return setting.topology.nodes.find(({ id }) => id === setting.node)?.site;
     },
@@ -464,7 +465,7 @@ function watchLogIns({ ports: { clock }, troubles }: NodeSetting, { parts }: Gat
     clock,
     troubles,
     about: 'log-ins',
-    trouble: () => parts.accounts.trouble() ?? parts.door?.trouble(),
+    trouble: () => parts.accounts.trouble() ?? parts.door.trouble(),
   });
 }
 

@@ -101,9 +101,8 @@ test("a new password ends a character's stored session at once, and the account'
   await me.names.claim({ name: 'After' }).orThrow();
 });
 
-test("a character's session ends with its account's only at API level 3", async (t) => {
-  for (const apiLevel of [2, 3] as const) {
-    const tiny = new TinyWorld(plainSecrets(), world({}, { stock: [], characters: 3, apiLevel }));
+test("a character's session ends with its account's", async (t) => {
+    const tiny = new TinyWorld(plainSecrets(), world({}, { stock: [], characters: 3 }));
     const account = await entranceTo(tiny).enter(ANN);
     t.after(() => account.session.close());
     tiny.clock.advance(2_000);
@@ -111,8 +110,7 @@ test("a character's session ends with its account's only at API level 3", async 
     const me = await characters.play(await characters.create().orThrow()).orThrow();
     t.after(() => me.session.close());
     const [own, first] = [me, account].map(({ session }) => readToken(tiny.secrets, session.stored?.token ?? ''));
-    assert.equal(own?.expiresAtMs === (first?.expiresAtMs ?? assert.fail()), apiLevel === 3);
-  }
+    assert.equal(own?.expiresAtMs, first?.expiresAtMs ?? assert.fail());
 });
 
 test('a world without the option says how to get characters', async (t) => {

@@ -280,14 +280,8 @@ test('a mailer that throws changes no answer, and the log has neither its messag
   assert.doesNotMatch(logged, /example\.com|can't send/);
 });
 
-test('a world without the option, and a gateway of 0.3.0, refuse with no-email', async () => {
-  const old = new TinyGateway();
-  for (const call of ['sendCode', 'logInByEmail'])
-    old.answers.set(`account.${call}`, { kind: 'rejected', reason: 'unknown-call' });
-  for (const WebSocket of [socketTo(new TinyWorld()), old.Socket]) {
-    const entrance = connect<unknown>('ws://127.0.0.1:7408', { WebSocket });
-    assert.equal(reasonOf(await entrance.sendCode({ email, purpose: 'reset' })), 'no-email');
-    assert.equal(await resultOf(entrance.logIn(ANN)), 'no-email');
-  }
-  assert.throws(() => world({}, { stock: [], email: { send() {} } }), /needs a newer API level/);
+test('a world without the option refuses with no-email', async () => {
+  const entrance = connect<unknown>('ws://127.0.0.1:7408', { WebSocket: socketTo(new TinyWorld()) });
+  assert.equal(reasonOf(await entrance.sendCode({ email, purpose: 'reset' })), 'no-email');
+  assert.equal(await resultOf(entrance.logIn(ANN)), 'no-email');
 });

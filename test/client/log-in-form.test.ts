@@ -110,10 +110,10 @@ test('logOut refuses to lose a guest, until they have signed up', async () => {
   assert.equal(await resultOf(entranceTo(world, device).enter()), 2);
 });
 
-test("logOut says so if a gateway of 0.3.0 can't end the token, and still closes", async () => {
+test("logOut says so if a gateway can't end the token, and still closes", async () => {
   const gateway = new TinyGateway();
   const me = await connect<unknown>('ws://127.0.0.1:7408', { WebSocket: gateway.Socket }).signUp(ANN);
-  gateway.answers.set('account.logOut', { kind: 'rejected', reason: 'unknown-call' });
+  gateway.answers.set('account.logOut', { kind: 'rejected', reason: 'not-upgraded' });
   assert.deepEqual(await me.session.logOut(), { kind: 'rejected', reason: 'not-upgraded' });
   assert.equal(me.session.state, 'closed');
 });

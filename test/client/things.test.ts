@@ -160,16 +160,16 @@ test('a player who has left the world sees nothing there, whatever was on its wa
   me.session.close();
 });
 
-test('a gateway that can not answer at first is asked again; one of an earlier release has no things, and is not', async () => {
-  const [busy, former] = [new TinyGateway(), new TinyGateway()];
+test('the client asks a busy gateway for things again, but not one that has refused', async () => {
+  const [busy, refusing] = [new TinyGateway(), new TinyGateway()];
   busy.answers.set('position.scene', { kind: 'unavailable', retryAfterMs: 60 });
-  former.answers.set('position.scene', { kind: 'rejected', reason: 'unknown-call' });
-  const [ann, bob] = [await entered(busy), await entered(former)];
+  refusing.answers.set('position.scene', { kind: 'rejected', reason: 'not-logged-in' });
+  const [ann, bob] = [await entered(busy), await entered(refusing)];
   assert.equal(bob.position.things.size, 0);
-  await waitUntil('it has asked', () => scenes(former) === 1);
+  await waitUntil('it has asked', () => scenes(refusing) === 1);
   assert.equal(ann.position.things.size, 0);
   await waitUntil('it has given up some calls and made another', () => scenes(busy) > 3);
-  assert.equal(scenes(former), 1);
+  assert.equal(scenes(refusing), 1);
   assert.equal((await bob.position.enter(PARIS)).kind, 'done', 'all else goes on');
   for (const { session } of [ann, bob]) session.close();
 });

@@ -20,7 +20,7 @@ const motto = {
   },
 } as const;
 
-function worldAt(apiLevel: 3 | 4) {
+function shopWorld() {
   const order = {
     note: t.visibleText(8),
     count: t.int(1, 9).default(1),
@@ -31,11 +31,11 @@ function worldAt(apiLevel: 3 | 4) {
   const shop = feature('linearizable', { orders: table({ player: t.player.key }) })
     .commands({ order: takes(order, () => 'ordered'), motto: takes(motto, () => 'set') })
     .queries({ find: takes({ text: t.text(4), from: t.int.optional }, () => 'found') });
-  return apiLevel === 3 ? world({ shop }, { stock: [] }) : world({ shop }, { stock: [] });
+  return world({ shop }, { stock: [] });
 }
 
 test('a value that breaks a limit is rejected, with its field and a detail for the player', async () => {
-  await simulate(worldAt(4), { seed: 1 }, async (game) => {
+  await simulate(shopWorld(), { seed: 1 }, async (game) => {
     const ann = await game.player('ann');
     for (const [args, field, detail] of [
       [{ note: ' ' }, 'note', 'note must have something that can be seen'],
@@ -58,7 +58,7 @@ test('a value that breaks a limit is rejected, with its field and a detail for t
 });
 
 test('a wrong type throws, even beside a broken limit', async () => {
-  await simulate(worldAt(4), { seed: 1 }, async (game) => {
+  await simulate(shopWorld(), { seed: 1 }, async (game) => {
     const ann = await game.player('ann');
     const wrong = [{}, { note: 5 }, { note: ' ', tip: '5' }, { note: ' ', size: 'huge' }, { note: ' ', nots: 1 }];
     for (const args of wrong) await assert.rejects(ann.shop.order(args as never), { reason: 'bad-arguments' });
@@ -67,7 +67,7 @@ test('a wrong type throws, even beside a broken limit', async () => {
 });
 
 test("a watch reports a broken limit to its game, and doesn't throw", async () => {
-  await simulate(worldAt(4), { seed: 1 }, async (game) => {
+  await simulate(shopWorld(), { seed: 1 }, async (game) => {
     const ann = await game.player('ann');
     for (const [args, field] of [
       [{ text: 'too long' }, 'text'],
@@ -78,14 +78,5 @@ test("a watch reports a broken limit to its game, and doesn't throw", async () =
       assert.equal((await failed.promise).field, field);
       for (const stop of stops) stop();
     }
-  });
-});
-
-test('below API level 4 a broken limit throws, and so does NaN in an optional argument', async () => {
-  await simulate(worldAt(3), { seed: 1 }, async (game) => {
-    const ann = await game.player('ann');
-    await assert.rejects(ann.shop.order({ note: ' ' }), /args\.note must have something that can be seen/);
-    await assert.rejects(ann.shop.order({ note: 'a', tip: NaN }), /tip must be a number/);
-    await assert.rejects(ann.shop.order({ note: 'a'.repeat(20_000) }), /do not fit in a frame/);
   });
 });

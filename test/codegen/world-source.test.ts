@@ -19,12 +19,6 @@ test('only a query that players can watch gets a method for it', () => {
   assert.equal(watches({ tables: {}, calls: { mine: { ...query, isWatchable: false } } }), false);
 });
 
-test("if an earlier release doesn't say what players can watch, it's the queries of features with tables", () => {
-  assert.equal(watches({ tables: {}, calls: { mine: query } }), true);
-  assert.equal(watches({ calls: { mine: query } }), false);
-  assert.equal(watches({ tables: {}, calls: { mine: { ...query, kind: 'command' } } }), false);
-});
-
 test("the library's own features, and calls that gateways refuse, get no types", () => {
   const feature = { guarantee: 'convergent', calls: { $personal: query } };
   assert.doesNotMatch(

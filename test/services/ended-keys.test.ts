@@ -31,7 +31,7 @@ const world: Topology = { ...seed, nodes: [...seed.nodes, ...added], highest: { 
 const secrets = openSecrets(new Uint8Array(32).fill(1));
 
 function drained(now: Topology, name: string, facts: Partial<ChangeFacts> = {}): Topology {
-  const all = { running: [], isRevised: true, renewal: { salt: 'late', isKeyShared: false }, ...facts };
+  const all = { running: [], renewal: { salt: 'late', isKeyShared: false }, ...facts };
   const next = withChange(now, { kind: 'drain-nodes', nodes: [name] }, all);
   assert.ok(typeof next !== 'string', String(next));
   const nodes = next.nodes.map(({ handsOver: _, ...node }) => node);
@@ -77,7 +77,7 @@ test('keys also end if the last gateway of that machine had stopped by itself', 
 });
 
 test('a repeat with `--keep-keys` saves the keys while the drain runs', () => {
-  const facts = { running: [], isRevised: true, renewal: { salt: 'late', isKeyShared: true } };
+  const facts = { running: [], renewal: { salt: 'late', isKeyShared: true } };
   const begun = withChange(world, { kind: 'drain-nodes', nodes: ['alone'] }, facts);
   assert.ok(typeof begun !== 'string');
   assert.equal(drained(begun, 'alone', { renewal: undefined }).salts, undefined);
@@ -89,11 +89,9 @@ test("repeating a gateway's drain after the world has grown ends no person's key
   assert.equal(drained(grown, 'alone', facts).salts?.areNumbersKnown, false);
 });
 
-test('nothing ends during an upgrade or when a gateway stops, until an operator drains it again', () => {
-  for (const facts of [{ isRevised: false }, { mayReturn: true }]) {
-    const left = drained(world, 'alone', facts);
+test('nothing ends when a gateway stops, until an operator drains it again', () => {
+const left = drained(world, 'alone', { mayReturn: true });
     assert.deepEqual([left.salts, drained(left, 'alone').salts?.tokens], [undefined, 'late']);
-  }
   assert.equal(drained(world, 'alone', { renewal: undefined }).salts, undefined);
 });
 

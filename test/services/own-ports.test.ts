@@ -16,8 +16,7 @@ import { MemoryNetwork } from '../support/memory-peers.ts';
 import { memoryLogger, plainSecrets } from '../support/tiny-world.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 
-for (const field of ['ports', 'doors'])
-  test(`a node runs on a program's own ${field}, with what the package exports`, async () => {
+  test("a node runs on a program's own ports, with what the package exports", async () => {
     const [clock, disk, node] = [new VirtualClock(), new VirtualDisk(), nodeId(1)];
     const topology = seedTopology({ world: 'own' });
     const entropy = { bytes: (count: number) => new Uint8Array(count).fill(7) };
@@ -39,12 +38,11 @@ for (const field of ['ports', 'doors'])
       fail: (cause) => assert.fail(String(cause)),
     };
     const started = startWorldNode(
-      { topology, features: stockFeatures, node, ...(field === 'ports' ? { ports } : { doors: ports }) },
+      { topology, features: stockFeatures, node, ports },
       '1.0.0',
     );
     clock.advance(500);
     assert.deepEqual([started.status().world, started.status().groups.length], ['own', 3]);
-    assert.equal(started.changeMap, started.changeTopology);
     const stopped = started.stop();
     await clock.live(500);
     await stopped;

@@ -154,6 +154,7 @@ export class PlacedWorld {
       sender: new BatchedSender(clock, peers),
       calls: this.#calls(),
       witnesses: [...this.witnesses.keys()],
+      groups: { topology: () => this.topology, callsTo: () => this.#calls() },
       copies: [...copies.values()],
       isLinked: (node) => peers.connected(node),
       homeAfterMs: DEFAULT_HOME_AFTER_MS,

@@ -27,6 +27,7 @@ import { bornIn } from './incarnations.ts';
 import { VirtualDisk } from '../../src/sim/machine/disk.ts';
 import { openCopyStorage } from './copy-storage.ts';
 import { MemoryNetwork } from './memory-peers.ts';
+import { nodeSetting } from './node-setting.ts';
 import { VirtualClock } from './virtual-clock.ts';
 
 const LEADER: NodeId = nodeId(3);
@@ -291,7 +292,7 @@ export class TinyWorld {
   #openRegion(): NodeRole {
     const { clock, topology, logger, secrets } = this;
     const peers = this.network.join(REGION);
-    const role = openRegionNode({
+    const role = openRegionNode(nodeSetting({
       topology,
       features: this.features,
       node: REGION,
@@ -318,7 +319,7 @@ export class TinyWorld {
         },
         ...this.#ports,
       },
-    });
+    }));
     peers.listen({
       received: (from, frame) => role.received(from, decodePeerMessage(frame)),
       up: (node) => role.up(node),

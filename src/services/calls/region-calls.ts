@@ -60,8 +60,7 @@ export interface RegionCallsOptions {
   /** The gateway's own region. */
   readonly home: string;
   readonly standsIn: (player: PlayerId) => string | undefined;
-  /** It's absent only in tests of single parts. */
-  readonly zones?: Pick<ZoneRouting, 'clock' | 'firstLog' | 'gather'>;
+  readonly zones: Pick<ZoneRouting, 'clock' | 'firstLog' | 'gather'>;
 }
 
 export class RegionCalls {
@@ -78,8 +77,8 @@ export class RegionCalls {
     const region = this.#regionOf(ask.player, ask.frame.region);
     if (region === undefined) return false;
     const { zones } = this.#o;
-    const log = zones?.firstLog(region.number, ask.call, ask.player, ask.frame.args);
-    if (zones !== undefined && log !== undefined) this.#askZoned(ask, region, { log, clock: zones.clock });
+    const log = zones.firstLog(region.number, ask.call, ask.player, ask.frame.args);
+    if (log !== undefined) this.#askZoned(ask, region, { log, clock: zones.clock });
     else if (ask.call.mode === 'command') this.#command(ask, region);
     else this.#query(ask, region, boundOf(ask, region, this.#proven));
     return true;

@@ -39,6 +39,6 @@ export class DrainFinisher implements TaskSource {
 
   async #remove(leaving: readonly NodeId[]): Promise<void> {
     const salt = newSalt(this.#setting.ports.entropy);
-    await this.#setting.topologyLog?.change((now) => withoutDrained(now, leaving, salt));
+    await this.#setting.topologyLog.change((now) => withoutDrained(now, leaving, salt));
   }
 }

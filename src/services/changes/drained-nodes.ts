@@ -115,18 +115,12 @@ export function withoutDrained(now: Topology, ids: readonly NodeId[], salt: stri
 /** Says what the drain of these nodes leaves to the operator. `now` has the change. */
 export function drainWarnings(now: Topology, names: readonly string[], isApart: boolean): readonly string[] {
   const leaving = now.nodes.filter(({ name }) => names.includes(name));
-  const early = leaving.filter(({ losesCertificate }) => losesCertificate !== true);
   const staying = now.nodes.filter(({ isDraining }) => isDraining !== true);
   const hosts = new Set(staying.map(({ host }) => host));
   const keyed = isApart ? leaving.filter(({ host, endsKeys }) => endsKeys === undefined && !hosts.has(host)) : [];
   const ending = keyWarnings(endedBy(leaving, staying));
-  const storing = early.filter(({ isGateway }) => isGateway !== true);
   const named = (nodes: readonly NodePlan[], between = ', '): string => nodes.map(({ name }) => name).join(between);
   return [
-    early.length > 0 &&
-      `A drain revokes no certificate during an upgrade. Run \`bluemarble node drain ${named(early, ' ')}\` again afterwards.`,
-    storing.length > 0 &&
-      `The audit history of ${named(storing)} isn't handed over. Keep that data until \`bluemarble world audit player 1\` reports no gap.`,
     keyed.length > 0 &&
       `This drain ends no tokens or keys. The world.key of ${named(keyed)} can still make players' tokens, and staff keys unless it's a gateway's half. Delete it there after the drain. If somebody may have a copy, run \`bluemarble access replace-key --certs keys\`.`,
     ...ending,

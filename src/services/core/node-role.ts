@@ -227,17 +227,17 @@ export interface NodeSetting extends GivenSetting {
   /** Where the world's nodes are apart. */
   readonly releases?: Releases | undefined;
   /** Absent where copies do nothing before their logs change: all of it waits for the change. */
-  readonly preparations?: Preparations | undefined;
-  /** Compares outcomes with the other copies. It's absent only in tests of single parts. */
-  readonly outcomeChecks?: OutcomeChecks | undefined;
-  /** Says when the world has no room for new players. It's absent only in tests of single parts. */
-  readonly playerRoom?: PlayerRoom | undefined;
-  /** Changes the topology, and says when it has changed. It's absent only in tests of single parts. */
-  readonly topologyLog?: TopologyEditor | undefined;
-  /** Finishes changes of the topology. It's absent only in tests of single parts. */
-  readonly reconciler?: Pick<Reconciler, 'add' | 'wake' | 'isStopped'> | undefined;
-  /** The node's logs append it as markers. It's absent only in tests of single parts. */
-  readonly moment?: NodeMoment | undefined;
+  readonly preparations: Preparations;
+  /** Compares outcomes with the other copies. */
+  readonly outcomeChecks: OutcomeChecks;
+  /** Says when the world has no room for new players. */
+  readonly playerRoom: PlayerRoom;
+  /** Changes the topology, and says when it has changed. */
+  readonly topologyLog: TopologyEditor;
+  /** Finishes changes of the topology. */
+  readonly reconciler: Pick<Reconciler, 'add' | 'wake' | 'isStopped'>;
+  /** The node's logs append it as markers. */
+  readonly moment: NodeMoment;
   /** Ships the node's logs. It's absent if the node can't open a bucket. */
   readonly backup?: LogBackup | undefined;
   /** See `NodeProbe.printed`. */

@@ -29,21 +29,19 @@ export interface GatewayParts {
   readonly presences: Presences;
   /** Things that players see. */
   readonly sights: Pick<Sights, 'watch' | 'unwatch'>;
-  /** These two are absent only in tests of single parts. */
-  readonly poses?: GatewayPoses | undefined;
-  readonly nearPushes?: NearPushes | undefined;
+  readonly poses: GatewayPoses;
+  readonly nearPushes: NearPushes;
   readonly profiles: Profiles;
-  /** Names other gateways to clients. It's absent only in tests of single parts. */
-  readonly finder?: GatewayFinder | undefined;
+  /** Names other gateways to clients. */
+  readonly finder: GatewayFinder;
   /** Queries that players watch. */
   readonly live: LiveQueries;
-  /** Brings watches up to date with their player's commands. It's absent only in tests of single parts. */
-  readonly catchUps?: CatchUps | undefined;
+  /** Brings watches up to date with their player's commands. */
+  readonly catchUps: CatchUps;
   readonly sanctions: Sanctions;
-  /** These three are absent only in tests of single parts. */
-  readonly door?: RealmDoor | undefined;
-  readonly residence?: Residence | undefined;
-  readonly travels?: Travels | undefined;
+  readonly door: RealmDoor;
+  readonly residence: Residence;
+  readonly travels: Travels;
   /** Puts the parcel into the arguments of a call about a place; throws `InvalidInputError` where they name none. */
   readonly survey: Survey;
   /** Learns what other nodes know of a session, then calls `welcome`. */

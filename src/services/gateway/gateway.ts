@@ -110,7 +110,7 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
       return this.parts.presences.put(playerId(player), place, stamp);
     }
     if (push === TRAVELLED_PUSH) return this.#sendOn(travellerSchema.parse(JSON.parse(value), push));
-    if (push === NEAR_PUSH) return this.parts.nearPushes?.passOn(playerId(player), value);
+    if (push === NEAR_PUSH) return this.parts.nearPushes.passOn(playerId(player), value);
     if (push === FOUND_PUSH) return this.#notifyNear(region, value);
     const frame = formatPush(push, value);
     if (player > 0) this.#players.get(playerId(player))?.offer(frame);
@@ -121,11 +121,11 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
   callsChanged(): void {
     this.parts.visits?.start();
     const frame = formatPush(CALLS_PUSH, JSON.stringify(this.parts.calls.described));
-    const realm = this.parts.door?.realm;
+    const realm = this.parts.door.realm;
     const frames = realm === undefined ? [frame] : [frame, formatPush(REALM_PUSH, JSON.stringify(realm.name))];
     for (const session of this.#players.values()) for (const each of frames) session.offer(each);
     this.parts.live.codeChanged();
-    this.parts.door?.keep(this.#players);
+    this.parts.door.keep(this.#players);
   }
 
   /** Tells those whom a promotion cost something that they were told was done. */
@@ -140,7 +140,7 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
 
   /** A late push costs the player only a reconnection, because each resume asks where they live. */
   #sendOn({ player, from }: Traveller): void {
-    if (from === this.parts.residence?.realm?.name) this.#players.get(playerId(player))?.depart();
+    if (from === this.parts.residence.realm?.name) this.#players.get(playerId(player))?.depart();
   }
 
   #notifyRegion(region: number, frame: string): void {
@@ -154,7 +154,7 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
 
   /** A primary also sees players of the next region. Only some gateways would hear of those, so none of them gets it. */
   #notifyNear(region: number | undefined, value: string): void {
-    const found = this.parts.nearPushes?.read(value);
+    const found = this.parts.nearPushes.read(value);
     if (found === undefined) return;
     const frame = formatPush(found.push, found.value);
     const isCrowd = this.#countListeners(found.players.length) >= CROWD_PLAYERS;
@@ -185,8 +185,8 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
     this.isDraining = this.parts.isDraining?.() === true;
     if (this.isDraining) this.reconnectAll();
     this.parts.live.reviewAll();
-    this.parts.door?.adopt();
-    this.parts.residence?.watch(this.#players);
+    this.parts.door.adopt();
+    this.parts.residence.watch(this.#players);
     const { guard } = this.parts.accounts;
     if (guard.rewind?.id === this.#rewind) return;
     this.#rewind = guard.rewind?.id;
@@ -205,8 +205,8 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
     this.parts.profiles.stop();
     this.parts.visits?.stop();
     this.parts.live.stop();
-    this.parts.residence?.stop();
-    this.parts.door?.stop();
+    this.parts.residence.stop();
+    this.parts.door.stop();
     this.parts.sanctions.stop();
     this.parts.accounts.guard.stop();
     this.reconnectAll();
@@ -217,8 +217,8 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
     this.#players.set(player, session);
     this.parts.subscriptions?.entered(player);
     this.parts.sanctions.entered(player);
-    this.parts.door?.keep(this.#players);
-    this.parts.residence?.watch(this.#players);
+    this.parts.door.keep(this.#players);
+    this.parts.residence.watch(this.#players);
     this.#visited(player);
   }
 

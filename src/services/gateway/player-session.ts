@@ -232,7 +232,7 @@ export class PlayerSession implements Viewer {
     if (this.#isEnded) return;
     const { code, reason } = closings[why];
     if (why === 'node-leaving' && this.#wantsGateways) this.#nameGateways();
-    if (this.#hasDeparted) this.#gateway.parts.door?.free(this.player);
+    if (this.#hasDeparted) this.#gateway.parts.door.free(this.player);
     this.ended();
     this.#link.close(code, reason);
   }
@@ -332,7 +332,7 @@ export class PlayerSession implements Viewer {
     const given = this.#args(frame, travelCall.args);
     if (given === undefined) return;
     const call = calls.find(DEPART.name);
-    if (call === undefined || travels === undefined)
+    if (call === undefined)
       return this.#answer(frame.id, rejected<TravelRefusal>('unknown-realm', 'this world has no realms'));
     const tooFast = this.#tooFast({ name: frame.call, pace: REALM_CALLS });
     if (tooFast !== undefined) return this.#answer(frame.id, tooFast);
@@ -414,7 +414,6 @@ export class PlayerSession implements Viewer {
 
   #catchUp({ id, args }: PlayerFrame): void {
     const { catchUps } = this.#gateway.parts;
-    if (catchUps === undefined) return this.#refuse(id, 'unknown-call');
     if (this.#identity === undefined) return this.#refuse(id, 'not-logged-in');
     const ask = (): void => catchUps.asked(this, args, (outcome) => this.#answer(id, outcome));
     // This node's copy of the store may lack what the player has done at their former gateway.
@@ -471,7 +470,7 @@ export class PlayerSession implements Viewer {
         if (given.value.atOne !== null) this.#ackedAtOne(given.value.atOne);
       });
     }
-    const unknownRealm = this.#gateway.parts.door?.refusalOf(frame.realm);
+    const unknownRealm = this.#gateway.parts.door.refusalOf(frame.realm);
     if (unknownRealm !== undefined) return this.#loggedIn(frame, unknownRealm);
     const attempt = this.#begun(frame, (entrant) => accounts.ways.get(frame.call)?.(frame.args, entrant));
     if (attempt === undefined) return;
@@ -492,8 +491,8 @@ export class PlayerSession implements Viewer {
       this.#loggedIn(frame, outcome);
       if (outcome.kind === 'done') admitted?.(outcome.value);
     };
-    const realm = door?.realm;
-    if (door === undefined || realm === undefined || proof.kind !== 'done' || this.#isEnded) return answer(proof);
+    const realm = door.realm;
+    if (realm === undefined || proof.kind !== 'done' || this.#isEnded) return answer(proof);
     const isResume = frame.call === RESUME;
     const isQueued = isResume && this.#queued === proof.value.player;
     const knock = {
@@ -530,7 +529,6 @@ export class PlayerSession implements Viewer {
 
   #listRealms(frame: PlayerFrame): void {
     const { door } = this.#gateway.parts;
-    if (door === undefined) return this.#refuse(frame.id, 'unknown-call');
     const tooFast = this.#tooFast({ name: frame.call, pace: REALM_CALLS });
     if (tooFast !== undefined) return this.#answer(frame.id, tooFast);
     void this.#outcomeOf(frame, door.list().then(done)).then((outcome) => this.#answer(frame.id, outcome));
@@ -546,7 +544,7 @@ export class PlayerSession implements Viewer {
     this.#ownCalls += 1;
     void this.#outcomeOf(frame, work).then((outcome) => {
       this.#ownCalls -= 1;
-      if (frame.call === 'account.logOut' && outcome.kind === 'done') this.#gateway.parts.door?.free(this.player);
+      if (frame.call === 'account.logOut' && outcome.kind === 'done') this.#gateway.parts.door.free(this.player);
       this.#answer(frame.id, outcome);
       // Banned players may go on with their account.
       if (sanctions.isOver(identity)) this.sanctioned();
@@ -612,7 +610,7 @@ export class PlayerSession implements Viewer {
 
   #nameGateways(): void {
     this.#wantsGateways = true;
-    const list = this.#gateway.parts.finder?.list();
+    const list = this.#gateway.parts.finder.list();
     if (list !== undefined) this.#link.sendText(formatPush(GATEWAYS_PUSH, JSON.stringify(list)));
   }
 

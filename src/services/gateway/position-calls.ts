@@ -74,8 +74,8 @@ export function answerPositionCall(
 }
 
 function answerPose(poses: GatewayParts['poses'], call: PositionCall): void {
-  const schema = poses?.schema;
-  if (poses === undefined || schema === undefined) return call.answer(NO_POSE);
+  const schema = poses.schema;
+  if (schema === undefined) return call.answer(NO_POSE);
   const pose = call.args(schema);
   if (pose === undefined) return;
   const decision = poses.set(call.player, pose.value);

@@ -194,7 +194,7 @@ export class RealmDoor {
     if (realm.name !== own.name && (await this.reserve(realm, loggedIn.player)) === 'realm-away')
       return this.#stuck(knock, own, `the realm ${realm.name}`);
     const site = realm.name === own.name ? nodePlan(topology, node).site : (realm.site ?? undefined);
-    const among = nearbyShards(topology, site, (log) => playerRoom?.isShardFull(log) === true);
+    const among = nearbyShards(topology, site, (log) => playerRoom.isShardFull(log));
     const hub = { group: shardsOf(topology)[0]?.number ?? 0, mode: 'command' } as const;
     const settled = await askService(this.#o.route, hub, SETTLE, { player: loggedIn.player, among });
     return settled.kind === 'done' ? settled.value.log : this.#stuck(knock, own);

@@ -38,7 +38,7 @@ export class Travels {
     const realm = realmsOf(topology).find((each) => each.name === name);
     if (realm === undefined) return { shard: 0, obstacle: 'unknown-realm' };
     if (realm === (realmOfNode(topology, node) ?? realm)) return { shard: 0, obstacle: null };
-    const lacksRoom = (log: number): boolean => playerRoom?.isShardFull(log) === true;
+    const lacksRoom = (log: number): boolean => playerRoom.isShardFull(log);
     const shard = firstHomeOf(player, nearbyShards(topology, realm.site ?? undefined, lacksRoom));
     if (realm.state !== 'open' || shard === undefined) return { shard: 0, obstacle: 'realm-closed' };
     const logs = [shard, realm.region, shardsOf(topology)[0]?.number ?? shard];

@@ -62,7 +62,7 @@ export class ExternalLogGroups {
       onElected: (group, epoch) => {
         logger.log('info', 'elected', { group: name, term: epoch });
         this.#requestServer().elected(group, epoch);
-        setting.reconciler?.wake();
+        setting.reconciler.wake();
       },
       fail: (cause) => ports.fail(cause),
       troubles,

@@ -105,11 +105,11 @@ export class GroupChanges implements TaskSource {
 
   async #takeStep(number: number, group: OperatedGroup): Promise<void> {
     const { term } = group.status();
-    const latest = await this.#setting.topologyLog?.change((now) => now);
+    const latest = await this.#setting.topologyLog.change((now) => now);
     const plan = this.#planOf(number);
-    if (latest?.kind !== 'done' || plan === undefined || !(await isLeading(group)) || group.status().term !== term)
+    if (latest.kind !== 'done' || plan === undefined || !(await isLeading(group)) || group.status().term !== term)
       return;
-    if (!isSamePlan(plan, this.#planOf(number)) || this.#setting.reconciler?.isStopped === true) return;
+    if (!isSamePlan(plan, this.#planOf(number)) || this.#setting.reconciler.isStopped) return;
     const step = this.#stepOf(number, group);
     if (step.kind === 'reconfigure') group.reconfigure(step.voters);
     else if (step.kind === 'confirm') await this.#record(plan, arrived);
@@ -121,11 +121,11 @@ export class GroupChanges implements TaskSource {
 
   async #record(plan: GroupPlan, next: (now: GroupPlan) => GroupPlan): Promise<void> {
     const { topologyLog, ports } = this.#setting;
-    const result = await topologyLog?.change((now) => ({
+    const result = await topologyLog.change((now) => ({
       ...now,
       groups: now.groups.map((each) => (isSamePlan(plan, each) ? next(each) : each)),
     }));
-    if (result?.kind === 'refused')
+    if (result.kind === 'refused')
       ports.logger.log('warn', 'step-not-recorded', { group: plan.name, why: result.sentence });
   }
 

@@ -45,12 +45,12 @@ export class GroupOpener {
     const { topology, outcomeChecks, preparations } = this.#setting;
     const { groupLoop, logged, probe } = this.#o;
     const { number, name, founders: members = plan.members, leaseDriftPerMille = 0 } = plan;
-    const checked = outcomeChecks?.of(plan);
+    const checked = outcomeChecks.of(plan);
     const { rules, write } = this.#held.get(number) ?? this.#hold(plan);
-    const auditLog = checked?.listener(write) ?? write;
+    const auditLog = checked.listener(write);
     const reports = new CallReports(this.#setting, name);
     const versioned = createVersionedMachine(rules, surroundingsOf(topology, number), reports.failed, auditLog);
-    const guarded = reports.watch(checked?.guard(versioned.machine) ?? versioned.machine);
+    const guarded = reports.watch(checked.guard(versioned.machine));
     const machine = probe.watched?.(plan, guarded) ?? guarded;
     this.#machines.set(number, versioned);
     const raft = leaseDriftPerMille === 0 ? {} : { leaseDriftPerMille };
@@ -59,7 +59,7 @@ export class GroupOpener {
       home === 'etcd'
         ? logged.add(plan, machine, notify)
         : groupLoop.add({ number, name, members, machine, auditLog: notify, raft }, recovered);
-    preparations?.of(number).begin(versioned, () => group.changeRules());
+    preparations.of(number).begin(versioned, () => group.changeRules());
     begun();
     return group;
   }
@@ -74,8 +74,8 @@ export class GroupOpener {
     this.#held.get(number)?.opening.close();
     this.#held.delete(number);
     this.#machines.delete(number);
-    this.#setting.preparations?.close(number);
-    this.#setting.outcomeChecks?.close(number);
+    this.#setting.preparations.close(number);
+    this.#setting.outcomeChecks.close(number);
   }
 
   #hold(plan: GroupPlan): Held {

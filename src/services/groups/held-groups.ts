@@ -147,8 +147,8 @@ export class HeldGroups {
   async #sweep(): Promise<void> {
     await this.#pause(POLL_MS);
     while (this.#hasLeftovers) {
-      const latest = await this.#setting.topologyLog?.change((now) => now);
-      if (latest?.kind === 'done' && !this.#timers.isStopped) await this.#deleteLeft();
+      const latest = await this.#setting.topologyLog.change((now) => now);
+      if (latest.kind === 'done' && !this.#timers.isStopped) await this.#deleteLeft();
       else await this.#pause(AGAIN_MS);
     }
     this.#isSweeping = false;

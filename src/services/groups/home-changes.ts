@@ -90,13 +90,13 @@ export class HomeChanges implements TaskSource {
   async #recordSwitch(further: readonly GroupPlan[]): Promise<void> {
     const areOn = await Promise.all(further.map(({ number }) => areHomesOn(this.#route, number)));
     if (areOn.includes(false)) return;
-    await this.#setting.topologyLog?.change((now) => withFurtherShards(now, (shard) => ({ ...shard, homes: 'on' })));
+    await this.#setting.topologyLog.change((now) => withFurtherShards(now, (shard) => ({ ...shard, homes: 'on' })));
   }
 
   /** It reads the latest topology first, so an outdated one drains no shard. */
   async #drain(hub: GroupPlan): Promise<void> {
     let unknown: Drains | undefined;
-    await this.#setting.topologyLog?.change((now) => {
+    await this.#setting.topologyLog.change((now) => {
       const state = this.#stateOf(hub);
       if (state === undefined) return now;
       unknown = areSameDrains(state.sweep.get().drains, drainsOf(now)) ? undefined : drainsOf(now);

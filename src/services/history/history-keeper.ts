@@ -61,7 +61,7 @@ export class HistoryKeeper {
       this.#whole = new Set();
       this.#wake();
     });
-    setting.topologyLog?.watch(() => this.#wake());
+    setting.topologyLog.watch(() => this.#wake());
     this.#wake();
   }
 
@@ -112,7 +112,7 @@ export class HistoryKeeper {
     if (lostIn(topology).every(({ isGivenUp }) => isGivenUp === true)) return true;
     const role = this.#roleInWorldGroup();
     if (role !== 'leader') return role === undefined;
-    return (await topologyLog?.change(withLossesMarked, { by: 'operator', change: 'accept-loss' }))?.kind === 'done';
+    return (await topologyLog.change(withLossesMarked, { by: 'operator', change: 'accept-loss' })).kind === 'done';
   }
 
   async #fillGaps(): Promise<boolean> {
@@ -181,11 +181,11 @@ export class HistoryKeeper {
 
   async #release({ id }: NodePlan): Promise<boolean> {
     const released = ({ handsOver: _, ...plan }: NodePlan): NodePlan => plan;
-    const result = await this.#setting.topologyLog?.change((now) => {
+    const result = await this.#setting.topologyLog.change((now) => {
       if (logsOf(now).some((plan) => holdersOf(plan).includes(id))) return now;
       return { ...now, nodes: now.nodes.map((plan) => (plan.id === id ? released(plan) : plan)) };
     });
-    return result?.kind === 'done';
+    return result.kind === 'done';
   }
 
   #reports(log: string, nodes: readonly NodeId[]): Promise<readonly HistoryReport[]> {

@@ -31,8 +31,7 @@ export interface NodeLinksOptions {
   readonly logger?: Logger;
   readonly peers: Peers;
   readonly known: Pick<KnownTopology, 'now' | 'others'>;
-  /** It's absent only in tests of single parts. */
-  readonly moments?: MomentLinksOptions;
+  readonly moments: MomentLinksOptions;
   readonly live?: Pick<LiveCode, 'publish'> | undefined;
   adopt(later: Topology): void;
   /** Called when an unused link has closed. That is no failure. */
@@ -41,8 +40,8 @@ export interface NodeLinksOptions {
 
 /** The setting of the parts that use a node's links. */
 export interface LinkedSetting extends NodeSetting {
-  /** Carries pushes and finds players in a sparse world. It's absent only in tests of single parts. */
-  readonly links?: Pick<NodeLinks, 'requests' | 'pushes' | 'subscriptions' | 'search' | 'names'> | undefined;
+  /** Carries pushes and finds players in a sparse world. */
+  readonly links: Pick<NodeLinks, 'requests' | 'pushes' | 'subscriptions' | 'search' | 'names'>;
 }
 
 export class NodeLinks {
@@ -66,7 +65,7 @@ export class NodeLinks {
     this.#o = options;
     const { self, clock, known, moments, live } = options;
     this.#links = new OnDemandLinks({ clock, peers: options.peers, closed: (node) => this.#closed(node) });
-    const unfenced = moments ? withMoments(this.#links, moments) : this.#links;
+    const unfenced = withMoments(this.#links, moments);
     this.fence = live && new PublishFence({ clock, peers: unfenced, live });
     const peers = withOwnLink({ self, clock, peers: this.fence ?? unfenced });
     const sender = new BatchedSender(clock, peers);

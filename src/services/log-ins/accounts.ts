@@ -163,7 +163,7 @@ export class Accounts {
   trouble(): string | undefined {
     const waiting = this.waiting();
     if (waiting < LONG_LINE)
-      return this.guard.trouble() ?? this.#newcomers.trouble() ?? this.#o.mailing?.sender.trouble();
+      return this.guard.trouble() ?? this.#newcomers.trouble() ?? this.#o.mailing.sender.trouble();
     return `${waiting} players wait in line to log in, and all get in one after another. More gateways, on cores of their own, shorten the wait`;
   }
 

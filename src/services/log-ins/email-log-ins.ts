@@ -60,8 +60,7 @@ export interface EmailLogInsOptions {
   readonly secrets: Secrets;
   readonly cache: Cache;
   readonly passwords: PasswordWork;
-  /** It's absent only in tests of single parts. */
-  readonly mailing?: { readonly entropy: Entropy; readonly sender: MailSender } | undefined;
+  readonly mailing: { readonly entropy: Entropy; readonly sender: MailSender };
 }
 
 export class EmailLogIns {
@@ -74,7 +73,7 @@ export class EmailLogIns {
   sendCode({ email, purpose }: CodeRequest, from: string | undefined): Promise<Outcome<null>> {
     return this.#withAddress(email, async (to) => {
       const { mailing, cache } = this.#o;
-      if (mailing === undefined || mailing.sender.isBusy) return NOT_NOW;
+      if (mailing.sender.isBusy) return NOT_NOW;
       const network = from === undefined ? null : this.#digest('network', from);
       // The log has the real count. This one spares it the entries of a flood.
       const early = network === null ? undefined : await cache.charge(`mails/${network}`, MAILS_FROM_NETWORK);

@@ -19,15 +19,15 @@ type Ask = OutsideCalls['ask'];
 
 /** Returns the function that answers calls from outside at this node. */
 export function withForwardedCalls(setting: LinkedSetting, askHere: Ask): Ask {
-  const requests = setting.links?.requests;
+  const { requests } = setting.links;
   if (!isLimitedGateway(setting, setting.node)) {
-    requests?.serve(OUTSIDE_CALL, async (body) => encode(await askHere(decode(body) as OutsideCall)));
+    requests.serve(OUTSIDE_CALL, async (body) => encode(await askHere(decode(body) as OutsideCall)));
     return askHere;
   }
   return async (asked) => {
     if (isTooDeep(asked.args) || isAboutOwnPlayers(setting, asked)) return askHere(asked);
     const to = checkerOf(setting);
-    if (to === undefined || requests === undefined || requests.isFull) return UNAVAILABLE;
+    if (to === undefined || requests.isFull) return UNAVAILABLE;
     const reply = await requests.ask(to, OUTSIDE_CALL, encode(asked), ANSWER_MS_MAX);
     return reply === undefined ? { kind: 'uncertain' } : (decode(reply) as StaffAnswer);
   };

@@ -36,8 +36,8 @@ export interface AppointersOptions {
   readonly calls: PlacementCalls;
   /** All global nodes, as they are at each moment. */
   readonly witnesses: readonly NodeId[];
-  /** It's absent only in tests of a world without panels. */
-  readonly groups?: { topology(): Topology; callsTo(group: number): PlacementCalls };
+  /** Reaches the other placement groups. */
+  readonly groups: { topology(): Topology; callsTo(group: number): PlacementCalls };
 }
 
 /** What `Appointers` needs from the node's copies. */
@@ -83,8 +83,8 @@ export class Appointers {
   constructor(options: AppointersOptions, appointed: Appointed) {
     this.#o = options;
     this.#appointed = appointed;
-    const topology = options.groups?.topology();
-    this.#world = (topology && groupOfSite(topology, undefined)?.number) ?? 0;
+    const topology = options.groups.topology();
+    this.#world = groupOfSite(topology, undefined)?.number ?? 0;
     this.#home = this.#world;
     this.#open(this.#world, { calls: options.calls, timing: WORLD_TIMING });
     this.#readTopology();
@@ -227,7 +227,7 @@ export class Appointers {
     const { number } = region;
     if (handedTo !== null) return;
     const appointer = this.#all.get(group);
-    const plan = this.#o.groups && findRegion(this.#o.groups.topology(), number);
+    const plan = findRegion(this.#o.groups.topology(), number);
     if (plan === undefined || !holdersOf(plan).includes(this.#o.self)) return;
     const report = reminderOf(region, this.#appointed.region(number), this.#appointed.promised(number), plan);
     if (report === undefined) return;
@@ -264,8 +264,8 @@ export class Appointers {
 
   #readTopology(): void {
     const { groups, self } = this.#o;
-    const topology = groups?.topology();
-    if (groups === undefined || topology === undefined || !hasPanels(topology))
+    const topology = groups.topology();
+    if (!hasPanels(topology))
       return this.#all.get(this.#world)?.replaceWitnesses(this.#o.witnesses);
     this.#hasPanels = true;
     this.#rareTicks = spreadPollMs(RARE_MS, topology) / WORLD_TIMING.beatMs;

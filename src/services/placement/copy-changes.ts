@@ -101,7 +101,7 @@ export class CopyChanges implements TaskSource {
         calls.serve('placement.changeCopies', changeCopies, { ...report, copies: step.copies }, resolve);
       else if (step.kind === 'hand-over')
         calls.serve('placement.leave', leaveRegion, { ...report, to: step.node }, resolve);
-      else resolve(this.#setting.topologyLog?.change((now) => this.#recorded(now, region)));
+      else resolve(this.#setting.topologyLog.change((now) => this.#recorded(now, region)));
     });
   }
 

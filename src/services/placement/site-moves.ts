@@ -64,7 +64,7 @@ export class SiteMoves implements TaskSource {
     if (first === undefined || (await this.#ask(site, 'take', takeRegion, handed.value)).kind !== 'done') return;
     if (first < site.number && !(await this.#skipLostEpochs(site, handed.value, first))) return;
     // An operator may have given this group up meanwhile.
-    await this.#setting.topologyLog?.change((now) =>
+    await this.#setting.topologyLog.change((now) =>
       groupOfSite(now, site.site)?.number === site.number ? withArrived(now, plan.number) : now,
     );
   }
@@ -102,7 +102,7 @@ export class SiteMoves implements TaskSource {
 
   #ask<Args, Value>(group: GroupPlan, call: string, shape: Shape<Args, Value>, args: Args): Promise<Outcome<Value>> {
     return new Promise((resolve) => {
-      if (this.#setting.reconciler?.isStopped === true) resolve({ kind: 'uncertain' });
+      if (this.#setting.reconciler.isStopped) resolve({ kind: 'uncertain' });
       else callsTo(this.#parts.calls, group.number).serve(`placement.${call}`, shape, args, resolve);
     });
   }

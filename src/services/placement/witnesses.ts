@@ -53,7 +53,7 @@ export class Witnesses {
     this.#groups = groups;
     this.#sender = sender;
     this.#calls = new GroupCalls({ route: localFirst(groups, route), logger: ports.logger, topology, features });
-    setting.reconciler?.add(new SiteMoves(setting, { groups, calls: this.#calls }));
+    setting.reconciler.add(new SiteMoves(setting, { groups, calls: this.#calls }));
     this.#world = groupOfSite(topology, undefined)?.number;
   }
 

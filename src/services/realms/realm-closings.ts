@@ -51,7 +51,7 @@ function isEmptied(now: Topology, name: string): boolean {
 async function stop(setting: NodeSetting, route: AskingRoute, realm: RealmPlan): Promise<void> {
   const notice = await lossNotice(setting.topology, route, realm);
   if (notice === undefined) return;
-  await setting.topologyLog?.change((now) => {
+  await setting.topologyLog.change((now) => {
     if (!isEmptied(now, realm.name)) return now;
     const merged = withRealm(now, realm.name, { state: 'merged' });
     return withRegionOf(merged, realm, (plan) => ({ ...plan, ...notice, isClosing: true }));
@@ -62,12 +62,12 @@ async function close(setting: NodeSetting, route: AskingRoute, realm: RealmPlan)
   const logs = regionsOfRealm(setting.topology, realm).map(({ number }) => number);
   // The last round finds the rows that were between two zones during the first one.
   for (const check of [hasStopped, endBags, isQuiet, endBags]) {
-    if (setting.reconciler?.isStopped === true) return;
+    if (setting.reconciler.isStopped) return;
     if ((await Promise.all(logs.map((log) => check(route, log, realm.name)))).includes(false)) return;
   }
   const notice = await lossNotice(setting.topology, route, realm);
   if (notice === undefined) return;
-  await setting.topologyLog?.change((now) =>
+  await setting.topologyLog.change((now) =>
     withRegionOf(now, realm, ({ isClosing: _, ...plan }) => ({ ...notice, ...plan })),
   );
 }

@@ -26,7 +26,7 @@ export class RealmLoads {
   constructor(setting: LinkedSetting, seats: RealmSeats) {
     this.#setting = setting;
     this.#seats = seats;
-    setting.links?.requests.serve(LOADS_TOPIC, async (body) => {
+    setting.links.requests.serve(LOADS_TOPIC, async (body) => {
       const step = decodeWith(loadsRequest, body);
       const find = (): Promise<RealmCounts> =>
         step === 'gather' ? this.#count(this.open) : this.#ask('gather', this.open.slice(0, GATHERING_REALMS));
@@ -78,7 +78,7 @@ export class RealmLoads {
     for (const node of nodes) {
       const leftMs = untilMs - ports.clock.monotonicMs();
       if (leftMs <= 0 || !ports.peers.connected(node)) continue;
-      const reply = await links?.requests.ask(node, LOADS_TOPIC, encodeWith(loadsRequest, step), leftMs);
+      const reply = await links.requests.ask(node, LOADS_TOPIC, encodeWith(loadsRequest, step), leftMs);
       if (reply !== undefined) return decodeWith(realmCounts, reply);
     }
     return [];

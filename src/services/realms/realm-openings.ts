@@ -41,7 +41,7 @@ async function open(setting: NodeSetting, route: AskingRoute, { name, region, sh
   });
   if (players.kind !== 'done') return;
   const { first = 1, count = 0 } = players.value.at(-1) ?? {};
-  await setting.topologyLog?.change((now) =>
+  await setting.topologyLog.change((now) =>
     findRealm(now, name)?.state === 'opening'
       ? withRealm(withNatives(now, first + count - 1), name, { state: 'open' })
       : now,

@@ -40,7 +40,7 @@ export class RealmSeats {
 
   constructor(setting: LinkedSetting) {
     this.#setting = setting;
-    setting.links?.requests.serve(SEATS_TOPIC, async (body) =>
+    setting.links.requests.serve(SEATS_TOPIC, async (body) =>
       encodeWith(seatReply, this.#answer(decodeWith(seatRequest, body))),
     );
   }
@@ -61,7 +61,7 @@ export class RealmSeats {
     const former = this.#valid.get(realm.name);
     return new Promise((resolve) => {
       const asked = keepers.map(async (node) => {
-        const bytes = await links?.requests.ask(node, SEATS_TOPIC, body, KEEPER_MS_MAX);
+        const bytes = await links.requests.ask(node, SEATS_TOPIC, body, KEEPER_MS_MAX);
         const reply = bytes && decodeWith(seatReply, bytes);
         if (node === former?.keeper && reply?.sinceMs === former.sinceMs) resolve(reply);
         return reply;

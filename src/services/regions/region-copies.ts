@@ -122,7 +122,7 @@ export class RegionCopies {
     this.#tasks = space && new RegionTasks(setting.ports, space);
     const { topology, ports } = setting;
     const { clock, entropy, peers } = ports;
-    const sender = new BatchedSender(clock, peers, setting.links?.pushes);
+    const sender = new BatchedSender(clock, peers, setting.links.pushes);
     this.auditor = new Auditor(clock);
     this.#way = toLogs(events);
     this.#dispatcher = new Dispatcher(clock, []);
@@ -364,11 +364,11 @@ export class RegionCopies {
       held &&
       ((line: AuditLine): void =>
         isOpen || line.call !== RESUMED ? held.hold(line) : held.resume(firstMark(line, plan, versionedMachine)));
-    const checked = setting.outcomeChecks?.of(plan);
-    const auditLog = checked?.listener(hold) ?? hold;
+    const checked = setting.outcomeChecks.of(plan);
+    const auditLog = checked.listener(hold);
     const reports = new CallReports(setting, name, { isEarly: true });
     const versionedMachine = createVersionedMachine(rules, surroundingsOf(topology, number), reports.failed, auditLog);
-    const machine = reports.watch(checked?.guard(versionedMachine.machine) ?? versionedMachine.machine);
+    const machine = reports.watch(checked.guard(versionedMachine.machine));
     const set: ReplicaSet = new ReplicaSet({
       number,
       name,
@@ -398,7 +398,7 @@ export class RegionCopies {
       troubles: setting.troubles,
     });
     isOpen = true;
-    setting.preparations?.of(number).begin(versionedMachine, () => set.changeRules());
+    setting.preparations.of(number).begin(versionedMachine, () => set.changeRules());
     opening.atClose(this.auditor.add(() => set, versionedMachine.parts));
     const notes = new RewindNotes(setting, set, versionedMachine);
     const upkeep = [new LostAnswers(setting, set, versionedMachine), new RouteLessons(setting, set, versionedMachine)];

@@ -53,7 +53,7 @@ export class StoreChanges implements TaskSource {
     const due = this.#due;
     const needsExchange = step !== 'undo' && step !== 'finish';
     if (needsExchange && !(await new Promise<boolean>((resolve) => this.#o.exchange(resolve)))) return;
-    await topologyLog?.change((now) => (this.#due === due ? after(step, now, self) : now));
+    await topologyLog.change((now) => (this.#due === due ? after(step, now, self) : now));
   }
 
   /** Every step needs all copies, so one that is unreachable comes first. */

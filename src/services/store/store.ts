@@ -113,7 +113,7 @@ export class Store {
     this.#options = { sender, tuning, sanctions, targets, onChanged };
     this.#dispatcher = new Dispatcher(ports.clock, []);
     this.#changes = new StoreChanges(setting, { exchange: (done) => this.#exchange(done) });
-    setting.reconciler?.add(this.#changes);
+    setting.reconciler.add(this.#changes);
     const { topology, node } = setting;
     // The node has left the store while it was down. Erasures have missed that folder, so it must never be opened again.
     if (wasChanged(topology) && !storeHolders(topology).includes(node)) ports.setStoreAside?.();

@@ -40,7 +40,7 @@ export class NodeLoads {
 
   constructor(setting: LinkedSetting, options: NodeLoadsOptions) {
     [this.#setting, this.#o] = [setting, options];
-    setting.links?.requests.serve(TOPIC, () => Promise.resolve(encodeWith(report, this.#report())));
+    setting.links.requests.serve(TOPIC, () => Promise.resolve(encodeWith(report, this.#report())));
   }
 
   /** Leaves out the nodes that don't answer. */
@@ -49,7 +49,7 @@ export class NodeLoads {
   }
 
   async #ask(node: NodePlan): Promise<NodeLoad | undefined> {
-    const reply = await this.#setting.links?.requests.ask(node.id, TOPIC, new Uint8Array(0), ANSWER_MS_MAX);
+    const reply = await this.#setting.links.requests.ask(node.id, TOPIC, new Uint8Array(0), ANSWER_MS_MAX);
     if (reply === undefined) return undefined;
     try {
       const { percent, logs } = decodeWith(report, reply);

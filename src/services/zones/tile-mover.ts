@@ -295,9 +295,9 @@ export class TileMover implements TaskSource {
   }
 
   async #change(edit: TopologyEdit): Promise<Waiting> {
-    const result = await this.#setting.topologyLog?.change(edit);
-    if (result?.kind === 'refused') return result.sentence;
-    return result?.kind === 'done'
+    const result = await this.#setting.topologyLog.change(edit);
+    if (result.kind === 'refused') return result.sentence;
+    return result.kind === 'done'
       ? undefined
       : 'the group world has no leader, so the next cell waits. See `bluemarble status`';
   }

@@ -153,9 +153,9 @@ class RegionBalance {
       if (now.zonesByLoad !== true || layoutOf(now, region) !== this.#layout) return now;
       return troubles.list().some(isOfRules) ? "A publish isn't finished." : edit(now);
     };
-    const result = await topologyLog?.change(checked, { by: AUTHOR, change });
-    if (result?.kind === 'refused') return `it can't be split now. ${result.sentence.replace(/\.$/, '')}`;
-    if (result?.kind !== 'done') return "the group world doesn't answer. The split begins when it does";
+    const result = await topologyLog.change(checked, { by: AUTHOR, change });
+    if (result.kind === 'refused') return `it can't be split now. ${result.sentence.replace(/\.$/, '')}`;
+    if (result.kind !== 'done') return "the group world doesn't answer. The split begins when it does";
     this.#trend.restart();
     return undefined;
   }

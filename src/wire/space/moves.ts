@@ -44,7 +44,7 @@ const stampedMove = object({ place: enter.args, stamp: moveStamp });
 
 export interface Move {
   readonly place: Place;
-  /** Before its revision, a log sends only the place, and only once. */
+  /** A rule's own notice has only the place. The log's copy adds the stamp. */
   readonly stamp?: MoveStamp;
 }
 

@@ -1,9 +1,8 @@
-// The promise of live queries with the clients of 418a08b, against today's gateways. Their own drivers run them.
+// The promise of live queries with the clients of 0.4.0, against today's gateways. Their own drivers run them.
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { WATCHED } from '../../support/live/changing-file.ts';
 import { checkLiveQueries, liveSeeds } from '../../support/live/property.ts';
 import { compileCSharp, startMono, withoutMono } from '../../support/mono.ts';
 import { untilNight } from '../../support/nightly.ts';
@@ -11,16 +10,14 @@ import { releasedSources, withoutRelease } from '../../support/released-sources.
 import { type Driver, lineDriver } from '../../support/vectors/runner.ts';
 import type * as driver from '../../support/vectors/typescript-driver.ts';
 
-const RELEASE = '418a08b';
+const RELEASE = 'e418477';
 const SEEDS_MAX = 10;
-/** Those clients give a watch up for good if it begins while a published file lacks the query, or refuses its arguments. */
-const KEPT = WATCHED.filter(({ call }) => call !== 'shop.sale' && call !== 'shop.page');
 
 const skip = untilNight || withoutRelease(RELEASE);
 const PATHS = ['src', 'clients/csharp', 'test/support/vectors'];
 
 async function check(drive: Driver): Promise<void> {
-  for (const seed of liveSeeds().slice(0, SEEDS_MAX)) await checkLiveQueries(drive, seed, KEPT);
+  for (const seed of liveSeeds().slice(0, SEEDS_MAX)) await checkLiveQueries(drive, seed);
 }
 
 test('the released C# client shows what a query returns', { skip: skip || withoutMono }, async (t) => {

@@ -10,7 +10,6 @@ import { findCut, listBackup, lostPlay } from '../../../src/services/backup/read
 import { ringBell } from '../../../src/services/backup/rest-note.ts';
 import { isFenced } from '../../../src/services/backup/timeline.ts';
 import { backupPlan, withBackup } from '../../../src/services/topology/backup-plan.ts';
-import { REVISION } from '../../../src/world/core/revision.ts';
 import { ECONOMY, ShippingNodes, type ShippingOptions } from './shipping-nodes.ts';
 
 const [MINUTE_MS, HOUR_MS] = [60_000, 3_600_000];
@@ -34,7 +33,6 @@ function viewOf(nodes: ShippingNodes, watch = new BackupWatch()) {
     node: nodeId(node),
     backup: each.status(),
     store: {},
-    engineRevision: REVISION,
   }));
   return watch.see(nodes.topology, reports, nodes.clock.wallMs()) ?? assert.fail();
 }
@@ -192,13 +190,6 @@ test('erased text leaves a resting world after the retention, but not when the c
   nodes.jumpedMs = 24 * HOUR_MS;
   await nodes.live(6 * MINUTE_MS);
   await nodes.check(moment - 4 * 60);
-});
-
-test('a world whose upgrade is unfinished never rests', async () => {
-  const nodes = await resting();
-  nodes.isUpgraded = false;
-  await nodes.live(MINUTE_MS);
-  assert.ok((await findCut(nodes.bucket)).moment >= nodes.moment - 4);
 });
 
 test('the default loss stays out of the topology', () => {

@@ -10,7 +10,6 @@ import { valueOf } from '../../../src/services/backup/backup-error.ts';
 import { readCatalogs } from '../../../src/services/backup/catalog.ts';
 import { findCut } from '../../../src/services/backup/reader.ts';
 import { lossOfBucket } from '../../../src/services/backup/timeline.ts';
-import { REVISION } from '../../../src/world/core/revision.ts';
 import { ShippingNodes, type ShippingOptions } from './shipping-nodes.ts';
 
 const MINUTE_MS = 60_000;
@@ -45,7 +44,6 @@ function viewOf(nodes: ShippingNodes) {
     node: nodeId(node),
     backup: each.status(),
     store: {},
-    engineRevision: nodes.isUpgraded ? REVISION : 1,
   }));
   return new BackupWatch().see(nodes.topology, reports, nodes.clock.wallMs()) ?? assert.fail();
 }
@@ -68,18 +66,6 @@ test('one node of a machine stores all bundles, and status expects a third of th
   assert.deepEqual(await uploadsIn(apart, MINUTE_MS), [30, 30, 30]);
   const estimates = [together, apart].map((nodes) => viewOf(nodes).monthlyWrites?.inPlay);
   assert.deepEqual([estimates, await together.checkSpans(31)], [[1_500_000, 4_300_000], 1]);
-});
-
-test('a world whose upgrade is unfinished stores only the format that 0.3.0 reads', async () => {
-  const nodes = new ShippingNodes({ canRest: true });
-  nodes.isUpgraded = false;
-  await playFor(nodes, MINUTE_MS);
-  assert.deepEqual(await uploadsIn(nodes, MINUTE_MS), [30, 30, 30]);
-  const formats = [...nodes.bucket.objects].flatMap(([key, bytes]) => (key.endsWith('bell') ? [] : bytes[0]));
-  assert.deepEqual([new Set(formats), viewOf(nodes).monthlyWrites?.inPlay], [new Set([1]), 4_300_000]);
-  nodes.isUpgraded = true;
-  await playFor(nodes, 10_000);
-  assert.deepEqual([await uploadsIn(nodes, MINUTE_MS), await nodes.checkSpans()], [[30, 0, 0], 1]);
 });
 
 const FAULTS: Record<string, (nodes: ShippingNodes) => void> = {

@@ -92,7 +92,6 @@ export class ShippingNodes {
   jumpedMs = 0;
   readonly #served = new Map<string, (body: Uint8Array, from: NodeId) => Promise<Uint8Array>>();
   readonly #moments = new Map<number, MomentClock>();
-  isUpgraded = true;
   /** No request reaches these nodes. */
   readonly deaf = new Set<number>();
   /** This decides about each request. One that isn't passed on gets no reply until its time is up. */
@@ -210,9 +209,7 @@ export class ShippingNodes {
       troubles: node === 1 ? this.troubles : new Troubles(clock),
       limits: this.#limits,
       hasStore: true,
-      mayRest: () => this.isUpgraded,
       prepareUpload: async () => this.prepare(node),
-      mayShare: () => this.isUpgraded,
       topology: () => this.topology,
       topologyLog: {
         change: async (edit) => {

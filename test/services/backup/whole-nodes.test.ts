@@ -108,7 +108,7 @@ test('a replaced world that starts again serves nobody and runs no effect, until
   const [bucket, keys] = [new MemoryBucket(), new Array<string>()];
   const post = effect({ takes: {} }, (_, { key }) => (keys.push(key), new Promise<void>(() => {})));
   const till = feature('linearizable', { post }).commands({ pay: (it) => void it.post.start({}) });
-  const own = gameOf({ till }, { apiLevel: 3 });
+  const own = gameOf({ till }, {});
   let isReplaced = false;
   const watchers: (() => void)[] = [];
   const topology = withAllFeatures(firstTopology({ world: 'seed' }, own, 'standard'), own);

@@ -9,6 +9,7 @@ import { seedTopology } from '../../../src/services/topology/topology.ts';
 import type { AckLevel, ReadBound } from '../../../src/wire/calls/levels.ts';
 import type { PlayerFrame } from '../../../src/wire/clients/player.ts';
 import { nothing } from '../../../src/wire/schema.ts';
+import { VirtualClock } from '../../support/virtual-clock.ts';
 
 const { regions } = seedTopology({ world: 'calls' });
 /** Node 8 has eu's first copy and copies of na-east and asia, but none of na-west. */
@@ -46,6 +47,7 @@ class Bench {
         },
       },
       self: SELF,
+      zones: { clock: new VirtualClock(), firstLog: () => undefined, gather() {} },
       regions,
       home: 'eu',
       standsIn: () => this.stands,

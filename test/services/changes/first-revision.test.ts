@@ -27,7 +27,7 @@ async function newWorld(): Promise<SeedWorld> {
   return world;
 }
 
-test('nodes that start apart keep the topology out of the log until the last one has shown its release', async () => {
+test('nodes that start apart move the topology into the log, and a late node follows', async () => {
   const world = new SeedWorld({}, [], { digest: '', former: () => undefined });
   const last = nodeId(9);
   for (const other of world.nodes.keys()) if (other !== last) world.network.cut(last, other);
@@ -35,8 +35,7 @@ test('nodes that start apart keep the topology out of the log until the last one
   await world.clock.live(2_000);
   const change = world.node(REGION).changeTopology((now) => now);
   await world.clock.live(500);
-  assert.equal((await change).kind, 'refused');
-  assert.ok(world.nodes.values().every((node) => node.topology().revision === undefined));
+  assert.equal((await change).kind, 'done');
   start(world, last, world.topology);
   await untilAll(world, 'the topology is in the log', ({ revision }) => revision === 1);
   assert.deepEqual(world.failures, []);

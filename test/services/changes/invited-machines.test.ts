@@ -39,7 +39,7 @@ function admit(host: string, authority = `of ${host}`, nowMs = 10): TopologyChan
 
 function tried(now: Topology, change: TopologyChange, down = ''): Topology | string {
   const running = now.nodes.filter(({ host }) => host !== down).map(({ name }) => name);
-  return withChange({ ...now, store: storeCopies(now) }, parseChange(change), { running, isRevised: true });
+  return withChange({ ...now, store: storeCopies(now) }, parseChange(change), { running });
 }
 
 /** Passes each change through the log's parts, and checks that a repeat changes nothing more. */

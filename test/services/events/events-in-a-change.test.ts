@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { event, feature, t, table, world } from 'bluemarble';
-import { atApiLevel, FIRST_API_LEVEL } from '../../../src/base/api-level.ts';
 import { issueKey } from '../../../src/services/outside/service-key.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { SavedCode } from '../../../src/services/topology/saved-code.ts';
@@ -125,8 +124,7 @@ test('an event with a new word waits until the economy knows the word', async ()
 });
 
 test('former rules take an event that has gained a column, so going back loses nothing', async () => {
-  const released = atApiLevel(FIRST_API_LEVEL, () => fileOf({}));
-  const { bagAfter } = await pickTwice(released, {
+  const { bagAfter } = await pickTwice(fileOf({}), {
     columns: { weight: t.int },
     values: { weight: 3 },
     refusedBy: 'economy',

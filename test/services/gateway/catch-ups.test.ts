@@ -16,13 +16,12 @@ const bell = feature('linearizable', { rung: event({ to: t.player }) })
   .queries({ count: () => 0 });
 const ear = feature('linearizable', {}).on(bell, 'rung', () => {});
 
-test("a log of 0.3.0 can't confirm events, so the gateway refuses and doesn't call the watch fresh", () => {
+test("a log without events holds up no watch", () => {
   const tiny = new TinyWorld(undefined, world({ bell, ear }, { stock: [] }));
   const calls = groupCalls(tiny.topology, tiny.features);
   const unknown = encodeQuery({ player: 0, call: 'events.unknown', args: new Uint8Array(0) });
   const watcher = { player: 1 } as Watcher;
   const watch = { as: 1, watcher, asked: { call: calls.get('bell.count'), source: {} } } as Watch;
-  const answers = [false, true].map((isUpgraded) => {
     let answer: Outcome<unknown> | undefined;
     new CatchUps({
       clock: tiny.clock,
@@ -30,10 +29,7 @@ test("a log of 0.3.0 can't confirm events, so the gateway refuses and doesn't ca
       calls: { find: (name) => calls.get(name) },
       live: { watchOf: () => watch, refresh: (_watch, ended) => (ended(true), () => {}) },
       topology: () => tiny.topology,
-      isUpgraded: () => isUpgraded,
       regionFor: () => undefined,
     }).asked(watcher, { watches: [1], after: [{ call: 'bell.ring', region: null }] }, (outcome) => (answer = outcome));
-    return answer?.kind === 'rejected' ? answer.reason : answer;
-  });
-  assert.deepEqual(answers, ['unknown-call', done([])]);
+  assert.deepEqual(answer, done([]));
 });

@@ -67,11 +67,11 @@ test("a gateway may make the services' commands that its sources name, and no co
   assert.deepEqual(ofStaff.map(({ name }) => name).filter(mayMake), ['accounts.jumpNumbers']);
 });
 
-test("an operator's drain and a move to another machine revoke a certificate, but not during an upgrade", () => {
+test("an operator's drain and a move to another machine revoke a certificate", () => {
   const revokes = (...steps: readonly (readonly [TopologyChange, Partial<ChangeFacts>?])[]): boolean => {
     let now = topology;
     for (const [request, facts] of steps) {
-      const next = withChange(now, request, { running: [], isRevised: true, ...facts });
+      const next = withChange(now, request, { running: [], ...facts });
       assert.ok(typeof next !== 'string', String(next));
       now = withoutDrained(next, [GATE], 'salt');
     }
@@ -79,22 +79,18 @@ test("an operator's drain and a move to another machine revoke a certificate, bu
   };
   const drain = { kind: 'drain-nodes', nodes: ['gate-10'] } as const;
   assert.ok(revokes([drain]));
-  assert.ok(!revokes([drain, { isRevised: false }]));
   assert.ok(!revokes([drain, { mayReturn: true }]));
   assert.ok(revokes([drain, { mayReturn: true }], [drain]));
   assert.ok(revokes([{ kind: 'replace-node', id: GATE, host: 'elsewhere' }]));
   assert.ok(!revokes([{ kind: 'replace-node', id: GATE, host: null }]));
 });
 
-test('a drain says what it leaves to the operator, and keeps a running node with data during an upgrade', () => {
+test('a drain says what it leaves to the operator', () => {
   const apart = { ...topology, nodes: nodes.map((node) => ({ ...node, host: node.name })) };
-  const said = (name: string, isRevised: boolean, dead = ''): string => {
-    const running = nodes.map((node) => node.name).filter((each) => each !== dead);
-    const next = withChange(apart, { kind: 'drain-nodes', nodes: [name] }, { running, isRevised });
+  const said = (name: string): string => {
+    const running = nodes.map((node) => node.name);
+    const next = withChange(apart, { kind: 'drain-nodes', nodes: [name] }, { running });
     return typeof next === 'string' ? next : drainWarnings(next, [name], true).join(' ');
   };
-  assert.match(said('gate-10', true), /ends no tokens or keys. The world.key of gate-10 .*replace-key/);
-  assert.match(said('gate-10', false), /revokes no certificate.*node drain gate-10/);
-  assert.match(said('global-2', false), /^Nothing was changed.*Finish the upgrade/);
-  assert.match(said('global-2', false, 'global-2'), /history of global-2 isn't handed over/);
+  assert.match(said('gate-10'), /ends no tokens or keys. The world.key of gate-10 .*replace-key/);
 });

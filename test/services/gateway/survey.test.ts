@@ -48,7 +48,7 @@ test('a parcel can have any name, be optional, and stand beside another one', ()
   assert.throws(() => said({ from: place, to: parcel, at: 1 }), /args\.to/);
 });
 
-test('the gateway finds the parcels inside lists and objects too, whatever a player says about them', () => {
+test('the gateway finds the parcels inside lists and objects too, and tells an outdated client to update', () => {
   const columns = { legs: t.list(t.object({ to: t.parcel, by: t.parcel.optional }), 2), lots: t.list(t.parcel, 2) };
   const build = takes(columns, () => {});
   const call = world({ roads: feature('linearizable', {}).commands({ build }) })[0]?.commands['build'];
@@ -60,7 +60,7 @@ test('the gateway finds the parcels inside lists and objects too, whatever a pla
   const found = { legs: [{ to: parcel, by: null }], lots: [parcel] };
   assert.deepEqual(said(honest), found);
   const wrong = { cell: '89754e64993ffff', isLand: true, place };
-  assert.deepEqual(said({ legs: [{ to: wrong }], lots: [wrong] }), found);
+  assert.throws(() => said({ legs: [{ to: wrong }], lots: [] }), /args\.legs\[0\]\.to is a whole parcel\. Update/);
   for (const lots of [undefined, 5, [null], [{ lat: 1 }], [wrong, wrong, wrong], { 0: wrong, length: 1 }]) {
     assert.throws(() => said({ legs: [], lots }), /args\.lots/);
   }

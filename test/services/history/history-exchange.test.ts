@@ -231,12 +231,11 @@ test('a node replaces an older file with a changed letter by the lines of anothe
   }
 });
 
-test('a node writes the lines of 0.2.0 until the upgrade is finished, and reads both kinds in one file', async (t) => {
+test('a node continues a file whose lines have no checksums, and reads both kinds', async (t) => {
   const { files, folder, orders } = bench(t).node();
-  let isFinished = false;
-  const write = files.open(LOG, assert.ifError, () => isFinished);
-  write(line(128));
-  isFinished = true;
+  mkdirSync(dirname(auditFileOf(folder, LOG, 128)), { recursive: true });
+  writeFileSync(auditFileOf(folder, LOG, 128), encodeLine(line(128)));
+  const write = files.open(LOG, assert.ifError);
   write(line(129));
   write.close?.();
   await files.extent(LOG);
@@ -292,13 +291,4 @@ test('a log that opens again does not hide the lines that it lost when it closed
   write.close?.();
   await files.written(LOG);
   assert.deepEqual(await gapsIn(folder), [[1, 2]]);
-});
-
-test('a file from before the end of an upgrade begins as in 0.2.0', async (t) => {
-  const { files, folder } = bench(t).node();
-  const write = files.open(LOG, assert.ifError, () => false);
-  for (const each of TWO_FILES) write(each);
-  write.close?.();
-  await files.extent(LOG);
-  assert.deepEqual(readFileSync(auditFileOf(folder, LOG, 8)), Buffer.concat(TWO_FILES.slice(3).map(encodeLine)));
 });

@@ -37,7 +37,7 @@ async function worldWith(t: TestContext, log: string, keeper: number) {
   return {
     world,
     disk,
-    change: (change: TopologyChange) => world.change((now) => withChange(now, change, { running, isRevised: true })),
+    change: (change: TopologyChange) => world.change((now) => withChange(now, change, { running })),
     has: (id: number, text: string) => JSON.stringify([...readAuditLog(join(home, String(id)))]).includes(text),
     /** The files need real time, and the nodes need virtual time. */
     async until(isSo: () => boolean): Promise<void> {

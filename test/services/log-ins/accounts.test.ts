@@ -23,16 +23,6 @@ test('a player registers, and logs in on another link later', async () => {
   assert.notEqual(second.session, first.session);
 });
 
-test('a player logs in by password while the log still has the rules of an earlier release', async () => {
-  const world = new TinyWorld();
-  await world.link().call('account.register', CREDENTIALS, NONCE);
-  const reply = encodeReply({ kind: 'rejected', order: 2, reason: 'unknown-call' });
-  world.group('auth').conduct = (command) =>
-    decodeCommand(command).call.startsWith('proofs.open') ? { kind: 'answered', reply } : 'apply';
-  const loggedIn = await world.link().call('account.logIn', CREDENTIALS);
-  assert.equal(loggedIn['kind'], 'done');
-});
-
 test('a registration that is repeated with its nonce is the same registration', async () => {
   const world = new TinyWorld();
   const first = await world.link().call('account.register', CREDENTIALS, NONCE);

@@ -32,17 +32,14 @@ const LOCK_OUTS: Readonly<Record<string, (world: TinyWorld, owner: TestLink) => 
 
 /**
  * Holds back the next command that opens a session. The returned function lets it go on, and gives the log's answer.
- * An old log lacks the commands that check a proof.
  */
-function holdOpening(world: TinyWorld, isOld: boolean): () => string {
+function holdOpening(world: TinyWorld): () => string {
   const auth = world.group('auth');
   const propose = auth.propose.bind(auth);
   let held: Parameters<typeof propose> | undefined;
   auth.propose = (command, answer) => {
     const { call } = decodeCommand(command);
-    if (isOld && /^proofs\.open./.test(call))
-      propose(encodeCommand({ ...decodeCommand(command), call: 'proofs.no' }), answer);
-    else if (held !== undefined || !call.startsWith('proofs.open')) propose(command, answer);
+    if (held !== undefined || !call.startsWith('proofs.open')) propose(command, answer);
     else held = [command, answer];
   };
   return () => {
@@ -60,35 +57,21 @@ for (const [call, [needsSession, frame, refusal]] of Object.entries(CALLS)) {
   for (const [lockOut, run] of Object.entries(LOCK_OUTS)) {
     // A player has one link at a gateway, so only a code can overtake a call that needs a session.
     if (needsSession && lockOut === 'a new password') continue;
-    for (const isOld of [false, true])
-      test(`${call} gets no session and no device if ${lockOut} overtakes it${isOld ? ', also with a log of 0.3.0' : ''}`, async () => {
+      test(`${call} gets no session and no device if ${lockOut} overtakes it`, async () => {
         const world = new TinyWorld(undefined, [], { steam: ({ ticket }) => ticket });
         const { link: first } = await world.loggedIn('ann');
-        const [thief, release] = [needsSession ? first : world.link(), holdOpening(world, isOld)];
+        const [thief, release] = [needsSession ? first : world.link(), holdOpening(world)];
         const id = thief.send(frame);
         await world.clock.live(20);
         assert.equal((await run(world, first))['kind'], 'done');
-        assert.equal(release(), isOld ? 'done' : 'rejected');
+        assert.equal(release(), 'rejected');
         await world.clock.live(20);
         assert.equal(thief.outcome(id)?.['reason'], refusal);
         const byKey = { device: device.device, key: device.key, keyNumber: 1, next: 'n'.repeat(43) };
         assert.equal(
           (await world.link().call('account.logInByDevice', byKey))['reason'],
-          isOld && !needsSession ? 'signed-out' : 'unknown-device',
+          'unknown-device',
         );
       });
   }
 }
-
-test('a log of 0.3.0 gives a session and a device to calls that nothing overtakes', async () => {
-  for (const [needsSession, frame] of Object.values(CALLS)) {
-    const world = new TinyWorld(undefined, [], { steam: ({ ticket }) => ticket });
-    const { link: first } = await world.loggedIn('ann');
-    const [link, release] = [needsSession ? first : world.link(), holdOpening(world, true)];
-    const id = link.send(frame);
-    await world.clock.live(20);
-    release();
-    await world.clock.live(20);
-    assert.equal((link.outcome(id)?.['value'] as Json | undefined)?.['isRemembered'], !needsSession);
-  }
-});

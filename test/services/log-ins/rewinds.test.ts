@@ -88,13 +88,13 @@ test('a machine that restores its backup after the others have accepted a loss t
 });
 
 /** A guard whose log answers when the test says so. */
-function guarded(hasStock: boolean) {
+function guarded() {
   const known = groupCalls(seedTopology({ world: 'one' }), stockFeatures);
   const asked: { readonly name: string; settle(outcome: Outcome<never>): void }[] = [];
   const now: { rewind?: Rewind } = {};
   const calls: RewindGuardOptions['calls'] = {
     find: (name) => known.get(name),
-    hasStock: () => isInForce,
+    hasStock: () => true,
     serve: (name, _shape, _args, settle) => void asked.push({ name, settle }),
   };
   const guard = new RewindGuard({ calls, clock: new TinyWorld().clock, rewind: () => now.rewind });
@@ -104,7 +104,7 @@ function guarded(hasStock: boolean) {
 }
 
 test('a log-in that began before a loss is counted until it ends, and gets no token', () => {
-  const { guard, asked, now, outcomes, ask } = guarded(true);
+  const { guard, asked, now, outcomes, ask } = guarded();
   ask('accounts.register');
   now.rewind = rewindByLoss(undefined, 1);
   ask('accounts.register');
@@ -118,17 +118,17 @@ test('a log-in that began before a loss is counted until it ends, and gets no to
   assert.deepEqual([guard.staleLogIns, outcomes], [0, ['uncertain']]);
 });
 
-test('while a restored log has the rules of an earlier release, new players and keys wait', () => {
-  const { guard, asked, now, outcomes, ask } = guarded(false);
+test('if the log has no room for another jump, only new players wait', () => {
+  const { guard, asked, now, outcomes, ask } = guarded();
   now.rewind = rewindToBackup(1, 2);
   for (const name of ['accounts.register', 'proofs.enterAsGuest', 'proofs.identify', 'proofs.open']) ask(name);
+  asked.shift()?.settle({ kind: 'rejected', reason: 'too-many-jumps' } as Outcome<never>);
   assert.deepEqual(outcomes, ['unavailable', 'unavailable', 'unavailable']);
   assert.deepEqual(
     asked.map(({ name }) => name),
     ['proofs.open'],
   );
-  assert.match(guard.trouble() ?? '', /new players, keys .* wait/);
-  assert.ok(guard.awaitsNewRules);
+  assert.match(guard.trouble() ?? '', /nobody can sign up/);
 });
 
 test("a restore is later than its backup's own rewind, whatever the clock says", () => {

@@ -172,7 +172,7 @@ test("staff correct rows of the studio's features, if these are still as they we
   assert.match(String(await edit({ level: 2 })), /this is a player of mara/);
 });
 
-test('rows are found and corrected only once all nodes of an upgraded world know how', async () => {
+test('a world without the stock feature staff has no calls on rows, and no keys for programs', async () => {
   const clock = new VirtualClock(0);
   const calls = {
     find: () => undefined,
@@ -194,9 +194,8 @@ test('rows are found and corrected only once all nodes of an upgraded world know
   const key = issueKey(SECRETS, { name: 'operator', endsAtMs: 2 ** 43, calls: undefined });
   for (const call of ['$edit-rows', '$personal'])
     assert.equal(reasonOf(await outside.ask({ call, args: [], key, id: '1', region: 'economy' })), 'unknown-call');
-  // A shop repeats its order until the upgrade has ended.
   const { text } = makeCallerKey(SECRETS, { bytes: (count) => new Uint8Array(count) }, 'shop');
-  assert.equal((await outside.ask({ call: 'shop.grant', args: null, key: text, id: '1' })).kind, 'unavailable');
+  assert.equal(reasonOf(await outside.ask({ call: 'shop.grant', args: null, key: text, id: '1' })), 'not-allowed');
 });
 
 test('a log that has too many open calls asks for a repeat, and refuses nothing', () => {

@@ -49,7 +49,7 @@ const charge = ({ key, args }: { key: string; args: { cents: number } }) => {
 };
 const own = gameOf(
   { till },
-  { apiLevel: 3 },
+  {},
   sagaFeature({ name: 'shop', version: 1, sagas: [buy], outside: { charge } }),
 );
 

@@ -1,7 +1,6 @@
 // A player with several connections stands in one place, and rules go on seeing a player who quits.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { atApiLevel } from '../../../src/base/api-level.ts';
 import { feature, t, table, world } from '../../../src/index.ts';
 import { type NodeId, playerId } from '../../../src/base/id.ts';
 import { Random } from '../../../src/base/random.ts';
@@ -157,7 +156,7 @@ test('rules see a quitter who comes back once, and not at all after a rule moved
   assert.deepEqual(nearIn(planet, IN_EU), []);
 });
 
-test("released code doesn't see quitters", () => {
+test("a studio's rules see quitters, and the stock wilds don't", () => {
   const hunt = (): boolean => {
     const wolves = feature('regional', { wolves: table({ id: t.id, place: t.place.seen }) }).met(
       'wolves.place',
@@ -166,5 +165,5 @@ test("released code doesn't see quitters", () => {
     );
     return world({ wolves }).some(({ looking }) => looking?.seesQuitters);
   };
-  assert.deepEqual([atApiLevel(1, hunt), hunt(), wilds.looking?.seesQuitters], [false, true, false]);
+  assert.deepEqual([hunt(), wilds.looking?.seesQuitters], [true, false]);
 });

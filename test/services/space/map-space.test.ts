@@ -97,7 +97,7 @@ for (const [where, gateway] of Object.entries({ 'the primary': EU, 'another node
   });
 }
 
-test('a released client enters at its stay, and gets only too-fast', () => {
+test('a client that calls position.enter appears at its stay, and gets only too-fast', () => {
   const town = new Town();
   const ann = new Connection(town, ASIA, 'enter');
   ann.step({ x: 3.5, y: 0.5 });

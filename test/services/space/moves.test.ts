@@ -132,29 +132,6 @@ test('a repeat neither undoes a later move nor reaches a later entry, however la
   assert.equal(take(1, 2, 8_000, null), true, 'the log was restored');
 });
 
-test('until all nodes are upgraded, a move travels once, as the bare place that 0.2.0 reads', async () => {
-  class Upgrading extends SeedWorld {
-    override start(id: NodeId): void {
-      this.isApart = true;
-      super.start(id);
-    }
-  }
-  const seed = new Upgrading(topology, own);
-  const sent: unknown[] = [];
-  seed.network.drops = (_from, to, frame) => {
-    const message = decodePeerMessage(frame);
-    if (to === NA_WEST && message.kind === 'notice' && message.push === '$moved') sent.push(JSON.parse(message.value));
-    return message.kind === 'release';
-  };
-  await seed.ready();
-  const { link, session } = await seed.player('ann', NA_WEST);
-  await link.call('position.enter', PARIS);
-  await link.call('ferry.ride', { metres: 500 }, `${session}.1`, 1);
-  await seed.clock.live(2_100);
-  assert.deepEqual(sent, [PARIS, north(500)]);
-  assert.deepEqual(teleportsOf(link), [0, 500]);
-});
-
 const ANN = playerId(1);
 const RIDE = encodeCommand({
   ...OF_A_SERVICE,

@@ -41,10 +41,10 @@ class Region {
   #index = 0;
   #players = 0;
 
-  constructor(features: readonly Feature[], foundingRevision = 1) {
+  constructor(features: readonly Feature[]) {
     this.#features = features;
     this.#log = createVersionedMachine(
-      { ...onlyThese(features), foundingRevision },
+      onlyThese(features),
       {
         number: 1,
         name: 'eu',
@@ -116,15 +116,13 @@ test('a thousand creatures in one place all wake when a player comes, and none o
   assert.deepEqual(new Set(region.times), new Set([2]));
 });
 
-test("a second rule for the same rows runs too, from the log's revision on", async () => {
+test("a second rule for the same rows runs too", async () => {
   const guards = animals.met('all.place', 15, ({ all }, { id, times }) => void all.update(id, { times: times + 10 }));
-  for (const [revision, times] of [1, 11].entries()) {
-    const region = new Region(world({ guards }), revision);
+    const region = new Region(world({ guards }));
     region.appear(1);
     region.people = [PARIS];
     await region.clock.live(3_000);
-    assert.deepEqual(region.times, [times]);
-  }
+    assert.deepEqual(region.times, [11]);
 });
 
 test('an overloaded primary gives each creature its turn, whichever rule it waits for', () => {

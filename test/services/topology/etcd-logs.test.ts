@@ -7,11 +7,9 @@ import { nodesForRealm, withFirstRealms } from '../../../src/services/changes/fi
 import { type TopologyChange, withChange } from '../../../src/services/changes/changes.ts';
 import { restoredTopology } from '../../../src/services/restore/restored-topology.ts';
 import { groupsInEtcd, suffixFor, withLogsInEtcd, withPlacement } from '../../../src/services/topology/etcd-logs.ts';
-import { formerLimitFaults } from '../../../src/services/topology/former-limits.ts';
 import { withShards, withShardsOf } from '../../../src/services/topology/shards.ts';
 import { parseTopology, type Topology } from '../../../src/services/topology/topology.ts';
 import { validateTopology } from '../../../src/services/topology/topology-rules.ts';
-import { REVISION } from '../../../src/world/core/revision.ts';
 import settled from '../../support/settled-realms.ts';
 
 const FEATURES = worldFeatures(settled);
@@ -25,14 +23,14 @@ const SHARD = { kind: 'add-shard', shard: 'economy-2', nodes: null } as const;
 
 const namesInEtcd = (topology: Topology): readonly string[] => groupsInEtcd(topology).map(({ name }) => name);
 
-function tried(now: Topology, change: TopologyChange, engineRevision: number): Topology | string {
+function tried(now: Topology, change: TopologyChange): Topology | string {
   const running = now.nodes.map(({ name }) => name);
-  return withChange(now, change, { running, isRevised: true, engineRevision, code: { features: FEATURES } });
+  return withChange(now, change, { running, code: { features: FEATURES } });
 }
 
 function changed(first: Topology, ...changes: readonly TopologyChange[]): Topology {
   const last = changes.reduce((now, change) => {
-    const next = tried(now, change, REVISION);
+    const next = tried(now, change);
     return typeof next === 'string' ? assert.fail(next) : parseTopology(next);
   }, first);
   assert.deepEqual(validateTopology(last, FEATURES), []);
@@ -68,16 +66,8 @@ test("no restored world names the old world's keys in etcd", () => {
   assert.equal(suffixFor(restoredTopology(moved, RESTORE), 'bb'), 'bb');
 });
 
-test('a backup and a shard in etcd wait for the end of an upgrade, and embedded ones do not', () => {
-  for (const change of [SHARD, { kind: 'set-backup', backup: { to: '/b', keepMs: 60_000 } }] as const) {
-    assert.match(String(tried(IN_ETCD, change, 1)), /older release/);
-    assert.deepEqual([typeof tried(EMBEDDED, change, 1), typeof tried(IN_ETCD, change, 2)], ['object', 'object']);
-  }
-});
-
-test('a group in etcd takes other members, but not during an upgrade', () => {
+test('a group in etcd takes other members', () => {
   const nodes = nodesForRealm('more');
   const change = { kind: 'set-members', log: 'economy', nodes: nodes.nodes } as const;
-  assert.deepEqual(formerLimitFaults(changed(EMBEDDED, nodes, change)), []);
-  assert.match(formerLimitFaults(changed(IN_ETCD, nodes, change)).join(), /no other members for a log in etcd/);
+  assert.equal(groupsInEtcd(changed(IN_ETCD, nodes, change)).find(({ name }) => name === 'economy')?.wanted?.length, nodes.nodes.length);
 });

@@ -6,6 +6,7 @@ import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { type TopologyChange, warningsOf, withChange } from '../../../src/services/changes/changes.ts';
 import { unfinishedChanges } from '../../../src/services/changes/unfinished-changes.ts';
 import { hasHomes, nearbyShards, withFurtherShards } from '../../../src/services/topology/homes.ts';
+import { withOlderShards } from '../../../src/services/topology/shards.ts';
 import { seedTopology, type Topology } from '../../../src/services/topology/topology.ts';
 
 const SEED = withAllFeatures(seedTopology({ world: 'seed' }), []);
@@ -14,8 +15,8 @@ const ADD = { kind: 'add-shard', shard: 'economy-2', nodes: null } as const;
 const SWITCH = { kind: 'switch-shards' } as const;
 
 /** New shards are open at once. */
-function changed(now: Topology, change: TopologyChange, isRevised = true): Topology {
-  const next = withChange(now, change, { running, isRevised });
+function changed(now: Topology, change: TopologyChange): Topology {
+  const next = withChange(now, change, { running });
   if (typeof next === 'string') throw new Error(next);
   return withFurtherShards(next, ({ isOpening: _, ...shard }) => shard);
 }
@@ -38,11 +39,10 @@ test("a site's players get its own shards, and all others once those are drained
   assert.deepEqual(unfinishedChanges(drained), ['economy-2 is draining (0 % done)']);
 });
 
-test('a shard that is added during an upgrade gets the older protocol, and switches only afterwards', () => {
-  const older = changed(SEED, ADD, false);
+test('shards of the older protocol get a warning, and no further shard while they switch', () => {
+  const older = withOlderShards(SEED, 2);
   assert.deepEqual([hasHomes(changed(SEED, ADD)), hasHomes(older)], [true, false]);
   assert.match(warningsOf(older, ADD, { running, code: { features: [] } }).join(), /older protocol.*shard switch/);
-  assert.throws(() => changed(older, SWITCH, false), /older release/);
   const switching = changed(older, SWITCH);
   assert.deepEqual(changed(switching, SWITCH), switching);
   assert.throws(() => changed(switching, { ...ADD, shard: 'economy-3' }), /are switching/);

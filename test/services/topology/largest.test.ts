@@ -7,7 +7,6 @@ import { feature, tilemaps, world } from '../../../src/index.ts';
 import { worldFeatures } from '../../../src/presets/registry.ts';
 import { changedParts, withParts } from '../../../src/services/changes/topology-parts.ts';
 import { neighboursIn } from '../../../src/services/links/neighbours.ts';
-import { formerLimitFaults } from '../../../src/services/topology/former-limits.ts';
 import { nextLogNumber } from '../../../src/services/topology/growth.ts';
 import { lastEntryOf, shardsOf } from '../../../src/services/topology/homes.ts';
 import { encodeCommand, OF_A_SERVICE } from '../../../src/wire/calls/command.ts';
@@ -57,7 +56,6 @@ test('the largest topology passes through its log and a file, and a change of it
   assert.throws(() => reparseTopology({ ...largest, nodes: [node, zone] }), /nodes\[1\]/);
   const beyond = { ...largest, regions: [...regions, { ...zone, name: 'more', number: 1_001 }] };
   assert.match(validateTopology(beyond, features).join(), /4096 groups, regions and zones.*number 1001/);
-  assert.deepEqual([formerLimitFaults(largest).length, formerLimitFaults(seed).length], [4, 0]);
 });
 
 test("new logs leave out the store's number, and the older protocol keeps its 32 shards", () => {

@@ -61,11 +61,6 @@ test('only a combined region node holds both kinds of log, and their names must 
   assert.match(faults({ regions }), /both called "world"/);
 });
 
-test('no combined node is added while nodes of an older release run', () => {
-  const change = addNodes.schema.parse({ kind: 'add-nodes', nodes: ['both'], role: 'combined', joins: [] }, 'change');
-  assert.match(String(addNodes.edit(seedTopology(NAMED), change, { running: [], isRevised: false })), /upgrade first/);
-});
-
 test('the copies of combined nodes that were given up still count as missing', () => {
   const ids = [1, 2, 3, 4, 5].map(nodeId);
   const five: Topology = {

@@ -15,6 +15,7 @@ import type { VirtualProcess } from '../../../src/sim/machine/process.ts';
 import { Harness } from './harness.ts';
 import { nameOf, peersIn } from './peer-steps.ts';
 import type { InjectedFault, Played, Scenario } from './scenario.ts';
+import { restingMoments } from '../../support/node-setting.ts';
 
 const PLAYER = playerId(1);
 const APART_MS = 50;
@@ -103,7 +104,7 @@ class TwoConnections {
 
   #link(clock: Clock, self: NodeId): NodeLinks {
     const known = new KnownTopology(SPARSE, self);
-    const links = new NodeLinks({ self, clock, peers: this.#peersOf(self), known, adopt() {}, closed() {} });
+    const links = new NodeLinks({ self, clock, peers: this.#peersOf(self), known, moments: restingMoments(clock), adopt() {}, closed() {} });
     this.#links.set(self, links);
     return links;
   }
