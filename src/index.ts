@@ -116,7 +116,7 @@ export type {
   Streams,
   Tap,
 } from './runtime/ports.ts';
-export type { GivenSetting as WorldNodeOptions, NodePorts, Storage } from './services/core/node-role.ts';
+export type { WorldNodeOptions, NodePorts, Storage } from './services/core/node-role.ts';
 export { startWorldNode, type WorldNode } from './services/node.ts';
 export { Incarnations, type IncarnationStore } from './services/topology/incarnations.ts';
 export { soundTopology, validateTopology } from './services/topology/topology-rules.ts';

@@ -118,12 +118,22 @@ async function openRegion(): Promise<Opened> {
   const cache = new MemoryCache(clock);
   const ports = { clock, logger, peers: nobody, secrets } as NodePorts;
   const setting = nodeSetting({ node: self, topology, features: [], ports });
-  const mailing = { entropy: { bytes: randomBytes }, sender: new MailSender({ clock, logger, mailer: () => undefined }) };
+  const mailing = {
+    entropy: { bytes: randomBytes },
+    sender: new MailSender({ clock, logger, mailer: () => undefined }),
+  };
   const accounts = new Accounts({ cache, calls, secrets, clock, region: whole.name, mailing });
   const spaces = new Spaces({ self, clock, logger, sender, regions, isLand: () => true });
   const { presences } = spaces;
   const standsIn = (player: PlayerId): string | undefined => presences.regionOf(player)?.name;
-  const regional = new RegionCalls({ calls, self, regions, home: whole.name, standsIn, zones: openZoneRouting(setting, spaces, route) });
+  const regional = new RegionCalls({
+    calls,
+    self,
+    regions,
+    home: whole.name,
+    standsIn,
+    zones: openZoneRouting(setting, spaces, route),
+  });
   const live = new LiveQueries({ clock, calls, regionFor: () => undefined, survey: (args) => args as never });
   const gateway: Gateway = new Gateway({
     clock,

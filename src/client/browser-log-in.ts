@@ -19,6 +19,11 @@ export interface BrowserLogIn {
  * `enter({ google: { ticket, nonce } })`.
  *
  * `to` is a page that `returnTo` lists in the world file, or the game's own server on the player's machine.
+ *
+ * @example
+ * const { address, nonce } = await browserLogIn('wss://play.example.com', 'google', location.href);
+ * sessionStorage.setItem('nonce', nonce);
+ * location.assign(address);
  */
 export async function browserLogIn(gateway: string, service: string, to: string): Promise<BrowserLogIn> {
   const nonce = toBase64Url(crypto.getRandomValues(new Uint8Array(32)));

@@ -4,7 +4,17 @@
 // if they must. For frequent calls, `facing.ts` makes it only when the call fails.
 import { type Outcome, stackFrom } from '../base/errors.ts';
 
-/** The error that `orThrow()` and `enter()` throw when a call doesn't end as `done`. `reason` says why. */
+/**
+ * The error that `orThrow()` and `enter()` throw when a call doesn't end as `done`. `reason` says why.
+ *
+ * @example
+ * try {
+ *   await me.auction.bid({ lot: 1, gold: 5 }).orThrow();
+ * } catch (error) {
+ *   if (!(error instanceof CallError)) throw error;
+ *   console.log(error.reason);
+ * }
+ */
 export class CallError extends Error {
   override readonly name = 'CallError';
   /** The name of the call, as `feature.call`. */

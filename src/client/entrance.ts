@@ -135,7 +135,13 @@ export class Entrance<World> {
     this.#store = store;
   }
 
-  /** Enters as the player that this device remembers, or as a new guest if there is none. */
+  /**
+   * Enters as the player that this device remembers, or as a new guest if there is none.
+   *
+   * @example
+   * const me = await connect<typeof world>().enter();
+   * console.log(me.session.player);
+   */
   enter(options?: EnterOptions): Entering<World>;
   /** Logs in with a name and a password. If nobody has that name, it creates the account first. */
   enter(who: LogIn & InRealm, options?: EnterOptions): Entering<World>;
@@ -160,7 +166,13 @@ export class Entrance<World> {
     );
   }
 
-  /** Logs in to an existing account. It never creates one, so a mistyped name gets `wrong-credentials`. */
+  /**
+   * Logs in to an existing account. It never creates one, so a mistyped name gets `wrong-credentials`.
+   *
+   * @example
+   * const entered = await entrance.logIn({ name, password }).outcome();
+   * if (entered.kind === 'rejected') console.log(entered.reason);
+   */
   logIn(who: (LogIn | EmailLogIn) & InRealm, options: EnterOptions = {}): Entering<World, EnterRefusal | EmailRefusal> {
     return this.#proving(
       (keys) => byPassword(who, keys),
@@ -205,6 +217,9 @@ export class Entrance<World> {
   /**
    * Creates an account, and never logs in to an existing one. If this device's player is a guest, the guest gets the
    * account, keeps everything, and stays remembered. An e-mail address needs its code from `sendCode`.
+   *
+   * @example
+   * const me = await entrance.signUp({ name: 'ann', password: 'correct horse' }, { remember: true });
    */
   signUp(who: (LogIn | EmailCode) & InRealm, given: EnterOptions = {}): Entering<World, EnterRefusal | EmailRefusal> {
     const options = withRealmOf(who, given);

@@ -111,6 +111,13 @@ const REACH_MS = 1_000;
  *
  * If a proxy serves the gateway below a path, end the address with a slash: `wss://example.com/game/`, or `/game/` on
  * the page's own host.
+ *
+ * @example
+ * import type world from './world.ts';
+ *
+ * const me = await connect<typeof world>('wss://play.example.com').enter();
+ * const bid = await me.auction.bid({ lot: 1, gold: 5 });
+ * if (bid.kind === 'rejected') console.log(bid.reason);
  */
 export function connect<World = unknown>(
   address?: string | readonly string[],
@@ -120,6 +127,11 @@ export function connect<World = unknown>(
  * Returns the untyped client, which names calls by strings. With a stored session it connects immediately, and
  * otherwise at the first `register` or `logIn`. Throws `InvalidInputError` if an address or a call is invalid, or no
  * WebSocket is available.
+ *
+ * @example
+ * const client = connect({ urls: ['ws://127.0.0.1:7406/v1/ws'] });
+ * await client.logIn({ name: 'ann', password: 'correct horse' });
+ * const holdings = await client.call('holdings.mine', null);
  */
 export function connect(options: ConnectOptions): Client;
 export function connect(

@@ -1,7 +1,7 @@
 // Gives the things in a player's sight the types of their tables.
 //
 // `player.ts` adds these methods to `position`, and so does `simulate`. `position.things` keeps its loose type, because
-// released programs read any column from it.
+// programs may read any column from it.
 import type { Shown } from './stock-world.ts';
 import type { KnownOffer } from './world-calls.ts';
 

@@ -21,6 +21,9 @@ export interface SessionHook<Me> extends SessionState<Me>, Pick<SessionStore<Me>
 /**
  * Returns the page's player. `start` runs once for the page, such as `() => world.enter()`. All components get the same
  * session, and it outlasts them. Pass a `name` only for a second player on one page.
+ *
+ * @example
+ * const { me, state } = useSession(() => entrance.enter());
  */
 export function useSession<Me extends EnteredPlayer>(start?: WayIn<Me>, name?: string): SessionHook<Me> {
   const store = sessionStore<Me>(name);
@@ -42,7 +45,12 @@ export function useSession<Me extends EnteredPlayer>(start?: WayIn<Me>, name?: s
   );
 }
 
-/** Returns a query's live result, with the player's guesses. It's `undefined` while the query loads or refuses. */
+/**
+ * Returns a query's live result, with the player's guesses. It's `undefined` while the query loads or refuses.
+ *
+ * @example
+ * const lots = useLive(me?.auction.lots);
+ */
 export function useLive<Result>(query: WatchedCall<[], Result> | undefined): Result | undefined;
 /** Returns the live result of a query with arguments. It compares them by value, so write them in place. */
 export function useLive<Args, Result>(
@@ -64,7 +72,12 @@ export function useLiveState(query: WatchedCall<[args: never], unknown> | undefi
   return useStore(useMemo(() => liveStore(query, args as never), [query, argsKey(args)]));
 }
 
-/** Calls the listener with each value of a push. It always calls the listener of the latest render. */
+/**
+ * Calls the listener with each value of a push. It always calls the listener of the latest render.
+ *
+ * @example
+ * usePush(me?.auction.outbid, ({ gold }) => console.log('outbid by', gold));
+ */
 export function usePush<Value>(push: Pushed<Value> | undefined, listener: (value: Value) => void): void {
   const latest = useRef(listener);
   useInsertionEffect(() => {

@@ -24,15 +24,15 @@ export function combineRoles(setting: Pick<NodeSetting, 'topology'>, global: Nod
       if (message.kind === 'raft') return global.received(from, message);
       for (const role of rolesFor(message)) role.received(from, message);
     },
-    up: (node) => both.forEach((role) => role.up(node)),
-    lost: (node) => both.forEach((role) => role.lost(node)),
-    adopt() {
+    linkUp: (node) => both.forEach((role) => role.linkUp(node)),
+    linkLost: (node) => both.forEach((role) => role.linkLost(node)),
+    adoptTopology() {
       groups = groupNumbers();
-      for (const role of both) role.adopt();
+      for (const role of both) role.adoptTopology();
     },
-    operated: (message) => both.forEach((role) => role.operated(message)),
+    operate: (message) => both.forEach((role) => role.operate(message)),
     isReady: () => both.every((role) => role.isReady()),
-    groups: () => global.groups(),
+    groupStatuses: () => global.groupStatuses(),
     audit: async (fresh) => (await Promise.all(both.map((role) => role.audit(fresh)))).flat(),
     seesMajority: () => both.every((role) => role.seesMajority()),
     worldEnds: () => both.forEach((role) => role.worldEnds?.()),

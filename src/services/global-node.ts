@@ -38,11 +38,11 @@ const SEED_BYTES = 16;
 /** What a node says of players and regions that has neither. */
 const NO_REGIONS = {
   players: undefined,
-  gateway: () => undefined,
-  spaces: () => [],
-  copies: () => [],
-  placement: () => undefined,
-  outcomes: () => ({ done: 0, rejected: 0, unavailable: 0, uncertain: 0 }),
+  gatewayStatus: () => undefined,
+  spaceStatuses: () => [],
+  copyStatuses: () => [],
+  placementStatus: () => undefined,
+  outcomeCounts: () => ({ done: 0, rejected: 0, unavailable: 0, uncertain: 0 }),
 } as const;
 
 export function openGlobalNode(setting: LinkedSetting, probe: GlobalProbe = {}): NodeRole {
@@ -62,30 +62,30 @@ export function openGlobalNode(setting: LinkedSetting, probe: GlobalProbe = {}):
       held.adopt();
     },
     received: (from, message) => deliver(from, message, parts),
-    up(node) {
+    linkUp(node) {
       clusterJoin.up(node);
       groupLoop.peerUp(node);
       requestServer.up(node);
     },
-    lost(node) {
+    linkLost(node) {
       groupLoop.peerLost(node);
       route.lost(node);
       parts.forwarding.lost(node);
     },
-    adopt() {
+    adoptTopology() {
       route.adopt(routedLogs(setting.topology));
       held.adopt();
       for (const part of [clusterJoin, outboxes, witness]) part.adopt();
       requestServer.adopt(regionNodesOf(setting.topology));
     },
-    refused: (node) => witness.gone(node),
-    operated: (message) => operate(message, { topology: setting.topology, groups, witness }),
+    portRefused: (node) => witness.gone(node),
+    operate: (message) => operate(message, { topology: setting.topology, groups, witness }),
     moveLog: (step) => held.moving.do(step),
     isReady: () => isReady(setting, held, readiness),
-    groups: statuses,
+    groupStatuses: statuses,
     audit: (fresh) => auditor.audit(fresh),
     read: (log, query) => [...groups.values()].find(({ name }) => name === log)?.read(query),
-    partsOf: held.partsOf,
+    featuresOf: held.partsOf,
     seesMajority: () => witness.seesMajority,
     handOver: () => handOverGroups(groups, setting),
     worldEnds: () => witness.stop(),

@@ -29,7 +29,7 @@ import { Preparations } from './core/preparations.ts';
 import { networkOf } from './topology/network.ts';
 import { Releases, type ReleasesOptions, worldRevision } from './core/releases.ts';
 import type { NodeProbe } from './node-probe.ts';
-import type { GivenSetting, NodeRole, NodeSetting } from './core/node-role.ts';
+import type { WorldNodeOptions, NodeRole, NodeSetting } from './core/node-role.ts';
 import { NodeLinks, type NodeLinksOptions, type LinkedSetting } from './links/node-links.ts';
 import { watchUse } from './links/node-use.ts';
 import { RecentMax } from '../base/recent-max.ts';
@@ -138,10 +138,10 @@ export interface WorldNode {
  * Starts one node of a world inside your own program. Check the topology with `validateTopology` first, because it must
  * have no faults. `version` is the release that the node reports. Only BlueMarble's simulator passes `probe`.
  */
-export function startWorldNode(given: GivenSetting, version: string, probe: NodeProbe = {}): WorldNode {
+export function startWorldNode(given: WorldNodeOptions, version: string, probe: NodeProbe = {}): WorldNode {
   const parts: SharedParts = sharedParts(given, version, probe, {
     route: () => role.route,
-    groups: () => role.groups(),
+    groups: () => role.groupStatuses(),
     adopt: (later) => adoptIn(parts, role, later),
   });
   const { setting, known, common, preparations, outcomeChecks, playerRoom, topologyLog, links, reconciler } = parts;
@@ -176,7 +176,7 @@ export function startWorldNode(given: GivenSetting, version: string, probe: Node
     unerasedLogs: (count) => unerasedLogs(count, role.route, known.now),
     status,
     metrics: () => metricsText(status(), known.now),
-    operate: (message) => role.operated(message),
+    operate: (message) => role.operate(message),
     ...{ share, maps, read, moveLog, call, logInPages, hold, become },
     prepare: () => preparations.prepare(),
     describedCalls: () =>
@@ -234,7 +234,7 @@ function adoptIn(
   links.adopt();
   moment.adopt();
   backup?.adopt();
-  role.adopt();
+  role.adoptTopology();
   releases?.adopt();
   topologyLog.adopted();
   return known.now;
@@ -243,7 +243,7 @@ function adoptIn(
 /** The parts of a node that exist only after the shared ones. */
 interface LaterParts {
   route(): NodeRole['route'];
-  readonly groups: NodeRole['groups'];
+  readonly groups: NodeRole['groupStatuses'];
   readonly adopt: (later: Topology) => Topology | undefined;
 }
 
@@ -263,7 +263,7 @@ interface SharedParts {
 
 /** Makes the parts that every kind of node has, and that its role needs. */
 function sharedParts(
-  given: GivenSetting,
+  given: WorldNodeOptions,
   version: string,
   { trustsOwnClock, keepsTopologyFile, threw, printed, backup: limits }: NodeProbe,
   later: LaterParts,
@@ -318,7 +318,7 @@ function sharedParts(
 }
 
 function backupFor(
-  given: GivenSetting,
+  given: WorldNodeOptions,
   parts: Pick<NodeBackupOptions, 'clock' | 'moment' | 'troubles' | 'topologyLog' | 'limits' | 'requests'>,
   known: KnownTopology,
 ): NodeBackup | undefined {
@@ -335,7 +335,7 @@ function countOrdersAfresh(setting: NodeSetting): void {
 }
 
 /** What players call now, and what is known of its code. */
-function codeNow(given: GivenSetting): Omit<DescribedWorld, 'topology'> {
+function codeNow(given: WorldNodeOptions): Omit<DescribedWorld, 'topology'> {
   const { studio } = given;
   const { digest } = studio?.live ?? studio ?? {};
   return {
@@ -385,24 +385,24 @@ function statusOf(
     isRevised: true,
     engineRevision: worldRevision(setting),
     staleLogIns: role.staleLogIns?.() ?? 0,
-    groups: role.groups(),
-    gateway: role.gateway(),
-    spaces: role.spaces(),
-    copies: role.copies(),
-    store: role.store?.(),
+    groups: role.groupStatuses(),
+    gateway: role.gatewayStatus(),
+    spaces: role.spaceStatuses(),
+    copies: role.copyStatuses(),
+    store: role.storeStatus?.(),
     archive: o.archive?.status(),
     backup: backup?.status(),
     isBackupEncrypted: setting.ports.isBackupEncrypted?.(),
-    outcomes: role.outcomes(),
+    outcomes: role.outcomeCounts(),
     seesMajority: role.seesMajority(),
-    placement: role.placement(),
+    placement: role.placementStatus(),
     troubles: [...troublesOf(setting), ...troubles.list(true)],
   };
 }
 
 /** These parts need each other: the links carry the moment, which follows the clock that the links compare. */
 function linksAndClocks(
-  { node: self, ports }: GivenSetting,
+  { node: self, ports }: WorldNodeOptions,
   troubles: Troubles,
   o: Pick<NodeLinksOptions, 'known' | 'live' | 'closed' | 'adopt'>,
 ): Pick<SharedParts, 'links' | 'common' | 'moment'> {
@@ -437,7 +437,7 @@ function settingOf(setting: LinkedSetting, known: KnownTopology): LinkedSetting 
 
 /** Nodes that are started together have the same rules. */
 function releasesFor(
-  given: GivenSetting,
+  given: WorldNodeOptions,
   {
     known,
     ...parts
@@ -537,8 +537,8 @@ function watchArchive({ ports, troubles }: NodeSetting, role: NodeRole): Archive
   const { archiving, clock } = ports;
   if (archiving === undefined) return undefined;
   const led = (): readonly string[] => [
-    ...role.groups().flatMap((group) => (group.role === 'leader' ? [group.group] : [])),
-    ...role.copies().flatMap((copy) => (copy.role === 'primary' ? [copy.region] : [])),
+    ...role.groupStatuses().flatMap((group) => (group.role === 'leader' ? [group.group] : [])),
+    ...role.copyStatuses().flatMap((copy) => (copy.role === 'primary' ? [copy.region] : [])),
   ];
   const watch = watchEngine({
     clock,

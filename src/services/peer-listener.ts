@@ -54,16 +54,16 @@ export function listenToPeers(parts: ListeningParts, role: NodeRole, probe: Node
       setting.releases?.up(node);
       setting.outcomeChecks.forget(node);
       links.up(node);
-      role.up(node);
+      role.linkUp(node);
       topologyLog.up(node);
     },
     lost(node) {
       setting.releases?.lost(node);
       setting.preparations.lost(node);
       links.lost(node);
-      role.lost(node);
+      role.linkLost(node);
     },
-    refused: (node) => role.refused?.(node),
+    refused: (node) => role.portRefused?.(node),
     unreachable(node, why) {
       troubles.report(`link ${node}`, `no link with ${nodeName(setting.topology, node)}: ${why}`);
     },

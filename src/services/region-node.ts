@@ -99,22 +99,22 @@ export function openRegionNode(setting: LinkedSetting, probe: RegionProbe = {}):
       else if (message.push === PLACEMENT_PUSH) appointments.notify(message.value);
       else notify(message, gateway, sharing);
     },
-    up: (node) => [copies, store, appointments].forEach((part) => part.up(node)),
-    lost: (node) => [copies, store, appointments, route, gateway.parts.live].forEach((part) => part.lost(node)),
-    adopt: () => adoptTopology(setting, parts),
-    operated: (message) => copies.operated(message),
+    linkUp: (node) => [copies, store, appointments].forEach((part) => part.up(node)),
+    linkLost: (node) => [copies, store, appointments, route, gateway.parts.live].forEach((part) => part.lost(node)),
+    adoptTopology: () => adoptTopology(setting, parts),
+    operate: (message) => copies.operated(message),
     isReady: () => reach.isDone && copies.areRestored,
-    groups: () => [],
+    groupStatuses: () => [],
     audit: (fresh) => copies.auditor.audit(fresh),
-    spaces: () => spaces.status(),
+    spaceStatuses: () => spaces.status(),
     share: (question) =>
       (sharing ??= new Sharing({ clock, spaces, serves: (player) => gateway.serves(player) })).answer(question),
     maps: (question) => spaces.mapViews(question),
     ...fromOutside,
-    copies: () => copies.statuses(),
-    store: () => store.status(),
+    copyStatuses: () => copies.statuses(),
+    storeStatus: () => store.status(),
     seesMajority: () => appointments.seesMajority,
-    placement: () => ({ regions: appointments.regions, nodes: appointments.nodes }),
+    placementStatus: () => ({ regions: appointments.regions, nodes: appointments.nodes }),
     handOver: () => appointments.leave().then(() => copies.statuses().every(({ role }) => role !== 'primary')),
     worldEnds: () => appointments.worldEnds(),
     async stop() {
@@ -229,12 +229,12 @@ function playedAt(
   setting: NodeSetting,
   gateway: Gateway,
   spaces: Spaces,
-): Pick<NodeRole, 'players' | 'gateway' | 'staleLogIns' | 'outcomes' | 'hold' | 'become'> {
+): Pick<NodeRole, 'players' | 'gatewayStatus' | 'staleLogIns' | 'outcomeCounts' | 'hold' | 'become'> {
   return {
     players: gateway,
-    gateway: () => gateway.status(),
+    gatewayStatus: () => gateway.status(),
     staleLogIns: () => gateway.parts.accounts.guard.staleLogIns,
-    outcomes: () => gateway.outcomes(),
+    outcomeCounts: () => gateway.outcomes(),
     hold: ({ features, logs }) => gateway.parts.calls.hold(withLogFeatures(setting.topology, logs), features),
     become() {
       gateway.parts.calls.become(setting.topology, featuresNow(setting));
@@ -409,7 +409,7 @@ function openLiveQueries(
 
 function openAccounts(
   setting: NodeSetting,
-  parts: Omit<AccountsOptions, 'clock' | 'secrets' | 'rewind' | 'room'>,
+  parts: Omit<AccountsOptions, 'clock' | 'secrets' | 'rewind' | 'room' | 'mailing'>,
 ): Accounts {
   const { clock, entropy, logger, effects, showMail } = setting.ports;
   const secrets = logInSecrets(setting.ports.secrets, () => setting.topology.salts);

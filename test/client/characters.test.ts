@@ -102,15 +102,15 @@ test("a new password ends a character's stored session at once, and the account'
 });
 
 test("a character's session ends with its account's", async (t) => {
-    const tiny = new TinyWorld(plainSecrets(), world({}, { stock: [], characters: 3 }));
-    const account = await entranceTo(tiny).enter(ANN);
-    t.after(() => account.session.close());
-    tiny.clock.advance(2_000);
-    const { characters } = account.account;
-    const me = await characters.play(await characters.create().orThrow()).orThrow();
-    t.after(() => me.session.close());
-    const [own, first] = [me, account].map(({ session }) => readToken(tiny.secrets, session.stored?.token ?? ''));
-    assert.equal(own?.expiresAtMs, first?.expiresAtMs ?? assert.fail());
+  const tiny = new TinyWorld(plainSecrets(), world({}, { stock: [], characters: 3 }));
+  const account = await entranceTo(tiny).enter(ANN);
+  t.after(() => account.session.close());
+  tiny.clock.advance(2_000);
+  const { characters } = account.account;
+  const me = await characters.play(await characters.create().orThrow()).orThrow();
+  t.after(() => me.session.close());
+  const [own, first] = [me, account].map(({ session }) => readToken(tiny.secrets, session.stored?.token ?? ''));
+  assert.equal(own?.expiresAtMs, first?.expiresAtMs ?? assert.fail());
 });
 
 test('a world without the option says how to get characters', async (t) => {

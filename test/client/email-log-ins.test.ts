@@ -13,7 +13,6 @@ import { GUESSES_MAX, MAILS_FROM_NETWORK, MAILS_TO_ADDRESS } from '../../src/sys
 import { MAILED_CODE_MS } from '../../src/wire/accounts/email.ts';
 import { socketTo } from '../support/tiny-socket.ts';
 import { TinyWorld } from '../support/tiny-world.ts';
-import { TinyGateway } from './tiny-gateway.ts';
 
 const email = 'ann@example.com';
 const ANN = { email, password: 'correct horse' };

@@ -90,8 +90,8 @@ test("repeating a gateway's drain after the world has grown ends no person's key
 });
 
 test('nothing ends when a gateway stops, until an operator drains it again', () => {
-const left = drained(world, 'alone', { mayReturn: true });
-    assert.deepEqual([left.salts, drained(left, 'alone').salts?.tokens], [undefined, 'late']);
+  const left = drained(world, 'alone', { mayReturn: true });
+  assert.deepEqual([left.salts, drained(left, 'alone').salts?.tokens], [undefined, 'late']);
   assert.equal(drained(world, 'alone', { renewal: undefined }).salts, undefined);
 });
 

@@ -4,7 +4,7 @@
 import type { NodeId } from '../../src/base/id.ts';
 import type { Clock, Logger } from '../../src/runtime/ports.ts';
 import { Troubles } from '../../src/runtime/troubles.ts';
-import type { GivenSetting } from '../../src/services/core/node-role.ts';
+import type { WorldNodeOptions } from '../../src/services/core/node-role.ts';
 import { OutcomeChecks } from '../../src/services/core/outcome-checks.ts';
 import { PlayerRoom } from '../../src/services/core/player-room.ts';
 import { Preparations } from '../../src/services/core/preparations.ts';
@@ -19,7 +19,7 @@ export function restingMoments(clock: Clock, logger: Logger = { log() {} }) {
 }
 
 /** Adds each shared part that `given` lacks. */
-export function nodeSetting(given: GivenSetting & Partial<LinkedSetting>): LinkedSetting {
+export function nodeSetting(given: WorldNodeOptions & Partial<LinkedSetting>): LinkedSetting {
   const { node: self, topology, ports } = given;
   const { clock, logger, peers, fail } = ports;
   const troubles = given.troubles ?? new Troubles(clock);

@@ -292,38 +292,40 @@ export class TinyWorld {
   #openRegion(): NodeRole {
     const { clock, topology, logger, secrets } = this;
     const peers = this.network.join(REGION);
-    const role = openRegionNode(nodeSetting({
-      topology,
-      features: this.features,
-      node: REGION,
-      troubles: this.troubles,
-      studio: { digest: '', former: () => undefined, logIns: () => this.#logIns },
-      ports: {
-        clock,
-        entropy: { bytes: (count) => new Uint8Array(count).fill(9) },
-        logger,
-        peers,
-        incarnations: bornIn(topology, REGION, 1),
-        secrets,
-        machine: { pid: 1, residentBytes: () => 1 },
-        openStorage: () => {
-          throw new Error('a region node has no storage');
+    const role = openRegionNode(
+      nodeSetting({
+        topology,
+        features: this.features,
+        node: REGION,
+        troubles: this.troubles,
+        studio: { digest: '', former: () => undefined, logIns: () => this.#logIns },
+        ports: {
+          clock,
+          entropy: { bytes: (count) => new Uint8Array(count).fill(9) },
+          logger,
+          peers,
+          incarnations: bornIn(topology, REGION, 1),
+          secrets,
+          machine: { pid: 1, residentBytes: () => 1 },
+          openStorage: () => {
+            throw new Error('a region node has no storage');
+          },
+          openCopy: () => openCopyStorage(new VirtualDisk()),
+          setCopyAside: () => {
+            throw new Error('no copy is damaged');
+          },
+          loadLand: () => () => true,
+          fail: (cause) => {
+            throw cause;
+          },
+          ...this.#ports,
         },
-        openCopy: () => openCopyStorage(new VirtualDisk()),
-        setCopyAside: () => {
-          throw new Error('no copy is damaged');
-        },
-        loadLand: () => () => true,
-        fail: (cause) => {
-          throw cause;
-        },
-        ...this.#ports,
-      },
-    }));
+      }),
+    );
     peers.listen({
       received: (from, frame) => role.received(from, decodePeerMessage(frame)),
-      up: (node) => role.up(node),
-      lost: (node) => role.lost(node),
+      up: (node) => role.linkUp(node),
+      lost: (node) => role.linkLost(node),
     });
     role.start();
     return role;

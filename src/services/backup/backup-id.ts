@@ -2,7 +2,7 @@
 //
 // A bucket names its owner by the topology's `backupId`. The first ID is random. Worlds that stem from that one add
 // `.RANK.NAME` to it. A restored world outranks the bucket's owner, and a mere copy outranks nobody. A restored world
-// also adds the Unix second of its restore, which 0.3.0 ignores.
+// also adds the Unix second of its restore.
 
 /** A node that may not write gives this reason. It has no full stop, like the reasons of a bucket. */
 export const FENCED: string =

@@ -9,7 +9,7 @@ import { type Infer, integer, list, nullable, object, octets, type Schema, text 
 import { BackupError, ignoreDamage, isDamage, valueOf } from './backup-error.ts';
 
 const FORMAT = 1;
-/** An object has this format only if it uses a field for shared uploads. Readers of 0.3.0 then refuse it. */
+/** An object has this format only if it uses a field for shared uploads. */
 const SHARED_FORMAT = 2;
 const CHUNK_OVERHEAD_BYTES = 512;
 /** The size of an object limits its lists and texts long before this does. */

@@ -14,10 +14,10 @@ const LEAVE_MS = 3_000;
 
 export class DrainFinisher implements TaskSource {
   readonly #setting: NodeSetting;
-  readonly #role: Pick<NodeRole, 'groups'>;
+  readonly #role: Pick<NodeRole, 'groupStatuses'>;
   #drainedSinceMs: ReadonlyMap<NodeId, number> = new Map();
 
-  constructor(setting: NodeSetting, role: Pick<NodeRole, 'groups'>) {
+  constructor(setting: NodeSetting, role: Pick<NodeRole, 'groupStatuses'>) {
     this.#setting = setting;
     this.#role = role;
   }
@@ -27,7 +27,7 @@ export class DrainFinisher implements TaskSource {
     const world = worldGroupOf(topology);
     const drained = world?.members.includes(self) ? topology.nodes.filter((node) => isDrained(topology, node)) : [];
     const isLeader =
-      drained.length > 0 && this.#role.groups().some(({ group, role }) => group === world?.name && role === 'leader');
+      drained.length > 0 && this.#role.groupStatuses().some(({ group, role }) => group === world?.name && role === 'leader');
     const nowMs = ports.clock.monotonicMs();
     this.#drainedSinceMs = new Map(
       isLeader ? drained.map(({ id }) => [id, this.#drainedSinceMs.get(id) ?? nowMs]) : [],

@@ -57,7 +57,7 @@ export function withParts(now: Topology, changed: readonly TopologyPart[], revis
   const lists = Object.fromEntries(LISTS.map((list) => [list, itemsOf(list)]));
   // The part lacks these fields once the store has arrived, or the backup has stopped.
   const { storeWanted: _wanted, storeChange: _change, backup: _backup, timeline: _timeline, ...lasting } = now;
-  // Releases before 0.3.0 can't read these lists, even if they're empty.
+  // A stored topology leaves empty lists out.
   const [revoked, realms] = [itemsOf('revoked'), itemsOf('realms')];
   return reparseTopology({
     ...lasting,

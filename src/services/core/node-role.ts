@@ -1,6 +1,11 @@
-// Defines what both kinds of node must provide, and the ports that they get.
+// Defines the three things that a node is made of: its ports, its setting and its role.
 //
-// `node.ts` runs `global-node.ts`, `region-node.ts` or both (`combined-node.ts`) behind it.
+// `NodePorts` reach the machine: the clock, the disk and the network. A process passes real ones, and the simulator
+// passes virtual ones. `node.ts` adds the parts that every node has, which gives the `NodeSetting`. From that it opens
+// a `NodeRole`, which does the work:
+// - `global-node.ts` runs groups, the logs that Raft replicates.
+// - `region-node.ts` runs copies of regions, and the gateway for players.
+// - `combined-node.ts` runs both in one process.
 import type { Mail } from '../../wire/accounts/email.ts';
 import type { NodeId } from '../../base/id.ts';
 import type { LimitQuery } from '../../base/query-runner.ts';
@@ -202,8 +207,8 @@ export interface NodePorts {
   readonly tap?: Tap | undefined;
 }
 
-/** The settings that you pass to `startWorldNode`. */
-export interface GivenSetting extends WorldCode {
+/** The options that you pass to `startWorldNode`. */
+export interface WorldNodeOptions extends WorldCode {
   /** The world's nodes, groups and regions. */
   readonly topology: Topology;
   /** The topology file, if `topology` is a later one that the node has kept. The node records the file's edits. */
@@ -220,89 +225,106 @@ export interface GivenSetting extends WorldCode {
   readonly mayOpen?: boolean;
 }
 
-/** The settings and shared parts that every part of a node gets. */
-export interface NodeSetting extends GivenSetting {
-  /** As it is at each moment, since nodes are replaced: what names nodes by their ids is asked of it when it is needed. */
+/** The options and shared parts that every part of a node gets. */
+export interface NodeSetting extends WorldNodeOptions {
+  /** The current topology. It changes while the node runs, so read it each time that you need it. */
   readonly topology: Topology;
-  /** Where the world's nodes are apart. */
+  /** Tracks the release and rules of each other node. It's absent if all nodes always start together. */
   readonly releases?: Releases | undefined;
-  /** Absent where copies do nothing before their logs change: all of it waits for the change. */
+  /** Builds what new rules need, such as indexes, before a log changes to them. */
   readonly preparations: Preparations;
-  /** Compares outcomes with the other copies. */
+  /** Compares each log's outcomes with those of its other copies. */
   readonly outcomeChecks: OutcomeChecks;
   /** Says when the world has no room for new players. */
   readonly playerRoom: PlayerRoom;
   /** Changes the topology, and says when it has changed. */
   readonly topologyLog: TopologyEditor;
-  /** Finishes changes of the topology. */
+  /** Runs the tasks that bring the world in line with its topology, such as moving a copy. */
   readonly reconciler: Pick<Reconciler, 'add' | 'wake' | 'isStopped'>;
-  /** The node's logs append it as markers. */
+  /** The number at which a backup cuts all logs. The node's logs append it as markers. */
   readonly moment: NodeMoment;
-  /** Ships the node's logs. It's absent if the node can't open a bucket. */
+  /** Ships the node's logs to the backup. It's absent if the node can't open a bucket. */
   readonly backup?: LogBackup | undefined;
-  /** See `NodeProbe.printed`. */
+  /** Gets each line that a rule prints, in place of the node's log. The simulator sets it. */
   readonly printed?: ((line: string) => void) | undefined;
-  /** See `NodeProbe.threw`. */
+  /** Gets each exception of a feature. The simulator sets it. */
   readonly threw?: ((fault: Fault) => void) | undefined;
-  /** Where anything of this node tells the operator what is wrong. */
+  /** Collects the problems that `bluemarble status` shows to the operator. */
   readonly troubles: Troubles;
 }
 
-export interface NodeRole {
-  /** Where players come in; `undefined` on global nodes. */
+/** The work of one kind of node. `node.ts` passes events in, and asks for its status. */
+export interface NodeRole extends RoleStatus {
+  /** Accepts players' connections. It's `undefined` on global nodes. */
   readonly players: PlayerListener | undefined;
-  /** The way to all logs. */
+  /** Sends a command or query to any log of the world. */
   readonly route: AskingRoute;
+
   start(): void;
-  received(from: NodeId, message: PeerMessage): void;
-  up(node: NodeId): void;
-  lost(node: NodeId): void;
-  /** Nodes or logs have changed: the topology of the setting is a later one now. */
-  adopt(): void;
-  /** Nobody listens any more where the node was linked. */
-  refused?(node: NodeId): void;
-  /** A request of the supervisor, of whatever kind. */
-  operated(message: unknown): void;
-  /** One step of moving the log of a group to another home; global nodes know it. */
-  moveLog?(step: LogStep): Promise<LogStepDone>;
-  isReady(): boolean;
-  groups(): readonly GroupStatus[];
-  /** Costs a walk over all state that is held here, slice by slice. `fresh`: waits for a new count. */
-  audit(fresh: boolean): Promise<readonly GroupAudit[]>;
-  gateway(): GatewayStatus | undefined;
-  /** How many log-ins from before the latest loss still wait for their log. */
-  staleLogIns?(): number;
-  spaces(): readonly SpaceStatus[];
-  /** What a page that watches the world shows of the players here; global nodes have none. */
-  share?(question: ShareQuestion): Share;
-  /** Returns `undefined` unless this node is the primary of a region with maps. */
-  maps?(question: MapsQuestion): MapViews | undefined;
-  /** Asks this node's own copy of a log, by the log's name, a query; `undefined` where it has none. */
-  read?(log: string, query: Uint8Array): Uint8Array | undefined;
-  /** Returns the features of a group with their states, or none if this node lacks the group. */
-  partsOf?(group: number): readonly RunningFeature[];
-  /** Makes a call for an operator or a studio's service; only where players connect. */
-  call?(asked: OutsideCall): Promise<StaffAnswer>;
-  /** Answers a browser whose player logs in by another service; only where players connect. */
-  logInPages?(request: BrowserRequest): Promise<BrowserAnswer>;
-  /**
-   * Calls that this code would misread wait until `become`; both only where players connect. Resolves once none of them
-   * is under way.
-   */
-  hold?(next: CodedFeatures): Promise<void> | void;
-  /** Players call the features that the world has by now. */
-  become?(): void;
-  copies(): readonly CopyStatus[];
-  store?(): StoreStatus | undefined;
-  outcomes(): OutcomeCounts;
-  seesMajority(): boolean;
-  placement(): PlacementStatus | undefined;
   /** Hands the logs that this node leads to other nodes. Resolves to whether none is left. */
   handOver(): Promise<boolean>;
-  /** The whole world ends: who leaves from now on has not failed, and hands no region over. */
+  /** Notes that the whole world is stopping. From now on, a node that leaves hasn't failed, and no region moves. */
   worldEnds?(): void;
-  /** Leaves in order: nobody is left waiting for this node. */
+  /** Stops gracefully, so that no other node waits for this one. */
   stop(): Promise<void>;
+
+  /** Handles a message from another node. */
+  received(from: NodeId, message: PeerMessage): void;
+  /** Called when a link to the node has opened. */
+  linkUp(node: NodeId): void;
+  /** Called when the link to the node has broken. That node may still be running. */
+  linkLost(node: NodeId): void;
+  /** Called after `linkLost` if the node's machine refuses connections. Its process has most likely ended. */
+  portRefused?(node: NodeId): void;
+  /** Called once `NodeSetting.topology` has changed. The role opens and closes logs to match it. */
+  adoptTopology(): void;
+
+  /** Carries out an operator's request from the supervisor. It ignores requests for other kinds of node. */
+  operate(message: unknown): void;
+  /** Performs one step of moving a group's log to or from an external service. Only global nodes have it. */
+  moveLog?(step: LogStep): Promise<LogStepDone>;
+  /** Runs a query on this node's own copy of the named log. Returns `undefined` if the node has no such copy. */
+  read?(log: string, query: Uint8Array): Uint8Array | undefined;
+  /** Returns the features of a group with their states, or none if this node lacks the group. */
+  featuresOf?(group: number): readonly RunningFeature[];
+
+  /** Makes a call for an operator or a studio's service. Only nodes with a gateway have this and the next three. */
+  call?(asked: OutsideCall): Promise<StaffAnswer>;
+  /** Answers a browser whose player logs in through another service. */
+  logInPages?(request: BrowserRequest): Promise<BrowserAnswer>;
+  /** Begins a publish: pauses the calls that `next` would misread. Resolves once none of them is running. */
+  hold?(next: CodedFeatures): Promise<void> | void;
+  /** Ends a publish: lets players call the world's current features, and resumes the paused calls. */
+  become?(): void;
+}
+
+/** What a role reports for `/v1/status`, the metrics and the dashboard. */
+export interface RoleStatus {
+  /** Returns whether the role can serve: it has loaded its logs, and reaches those that it needs. */
+  isReady(): boolean;
+  /** Returns whether this node reaches most of the global nodes. */
+  seesMajority(): boolean;
+  groupStatuses(): readonly GroupStatus[];
+  /** Returns the status of each region that has a copy here. */
+  copyStatuses(): readonly CopyStatus[];
+  /** Returns the players and ticks of each region whose primary this node is. */
+  spaceStatuses(): readonly SpaceStatus[];
+  /** Returns `undefined` on global nodes. */
+  gatewayStatus(): GatewayStatus | undefined;
+  /** Returns `undefined` if this node has no copy of the CRDT store. */
+  storeStatus?(): StoreStatus | undefined;
+  /** Returns each region's primary, as far as this node knows it. */
+  placementStatus(): PlacementStatus | undefined;
+  /** Counts the answers that players have got here, by their kind. */
+  outcomeCounts(): OutcomeCounts;
+  /** Counts the log-ins that began before the latest accepted loss, and still wait for their log. */
+  staleLogIns?(): number;
+  /** Counts the rows and goods of all copies here, in small steps. With `fresh`, it waits for a new count. */
+  audit(fresh: boolean): Promise<readonly GroupAudit[]>;
+  /** Returns this node's players for the dashboard. Global nodes lack it. */
+  share?(question: ShareQuestion): Share;
+  /** Returns the dashboard's views of maps, or `undefined` unless this node is the primary of a region with maps. */
+  maps?(question: MapsQuestion): MapViews | undefined;
 }
 
 /** How long a process has worked since it started. */

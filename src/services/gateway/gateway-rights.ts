@@ -1,7 +1,7 @@
 // Lists what a gateway may send to other nodes: it reads, logs players in, and acts for them.
 //
 // `peer-listener.ts` drops all else, such as staff calls, changes of the topology and replication.
-// With a key from before 0.3.0, gateways still make staff calls themselves, so only the topology is closed to them.
+// If the world's key has no staff half, gateways still make staff calls themselves, so only the topology is closed to them.
 import type { NodeId } from '../../base/id.ts';
 import { commandsWith } from '../../system/call-rights.ts';
 import { decodeCommand } from '../../wire/calls/command.ts';
@@ -48,7 +48,7 @@ const OWN_COMMANDS: ReadonlySet<string> = new Set([
   TELL_VISITS,
 ]);
 
-/** Releases before 0.3.0 can't read a key with a staff half, so all nodes of such a world keep to these limits. */
+/** Whether the node is a gateway in a world whose key has a staff half. Such a gateway keeps to these limits. */
 export function isLimitedGateway({ topology, ports }: NodeSetting, node: NodeId): boolean {
   return ports.secrets.staff !== undefined && findNode(topology, node)?.isGateway === true;
 }

@@ -29,7 +29,7 @@ const AWAITED_MS_MAX = 1_000;
 
 export class HistoryKeeper {
   readonly #setting: NodeSetting;
-  readonly #role: Pick<NodeRole, 'groups' | 'copies'>;
+  readonly #role: Pick<NodeRole, 'groupStatuses' | 'copyStatuses'>;
   readonly #files: AuditHistory;
   readonly #exchange: HistoryExchange;
   /** By log: the former holders that have compared their history with this node's. */
@@ -44,7 +44,7 @@ export class HistoryKeeper {
 
   constructor(
     setting: NodeSetting,
-    role: Pick<NodeRole, 'groups' | 'copies'>,
+    role: Pick<NodeRole, 'groupStatuses' | 'copyStatuses'>,
     files: AuditHistory,
     requests: NodeRequests,
   ) {
@@ -203,7 +203,7 @@ export class HistoryKeeper {
   }
 
   #roleInWorldGroup(): string | undefined {
-    return this.#role.groups().find(({ group }) => group === worldGroupOf(this.#setting.topology)?.name)?.role;
+    return this.#role.groupStatuses().find(({ group }) => group === worldGroupOf(this.#setting.topology)?.name)?.role;
   }
 
   #logsAt(node: NodeId): readonly LogPlan[] {
@@ -212,8 +212,8 @@ export class HistoryKeeper {
 
   /** Returns `undefined` if the log isn't open here. */
   #appliedIn(log: string): number | undefined {
-    const copy = this.#role.copies().find(({ region }) => region === log);
-    if (copy === undefined) return this.#role.groups().find(({ group }) => group === log)?.applied;
+    const copy = this.#role.copyStatuses().find(({ region }) => region === log);
+    if (copy === undefined) return this.#role.groupStatuses().find(({ group }) => group === log)?.applied;
     return auditedUpTo(copy);
   }
 }

@@ -18,7 +18,7 @@ export function nodeSizes(setting: NodeSetting, role: NodeRole): NodeSizes {
   const bytes = log && role.read?.(log.name, COUNT);
   const reply = bytes && decodeReply(bytes);
   const count = reply?.kind === 'done' ? decodeWith(shape.value, reply.value).players : undefined;
-  const groups = role.groups();
+  const groups = role.groupStatuses();
   return {
     heap: ports.machine.heap?.(),
     states: groups.map(({ group, stateBytes = 0 }) => ({ name: group, bytes: stateBytes })),
@@ -29,7 +29,7 @@ export function nodeSizes(setting: NodeSetting, role: NodeRole): NodeSizes {
       return max === undefined ? [] : { name, count: applied, max };
     }),
     holders: topology.groups.flatMap(({ name, number }) => {
-      const ledger = role.partsOf?.(number).find(({ state }) => state instanceof Ledger)?.state;
+      const ledger = role.featuresOf?.(number).find(({ state }) => state instanceof Ledger)?.state;
       return ledger instanceof Ledger ? [{ name, ...ledger.occupancy }] : [];
     }),
   };

@@ -35,7 +35,6 @@ export interface ReadCallerKey extends CallerKey {
 export function makeCallerKey(secrets: Secrets, entropy: Entropy, name: string): CallerKey & { readonly text: string } {
   const secret = entropy.bytes(SECRET_BYTES);
   const number = numberOf(secrets, name, toBase64Url(secret));
-  // Releases before 0.3.0 ignore the bytes after the number.
   const facts = new ByteWriter().u8(KEY_VERSION).text(name).varint(number).raw(secret).finish();
   return {
     name,

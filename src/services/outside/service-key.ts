@@ -15,7 +15,7 @@ const KEY_BYTES_MAX = 2_048;
 export const KEY_NAME_MAX = 32;
 export const KEY_CALLS_MAX = 24;
 const CALL_NAME_MAX = 64;
-/** A key's secret stands among its calls behind this mark, so that releases before 0.3.0 can read the key. */
+/** A key's secret stands among its calls behind this mark. A key from before 0.3.0 has none. */
 const SECRET_MARK = ' ';
 const SECRET_VERSION = 254;
 const SECRET_BYTES = 16;

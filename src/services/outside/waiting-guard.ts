@@ -1,7 +1,7 @@
 // Makes sure that a call which waits for a second person does what they were shown.
 //
 // `outside-calls.ts` asks before it records or confirms a call. The logs can't judge this: gifts and plans live in
-// another log than staff calls, and their released rules must replay as they were.
+// another log than staff calls.
 // 1. The receivers of a gift don't change while a call that sends it is open.
 // 2. Nobody approves a plan of `world undo` that would take the same gains as another one.
 // A call first waits, is then under way, and is then done. We look in that order, so we miss none that moves on meanwhile.

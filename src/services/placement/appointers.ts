@@ -265,8 +265,7 @@ export class Appointers {
   #readTopology(): void {
     const { groups, self } = this.#o;
     const topology = groups.topology();
-    if (!hasPanels(topology))
-      return this.#all.get(this.#world)?.replaceWitnesses(this.#o.witnesses);
+    if (!hasPanels(topology)) return this.#all.get(this.#world)?.replaceWitnesses(this.#o.witnesses);
     this.#hasPanels = true;
     this.#rareTicks = spreadPollMs(RARE_MS, topology) / WORLD_TIMING.beatMs;
     this.#listed = new Set(topology.regions.map(({ number }) => number));

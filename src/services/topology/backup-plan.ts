@@ -17,7 +17,7 @@ export interface BackupPlan {
   readonly to: string;
   /** The world can go back this far. Older objects are removed. */
   readonly keepMs: number;
-  /** Losing every machine may cost this much play. It's absent for the default, since 0.3.0 can't read it. */
+  /** Losing every machine may cost this much play. It's absent for the default. */
   readonly lossMs?: number;
 }
 

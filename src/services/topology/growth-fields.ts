@@ -1,7 +1,6 @@
 // Reads the fields that a topology gets when its world grows.
 //
-// `parseTopology` calls it. A topology that lacks such a field doesn't get it, so a release before 0.2.0 can still read
-// it.
+// `parseTopology` calls it. A topology that lacks such a field doesn't get it, so its stored text stays the same.
 import { LAT_MAX, LON_HALF_TURN } from '../../base/earth.ts';
 import type { NodeId } from '../../base/id.ts';
 import { stated } from '../../base/stated.ts';

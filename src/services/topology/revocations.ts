@@ -14,7 +14,7 @@ export function isRevoked(topology: Topology, holder: { readonly name: string; r
   return holder.generation < validGeneration(topology, holder.name);
 }
 
-/** Revokes the certificates of these names. Releases before 0.3.0 can't read the result. */
+/** Revokes the certificates of these names. */
 export function withRevoked(topology: Topology, names: readonly string[]): Topology {
   if (names.length === 0) return topology;
   const below = highestOf(topology).node;

@@ -51,7 +51,7 @@ export const SAGA_KEYS_REPEAT =
 
 /** Clocks differ, so a backup's last entry may seem this much later than the backup. */
 const SKEW_MS_MAX = 5_000;
-/** The ID of a loss names the last restore, because releases before 0.3.0 can't read a further field. */
+/** The ID of a loss names the last restore, behind this mark. */
 const AFTER = '-after-';
 
 const id = text(1, 64);
@@ -67,7 +67,7 @@ const withBranch = object({
   branch: nullable(object({ id: text(1, 16, /^[0-9a-z]+$/), isSealed: boolean(), at: nullable(text(1, 256)) })),
 });
 
-/** It leaves out a missing `branch` or `restoredMs`, because releases before 0.3.0 can't read these fields. */
+/** It leaves out a missing `branch` or `restoredMs`. */
 export const rewind: Schema<Rewind> = {
   ...withBranch,
   parse: (input, path) => withoutNull(withBranch.parse(input, path)),

@@ -30,7 +30,7 @@ export function withShards(topology: Topology, count: number, features: readonly
   return { ...topology, groups: [...topology.groups, ...furtherShards(topology, { count, isOlder })] };
 }
 
-/** Adds shards as releases before 0.3.0 did. Tests and the simulator use it. */
+/** Adds shards of the older protocol. Tests and the simulator use it. */
 export function withOlderShards(topology: Topology, count: number): Topology {
   return { ...topology, groups: [...topology.groups, ...furtherShards(topology, { count, isOlder: true })] };
 }

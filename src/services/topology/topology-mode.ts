@@ -1,11 +1,11 @@
 // Answers what a node may do while its world's topology is still in files. Nothing else depends on a world's mode.
 //
-// 0.2.0 kept a topology in files until a command changed it. Such a world linked all nodes, sent pushes to all gateways,
-// and had all global nodes as witnesses. A node behaves so until it has the log's first revision of the topology.
+// Until a node has the log's first revision of the topology, it links to all nodes and sends pushes to all gateways.
+// All global nodes are witnesses then.
 import { FOUNDED_REGIONS_MAX } from '../../wire/topology/placement.ts';
 import type { Topology } from './topology.ts';
 
-/** With more nodes, 0.2.0 linked on demand from the start. */
+/** A world with more nodes links on demand from the start. */
 const MESH_NODES_MAX = 64;
 
 /** Whether the log of the group `world` decides the topology. */

@@ -127,7 +127,7 @@ export interface GroupPlan {
   readonly isAdded?: boolean;
   /** Whether this shard has yet to start. It gets no players until then. */
   readonly isOpening?: boolean;
-  /** Says whether this further shard decides its players' calls. It's absent under the protocol of releases before 0.3.0. */
+  /** Says whether this further shard decides its players' calls. It's absent under the older protocol. */
   readonly homes?: 'switching' | 'on';
   /** Says how far `shard drain` has moved this shard's players. Such a shard gets no new ones. */
   readonly drainedPercent?: number;
@@ -222,8 +222,7 @@ export interface Topology {
   /** The IDs of members that were given up with `node promote --accept-loss`. The other nodes ignore them. */
   readonly lost?: readonly NodeId[];
   /**
-   * When the world was last restored from a backup or accepted a loss. Releases before 0.2.0 can't read a topology with
-   * this field.
+   * When the world was last restored from a backup or accepted a loss.
    */
   readonly rewind?: Rewind;
   /** The addresses of external services, such as the archive or the cache. */
@@ -433,7 +432,7 @@ function parseFounded(input: unknown): Topology {
   return { ...parsed, ...plans, ...used, ...heard, ...past, ...(removed.length === 0 ? {} : { removed }) };
 }
 
-/** What never changed is not mentioned: a release before 0.2.0 then reads the topology too. */
+/** A stored topology leaves out the fields that never changed. */
 function unchanged<Plan extends { readonly began?: FeatureVersions }>(plan: Plan): Plan {
   if (plan.began?.length !== 0) return plan;
   const { began: _, ...rest } = plan;

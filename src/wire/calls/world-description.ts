@@ -94,7 +94,7 @@ export interface WorldDescription {
   /** Another description has another one. */
   readonly version: string;
   readonly features: Readonly<Record<string, ShownFeature>>;
-  /** The names in `features` that are the studio's own. It's absent if there are none, and before version 0.2.0. */
+  /** The names in `features` that are the studio's own. It's absent if there are none. */
   readonly own?: readonly string[];
   /** The requests that regions make for players, as `FEATURE.REQUEST`. It's absent if there are none. */
   readonly requests?: readonly string[];

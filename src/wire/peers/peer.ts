@@ -243,7 +243,7 @@ function decodeNews(reader: ByteReader): NewsMessage {
 
 type AskMessage = Extract<PeerMessage, { kind: 'ask' }>;
 
-/** The flags of an ask. An older node reads several together as none, which costs one more hop at most. */
+/** The flags of an ask. */
 const FORWARDED = 1;
 const TIME_LIMITED = 2;
 const NEEDS_FORWARDING = 4;
@@ -303,10 +303,7 @@ function encodeAnswer(writer: ByteWriter, number: number, answer: GroupAnswer): 
   }
 }
 
-/**
- * The lowest bit of the time says whether the log is overloaded. Releases before 0.2.0 refuse a message with another
- * field, and read this one as a time that is a millisecond longer.
- */
+/** The lowest bit of the time says whether the log is overloaded. */
 function packRefusal({ retryAfterMs, isOverloaded }: Unavailable): number {
   const evenMs = 2 * Math.ceil(Math.min(retryAfterMs, RETRY_AFTER_MS_MAX) / 2);
   return isOverloaded === true ? evenMs + 1 : evenMs;

@@ -1,7 +1,7 @@
 // The checksum of an audit line.
 //
-// `audit-log.ts` writes and checks it. A line has its length, then a sign and a CRC-32C of the rest. Release 0.2.0 reads
-// only lines without these two, so nodes write them once the upgrade is finished. One file may have both kinds.
+// `audit-log.ts` writes and checks it. A line has its length, then a sign and a CRC-32C of the rest. Lines that 0.2.0
+// stored lack these two. One file may have both kinds.
 import type { ByteWriter } from '../../base/bytes.ts';
 import { crc32c } from '../../base/crc32c.ts';
 import { InvalidInputError } from '../../base/errors.ts';

@@ -1,6 +1,6 @@
 // Says which restores and losses came before a staff call, so that a repeat notices later ones without a clock.
 //
-// The stamp ends the `reason` of a call that is done, because 0.2.0 stores and replays any text there.
+// The stamp ends the `reason` of a call that is done. Stored receipts have it there.
 // A world that never went back has no stamps.
 
 export interface RewindStamp {

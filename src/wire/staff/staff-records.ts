@@ -31,7 +31,7 @@ export function withoutSecrets(args: string, why: string): { readonly args: stri
 export function readableCall(row: Row, player: number): Row {
   const { args, why } = withoutSecrets(String(row['shownArgs']), String(row['why']));
   const reason = withoutStamp(String(row['reason']));
-  // The checksum covers the secrets too. Released programs expect its field, so it stays as 0.
+  // The checksum covers the secrets too. Programs expect its field, so it stays as 0.
   return { ...row, argsSum: 0, players: [player], shownArgs: playersOf(row).length > 1 ? '' : args, why, reason };
 }
 

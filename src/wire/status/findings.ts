@@ -8,7 +8,7 @@ export interface Finding {
   readonly breaksIn: 'zones' | 'shards';
   /** Says what the rule does, and what to write instead. */
   readonly text: string;
-  /** Says whether the rule has API level 3, so that a divided log may reject it. */
+  /** Says whether a divided log may reject the rule. */
   readonly isStrict: boolean;
   /** The number of the rule's runs with this finding. */
   readonly times: number;

@@ -53,9 +53,9 @@ export interface GroupStatus {
   /** The CRC-32C of the state at `hashedIndex`. It's equal on all members at the same index. */
   readonly stateHash: number;
   readonly hashedIndex: number;
-  /** The size of the state when it was last saved or hashed. It's absent before 0.2.0. */
+  /** The size of the state when it was last saved or hashed. */
   readonly stateBytes?: number;
-  /** The log's time of the oldest state on this disk. It's absent if there is none, and before 0.2.0. */
+  /** The log's time of the oldest state on this disk. It's absent if there is none. */
   readonly oldestMs?: number | undefined;
   /** How many commands and queries are waiting for an answer at this member. */
   readonly waiting: number;
@@ -107,7 +107,7 @@ export interface CopyStatus {
   /** The CRC-32C of the state at `hashedSequence`. It's equal on all copies at the same position. */
   readonly stateHash: number;
   readonly hashedSequence: number;
-  /** The log's time of the oldest state on this disk. It's absent if there is none, and before 0.2.0. */
+  /** The log's time of the oldest state on this disk. It's absent if there is none. */
   readonly oldestMs?: number | undefined;
   readonly copies: readonly CopyPlace[];
   /** The copies that are joining or leaving. They get the log, but don't count for a majority. */
@@ -150,7 +150,7 @@ export interface StoreStatus {
   /** How many records the copy has written to its journal since it was created. */
   readonly applied: number;
   readonly checkpoint: number;
-  /** The time of the oldest state on this disk. It's absent if there is none, and before 0.2.0. */
+  /** The time of the oldest state on this disk. It's absent if there is none. */
   readonly oldestMs?: number | undefined;
   readonly waiting: number;
   /** How many reliable calls to logs are still unanswered. It includes those of other copies that this one knows of. */
@@ -186,7 +186,7 @@ export interface SpaceLoad {
 }
 
 /**
- * The players and ticks of a region whose primary this node is. The load is absent before 0.2.0, and if several
+ * The players and ticks of a region whose primary this node is. The load is absent if several
  * nodes share a process.
  */
 export interface SpaceStatus extends Partial<SpaceLoad> {
@@ -215,9 +215,9 @@ export interface GatewayStatus {
   readonly bytesIn: number;
   /** How many motion frames were skipped because a client hadn't received the earlier ones. */
   readonly framesSkipped: number;
-  /** How long players' calls took. It's absent before 0.2.0. */
+  /** How long players' calls took. */
   readonly answers?: AnswerCounts;
-  /** How many players are waiting in the log-in queue. It's absent before 0.2.0. */
+  /** How many players are waiting in the log-in queue. */
   readonly logInsWaiting?: number;
   /** Whether all players have left, and the features know it. Only a draining node reports it. */
   readonly isDrained?: boolean;
@@ -305,17 +305,17 @@ export interface NodeStatus {
   readonly residentBytes: number;
   /** The processor time that the process has used. It's absent if several nodes share a process. */
   readonly processorMs?: number | undefined;
-  /** The rules and queries that have run. It's absent before 0.3.0, and if several nodes share a process. */
+  /** The rules and queries that have run. It's absent if several nodes share a process. */
   readonly ruleCosts?: readonly RuleCost[] | undefined;
-  /** The rules that zones or shards would break, since the node loaded their code. It's absent before 0.3.0. */
+  /** The rules that zones or shards would break, since the node loaded their code. */
   readonly findings?: readonly Finding[] | undefined;
   /** The orders that this node's logs have refused, since its start or the last publish. */
   readonly refusedOrders?: readonly RefusedInLog[];
   /** Has a sentence for each rule below API level 4 that may lose or double goods. */
   readonly riskyRules?: readonly string[];
-  /** The size of the JavaScript heap without garbage. It's absent before 0.2.0. */
+  /** The size of the JavaScript heap without garbage. */
   readonly heapBytes?: number | undefined;
-  /** The limit of the JavaScript heap. It's absent before 0.2.0. */
+  /** The limit of the JavaScript heap. */
   readonly heapBytesMax?: number | undefined;
   /** The size of the node's audit log on disk. It's absent if the disk doesn't report it. */
   readonly auditLogBytes?: number | undefined;
@@ -335,9 +335,9 @@ export interface NodeStatus {
   readonly replaced?: number | undefined;
   /** The revision of the topology that this node has. It's absent until the topology is in the log. */
   readonly revision?: number | undefined;
-  /** Whether this node knows that all nodes run release 0.3.0 or a later one. */
+  /** It's always `true`. Machines of 0.4.0 read it. */
   readonly isRevised?: boolean | undefined;
-  /** The highest revision of the engine that all nodes know, as far as this node has heard. It's absent up to 0.3.0. */
+  /** The highest revision of the engine that all nodes know, as far as this node has heard. A node that is too old lacks it. */
   readonly engineRevision?: number | undefined;
   /**
    * How many log-ins from before an accepted loss are still waiting. It's absent in releases whose sessions outlive a
@@ -345,17 +345,16 @@ export interface NodeStatus {
    */
   readonly staleLogIns?: number | undefined;
   /**
-   * The digest of the studio's code that the node runs. It's absent in worlds without such code, and before
-   * 0.2.0.
+   * The digest of the studio's code that the node runs. It's absent in worlds without such code.
    */
   readonly code?: string | undefined;
   /** The number of the last publish that the node has. */
   readonly publish?: number | undefined;
-  /** The digests of all code that the node has loaded. It's absent before 0.3.0. */
+  /** The digests of all code that the node has loaded. */
   readonly loadedCode?: readonly string[] | undefined;
   /** The node is handing over its work, to load published code. */
   readonly isLoading?: boolean | undefined;
-  /** The port that serves only players. It's absent if players share the operators' port, and before 0.2.0. */
+  /** The port that serves only players. It's absent if players share the operators' port. */
   readonly playersPort?: number | undefined;
   /** The groups of which this node is a member. */
   readonly groups: readonly GroupStatus[];
@@ -394,7 +393,7 @@ export interface GroupAudit {
   readonly stateHash: number;
   /** What the features' operator queries without arguments answer, by call. */
   readonly facts: Readonly<Record<string, unknown>>;
-  /** How long ago the copy was as counted, and how long the count took. Absent before 0.2.0. */
+  /** How long ago the copy was as counted, and how long the count took. */
   readonly ageMs?: number;
   readonly tookMs?: number;
   /** Absent if there are none. Their facts may be older than the others. */

@@ -145,7 +145,7 @@ export interface WorldView {
   readonly store?: readonly StoreCopyView[];
   /** What is wrong, by the nodes' own account. */
   readonly troubles: readonly TroubleView[];
-  /** The rules that zones or shards would break. It's absent if the supervisor runs a release before 0.3.0. */
+  /** The rules that zones or shards would break. */
   readonly findings?: readonly Finding[];
   /** The refused orders of regional rules, since the nodes' start or the last publish. */
   readonly refusedOrders?: readonly RefusedOrders[];
@@ -167,7 +167,6 @@ export interface WorldView {
   readonly unfinished?: readonly string[];
   /** It's set until `shard switch` has begun in a world whose shards use the older protocol. */
   readonly hasOlderShards?: boolean;
-  /** It's absent if the supervisor runs a release before 0.3.0. */
   readonly machines?: readonly MachineView[];
   /** How many further nodes may fail, whichever they are, before a log stops. It's absent with `machines`. */
   readonly spareNodes?: number;
@@ -328,7 +327,7 @@ export interface CrowdStats {
 export interface BackupView {
   readonly to: string;
   readonly keepMs: number;
-  /** Losing every machine may cost this much play. An older supervisor reports neither this nor `monthlyWrites`. */
+  /** Losing every machine may cost this much play. */
   readonly lossMs?: number;
   /** Estimates the PUT and LIST requests of 30 days, without any play and with constant play. */
   readonly monthlyWrites?: { readonly idle: number; readonly inPlay: number };

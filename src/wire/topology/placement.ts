@@ -89,7 +89,7 @@ export type Statement = Infer<typeof statement>;
 
 /**
  * As the epoch of `heard`, it says that the copy has dropped an unreadable write since the last appointment. Its log
- * may have been longer. This has no field of its own, because 0.2.0 must read each promise.
+ * may have been longer. Stored promises have no field for that.
  */
 export const UNKNOWN_END = 0;
 

@@ -27,7 +27,8 @@ const [NEW, OLD] = [nodeId(1), nodeId(2)];
 const HOST = '127.0.0.1';
 const KEY = new Uint8Array(32);
 const PROOF_BYTES = 32;
-const WAY_FORWARD = /runs a release before 0\.4\.0.*Stop all machines and upgrade them together, or upgrade each to 0\.4\.0/;
+const WAY_FORWARD =
+  /runs a release before 0\.4\.0.*Stop all machines and upgrade them together, or upgrade each to 0\.4\.0/;
 
 /** Plays the released node on one connection. `heard` gets the new node's hello, and whatever follows its proof. */
 function playOld(socket: Socket, sample: Sample, dials: boolean, heard: { hello?: Buffer; bytes: number }): void {

@@ -16,20 +16,20 @@ const bell = feature('linearizable', { rung: event({ to: t.player }) })
   .queries({ count: () => 0 });
 const ear = feature('linearizable', {}).on(bell, 'rung', () => {});
 
-test("a log without events holds up no watch", () => {
+test('a log without events holds up no watch', () => {
   const tiny = new TinyWorld(undefined, world({ bell, ear }, { stock: [] }));
   const calls = groupCalls(tiny.topology, tiny.features);
   const unknown = encodeQuery({ player: 0, call: 'events.unknown', args: new Uint8Array(0) });
   const watcher = { player: 1 } as Watcher;
   const watch = { as: 1, watcher, asked: { call: calls.get('bell.count'), source: {} } } as Watch;
-    let answer: Outcome<unknown> | undefined;
-    new CatchUps({
-      clock: tiny.clock,
-      route: { ask: (ask: Ask) => ask.answer({ kind: 'answered', reply: tiny.group('economy').read(unknown) }) },
-      calls: { find: (name) => calls.get(name) },
-      live: { watchOf: () => watch, refresh: (_watch, ended) => (ended(true), () => {}) },
-      topology: () => tiny.topology,
-      regionFor: () => undefined,
-    }).asked(watcher, { watches: [1], after: [{ call: 'bell.ring', region: null }] }, (outcome) => (answer = outcome));
+  let answer: Outcome<unknown> | undefined;
+  new CatchUps({
+    clock: tiny.clock,
+    route: { ask: (ask: Ask) => ask.answer({ kind: 'answered', reply: tiny.group('economy').read(unknown) }) },
+    calls: { find: (name) => calls.get(name) },
+    live: { watchOf: () => watch, refresh: (_watch, ended) => (ended(true), () => {}) },
+    topology: () => tiny.topology,
+    regionFor: () => undefined,
+  }).asked(watcher, { watches: [1], after: [{ call: 'bell.ring', region: null }] }, (outcome) => (answer = outcome));
   assert.deepEqual(answer, done([]));
 });

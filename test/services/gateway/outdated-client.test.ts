@@ -2,23 +2,25 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, t, table, takes, world } from 'bluemarble';
-import { simulate } from 'bluemarble/test';
+import { cellOf, PARCEL_RESOLUTION } from '../../../src/adapters/earth/land.ts';
+import { TinyWorld } from '../../support/tiny-world.ts';
 
-const roads = feature('linearizable', { built: table({ id: t.id, player: t.player }) })
+const PARIS = { lat: 488_566_000, lon: 23_522_000 };
+const roads = feature('linearizable', { built: table({ player: t.player.key }) })
   .commands({
-    build: takes({ legs: t.list(t.parcel, 2) }, ({ built, player }) => void built.add({ player })),
+    build: takes({ legs: t.list(t.parcel, 2) }, ({ built, player }) => void built.insert({ player })),
   })
   .queries({ count: ({ built }) => built.count });
 
-test('an outdated client is told to update, and nothing changes for its player', () =>
-  simulate(world({ roads }, { stock: [] }), { seed: 1 }, async (game) => {
-    const ann = await game.player('ann');
-    const place = { lat: 488_566_000, lon: 23_522_000 };
-    const parcel = { cell: '89754e64993ffff', isLand: true, place };
-    const refused = await ann.session.client.ask('roads.build', { legs: [parcel] });
-    assert.partialDeepStrictEqual(refused, { kind: 'rejected', reason: 'bad-arguments' });
-    assert.match(JSON.stringify(refused), /Update the game's BlueMarble client/);
-    assert.equal(await ann.roads.count().orThrow(), 0);
-    await ann.roads.build({ legs: [place] }).orThrow();
-    assert.equal(await ann.roads.count().orThrow(), 1);
-  }));
+test('an outdated client is told to update, and nothing changes for its player', async () => {
+  const ports = { parcelOf: (place: typeof PARIS) => cellOf(place, PARCEL_RESOLUTION) };
+  const tiny = new TinyWorld(undefined, world({ roads }, { stock: [] }), undefined, ports);
+  const { link, session } = await tiny.loggedIn('ann');
+  const parcel = { cell: '89754e64993ffff', isLand: true, place: PARIS };
+  const refused = await link.call('roads.build', { legs: [parcel] }, `${session}.1`, 1);
+  assert.partialDeepStrictEqual(refused, { kind: 'rejected', reason: 'bad-arguments' });
+  assert.match(String(refused['detail']), /Update the game's BlueMarble client/);
+  assert.equal((await link.call('roads.count', null))['value'], 0);
+  assert.equal((await link.call('roads.build', { legs: [PARIS] }, `${session}.2`, 2))['kind'], 'done');
+  assert.equal((await link.call('roads.count', null))['value'], 1);
+});

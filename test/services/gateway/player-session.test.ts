@@ -89,7 +89,7 @@ test('arguments that do not fit the call are refused with the place of the fault
     const args = { to: 2, gold, items: [] };
     const outcome = await link.call('trade.give', args, `${session}.1`);
     assert.equal(outcome['reason'], 'bad-arguments');
-    assert.match(String(outcome['detail']), /args\.gold must be an integer/);
+    assert.match(String(outcome['detail']), /^gold must be an integer/);
   }
 });
 

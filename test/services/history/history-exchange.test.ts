@@ -1,8 +1,8 @@
 // Audit logs in real files: how a node fills its gaps from others, and what readers learn while lines are missing.
 import assert from 'node:assert/strict';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 
 import { oldestAsideMs } from '../../../src/adapters/node/files/set-aside.ts';

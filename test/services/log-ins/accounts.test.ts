@@ -1,7 +1,6 @@
 // How a link becomes a player's link: registering, logging in and resuming, at the gateway of a tiny world.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { decodeCommand, encodeReply } from '../../../src/wire/calls/command.ts';
 import { type Json, plainSecrets, TinyWorld } from '../../support/tiny-world.ts';
 
 const NONCE = 'sixteen or more characters';

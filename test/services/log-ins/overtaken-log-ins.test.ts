@@ -57,21 +57,18 @@ for (const [call, [needsSession, frame, refusal]] of Object.entries(CALLS)) {
   for (const [lockOut, run] of Object.entries(LOCK_OUTS)) {
     // A player has one link at a gateway, so only a code can overtake a call that needs a session.
     if (needsSession && lockOut === 'a new password') continue;
-      test(`${call} gets no session and no device if ${lockOut} overtakes it`, async () => {
-        const world = new TinyWorld(undefined, [], { steam: ({ ticket }) => ticket });
-        const { link: first } = await world.loggedIn('ann');
-        const [thief, release] = [needsSession ? first : world.link(), holdOpening(world)];
-        const id = thief.send(frame);
-        await world.clock.live(20);
-        assert.equal((await run(world, first))['kind'], 'done');
-        assert.equal(release(), 'rejected');
-        await world.clock.live(20);
-        assert.equal(thief.outcome(id)?.['reason'], refusal);
-        const byKey = { device: device.device, key: device.key, keyNumber: 1, next: 'n'.repeat(43) };
-        assert.equal(
-          (await world.link().call('account.logInByDevice', byKey))['reason'],
-          'unknown-device',
-        );
-      });
+    test(`${call} gets no session and no device if ${lockOut} overtakes it`, async () => {
+      const world = new TinyWorld(undefined, [], { steam: ({ ticket }) => ticket });
+      const { link: first } = await world.loggedIn('ann');
+      const [thief, release] = [needsSession ? first : world.link(), holdOpening(world)];
+      const id = thief.send(frame);
+      await world.clock.live(20);
+      assert.equal((await run(world, first))['kind'], 'done');
+      assert.equal(release(), 'rejected');
+      await world.clock.live(20);
+      assert.equal(thief.outcome(id)?.['reason'], refusal);
+      const byKey = { device: device.device, key: device.key, keyNumber: 1, next: 'n'.repeat(43) };
+      assert.equal((await world.link().call('account.logInByDevice', byKey))['reason'], 'unknown-device');
+    });
   }
 }

@@ -30,6 +30,9 @@ function countOf(goldSent: number): unknown {
 test('gold on its way to another shard is counted once', async () => {
   for (const sent of [0, 2]) {
     const ask = async (log: number) => done(countOf(log === 1 ? sent : 0));
-    assert.deepEqual(await readShardTotals({ name: 'holdings.audit', value: goods }, { shards: [1, 2], ask }), done(TOTALS));
+    assert.deepEqual(
+      await readShardTotals({ name: 'holdings.audit', value: goods }, { shards: [1, 2], ask }),
+      done(TOTALS),
+    );
   }
 });

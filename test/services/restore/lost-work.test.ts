@@ -47,11 +47,7 @@ const charge = ({ key, args }: { key: string; args: { cents: number } }) => {
   keys.push(key);
   return args.cents === 13 ? rejected('card 4111 is declined') : done({ id: 5 });
 };
-const own = gameOf(
-  { till },
-  {},
-  sagaFeature({ name: 'shop', version: 1, sagas: [buy], outside: { charge } }),
-);
+const own = gameOf({ till }, {}, sagaFeature({ name: 'shop', version: 1, sagas: [buy], outside: { charge } }));
 
 /** With this retention, each log gets a base every 30 s. */
 async function play(): Promise<number> {

@@ -1,7 +1,7 @@
 // A rule's move on the Earth reaches its player once, whatever happens to links and primaries.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { type NodeId, playerId } from '../../../src/base/id.ts';
+import { playerId } from '../../../src/base/id.ts';
 import { feature, t, table, takes, world } from '../../../src/index.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { RecentMoves } from '../../../src/services/space/recent-moves.ts';

@@ -43,15 +43,12 @@ class Region {
 
   constructor(features: readonly Feature[]) {
     this.#features = features;
-    this.#log = createVersionedMachine(
-      onlyThese(features),
-      {
-        number: 1,
-        name: 'eu',
-        otherRegions: [],
-        homeOf: () => undefined,
-      },
-    );
+    this.#log = createVersionedMachine(onlyThese(features), {
+      number: 1,
+      name: 'eu',
+      otherRegions: [],
+      homeOf: () => undefined,
+    });
     const space: SeenSpace = {
       near: () =>
         this.isWhole
@@ -116,13 +113,13 @@ test('a thousand creatures in one place all wake when a player comes, and none o
   assert.deepEqual(new Set(region.times), new Set([2]));
 });
 
-test("a second rule for the same rows runs too", async () => {
+test('a second rule for the same rows runs too', async () => {
   const guards = animals.met('all.place', 15, ({ all }, { id, times }) => void all.update(id, { times: times + 10 }));
-    const region = new Region(world({ guards }));
-    region.appear(1);
-    region.people = [PARIS];
-    await region.clock.live(3_000);
-    assert.deepEqual(region.times, [11]);
+  const region = new Region(world({ guards }));
+  region.appear(1);
+  region.people = [PARIS];
+  await region.clock.live(3_000);
+  assert.deepEqual(region.times, [11]);
 });
 
 test('an overloaded primary gives each creature its turn, whichever rule it waits for', () => {

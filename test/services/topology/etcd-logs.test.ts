@@ -69,5 +69,8 @@ test("no restored world names the old world's keys in etcd", () => {
 test('a group in etcd takes other members', () => {
   const nodes = nodesForRealm('more');
   const change = { kind: 'set-members', log: 'economy', nodes: nodes.nodes } as const;
-  assert.equal(groupsInEtcd(changed(IN_ETCD, nodes, change)).find(({ name }) => name === 'economy')?.wanted?.length, nodes.nodes.length);
+  assert.equal(
+    groupsInEtcd(changed(IN_ETCD, nodes, change)).find(({ name }) => name === 'economy')?.wanted?.length,
+    nodes.nodes.length,
+  );
 });

@@ -8,7 +8,6 @@ import { survivedLosses } from '../../../src/host/status/machine-risks.ts';
 import { feature, tilemaps, world } from '../../../src/index.ts';
 import { worldFeatures } from '../../../src/presets/registry.ts';
 import { firstTopology, withAllFeatures } from '../../../src/presets/world-topology.ts';
-import { addNodes } from '../../../src/services/changes/added-nodes.ts';
 import { machineLosses, spareNodes } from '../../../src/services/topology/machine-losses.ts';
 import { foundedOn } from '../../../src/services/topology/spread-copies.ts';
 import { validateTopology } from '../../../src/services/topology/topology-rules.ts';

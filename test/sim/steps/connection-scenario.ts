@@ -104,7 +104,15 @@ class TwoConnections {
 
   #link(clock: Clock, self: NodeId): NodeLinks {
     const known = new KnownTopology(SPARSE, self);
-    const links = new NodeLinks({ self, clock, peers: this.#peersOf(self), known, moments: restingMoments(clock), adopt() {}, closed() {} });
+    const links = new NodeLinks({
+      self,
+      clock,
+      peers: this.#peersOf(self),
+      known,
+      moments: restingMoments(clock),
+      adopt() {},
+      closed() {},
+    });
     this.#links.set(self, links);
     return links;
   }
