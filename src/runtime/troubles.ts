@@ -102,8 +102,8 @@ export class Troubles {
     for (const [about, { text }] of this.#standing) if (isOver(about, text)) this.end(about);
   }
 
-  /** `hidesMessages` adds the texts for callers without a key, where they differ. */
-  list(hidesMessages: boolean = false): readonly TroubleStatus[] {
+  /** A trouble has `publicText` if callers without a key must get another text. */
+  list(): readonly TroubleStatus[] {
     for (const [about, { hasEnded }] of this.#standing) if (hasEnded === true) this.end(about);
     const nowMs = this.#clock.monotonicMs();
     return [...this.#standing].map(([about, { text, publicText, times, sinceMs }]) => {
@@ -112,7 +112,7 @@ export class Troubles {
         text,
         times,
         lastsMs: nowMs - sinceMs,
-        ...(hidesMessages && publicText !== text && { publicText }),
+        ...(publicText !== text && { publicText }),
       };
     });
   }

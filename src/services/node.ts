@@ -396,7 +396,7 @@ function statusOf(
     outcomes: role.outcomeCounts(),
     seesMajority: role.seesMajority(),
     placement: role.placementStatus(),
-    troubles: [...troublesOf(setting), ...troubles.list(true)],
+    troubles: [...troublesOf(setting), ...troubles.list()],
   };
 }
 

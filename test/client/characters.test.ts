@@ -10,7 +10,7 @@ import { plainSecrets, TinyWorld } from '../support/tiny-world.ts';
 import { readToken } from '../../src/services/log-ins/token.ts';
 
 const ANN = { name: 'ann', password: 'correct horse' };
-const FILE = world({}, { stock: [], characters: 3, newPlayers: { gold: 10 } });
+const FILE = world({}, { stock: [], characters: 3, newPlayers: { gold: 10 }, trade: 'gifts' });
 
 function entranceTo(tiny: TinyWorld, lost?: (text: string) => boolean) {
   return connect<typeof FILE>('ws://127.0.0.1:7408', { WebSocket: socketTo(tiny, lost), device: memoryStore() });

@@ -29,7 +29,7 @@ const inn = feature('linearizable', { goods, tips: table({ player: t.player.key,
     ),
   });
 const town = feature('regional', {}).commands({ buy: ({ ask }) => ask(inn, 'sell') });
-export const inns = world({ inn, town }, { stock: [], newPlayers: { gold: 100, items: [] } });
+export const inns = world({ inn, town }, { stock: [], newPlayers: { gold: 100, items: [] }, trade: 'gifts' });
 
 const IN_ASIA = ['global-6', 'global-7', 'global-8'];
 

@@ -28,7 +28,7 @@ export function metRules(o: Described): readonly MetRule[] {
     if (!at.endsWith(`.${column}`))
       refuseNewCode(`players can't meet ${at}, because a row stands at its first place: name ${column}`);
     mustHaveOneKey(plan.parts, at);
-    return [{ at: id, of, column, metres, sees, namesPlayer: true }];
+    return [{ at: id, of, column, metres, sees }];
   });
 }
 

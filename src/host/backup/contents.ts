@@ -38,7 +38,6 @@ import { COPY_KNOWS_NO_WORK } from './lost-work-lines.ts';
 import { orRefuse } from '../core/refusals.ts';
 import { findWorld } from '../core/world-folder.ts';
 import { WORLD_FILE } from '../core/world-format.ts';
-import { SAGA_KEYS_REPEAT } from '../../services/topology/rewind.ts';
 
 export const CONTENTS_FILE = 'backup.json';
 const FORMAT = 1;
@@ -198,13 +197,12 @@ export async function beginFromBackup({ backup, folder, only, again }: BeginOpti
   }
   moveInto(`${folder}/${WHOLE}`, folder, WORLD_FILE);
   const { backup: continuous, engines } = findWorld(backup)?.topology ?? {};
-  const { keepsKeys, restoredMs } = findWorld(folder)?.topology.rewind ?? {};
+  const { keepsKeys } = findWorld(folder)?.topology.rewind ?? {};
   return [
     SESSIONS_GO_ON,
     ...(keepsKeys ? [KEYS_GO_ON] : []),
     NUMBERS_REPEAT,
     COPY_KNOWS_NO_WORK,
-    ...(restoredMs === undefined ? [SAGA_KEYS_REPEAT] : []),
     ...(restore === undefined ? [UNNAMED] : []),
     ...(continuous === undefined ? [] : [NO_BACKUP]),
     ...(engines?.log === undefined ? [] : [LOGS_ARE_EMBEDDED]),

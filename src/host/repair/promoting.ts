@@ -5,7 +5,7 @@
 import type { NodeId } from '../../base/id.ts';
 import { invariant } from '../../base/errors.ts';
 import { majority } from '../../base/quorum.ts';
-import { SAGA_KEYS_REPEAT, rewindByLoss } from '../../services/topology/rewind.ts';
+import { rewindByLoss } from '../../services/topology/rewind.ts';
 import { worldGroupOf, placementGroupOf } from '../../services/topology/sites.ts';
 import { lostIn, type NodePlan, type Topology } from '../../services/topology/topology.ts';
 import { isStatusTooOld, TOO_OLD } from '../../wire/peers/oldest-release.ts';
@@ -55,12 +55,11 @@ const OF_A_REGION =
 function lossWarning(topology: Topology, concerned: readonly StrandedGroup[]): string {
   const shards = shardsOf(topology).map(({ name }) => name);
   const isShard = shards.length > 1 && concerned.some(({ group }) => shards.includes(group));
-  const warning = `${SAGA_KEYS_REPEAT} ${ONE_SIDED}`;
-  if (!isShard) return warning;
+  if (!isShard) return ONE_SIDED;
   const sequel = wantsHomes(topology)
     ? "The world then holds their players' goods for your staff"
     : "These shards haven't switched, so they can't name the players. They report each doubled item that they remove";
-  return `${warning}. Trades between shards may stay half done. ${sequel}: see docs/operate/runbook.md`;
+  return `${ONE_SIDED}. Trades between shards may stay half done. ${sequel}: see docs/operate/runbook.md`;
 }
 
 /** `promotion` must name an existing region, and a node that holds a copy of it. */

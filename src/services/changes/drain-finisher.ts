@@ -27,7 +27,8 @@ export class DrainFinisher implements TaskSource {
     const world = worldGroupOf(topology);
     const drained = world?.members.includes(self) ? topology.nodes.filter((node) => isDrained(topology, node)) : [];
     const isLeader =
-      drained.length > 0 && this.#role.groupStatuses().some(({ group, role }) => group === world?.name && role === 'leader');
+      drained.length > 0 &&
+      this.#role.groupStatuses().some(({ group, role }) => group === world?.name && role === 'leader');
     const nowMs = ports.clock.monotonicMs();
     this.#drainedSinceMs = new Map(
       isLeader ? drained.map(({ id }) => [id, this.#drainedSinceMs.get(id) ?? nowMs]) : [],

@@ -184,7 +184,7 @@ export class Turns {
     const [known, met] = [turning.met, new Map<string, number | undefined>()];
     const meetings = new Map<string, Meeting>();
     for (const rule of rules) {
-      const { at, metres, namesPlayer } = rule;
+      const { at, metres } = rule;
       const apart = apartMetres(rule);
       for (const { key, place: spot, reset } of looking.rowsOf(rule).around(people, apart)) {
         const [id, place] = [`${at} ${key}`, placeAt(spot, nowMs)];
@@ -193,9 +193,8 @@ export class Turns {
           met.set(id, reset);
           continue;
         }
-        const comer = namesPlayer ? this.#space.near(set.number, place, apart, 1)?.[0] : undefined;
-        if (comer !== undefined || !namesPlayer)
-          meetings.set(id, { id, at, key, place, metres: rule.sees, comer, reset });
+        const comer = this.#space.near(set.number, place, apart, 1)?.[0];
+        if (comer !== undefined) meetings.set(id, { id, at, key, place, metres: rule.sees, comer, reset });
       }
     }
     turning.met = met;

@@ -45,10 +45,6 @@ export interface KeptSessions {
   readonly toMs: number;
 }
 
-/** Operators get this warning if a rewind has no `restoredMs` that covers it. */
-export const SAGA_KEYS_REPEAT =
-  "Below API level 3, a new saga may repeat a lost saga's idempotency key. Check your external services.";
-
 /** Clocks differ, so a backup's last entry may seem this much later than the backup. */
 const SKEW_MS_MAX = 5_000;
 /** The ID of a loss names the last restore, behind this mark. */

@@ -311,7 +311,7 @@ export interface NodeStatus {
   readonly findings?: readonly Finding[] | undefined;
   /** The orders that this node's logs have refused, since its start or the last publish. */
   readonly refusedOrders?: readonly RefusedInLog[];
-  /** Has a sentence for each rule below API level 4 that may lose or double goods. */
+  /** Has a sentence for each rule that may lose or double goods. */
   readonly riskyRules?: readonly string[];
   /** The size of the JavaScript heap without garbage. */
   readonly heapBytes?: number | undefined;

@@ -149,7 +149,7 @@ export interface WorldView {
   readonly findings?: readonly Finding[];
   /** The refused orders of regional rules, since the nodes' start or the last publish. */
   readonly refusedOrders?: readonly RefusedOrders[];
-  /** Has a sentence for each rule below API level 4 that may lose or double goods. */
+  /** Has a sentence for each rule that may lose or double goods. */
   readonly riskyRules?: readonly string[];
   /** It's absent while the world has no continuous backup. */
   readonly backup?: BackupView | undefined;

@@ -36,8 +36,6 @@ export interface MetRule {
   /** `feature.table`. */
   readonly of: string;
   readonly column: string;
-  /** The rule gets the player who has come. */
-  readonly namesPlayer: boolean;
   /** Within so many metres. */
   readonly metres: number;
   /** How far the look reaches then. */

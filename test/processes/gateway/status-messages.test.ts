@@ -12,8 +12,7 @@ test("only the world's key shows a rule's message, unless the code has an older 
   const [clock, logger, key, host] = [new VirtualClock(), { log() {} }, new Uint8Array(64).fill(7), '127.0.0.1'];
   const troubles = new Troubles(clock);
   failedFeatures({ ports: { clock, logger }, troubles } as never)({ log: 'eu', at: 'mail.send', cause: 'Ann is ill' });
-  let hidesMessages = true;
-  const node = { status: () => ({ troubles: troubles.list(hidesMessages) }), topology: () => ({}) } as never;
+  const node = { status: () => ({ troubles: troubles.list() }), topology: () => ({}) } as never;
   const server = await openHttp({
     host,
     port: 0,
@@ -31,6 +30,4 @@ test("only the world's key shows a rule's message, unless the code has an older 
     assert.match(text, /failed in mail\.send/);
     assert.doesNotMatch(text, /Ann/);
   }
-  hidesMessages = false;
-  assert.match(await read(), /Ann is ill/);
 });

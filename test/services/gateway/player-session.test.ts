@@ -89,7 +89,10 @@ test('arguments that do not fit the call are refused with the place of the fault
     const args = { to: 2, gold, items: [] };
     const outcome = await link.call('trade.give', args, `${session}.1`);
     assert.equal(outcome['reason'], 'bad-arguments');
-    assert.match(String(outcome['detail']), /^gold must be an integer/);
+    assert.match(
+      String(outcome['detail']),
+      typeof gold === 'number' ? /^gold must be an integer/ : /^args\.gold must be an integer/,
+    );
   }
 });
 

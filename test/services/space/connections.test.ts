@@ -156,7 +156,7 @@ test('rules see a quitter who comes back once, and not at all after a rule moved
   assert.deepEqual(nearIn(planet, IN_EU), []);
 });
 
-test("a studio's rules see quitters, and the stock wilds don't", () => {
+test("a studio's rules and the stock wilds see quitters", () => {
   const hunt = (): boolean => {
     const wolves = feature('regional', { wolves: table({ id: t.id, place: t.place.seen }) }).met(
       'wolves.place',
@@ -165,5 +165,5 @@ test("a studio's rules see quitters, and the stock wilds don't", () => {
     );
     return world({ wolves }).some(({ looking }) => looking?.seesQuitters);
   };
-  assert.deepEqual([hunt(), wilds.looking?.seesQuitters], [true, false]);
+  assert.deepEqual([hunt(), wilds.looking?.seesQuitters], [true, true]);
 });

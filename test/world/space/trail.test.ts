@@ -7,7 +7,7 @@ import { Trail } from '../../../src/world/space/trail.ts';
 
 const at = (east: number, north = 0) => ({ lat: north * 90, lon: east * 90 });
 const track = (metres: number, speed: number, atMs: number) => ({ ...at(metres), north: 0, east: speed * 90, atMs });
-const rule = { at: 'traps.place', of: 'x.traps', column: 'place', metres: 0.5, sees: 0.5, namesPlayer: true };
+const rule = { at: 'traps.place', of: 'x.traps', column: 'place', metres: 0.5, sees: 0.5 };
 
 /** Returns a function that looks at a time, and lists the places that the trail has newly passed. */
 function watch(trail: Trail, ...places: readonly Spot[]) {
