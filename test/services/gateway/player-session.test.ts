@@ -275,10 +275,10 @@ test('players who enter see each other, until one leaves', async () => {
   assert.equal((await bob.link.call('position.enter', HERE))['kind'], 'done');
   world.clock.advance(300);
   assert.ok(ada.link.motion.length > 0);
-  assert.equal(world.node.gateway()?.players, 2);
+  assert.equal(world.node.gatewayStatus()?.players, 2);
   assert.equal((await bob.link.call('position.leave', null))['kind'], 'done');
   assert.equal(reasonOf(await bob.link.call('position.leave', null)), 'not-in-the-world');
-  assert.equal(world.node.gateway()?.players, 1);
+  assert.equal(world.node.gatewayStatus()?.players, 1);
 });
 
 test('a player whose link ends leaves the region', async () => {
@@ -286,7 +286,7 @@ test('a player whose link ends leaves the region', async () => {
   const { link } = await world.loggedIn('ada');
   await link.call('position.enter', HERE);
   world.players.closed(link);
-  assert.equal(world.node.gateway()?.players, 0);
+  assert.equal(world.node.gatewayStatus()?.players, 0);
 });
 
 test('a leap is answered with the place to go back to', async () => {
@@ -329,11 +329,11 @@ test('motion beyond the rate is dropped, and a flood of it closes the link', asy
 
 test('a region that ticks late does not tick less often', async () => {
   const world = new TinyWorld();
-  const before = world.node.spaces()[0]?.ticks ?? 0;
+  const before = world.node.spaceStatuses()[0]?.ticks ?? 0;
   const { wakeAt } = world.clock;
   world.clock.wakeAt = (atMs, wake) => wakeAt.call(world.clock, atMs + 30, wake);
   world.clock.advance(10_000);
-  const ticks = (world.node.spaces()[0]?.ticks ?? 0) - before;
+  const ticks = (world.node.spaceStatuses()[0]?.ticks ?? 0) - before;
   assert.ok(ticks >= 98 && ticks <= 100, `${ticks} ticks in ten seconds`);
 });
 
@@ -356,7 +356,7 @@ test('motion frames are not queued for a slow reader', async () => {
   ada.link.motion.length = 0;
   world.clock.advance(1_500);
   assert.equal(ada.link.motion.length, 0);
-  assert.ok((world.node.gateway()?.framesSkipped ?? 0) > 0);
+  assert.ok((world.node.gatewayStatus()?.framesSkipped ?? 0) > 0);
   assert.equal(ada.link.closing, undefined);
 });
 
@@ -398,8 +398,8 @@ test('outcomes, links and bytes are counted', async () => {
   const world = new TinyWorld();
   const { link } = await world.loggedIn('ada');
   await link.call('dragons.feed', null);
-  assert.deepEqual(world.node.outcomes(), { done: 1, rejected: 1, unavailable: 0, uncertain: 0 });
-  const gateway = world.node.gateway();
+  assert.deepEqual(world.node.outcomeCounts(), { done: 1, rejected: 1, unavailable: 0, uncertain: 0 });
+  const gateway = world.node.gatewayStatus();
   assert.equal(gateway?.connections, 1);
   assert.ok((gateway?.bytesIn ?? 0) > 0 && (gateway?.bytesOut ?? 0) > 0);
 });
@@ -407,12 +407,12 @@ test('outcomes, links and bytes are counted', async () => {
 test('a heartbeat is answered, and counts as no call', async () => {
   const world = new TinyWorld();
   const { link } = await world.loggedIn('ada');
-  const before = world.node.outcomes();
+  const before = world.node.outcomeCounts();
   for (let beat = 0; beat < 70; beat++) {
     const id = link.send({ call: 'position.of', args: { players: [] } });
     assert.deepEqual(link.outcome(id), { kind: 'done', value: [] });
   }
-  assert.deepEqual(world.node.outcomes(), before);
+  assert.deepEqual(world.node.outcomeCounts(), before);
   assert.ok(!link.isClosed);
 });
 

@@ -103,15 +103,15 @@ test('a player with a token resumes at once, however many wait to log in, and th
       .join(),
     /^134 players wait in line to log in/,
   );
-  assert.equal(world.node.gateway()?.logInsWaiting, 134);
+  assert.equal(world.node.gatewayStatus()?.logInsWaiting, 134);
   // Their calls are answered with a place, and nobody asks again.
   for (const ms of [6_000, 12_000, 2_000]) {
     world.clock.advance(ms);
     await world.clock.live(2);
   }
   assert.deepEqual(world.troubles.list(), []);
-  assert.equal(world.node.gateway()?.logInsWaiting, 0);
-  assert.equal(world.node.outcomes().unavailable, 0, 'nobody is alarmed');
+  assert.equal(world.node.gatewayStatus()?.logInsWaiting, 0);
+  assert.equal(world.node.outcomeCounts().unavailable, 0, 'nobody is alarmed');
 });
 
 test('one who registers a name that is taken is told so without a hash', async () => {

@@ -34,7 +34,7 @@ async function resumed(world: TinyWorld, token: string): Promise<unknown> {
 
 function rewind(world: TinyWorld, to: Rewind): void {
   Object.assign(world.topology, { rewind: to });
-  world.node.adopt();
+  world.node.adoptTopology();
 }
 
 test('a world that was never rewound takes the tokens of earlier releases', async () => {
@@ -47,7 +47,7 @@ test('a world that was never rewound takes the tokens of earlier releases', asyn
 test('an accepted loss closes all links and ends all tokens, and players keep their numbers', async () => {
   const world = new TinyWorld();
   const ada = await entered(world, 'register', 'ada');
-  assert.equal(world.node.gateway()?.connections, 1);
+  assert.equal(world.node.gatewayStatus()?.connections, 1);
   const { link } = await world.loggedIn('ben');
   rewind(world, rewindByLoss(undefined, world.clock.wallMs()));
   assert.equal((await link.call('holdings.mine', null))['kind'], 'no outcome');
