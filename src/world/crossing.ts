@@ -45,7 +45,7 @@ interface Former {
   /** The engine's own revision. The package's engine also decides lower ones. */
   readonly engine: number;
   standing: FormerStanding;
-  /** Whether this engine's machine has a copy of the newest state. */
+  /** Whether this engine's machine has a copy of the state. On a node, it may be outdated. */
   isCopied: boolean;
 }
 
@@ -215,7 +215,9 @@ export class Crossing implements SessionMachine {
     beginRun(this.#o.log, index, term, timeMs);
     try {
       const { reply, lines, faults, ...standing } = former.log.apply({ index, term, timeMs, command });
-      [former.standing, former.isCopied] = [standing, false];
+      former.standing = standing;
+      // A node's services read after each turn, and can bear an outdated state. A copy each time would stall the replay.
+      if (this.#o.commonRevision === undefined) former.isCopied = false;
       this.#report({ lines, faults });
       return { reply, notices: this.#shareIfNeeded(former) ? this.#shown() : [] };
     } finally {

@@ -16,7 +16,7 @@ export interface VersionedMachine {
   readonly machine: SessionMachine;
   /**
    * Returns the log in its former engine, while that engine decides it. All reads then show a converted copy of the
-   * state, and each entry makes a new copy necessary.
+   * state. Outside a node, each entry makes a new copy necessary.
    */
   former(): FormerLog | undefined;
   /** Returns the rules in force at the last applied entry. */

@@ -203,7 +203,10 @@ function* allKept(worldFolder: string, name: string): Generator<Feature> {
 export function withKeptNames(world: FormerWorld): FormerWorld {
   const hadInStore = (name: string): boolean =>
     keptNamed(world.folder, name).some((each) => each !== findFeature(name) && isConvergent(each));
-  return { ...world, hadInStore };
+  const { folder, own } = world;
+  const ownFeatures = (): readonly Feature[] | undefined =>
+    own && isCodeKept(folder, own.digest) ? keptFeatures(folder, own.digest) : undefined;
+  return { ...world, hadInStore, keptFeatures: ownFeatures };
 }
 
 export { remembered, todaysStock } from '../../presets/changes/former-world.ts';

@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { extname, join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { enterLoad } from '../../../base/former-code.ts';
+import { enterLoad, isLoadingFormerCode } from '../../../base/former-code.ts';
 import { collectDataTables, type MadeTable } from '../../../base/data-file.ts';
 import { CODE_FORMAT, plainText, sha256 } from './code-digest.ts';
 import { type CountSteps, forgetCounted, stepCounter } from './counted-source.ts';
@@ -18,6 +18,7 @@ import { contentNames, portablePath, type ReadRecord, recordedReader } from './f
 import { forgetCommonJs, splitAtCommonJs } from './freeable-commonjs.ts';
 import { canFree, type Exports, linkFreeable } from './freeable-modules.ts';
 import { FORMER_LEVELS, type FormerLevel } from './frozen/former-digests.ts';
+import { namesSealedLevel } from './frozen/former-sealing.ts';
 import { LoadedVersions } from './loaded-versions.ts';
 import { ownImportOf, urlOfOwnImport } from './own-imports.ts';
 import { guardRules, type ModuleCode } from './module-file.ts';
@@ -279,10 +280,10 @@ function loadFrom(home: string, mayFree: boolean = false): Exports {
   const reader = isRouted ? recordedReader(record, { home, root: join(home, ROOT) }) : undefined;
   // A replay couldn't wait for the late reads of a second load.
   const isFreeable = mayFree && !record.isLate && files.every((file) => 'place' in file) && canFree();
+  const leaveLoad = enterLoad(format < CODE_FORMAT);
   const countSteps = stepCounter();
   const hooks = registerHooks(hooksFor(home, files, countSteps));
   guardRules();
-  const leaveLoad = enterLoad(format < CODE_FORMAT);
   try {
     return withReader(reader, () =>
       asStudioWork(() => (isFreeable ? loadFreeable(home, files, countSteps) : undefined) ?? load(pathOf(home, first))),
@@ -313,6 +314,8 @@ function linkKept(home: string, files: readonly KeptSource[], countSteps: CountS
     const { format, exportNames = [] } = file;
     const source = textOf(file);
     if (split.linked.has(file)) modules.set(url, { format, source });
+    // Node.js would see that level before the first module runs.
+    else if (isLoadingFormerCode() && namesSealedLevel(source)) return undefined;
     if (split.imported.has(file)) commonJs.set(url, exportNames);
   }
   for (const [url, module] of modules) modules.set(url, countSteps(url, module));

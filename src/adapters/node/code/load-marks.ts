@@ -2,8 +2,10 @@
 //
 // `counted-source.ts` inserts the marks. Each module draws its own numbers, by its file's name. So neither the order of
 // imports, nor an edit, nor the project's folder changes generated land.
-import { sealMachine } from '../../../base/sealing/seal.ts';
+import { isLoadingFormerCode } from '../../../base/former-code.ts';
+import { guardMachine, sealMachine } from '../../../base/sealing/seal.ts';
 import { seededFractions, type StandIn, useStandIn } from '../../../base/sealing/stand-in.ts';
+import { namesSealedLevel } from './frozen/former-sealing.ts';
 
 const [ENTER, LEAVE] = ['$bluemarbleLoads', '$bluemarbleLoaded'];
 /** A shebang and directives such as 'use strict' must stay first. */
@@ -33,6 +35,7 @@ const running: { readonly url: string; readonly outer: StandIn | undefined }[] =
 /** Marks the modules of one load. */
 export class LoadMarks {
   readonly #scope: MarkScope;
+  #isSealed = !isLoadingFormerCode();
 
   constructor(scope: MarkScope = WHOLE_WORLD) {
     this.#scope = scope;
@@ -40,7 +43,9 @@ export class LoadMarks {
     Object.defineProperty(globalThis, LEAVE, { value: leave, configurable: true });
   }
 
+  /** Pass every module, because any module of former code may name its level. */
   of(url: string, text: string): Marks | undefined {
+    this.#isSealed ||= namesSealedLevel(text);
     if (!this.#scope.isMarked(url)) return undefined;
     const file = new URL(url).pathname.split('/').at(-1) ?? '';
     // The digest doesn't count the name of the world file.
@@ -58,8 +63,8 @@ export class LoadMarks {
   #standInOf(url: string, name: string, seed: string): StandIn | undefined {
     const role = this.#scope.roleOf(url);
     if (role === 'other') return undefined;
-    sealMachine(globalThis);
-    const isSealed = role === 'world';
+    (this.#isSealed ? sealMachine : guardMachine)(globalThis);
+    const isSealed = this.#isSealed && role === 'world';
     const isPackage = url.includes('/node_modules/');
     return {
       name,
@@ -67,7 +72,8 @@ export class LoadMarks {
       isSealed,
       loads: isPackage ? 'package' : 'own',
       nowMs: () => (isSealed ? 0 : undefined),
-      random: seededFractions(() => `load ${seed}`),
+      // In unsealed former code, a package may make an ID of its process.
+      random: isPackage && !this.#isSealed ? () => undefined : seededFractions(() => `load ${seed}`),
       prepareSealing: () => sealMachine(globalThis),
     };
   }

@@ -77,10 +77,10 @@ async function loadTraced(path: string, options: LoadOptions): Promise<LoadedMod
   const { formerLevel, found = () => {} } = options;
   // Nodes run kept code, so they never need the readers of CSV files and maps.
   const { DataImports } = await import('./data-imports.ts');
+  const leaveLoad = enterLoad(formerLevel !== undefined);
   const trace = new ImportTrace(pathToFileURL(path).href, found, new DataImports(dirname(path), found));
   const recorder = new ReadRecorder(found);
   const hooks = registerHooks({ resolve: trace.resolve, load: trace.load });
-  const leaveLoad = enterLoad(formerLevel !== undefined);
   const showCommonJs = hideCommonJs();
   const endWatch = trace.watchRequires();
   const variables = new Set<string>();

@@ -44,8 +44,8 @@ export class PackedEngine {
 
   /** Returns the call's value, or throws its error. Arguments and values are cloned. */
   ask(call: string, ...args: readonly unknown[]): unknown {
-    const before = this.#asked++;
     this.#port.postMessage([call, ...args]);
+    const before = this.#asked++;
     // The wake-up of the previous answer may come only now.
     while (Atomics.load(this.#answered, 0) === before) {
       if (Atomics.wait(this.#answered, 0, before, SILENT_MS_MAX) === 'timed-out')
