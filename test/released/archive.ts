@@ -95,7 +95,17 @@ export function unpackFiles(files: Files, folder: string): void {
 
 /** The world's archive, or another one beside it, out of all that is in the folder. */
 export function pack(folder: string, world: string): void {
-  const words = ['-c', '--sort=name', '--owner=0', '--group=0', '--format=ustar', '-C', folder, '.'];
+  const words = [
+    '-c',
+    '--sort=name',
+    '--owner=0',
+    '--group=0',
+    '--format=ustar',
+    '--hard-dereference',
+    '-C',
+    folder,
+    '.',
+  ];
   const tar = execFileSync('tar', words, { maxBuffer: TAR_BYTES_MAX });
   writeFileSync(join(WORLDS, `${world}.tar.zst`), zstdCompressSync(tar, { params: PARAMS }));
 }

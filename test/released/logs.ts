@@ -48,8 +48,8 @@ export interface ReleasedLog {
   readonly start: Saved | undefined;
   /** The checkpoints of all copies. */
   readonly saved: readonly Saved[];
-  /** A machine before the first entry. It decides by the rules of the release, unless others are named. */
-  open(founding?: FeatureVersions, auditLog?: (line: AuditLine) => void): VersionedMachine;
+  /** Returns a machine before the first entry. With a `common` revision, it's a node's copy during an upgrade. */
+  open(options?: { readonly common?: number; readonly auditLog?: (line: AuditLine) => void }): VersionedMachine;
   /** By which today's code would decide it. */
   readonly today: FeatureVersions;
 }
@@ -70,7 +70,7 @@ export function logEndsOf(files: Files): Readonly<Record<string, LogEnd>> {
 export function changesOf(files: Files): Readonly<Record<string, number>> {
   const sums = logsOf(files).map(({ name, entries, open }) => {
     let sum = 0;
-    const { machine } = open(undefined, (line) => (sum = (Math.imul(sum, 31) + changesChecksum(line)) | 0));
+    const { machine } = open({ auditLog: (line) => (sum = (Math.imul(sum, 31) + changesChecksum(line)) | 0) });
     for (const { index, timeMs, kind, data: command } of entries)
       if (kind === 'command') machine.apply({ index, timeMs, command });
     return [name, sum] as const;
@@ -87,8 +87,8 @@ export function logsOf(files: Files): readonly ReleasedLog[] {
     return { ...region, holders: region.copies, folder: () => `regions/${region.name}/` };
   });
   const journals = new Map<string, ReadonlyMap<number, readonly Entry[]>>();
-  return [...ofGroups, ...ofRegions].map((plan) => {
-    const { number, name, holders, folder } = plan;
+  return [...ofGroups, ...ofRegions].map(({ holders, folder, ...plan }) => {
+    const { number, name } = plan;
     const folders = holders.map((id) => `${topology.nodes.find((node) => node.id === id)?.name}/${folder()}`);
     const copies = folders.map((each) => {
       const journal = journals.get(each) ?? journalIn(files, each);
@@ -101,12 +101,9 @@ export function logsOf(files: Files): readonly ReleasedLog[] {
     const start = saved.find(({ index }) => index + 1 === entries[0]?.index);
     assert.ok(whole ?? start, `a copy has all of ${name}, or all since a checkpoint`);
     const rules = logRules(plan, { ...code, topology });
-    const open: ReleasedLog['open'] = (
-      founding = code.featureVersionsOf(plan) ?? rules.founding,
-      auditLog = () => {},
-    ) => {
+    const open: ReleasedLog['open'] = ({ common, auditLog } = {}) => {
       const opened = createVersionedMachine(
-        { ...rules, founding },
+        common === undefined ? rules : { ...rules, commonRevision: () => common },
         surroundingsOf(topology, number),
         () => {},
         auditLog,
@@ -116,6 +113,15 @@ export function logsOf(files: Files): readonly ReleasedLog[] {
     };
     return { number, name, entries, start, saved, open, today: rules.wanted ?? [] };
   });
+}
+
+/** Applies a log's entries, and then those that take it over. Returns the place of the last one. */
+export function cross({ machine, firstCommands }: VersionedMachine, entries: readonly Entry[], end = entries.at(-1)) {
+  for (const { index, timeMs, kind, data: command } of entries)
+    if (kind === 'command') machine.apply({ index, timeMs, command });
+  let { index = 0, timeMs = 0 } = end ?? {};
+  for (const command of firstCommands()) machine.apply({ index: ++index, timeMs, command });
+  return { index, timeMs };
 }
 
 function replayed({ open, start, entries, saved }: ReleasedLog): LogEnd {

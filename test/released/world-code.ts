@@ -1,55 +1,23 @@
-// The features of a released world: the stock ones of today, and the code that its studio had.
+// The code of a released world: the stock features, its studio's kept code, and the engines that decided its entries.
 //
-// `logs.ts` and `states.ts` replay its logs with them.
+// `logs.ts` replays its logs with it.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { keptDigests, keptFeatures } from '../../src/host/core/kept-code.ts';
-import type { StudioCode, WorldCode } from '../../src/services/topology/log-rules.ts';
-import type { GroupPlan, RegionPlan } from '../../src/services/topology/topology.ts';
-import { findOtherVersion, worldFeatures } from '../../src/presets/registry.ts';
-import { asOwn } from '../../src/world/core/stock-mark.ts';
-import { type FeatureVersions, versionOfFeature } from '../../src/world/core/feature-versions.ts';
+import { keptFeatures, studioCode } from '../../src/host/core/kept-code.ts';
+import { stockFeatures, worldFeatures } from '../../src/presets/registry.ts';
+import type { WorldCode } from '../../src/services/topology/log-rules.ts';
 import { type Files, unpackFiles } from './archive.ts';
 
-interface Remembered {
-  readonly stock?: Readonly<Record<string, number>>;
-  readonly own?: { readonly versions: Readonly<Record<string, number>>; readonly digest: string };
-}
+/** A former engine reads the code from a folder, so each stays until the process ends. */
+const folders: string[] = [];
+process.once('exit', () => folders.forEach((folder) => rmSync(folder, { recursive: true, force: true })));
 
-export interface ReleasedCode extends WorldCode {
-  /** What a log of that day began with; `undefined` where the world did not write it down. */
-  featureVersionsOf(plan: GroupPlan | RegionPlan): FeatureVersions | undefined;
-}
-
-export function codeOfWorld(files: Files): ReleasedCode {
-  const { own, stock } = JSON.parse(Buffer.from(files.get('world.json') ?? []).toString()) as Remembered;
-  const kept = keptIn(files);
-  const features = kept.get(own?.digest ?? '') ?? [];
-  const former: StudioCode['former'] = ({ name, version, code }) =>
-    code === ''
-      ? findOtherVersion(name, version)
-      : kept.get(code)?.find((each) => each.name === name && each.version === version);
-  const ruled = (name: string): FeatureVersions[number] => {
-    const version = own?.versions[name];
-    return version === undefined
-      ? versionOfFeature({ name, version: stock?.[name] ?? 1 })
-      : versionOfFeature({ name, version }, own?.digest);
-  };
-  return {
-    features: worldFeatures(features),
-    ...(own === undefined ? {} : { studio: { digest: own.digest, former, featuresOf: (code) => kept.get(code) } }),
-    featureVersionsOf: ({ began, features: names }) => began ?? (stock === undefined ? undefined : names.map(ruled)),
-  };
-}
-
-/** Loads each version at once, by its digest, so that nothing needs the files afterwards. */
-function keptIn(files: Files): ReadonlyMap<string, WorldCode['features']> {
+export function codeOfWorld(files: Files): WorldCode {
+  const { own } = JSON.parse(Buffer.from(files.get('world.json') ?? []).toString()) as { own?: { digest: string } };
   const folder = mkdtempSync(join(tmpdir(), 'bm-released-'));
-  try {
-    unpackFiles(new Map([...files].filter(([path]) => path.startsWith('code/'))), folder);
-    return new Map(keptDigests(folder).map((digest) => [digest, keptFeatures(folder, digest).map(asOwn)]));
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  folders.push(folder);
+  unpackFiles(new Map([...files].filter(([path]) => path.startsWith('code/'))), folder);
+  const features = own === undefined ? stockFeatures : worldFeatures(keptFeatures(folder, own.digest));
+  return { features, studio: studioCode(folder, own?.digest ?? '') };
 }

@@ -1,12 +1,12 @@
 // One log of stock features, decided by the code of a release and by today's: entry by entry both must come to the same.
 //
-// `released-*.test.ts` play random calls on it. Copies of both releases stand in one group while a world is upgraded, and
-// old logs are replayed by today's code. If they differ, a rule, a sentence or a saved byte is another than it was:
+// `released-*.test.ts` play random calls on it. Copies of both releases stand in one group while a world is upgraded.
+// If they differ, a rule, a sentence or a saved byte is another than it was:
 // `test/released/README.md`.
 import assert from 'node:assert/strict';
 import type { AuditLine, Fact } from '../../src/wire/staff/audit-log.ts';
-import { formerFeatures, sameCallsAs } from '../../src/system/frozen/released-features.ts';
-import { stockFeatures as todaysFeatures } from '../../src/presets/registry.ts';
+import { PREVIOUS_REVISION } from '../../src/world/core/revision.ts';
+import { stockFeatures } from '../../src/presets/registry.ts';
 import { onlyThese } from '../../src/world/core/feature-versions.ts';
 import type { Surroundings } from '../../src/world/core/feature.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
@@ -14,10 +14,6 @@ import type { StockCode } from '../released/former-code.ts';
 import { type Answer, AskedGroup, reasonOf, serviceCommand } from './asked-group.ts';
 import { NOWHERE } from './entry-context.ts';
 
-/** The logs of releases have the first versions of `accounts`, `moderation` and `proofs`. */
-const stockFeatures = todaysFeatures.map(
-  (each) => formerFeatures.find(({ name, version }) => name === each.name && version === sameCallsAs[name]) ?? each,
-);
 const TODAY: StockCode = { stockFeatures, onlyThese, createVersionedMachine };
 
 /** With what its audit log says. */
@@ -30,7 +26,8 @@ class AuditedLog extends AskedGroup {
     super(stockFeatures.filter(({ name }) => names.includes(name)));
     const features = code.stockFeatures.filter(({ name }) => names.includes(name));
     const auditLog = (line: AuditLine): void => void this.#lines.push(line);
-    this.machine = code.createVersionedMachine(code.onlyThese(features), here, undefined, auditLog).machine;
+    const rules = { ...code.onlyThese(features), foundingRevision: PREVIOUS_REVISION };
+    this.machine = code.createVersionedMachine(rules, here, undefined, auditLog).machine;
   }
 
   /** The moves of the last entry, and the things that it changed. */
@@ -135,7 +132,6 @@ export class ComparedLogs {
       assert.deepEqual(today.things.get(thing), former.things.get(thing), `${at}: ${thing}`);
     }
     assert.ok(Buffer.from(today.machine.snapshot()).equals(former.machine.snapshot()), `${at} leaves other bytes`);
-    // Guilds of then remembered the time of what was gone, until a copy was loaded.
-    if (today.dueMs() !== former.dueMs()) this.open();
+    assert.equal(today.dueMs(), former.dueMs(), at);
   }
 }

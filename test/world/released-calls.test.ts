@@ -15,22 +15,32 @@ const DAY_MS = 86_400_000;
 const SEEN = [
   ...['names.claim done', 'names.claim name-taken', 'names.claim has-a-name', 'names.release done'],
   ...['trade.accept done', 'trade.withdraw done', 'locks.acquire done', 'locks.release done', 'locks.renew done'],
-  ...['auctions.open done', 'auctions.bid done', 'auctions.bid too-low', 'auctions.cancel done', 'auctions.cancel has-bids'],
+  ...[
+    'auctions.open done',
+    'auctions.bid done',
+    'auctions.bid too-low',
+    'auctions.cancel done',
+    'auctions.cancel has-bids',
+  ],
   ...['mail.send done', 'mail.take done', 'mail.return done'],
   ...['land.claim done', 'land.claim taken', 'land.give done', 'land.sell done', 'land.buy done', 'land.leave done'],
   ...['push locks.ended', 'push locks.granted', 'push auctions.ended', 'push auctions.outbid', 'push land.lost'],
   ...['push mail.returned', 'push mail.taken', 'push trade.settled'],
 ];
 
-const FORMER = await formerCode('05569ab');
+const FORMER = await formerCode('e418477');
 
 /** What players and operators can look up. */
 function lookAround(log: ComparedLogs, random: Random): void {
   const { index } = log.today;
   const player = random.integer(1, PLAYERS);
   log.open();
-  for (const mine of ['holdings.mine', 'trade.offers', 'auctions.mine', 'mail.mine', 'land.mine', 'locks.mine']) log.look(player, mine);
-  log.look(player, 'auctions.search', { kind: random.pick([null, 'rope', 'lantern']), after: random.integer(0, index) });
+  for (const mine of ['holdings.mine', 'trade.offers', 'auctions.mine', 'mail.mine', 'land.mine', 'locks.mine'])
+    log.look(player, mine);
+  log.look(player, 'auctions.search', {
+    kind: random.pick([null, 'rope', 'lantern']),
+    after: random.integer(0, index),
+  });
   log.look(player, 'auctions.lot', { lot: random.integer(1, index) });
   log.look(player, 'land.whose', { at: parcel(random.integer(1, 5)) });
   log.look(player, 'names.owner', { name: random.pick(['Ada', 'Zoe', 'Кот']) });
@@ -40,7 +50,7 @@ function lookAround(log: ComparedLogs, random: Random): void {
   for (const audit of ['names.audit', 'holdings.audit']) log.look(0, audit);
 }
 
-test('the stock economy decides, notifies, books, saves and is due as in 05569ab, and each opens what the other saved', () => {
+test('the stock economy decides, notifies, books, saves and is due as in e418477, and each opens what the other saved', () => {
   const seen = new Set<string>();
   for (let seed = 1; seed <= SEEDS; seed++) {
     const random = new Random(`released calls ${seed}`);
@@ -61,10 +71,14 @@ test('the stock economy decides, notifies, books, saves and is due as in 05569ab
       log.play(1, 'land.claim', { at: parcel(1) });
     }
   }
-  assert.deepEqual(SEEN.filter((each) => !seen.has(each)), [], 'the calls come to all of these');
+  assert.deepEqual(
+    SEEN.filter((each) => !seen.has(each)),
+    [],
+    'the calls come to all of these',
+  );
 });
 
-test('accounts are numbered, opened, booked and saved as in 05569ab', () => {
+test('accounts are numbered, opened, booked and saved as in e418477', () => {
   const random = new Random('released accounts');
   const log = new ComparedLogs({ former: FORMER, features: ['accounts'], seen: new Set() });
   const serve = (call: string, args: object): void => log.serve(call, log.today.argsOf(call, args));

@@ -20,7 +20,7 @@ import { AskedCopies } from '../support/asked-copies.ts';
 import { ComparedLogs } from '../support/compared-logs.ts';
 import { entryContext, NOWHERE } from '../support/entry-context.ts';
 
-const FORMER = await formerCode('05569ab');
+const FORMER = await formerCode('e418477');
 const ECONOMY = 2;
 const REGION: Surroundings = {
   ...NOWHERE,
@@ -45,7 +45,7 @@ class Heard {
   }
 }
 
-test('regions gather, craft, hunt, save and ask the economy as in 05569ab, and each opens what the other saved', () => {
+test('regions gather, craft, hunt, save and ask the economy as in e418477, and each opens what the other saved', () => {
   const seen = new Set<string>();
   for (let seed = 1; seed <= 3; seed++) {
     const random = new Random(`released regions ${seed}`);
@@ -100,7 +100,7 @@ test('regions gather, craft, hunt, save and ask the economy as in 05569ab, and e
   );
 });
 
-test("a region that can't tell of all kills tells of them later, as in 05569ab", () => {
+test("a region that can't tell of all kills tells of them later, as in e418477", () => {
   const both = [stockFeatures, FORMER.stockFeatures].map(
     (all) => all.find(({ name }) => name === 'hunting') ?? assert.fail(),
   );
@@ -128,7 +128,7 @@ test("a region that can't tell of all kills tells of them later, as in 05569ab",
   }
 });
 
-test('rewards are paid, refused, booked and saved as in 05569ab', () => {
+test('rewards are paid, refused, booked and saved as in e418477', () => {
   const seen = new Set<string>();
   const random = new Random('released rewards');
   const log = new ComparedLogs({ former: FORMER, features: ['holdings', 'trade', 'rewards'], seen });
@@ -147,15 +147,13 @@ test('rewards are paid, refused, booked and saved as in 05569ab', () => {
   );
 });
 
-test('quests and feats answer, and change their copies, as in 05569ab', () => {
+test('quests and feats answer, and change their copies, as in e418477', () => {
   const named = (all: readonly Feature[]): readonly ConvergentFeature[] =>
     all.filter(
       ({ name }) => name === 'quests' || name === 'feats',
     ) as readonly Feature[] as readonly ConvergentFeature[];
   const random = new Random('released store');
   // The others came with the wilds.
-  const formerQuests = quests.filter(({ name }) => name !== 'wolf-at-the-gate');
-  const formerFeats = achievements.filter(({ name }) => !name.endsWith('-feller'));
   const both = [new AskedCopies(named(stockFeatures)), new AskedCopies(named(FORMER.stockFeatures))] as const;
   const [blank = assert.fail()] = new AskedCopies([], 1).copies;
   const seen = new Set<string>();
@@ -166,7 +164,7 @@ test('quests and feats answer, and change their copies, as in 05569ab', () => {
   };
   for (let step = 0; step < 600; step++) {
     const [copy, player, count] = [random.integer(0, 1), random.integer(1, 3), random.integer(1, 12)];
-    const quest = random.pick(formerQuests) ?? assert.fail();
+    const quest = random.pick(quests) ?? assert.fail();
     const doing = random.pick([...quest.steps, 'rest']) ?? '';
     const quarry = random.pick(Object.keys(quarries)) ?? '';
     const region = random.integer(103, 105);
@@ -182,7 +180,7 @@ test('quests and feats answer, and change their copies, as in 05569ab', () => {
       () => ask('quests.step', { quest: quest.name, step: doing }),
       () => ask('quests.claim', { quest: quest.name }),
       () => ask('quests.mine'),
-      () => ask('feats.unlock', { achievement: random.pick(formerFeats)?.name ?? '' }),
+      () => ask('feats.unlock', { achievement: random.pick(achievements)?.name ?? '' }),
       () => ask('feats.of', { player }),
       () => compare((copies) => copies.emit(copy, killsCounted, { player, quarry, count }, region)),
       () =>

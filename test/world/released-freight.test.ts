@@ -10,7 +10,7 @@ import { formerCode } from '../released/former-code.ts';
 import { ComparedLogs } from '../support/compared-logs.ts';
 import { NOWHERE } from '../support/entry-context.ts';
 
-const FORMER = await formerCode('05569ab');
+const FORMER = await formerCode('e418477');
 const STEPS = 600;
 const PLAYERS = 3;
 const ITEMS: number = 3 * PLAYERS;
@@ -39,7 +39,7 @@ class Sender {
   }
 }
 
-test('freight decides, notifies, books, sends and saves as in 05569ab', () => {
+test('freight decides, notifies, books, sends and saves as in e418477', () => {
   const seen = new Set<string>();
   const random = new Random('released freight');
   const log = new ComparedLogs({
@@ -84,7 +84,7 @@ test('freight decides, notifies, books, sends and saves as in 05569ab', () => {
   );
 });
 
-test('stashes answer, notify, send and save as in 05569ab', () => {
+test('stashes answer, notify, send and save as in e418477', () => {
   const seen = new Set<string>();
   const random = new Random('released stashes');
   const log = new ComparedLogs({ former: FORMER, features: ['stash'], seen, here: here(103) });

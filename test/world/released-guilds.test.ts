@@ -11,7 +11,7 @@ import { ComparedLogs } from '../support/compared-logs.ts';
 import { NOWHERE } from '../support/entry-context.ts';
 import { GuildCalls } from '../support/guild-calls.ts';
 
-const FORMER = await formerCode('05569ab');
+const FORMER = await formerCode('e418477');
 const ECONOMY = 2;
 const PLAYERS = 5;
 const SEEDS = 3;
@@ -81,7 +81,7 @@ function askRegistrar(log: ComparedLogs, random: Random): string {
   return `${kind} ${reason === '' ? 'done' : reason}`;
 }
 
-test('guilds decide, notify, book, save and are due as in 05569ab, and each opens what the other saved', () => {
+test('guilds decide, notify, book, save and are due as in e418477, and each opens what the other saved', () => {
   const seen = new Set<string>();
   for (let seed = 1; seed <= SEEDS; seed++) {
     const random = new Random(`released guilds ${seed}`);
@@ -107,7 +107,7 @@ test('guilds decide, notify, book, save and are due as in 05569ab, and each open
   );
 });
 
-test('the registrar decides wishes and reports members as in 05569ab', () => {
+test('the registrar decides wishes and reports members as in e418477', () => {
   const random = new Random('released registrar');
   const log = new ComparedLogs({
     former: FORMER,

@@ -1,7 +1,4 @@
-// Logs of released versions, replayed by today's features: what was decided then stays decided.
-//
-// When it fails, a rule of the stock world, or a sentence of a refusal, is another one than it was. Copies that
-// replay old entries would then differ from those that applied them: `test/released/README.md`.
+// Logs of released versions, replayed by the former engine: what was decided then stays decided.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,9 +6,8 @@ import test from 'node:test';
 import { filesOf, worldNames, WORLDS } from '../released/archive.ts';
 import { ByteWriter } from '../../src/base/bytes.ts';
 import { nextSector, recordAt, writeRecord } from '../../src/runtime/journal-record.ts';
-import { REVISE, REVISION } from '../../src/world/core/revision.ts';
 import { journalEnd } from '../released/journal-end.ts';
-import { changesOf, logEndsOf, logsOf } from '../released/logs.ts';
+import { changesOf, logEndsOf } from '../released/logs.ts';
 
 for (const name of worldNames()) {
   test(`the logs of ${name} come to the replies and states that they came to`, () => {
@@ -24,19 +20,6 @@ for (const name of worldNames()) {
     if (facts.changes !== undefined) assert.deepEqual(changesOf(files), facts.changes);
   });
 }
-
-test('a log of 0.3.0 keeps revision 1 until an entry raises it, and a checkpoint keeps the new one', () => {
-  for (const { name, entries, open } of logsOf(filesOf('4922014-killed'))) {
-    const [log, restarted] = [open(), open()];
-    for (const { index, timeMs, kind, data: command } of entries)
-      if (kind === 'command') log.machine.apply({ index, timeMs, command });
-    assert.equal(log.revision(), 1, name);
-    const { index, timeMs } = entries.at(-1) ?? assert.fail();
-    log.machine.apply({ index: index + 1, timeMs, command: REVISE });
-    restarted.machine.restore(log.machine.snapshot());
-    assert.deepEqual([restarted.revision(), restarted.states()], [REVISION, log.states()], name);
-  }
-});
 
 test('a journal that is packed keeps its last record, which may end with zeros, and a torn one behind it', () => {
   const entry = { index: 1, term: 1, kind: 'command', timeMs: 5, data: new Uint8Array(600) } as const;

@@ -6,15 +6,18 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { type ByteReader, ByteReader as Reader, ByteWriter } from '../../src/base/bytes.ts';
 import { atOnce } from '../../src/base/slices.ts';
-import { formerFeatures } from '../../src/system/frozen/released-features.ts';
 import { stockFeatures } from '../../src/presets/registry.ts';
 import { isDescribed } from '../../src/world/core/feature-versions.ts';
+import { isConvergent } from '../../src/world/convergent/feature.ts';
 import { Faults } from '../../src/world/core/faults.ts';
 import type { NeededStates } from '../../src/world/core/feature.ts';
 import { SendWindows } from '../../src/world/sagas/send-windows.ts';
 import { UndoLog } from '../../src/world/tables/undo-log.ts';
-import { filesOf, worldNames, WORLDS } from '../released/archive.ts';
-import { type KeptStates, type StateDigests, stateDigestsOf, unreleasedStates } from '../released/states.ts';
+import { filesOf, WORLDS } from '../released/archive.ts';
+import { logsOf } from '../released/logs.ts';
+
+/** Has the states of one log at one moment, in Base64, by name and version. Each follows those that it needs. */
+type KeptStates = Readonly<Record<string, string>>;
 
 interface Saved {
   load(reader: ByteReader, needed: NeededStates): unknown;
@@ -36,21 +39,6 @@ const SHARED: Readonly<Record<string, Saved>> = {
   faults: { load: (reader) => Faults.load(reader), save: (faults, writer) => (faults as Faults).save(writer) },
 };
 
-const released = new Map<string, StateDigests>(
-  worldNames().flatMap((name) => {
-    const { states } = JSON.parse(readFileSync(join(WORLDS, `${name}.json`), 'utf8')) as {
-      readonly states?: StateDigests;
-    };
-    return states === undefined ? [] : [[name, states]];
-  }),
-);
-
-for (const [name, states] of released) {
-  test(`each feature saves its states as in ${name}`, () => {
-    assert.deepEqual(stateDigestsOf(filesOf(name)), states, ADVICE);
-  });
-}
-
 for (const [place, states] of KEPT.entries()) {
   const [last = ''] = Object.keys(states).slice(-1);
   test(`a kept state of ${last} is loaded, and saved as it was (${place + 1})`, () => {
@@ -67,24 +55,19 @@ for (const [place, states] of KEPT.entries()) {
 }
 
 test('there is a saved state of each version of each stock feature', () => {
-  const known = new Set([...released.values(), ...KEPT].flatMap((states) => Object.keys(states)));
+  const stored = logsOf(filesOf('e418477-demo')).flatMap(({ today }) => today);
+  const known = new Set([...stored.map(({ name, version }) => `${name} ${version}`), ...KEPT.flatMap(Object.keys)]);
   // Versions that follow from the columns can't stay the same for other bytes.
-  const written = [...stockFeatures, ...formerFeatures].filter(({ version }) => !isDescribed(version));
-  const versions = written.map(({ name, version }) => `${name} ${version}`);
-  const missing = versions.filter((version) => !known.has(version));
-  const found = missing.length === 0 ? '' : JSON.stringify(unreleasedStates(known), null, 2);
-  assert.deepEqual(
-    missing,
-    [],
-    `add a state of each to test/released/states.json. In the logs of released worlds: ${found}`,
-  );
+  const written = stockFeatures.filter((feature) => !isDescribed(feature.version) && !isConvergent(feature));
+  const missing = written.map(({ name, version }) => `${name} ${version}`).filter((version) => !known.has(version));
+  assert.deepEqual(missing, [], 'add a state of each to test/released/states.json');
 });
 
 function savedAs(named: string): Saved {
   const shared = SHARED[named];
   if (shared !== undefined) return shared;
-  const feature = [...stockFeatures, ...formerFeatures].find(({ name, version }) => `${name} ${version}` === named);
-  assert.ok(feature !== undefined, `no code saves ${named} any more: keep it in formerFeatures`);
+  const feature = stockFeatures.find(({ name, version }) => `${name} ${version}` === named);
+  assert.ok(feature !== undefined, `no code saves ${named} any more`);
   return {
     load: (reader, needed) => atOnce(feature.load(reader, needed)),
     save: (state, writer) => feature.save(state, writer),

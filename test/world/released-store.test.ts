@@ -17,7 +17,7 @@ import { formerCode } from '../released/former-code.ts';
 import { type Answer, reasonOf } from '../support/asked-group.ts';
 import { AskedCopies } from '../support/asked-copies.ts';
 
-const FORMER = await formerCode('05569ab');
+const FORMER = await formerCode('e418477');
 const PLAYERS = 4;
 
 /** Two copies of a feature by the code of each. Whatever is done with both must come to the same. */
@@ -74,7 +74,7 @@ class ComparedCopies {
   }
 }
 
-test('friends answer, notify and change their copies as in 05569ab', () => {
+test('friends answer, notify and change their copies as in e418477', () => {
   const random = new Random('released friends');
   const copies = new ComparedCopies('friends');
   for (let step = 0; step < 400; step++) {
@@ -98,7 +98,7 @@ test('friends answer, notify and change their copies as in 05569ab', () => {
   );
 });
 
-test('the roster answers, takes events, has wishes decided and changes its copies as in 05569ab', () => {
+test('the roster answers, takes events, has wishes decided and changes its copies as in e418477', () => {
   const random = new Random('released roster');
   const copies = new ComparedCopies('roster');
   const membership = (player: number): Membership => {

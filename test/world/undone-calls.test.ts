@@ -1,4 +1,4 @@
-// An exception that undo logs take back leaves what an exception left in 05569ab, which loaded all states again.
+// An exception that undo logs take back leaves the same bytes as one after which all states are loaded again.
 //
 // Nodes of both releases stand in one group while a world is upgraded. The same calls go to both, of a studio's feature that
 // keeps its state in a map there, and in a table here.
@@ -13,7 +13,7 @@ import { command, type Feature, type NeededStates } from '../../src/world/core/f
 import type { Ledger } from '../../src/world/ledger/ledger.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
 import { createTable } from '../../src/world/tables/of-tables.ts';
-import { formerCode, type StockCode } from '../released/former-code.ts';
+import type { StockCode } from '../released/former-code.ts';
 import { AskedGroup, reasonOf } from '../support/asked-group.ts';
 import { NOWHERE } from '../support/entry-context.ts';
 
@@ -108,17 +108,14 @@ function economy(
   return group;
 }
 
-test('a call that threw leaves the same bytes, whether it was undone or all states were loaded again', async () => {
-  const former = await formerCode('05569ab');
+test('a call that threw leaves the same bytes, whether it was undone or all states were loaded again', () => {
+  const today = { stockFeatures, onlyThese, createVersionedMachine };
   let thrown = 0;
   for (let seed = 1; seed <= SEEDS; seed++) {
     const random = new Random(`undone ${seed}`);
     const groups = [
-      economy(former, shop(inMap, {})),
-      economy(
-        { stockFeatures, onlyThese, createVersionedMachine },
-        shop(inTable, { undoLog: ({ ledger }) => ledger.undoLog }),
-      ),
+      economy(today, shop(inMap, {})),
+      economy(today, shop(inTable, { undoLog: ({ ledger }) => ledger.undoLog })),
     ] as const;
     const both = <Answer>(ask: (group: AskedGroup) => Answer): Answer => {
       const [one, other] = [ask(groups[0]), ask(groups[1])];

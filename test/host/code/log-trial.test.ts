@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { ASSURED_API_LEVEL, NEWEST_API_LEVEL } from '../../../src/base/api-level.ts';
 import type { ByteReader } from '../../../src/base/bytes.ts';
 import { done } from '../../../src/base/errors.ts';
 import { Random } from '../../../src/base/random.ts';
@@ -9,7 +8,6 @@ import { encodeCommand } from '../../../src/wire/calls/command.ts';
 import { encodeWith, integer, nothing, object, type Schema, text } from '../../../src/wire/schema.ts';
 import { versionOfFeature } from '../../../src/world/core/feature-versions.ts';
 import { type Feature, query } from '../../../src/world/core/feature.ts';
-import { REVISION, revisionKnownAt } from '../../../src/world/core/revision.ts';
 import { drawPlan } from '../../support/changing-plans.ts';
 import { put, shopFeature } from '../../support/shop-feature.ts';
 
@@ -159,27 +157,3 @@ function entryOf(index: number): NonNullable<Parameters<typeof tryLog>[0]['store
   const data = encodeCommand({ ...head, call: 'shop.put', args: encodeWith(put.args, { lot: index, value: 10 }) });
   return { index, timeMs: 1_000, kind: 'command', data, term: 1 };
 }
-
-test('during an upgrade, a trial judges by the revision that the logs have', () => {
-  const today = raised({ migrate: { 1: (old: Sign) => old } });
-  const highest = [ASSURED_API_LEVEL, NEWEST_API_LEVEL].map((apiLevel) => {
-    const reached: number[] = [];
-    tryLog({
-      isRegion: false,
-      stored: undefined,
-      revision: revisionKnownAt(apiLevel),
-      here: { number: 1, name: 'economy', otherRegions: [], homeOf: () => undefined },
-      clock: { monotonicMs: () => 0 },
-      rules: () => ({
-        founding: [versionOfFeature(sign)],
-        foundingRevision: 0,
-        wanted: [versionOfFeature(today)],
-        find: ({ version }) => (version === 1 ? sign : today) as Feature,
-        revised: (revision) => void reached.push(revision),
-      }),
-      at: () => {},
-    });
-    return Math.max(...reached);
-  });
-  assert.deepEqual(highest, [1, REVISION]);
-});

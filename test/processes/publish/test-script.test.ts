@@ -19,32 +19,31 @@ function projectWith(t: TestContext, script: string | undefined): string {
   return folder;
 }
 
-async function published(t: TestContext, apiLevel: 3 | 4, script: string | undefined): Promise<string> {
+async function published(t: TestContext, script: string | undefined): Promise<string> {
   const change = { own: { file: join(projectWith(t, script), 'world.ts') } } as ChangeToTry;
-  const features = apiLevel === 3 ? world({}, { stock: [] }) : world({}, { stock: [] });
+  const features = world({}, { stock: [] });
   return (await rehearseChange(change, OPTIONS, { features } as unknown as WorldFile)).join('\n');
 }
 
-test("from API level 4, the project's own script decides", async (t) => {
+test("the project's own script decides", async (t) => {
   assert.equal(
-    await published(t, 4, 'node -e "process.exit(process.env.CI ? 0 : 1)"'),
+    await published(t, 'node -e "process.exit(process.env.CI ? 0 : 1)"'),
     "Your project's tests pass: `npm test`",
   );
   await assert.rejects(
-    published(t, 4, 'echo the sword is free && exit 1 && bluemarble test'),
+    published(t, 'echo the sword is free && exit 1 && bluemarble test'),
     /Nothing was published[^]*sword is free/,
   );
 });
 
 test('a publish without tests says why none ran', async (t) => {
-  for (const [level, script, why] of [
-    [3, 'vitest', /only runs from API level 4/],
-    [3, 'jest --watchAll', /watches files/],
-    [4, 'vitest watch', /watches files/],
-    [4, undefined, /no `test` script/],
-    [4, 'echo "Error: no test specified" && exit 1', /no `test` script/],
+  for (const [script, why] of [
+    ['jest --watchAll', /watches files/],
+    ['vitest watch', /watches files/],
+    [undefined, /no `test` script/],
+    ['echo "Error: no test specified" && exit 1', /no `test` script/],
   ] as const) {
-    assert.match(await published(t, level, script), new RegExp(`^No tests ran, because .*${why.source}`));
+    assert.match(await published(t, script), new RegExp(`^No tests ran, because .*${why.source}`));
   }
 });
 

@@ -7,19 +7,18 @@ import { SWITCH_SHARDS } from '../../../src/wire/economy/home-changes.ts';
 import { HOMES } from '../../../src/wire/economy/homes.ts';
 import { wantedOf } from '../../../src/world/built-in/joined-features.ts';
 import type { Ledger } from '../../../src/world/ledger/ledger.ts';
-import { REVISE } from '../../../src/world/core/revision.ts';
 import { filesOf } from '../../released/archive.ts';
-import { logsOf, type ReleasedLog } from '../../released/logs.ts';
+import { cross, logsOf, type ReleasedLog } from '../../released/logs.ts';
 import { AskedGroup, reasonOf } from '../../support/asked-group.ts';
 import { LogLinks } from '../../support/log-links.ts';
 import { changeRules, RULES_CHANGE, JOIN } from '../../../src/world/core/feature-versions.ts';
 
 function replayed({ number, entries, open }: ReleasedLog) {
-  const { machine, parts, features, featureVersions } = open();
-  for (const { index, timeMs, kind, data: command } of entries)
-    if (kind === 'command') machine.apply({ index, timeMs, command });
+  const opened = open();
+  const { machine, parts, features, featureVersions } = opened;
+  const { index, timeMs } = cross(opened, entries);
   const log = new AskedGroup(features(), undefined, () => machine);
-  [log.index, log.timeMs] = [entries.length, entries.at(-1)?.timeMs ?? 0];
+  [log.index, log.timeMs] = [index, timeMs];
   const ledger = (): Ledger => parts().find(({ feature }) => feature.name === 'holdings')?.state as Ledger;
   return { number, log, ledger, featureVersions };
 }
@@ -38,7 +37,7 @@ test('after the switch of a released world, one shard has all that a player owne
       links.settleOnce();
     }
   };
-  for (const log of links.logs) Object.assign(log, { timeMs: endMs }).apply(REVISE);
+  for (const log of links.logs) log.timeMs = endMs;
   play(shards);
   const players = Array.from({ length: 1_000 }, (_, at) => at + 1).filter((player) => hub.ledger().holder(player));
   const holdersOf = (player: number) => shards.flatMap(({ ledger }) => ledger().holder(player) ?? []);

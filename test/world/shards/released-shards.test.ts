@@ -13,7 +13,7 @@ import { LinkedShards } from '../../support/linked-shards.ts';
 import { anyStep, ShardsPlay } from '../../support/shards-play.ts';
 import { TwinMachine } from '../../support/twin-machine.ts';
 
-const FORMER = await formerCode('05569ab');
+const FORMER = await formerCode('e418477');
 /** On the ledger of either. Some of its calls throw: the release loads its states again then, and today's code undoes them. */
 const ofBoth: Feature = {
   ...(stall as Feature),
@@ -54,7 +54,7 @@ const besideReloaded: typeof createGroupMachine = (features, here) => {
 };
 
 for (const [title, bothMachines] of [
-  ['three shards come to what they came to in 05569ab', besideRelease],
+  ['three shards come to what they came to in e418477', besideRelease],
   ['three shards come to the same, whether exceptions are undone or states loaded again', besideReloaded],
 ] as const)
   test(`in any order of events ${title}`, () => {
