@@ -88,8 +88,9 @@ test('a hub that has lost a move or a new player finds their home again', () => 
     homes.enter(7);
   });
   homes.pass(1_000);
-  homes.play(7, 'forge.rob', { from: [1] });
-  assert.deepEqual([recover(homes).sort(), homes.goodsOf(7).gold], [[1, 7], 20]);
+  // Player 3 lives in the hub, so the hub must borrow both slots.
+  homes.play(7, 'forge.rob', { from: [1, 3] });
+  assert.deepEqual([recover(homes).sort(), homes.goodsOf(7).gold], [[1, 7], 30]);
 });
 
 for (const player of [1, 3]) {
