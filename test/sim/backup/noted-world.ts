@@ -73,7 +73,7 @@ export function notedWorld(bounty: number) {
       }),
       chop: takes(note, ({ deeds, goods, player }, { note }) => {
         deeds.put({ ...deeds.get(player), player, chop: plus(deeds.get(player)?.chop, note) });
-        goods.give(player, 'wood');
+        goods.give(player, 'wood').alone();
       }),
       build: takes(
         note,

@@ -99,7 +99,12 @@ export const LATER_MISTAKES: readonly Mistake[] = [
     'a refused travel happens',
     (_, { calls }) => calls.forEach((call) => (call.outcome = { kind: 'rejected', reason: 'realm-away' })),
   ],
-  ['travels', 'a client stays in a merged realm', (census) => census.realms.set(99, census.mergedRealms[0] ?? '')],
+  [
+    'travels',
+    'a client stays in a merged realm',
+    // The restore may have gone back to a moment before the merge.
+    (census) => Object.assign(census, { mergedRealms: [...census.mergedRealms, 'gone'] }).realms.set(99, 'gone'),
+  ],
   [
     'channels',
     'a channel opens twice',

@@ -35,8 +35,8 @@ test('the comparison goes on after an accepted rule, and finds calls and timers 
   drawn.onUnasked = () => {};
   const game: Game<typeof land> = drawn;
   const ann = await game.player('ann');
-  const from = await ann.land.build({ place: north(-30) }).orThrow();
-  const to = await ann.land.build({ place: north(30) }).orThrow();
+  const from = await ann.land.build({ place: north(-700) }).orThrow();
+  const to = await ann.land.build({ place: north(1_300) }).orThrow();
   await ann.land.build({ place: north(3) });
   await ann.land.compare({ one: from, other: to });
   await ann.land.send({ from, to }).orThrow();
