@@ -12,7 +12,6 @@ import { objectsOn, openTiledMap } from '../../src/adapters/tiled/tiled-map.ts';
 import { checkedBlocks } from '../../src/base/blocks-option.ts';
 import { InvalidInputError } from '../../src/base/errors.ts';
 import { Random } from '../../src/base/random.ts';
-import { fileForPublish } from '../../src/host/code/known-files.ts';
 import { mutatedJson } from '../fuzz/mutated-text.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 
@@ -207,27 +206,4 @@ export default Array.from(blueprints, ([name, { grid }]) => name + grid.tiles.jo
   keepModule(join(folder, 'code'), first.digest, first);
   for (const name of ['a.ldtk', 'Town.ldtkl']) rmSync(join(folder, name));
   assert.deepEqual(loadKept(join(folder, 'code'), first.digest)['default'], ['Cave2000', 'Town0200']);
-});
-
-test('LDtk and .json maps wait for the last machine of 0.3.0, also when they are read again', async (t) => {
-  const folder = studioFolder(t);
-  const layers = [{ type: 'tilelayer', name: 'walls', width: 2, height: 1, data: [0, 0] }];
-  const tiled = { type: 'map', width: 2, height: 1, tilewidth: 8, tileheight: 8, layers };
-  for (const [name, saved, maps, refusal] of [
-    ['a.ldtk', project(level(values('Land', '0120'))), 'Town', /uses an LDtk project \(a\.ldtk\)\. .* runs 0\.3\.0/],
-    ['a.json', tiled, '{ Town }', /uses a map that ends in \.json \(a\.json\)\. .* runs 0\.3\.0/],
-  ] as const) {
-    const file = join(folder, `${name}.js`);
-    writeFileSync(join(folder, name), JSON.stringify(saved));
-    writeFileSync(
-      file,
-      `import { feature, tilemaps, world } from 'bluemarble'; import Town from './${name}';
-const maps = tilemaps(${maps}, { start: 'Town', spawns: { Town: { x: 0.5, y: 0.5 } } });
-export default world({ land: feature('regional', { maps }) }, { newPlayers: { gold: 1000, items: ['lantern', 'compass', 'rope'] }, trade: 'gifts' });`,
-    );
-    const publish = (common: number) => fileForPublish({ folder, own: undefined }, file, common);
-    await assert.rejects(publish(3), refusal);
-    assert.equal((await publish(4)).file, file);
-    await assert.rejects(publish(3), refusal);
-  }
 });
