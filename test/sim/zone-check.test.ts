@@ -16,7 +16,7 @@ test('the check names the scans of zoned features, and no search by the partitio
     toast: ({ guests }) => [...guests].length,
   });
   const apart = feature('regional', { guests }).commands({ toast: ({ guests }) => guests.count });
-  const check = new ZoneCheck(() => {});
+  const check = new ZoneCheck();
   const features = world({ inn, apart }).map((each) => check.watch(each));
   for (const each of features) {
     const state = each.create(new Map());

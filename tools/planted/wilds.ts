@@ -10,7 +10,7 @@ export const inLooks: readonly PlantedFault[] = [
     changes: [
       {
         file: 'services/regions/region-copies.ts',
-        from: `    const machine = reports.watch(checked?.guard(versionedMachine.machine) ?? versionedMachine.machine);`,
+        from: `    const machine = reports.watch(checked.guard(versionedMachine.machine));`,
         to: `    const decided = versionedMachine.machine;
     const live = (entry) => {
       const asked = versionedMachine.space.seeing(entry.command);

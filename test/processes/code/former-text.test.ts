@@ -6,7 +6,6 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { loadModule } from '../../../src/adapters/node/code/module-file.ts';
-import { enterLoad } from '../../../src/base/former-code.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 import sample from './former-text-e418477.json' with { type: 'json' };
 
@@ -18,8 +17,7 @@ function storedStudio(t: TestContext): string {
 }
 
 function loadAsFormer(file: string): ReturnType<typeof loadModule> {
-  const leave = enterLoad(true);
-  return loadModule(file, '').finally(leave);
+  return loadModule(file, '', { formerLevel: 2 });
 }
 
 test('files in Windows-1252, or in UTF-16 without a mark, give a stored world its digest and its texts', async (t) => {

@@ -79,7 +79,7 @@ class Rewinding {
   #openGuard(life: VirtualProcess): RewindGuard {
     const calls: RewindGuardOptions['calls'] = {
       find: (name) => CALLS.get(name),
-      isInForce: () => true,
+      hasStock: () => true,
       serve: (name, shape, args, settle) => {
         const command = serviceRequest('command', { name, shape }, args);
         this.#auth.ask(life, command, (answer) => settle(outcomeOf(answer, shape.value)));
