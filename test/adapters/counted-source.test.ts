@@ -4,7 +4,6 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { runInNewContext } from 'node:vm';
-import { feature, holdings, world } from 'bluemarble';
 import { isFromAsyncCode } from '../../src/adapters/node/code/counted-source.ts';
 import { tryKept } from '../../src/adapters/node/code/kept-module.ts';
 import { loadModule } from '../../src/adapters/node/code/module-file.ts';
@@ -19,7 +18,6 @@ import {
   withinBudget,
 } from '../../src/base/step-budget.ts';
 import { SIZE_COUNTERS } from '../../src/base/value-sizes.ts';
-import { missingSpends } from '../../src/world/shards/older/missing-spends.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 
 type Functions = Record<string, () => unknown>;
@@ -102,12 +100,12 @@ test("a node tells the errors of a studio's async functions from those that inte
   }
 });
 
-/** Runs a rule that has used its usual steps, and all but a megabyte. It has spare steps, or declares some. */
-function nearItsLimits(rule: () => unknown, hasSpare: boolean): unknown {
-  const usual = useStepLimits({ of: () => 20_000_000, exceeded() {}, hasSpare: () => hasSpare });
+/** Runs a rule that has used its usual steps, and all but a megabyte. It declares further steps. */
+function nearItsLimits(rule: () => unknown): unknown {
+  const usual = useStepLimits({ of: () => 20_000_000, exceeded() {} });
   try {
     return withinBudget('rule', () => {
-      if (!hasSpare) raiseBudget(22_000_000);
+      raiseBudget(22_000_000);
       addReadSteps(20_000_000);
       countBytes(799_000_000);
       try {
@@ -138,8 +136,7 @@ test('an endless loop that fills the memory loses its spare or declared steps', 
   });
   assert.equal(Object.keys(module).length, 9);
   for (const [name, rule] of Object.entries(module))
-    for (const hasSpare of [true, false])
-      assert.throws(() => nearItsLimits(rule, hasSpare), /more than 20000000 steps/, name);
+    assert.throws(() => nearItsLimits(rule), /more than 20000000 steps/, name);
 });
 
 test('a long loop keeps its larger budget if it only computes, or seldom keeps a value', async (t) => {
@@ -158,10 +155,10 @@ test('a long loop keeps its larger budget if it only computes, or seldom keeps a
     }`,
   });
   const { search } = module as Record<'search', () => unknown>;
-  for (const hasSpare of [true, false]) assert.deepEqual(nearItsLimits(search, hasSpare), [{ at: 7 }, 28]);
+  assert.deepEqual(nearItsLimits(search), [{ at: 7 }, 28]);
 });
 
-/** Runs a function as a rule of API level 4, or of an older level. */
+/** Runs a function as a sealed rule, or as a stock feature's. */
 function asRule(rule: () => unknown, isSealed: boolean): unknown {
   const standIn = { name: 'rule', player: 0, isSealed, nowMs: () => 0, random: () => 0 };
   return withinBudget('rule', () => withStandIn(standIn, rule));
@@ -333,17 +330,5 @@ test('large values cost steps only from API level 4, and change no result or err
           outcomeOf(() => asRule(() => module[name]?.(), isSealed)),
           outcomeOf(rule),
         );
-  }
-});
-
-test('below API level 3, the counters change no warning of `shard add`', async (t) => {
-  const modules = await loadBoth(t, {
-    'main.ts': `export const harmless = ({ player, ...context }) => context.holdings.has(player)
-      export const spending = ({ player, ...context }) => context.holdings.spend(player, 1)
-      export const handing = ({ player, ...context }) => String(context)`,
-  });
-  for (const { harmless, spending, handing } of modules) {
-    const shop = feature('linearizable', { holdings }).commands({ harmless, spending, handing } as never);
-    assert.deepEqual(missingSpends(world({ shop }, { stock: [] })), ['shop.spending', 'shop.handing']);
   }
 });

@@ -17,6 +17,7 @@ import { readWorldFile, type WorldFile } from '../../src/host/core/world-file.ts
 import { saveWorld, withFolder } from '../../src/host/core/world-folder.ts';
 import type { Topology } from '../../src/services/topology/topology.ts';
 import { smallTopology } from '../support/small-topology.ts';
+import { REVISION } from '../../src/world/core/revision.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 
 const OTHER = '10.0.0.2';
@@ -61,6 +62,7 @@ async function stage(t: TestContext): Promise<Stage> {
   const report = {
     kind: 'machine',
     keyMark: '',
+    engineRevision: REVISION,
     nodes: [],
     topology,
     own: published.own,

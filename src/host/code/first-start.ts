@@ -8,6 +8,7 @@ import { formerLevelOf } from '../core/former-engines.ts';
 import { codeFolder, isCodeKept } from '../core/kept-code.ts';
 import type { FormerWorld } from '../core/world-change.ts';
 import type { WorldFile } from '../core/world-file.ts';
+import { isMarkedUpgraded } from '../core/world-format.ts';
 
 const PAGE = 'docs/upgrade/0.5.0.md';
 /** Code of this API level means the same in 0.4.0 as today. */
@@ -30,7 +31,8 @@ export interface StartingWorld extends Pick<FormerWorld, 'folder' | 'own'> {
 
 /** Throws `StartError` if this machine can't run the file beside the machines of the previous release. */
 export function refuseBesidePrevious({ folder, own, others = [] }: StartingWorld, file: WorldFile | undefined): void {
-  if (others.every(({ engineRevision = 0 }) => engineRevision >= REVISION)) return;
+  // After the upgrade, the nodes refuse such a machine.
+  if (isMarkedUpgraded(folder) || others.every(({ engineRevision = 0 }) => engineRevision >= REVISION)) return;
   if (file !== undefined && file.digest !== own?.digest) {
     throw new StartError(
       `Nothing was started: ${file.file} has changed, and another machine still runs 0.4.0. ` +

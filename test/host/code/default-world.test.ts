@@ -74,7 +74,7 @@ test("a studio's world never becomes the demo, even if its file is gone", async 
   await assert.rejects(start({ defaultFile }), /mine\.ts does not exist/);
 });
 
-test("a demo world takes a studio's file without options, and loses no feature", async (t) => {
+test("a demo world refuses a studio's file without options, and prints the line that keeps its features", async (t) => {
   const { root, defaultFile, start } = clone(t);
   await start({ defaultFile });
   const worldFile = join(root, 'mine.ts');
@@ -83,9 +83,7 @@ test("a demo world takes a studio's file without options, and loses no feature",
     worldFile,
     `import { feature, t, table, world } from 'bluemarble';\nexport default world({ notes: ${notes} });`,
   );
-  const { changes } = await start({ defaultFile, worldFile });
-  assert.match(changes.join('\n'), /"notes"/);
-  assert.doesNotMatch(changes.join('\n'), /removed/);
+  await assert.rejects(start({ defaultFile, worldFile }), /To keep them, write `stock: \[auctions, /);
 });
 
 test("a start names another limit for the regions' history, because it may delete files", async (t) => {

@@ -31,17 +31,20 @@ interface Stage {
   read(name: string, source: string): Promise<WorldFile>;
 }
 
-async function stage(t: TestContext): Promise<Stage> {
+async function stage(t: TestContext, source = RULES('a')): Promise<Stage> {
   const [studio, folder] = [studioFolder(t), mkdtempSync(join(tmpdir(), 'bm-published-'))];
   t.after(() => rmSync(folder, { recursive: true, force: true }));
   const read = (name: string, source: string): Promise<WorldFile> => {
     writeFileSync(join(studio, name), source);
     return readWorldFile(join(studio, name));
   };
-  const first = await read('first.ts', RULES('a'));
+  const first = await read('first.ts', source);
   keepCode(folder, first);
   const topology = withAllFeatures(seedTopology({ world: 'mine' }), first.features);
-  return { read, world: { folder, basePort: 7400, topology, own: remembered(first), stock: todaysStock() } };
+  return {
+    read,
+    world: { folder, basePort: 7400, topology, own: remembered(first), stock: todaysStock(first.features) },
+  };
 }
 
 /** Its nodes answer each step with `answer`, and have these troubles afterwards. */
@@ -217,7 +220,8 @@ test('a publish that waits for a log without a leader says that the log will tak
 });
 
 test('gateways keep their calls while a log refuses to remove a stock feature', async (t) => {
-  const { read, world } = await stage(t);
+  const listing = RULES('a').replace('notes });', 'notes }, { stock: [auctions] });');
+  const { read, world } = await stage(t, `import { auctions } from 'bluemarble/stock';${listing}`);
   const second = await read('second.ts', `${RULES('a')}\nexport const retired = ['auctions'];`);
   keepCode(world.folder, second);
   const { topology } = changeInPlace(world, second, false);
@@ -270,13 +274,16 @@ test('kept code is read as its file was, also where a feature states its guarant
     world: { folder },
   } = await stage(t);
   const usual =
-    "const [{ promise: guarantee, ...rest }] = $1;\nexport default [{ ...rest, guarantee, renamedFrom: 'pages' }];";
+    "const { promise: guarantee, ...rest } = $1.at(-1);\nexport default [{ ...rest, guarantee, renamedFrom: 'pages' }];";
   const file = await read('usual-words.ts', RULES('a').replace(/export default (.*);/, usual));
   keepCode(folder, file);
   for (const features of [file.features, keptFeatures(folder, file.digest), keptFile(folder, file).features]) {
     assert.deepEqual(
       features.map(({ name, promise, formerly }) => [name, promise, formerly]),
-      [['notes', 'linearizable', 'pages']],
+      [
+        ['notes', 'linearizable', 'pages'],
+        ['$setup', 'linearizable', undefined],
+      ],
     );
   }
 });

@@ -23,6 +23,8 @@ import { packInto } from '../../../tools/pack.ts';
 import { freeBasePort } from '../../support/free-base-port.ts';
 import { openBrowser, openWindow, withoutBrowser } from '../../support/browser.ts';
 import { followMapGame } from '../../support/map-game.ts';
+import { unpack } from '../../released/archive.ts';
+import { end, folderOf, traded, until, upBy } from '../../support/real-world.ts';
 import { untilNight } from '../../support/nightly.ts';
 
 const root = join(import.meta.dirname, '../../..');
@@ -94,6 +96,15 @@ test(
     assert.match(said, /ok +no node ended by itself/);
   },
 );
+
+test('the installed command opens a killed world of the first release, without a clone', async (t) => {
+  const [folder, port] = [folderOf(t), String(await freeBasePort())];
+  unpack('8791e2f-killed', folder);
+  const world = upBy([join(installed, 'bin/bluemarble.js')], t, folder, ['--port', port, '--players', '2']);
+  await until(world, traded(0));
+  assert.equal(await end(world, 'SIGTERM'), 0, await world.err);
+  assert.match(await world.err, /stored by an earlier release/);
+});
 
 test('a new project has the package that made it, and passes its own types and test', () => {
   run(process.execPath, join(installed, 'bin/bluemarble.js'), 'new', 'my-game');

@@ -87,7 +87,7 @@ export function readObstacles(mapFile: MapFile, blocks: Blocks | undefined): Rea
   return read;
 }
 
-/** Without edges, release 0.3.0 can run the kept text. */
+/** Without edges, the kept text has only rows, so stored maps keep their digest. */
 function pickedOf({ rows, edges }: Obstacles): Picked {
   return edges.length === 0 ? rows : { rows, edges };
 }

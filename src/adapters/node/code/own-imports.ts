@@ -5,13 +5,13 @@ import { readFileSync } from 'node:fs';
 import { extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { StartError } from '../start-error.ts';
-import { exportOfKeptPath, keptPathOf } from './frozen/kept-paths.ts';
+import { exportOfKeptPath } from './frozen/kept-paths.ts';
 import { type ModuleSource, OURS } from './import-trace.ts';
 
 export interface OwnImport {
   /** Such as `bluemarble/stock`. Releases up to 0.3.0 don't write it, and only a clone can import a file without one. */
   readonly export?: string;
-  /** The path that those releases read, so that an upgrade can go back. */
+  /** The module's path in the package. */
   readonly ours: string;
 }
 
@@ -27,7 +27,7 @@ export function ownImportOf(url: string): OwnImport {
   const [name] = exportedUrls()
     .entries()
     .find(([, each]) => each === url) ?? [undefined];
-  return name === undefined ? { ours: path } : { export: name, ours: keptPathOf(name) ?? path };
+  return name === undefined ? { ours: path } : { export: name, ours: path };
 }
 
 /** Throws `StartError` for an export that this release lacks. */

@@ -22,9 +22,3 @@ const EXPORTS_BY_PATH: ReadonlyMap<string, string> = new Map([
 export function exportOfKeptPath(path: string): string | undefined {
   return EXPORTS_BY_PATH.get(path.replace(/\.[jt]s$/, ''));
 }
-
-/** Returns the path under which 0.3.0 finds an export, or `undefined` if it lacks that export. */
-export function keptPathOf(name: string): string | undefined {
-  const [path] = EXPORTS_BY_PATH.entries().find(([, each]) => each === name) ?? [];
-  return path && `${path}.js`;
-}
