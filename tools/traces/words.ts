@@ -34,7 +34,7 @@ export const wordsOfOne: Words = {
   'src/protocols/primary/primary.ts': { onAppendReply: 'counts the disks that have it' },
   'src/runtime/journal.ts': { '#write': 'writes it to disk, with all else that waits, and syncs once' },
 
-  'src/protocols/sessions.ts': { '#admit': 'applies the entry, unless it is a repeat' },
+  'src/protocols/sessions.ts': { '#findOrOpen': 'applies the entry, unless it is a repeat' },
   'src/protocols/session-table.ts': { remember: 'keeps the answer for a repeat' },
   'src/system/trade.ts': { applyGive: 'looks at both sides, then moves everything or nothing' },
   'src/world/ledger/ledger.ts': { move: 'moves the gold', consume: 'takes the lantern away' },
