@@ -6,6 +6,7 @@ import { simulate } from 'bluemarble/test';
 import { auction } from '../../examples/auction.ts';
 import { bank } from '../../examples/bank.ts';
 import { unless } from '../support/home-game.ts';
+import { LinkedHomes } from '../support/linked-homes.ts';
 
 const goods = holdings.with({ kinds: [{ kind: 'sword' }, { kind: 'crown' }], props: { bonus: t.int(0, 9) }, bag: 24 });
 const king = feature('linearizable', { goods, spells: table({ item: t.int.key, owner: t.player, endsAt: t.time }) })
@@ -29,7 +30,7 @@ const king = feature('linearizable', { goods, spells: table({ item: t.int.key, o
       return unless(goods.take(foe, { gold, items: items.map(({ id }) => id) })) ?? items.length;
     }),
   })
-  .queries({ link: takes({ item: t.int }, ({ goods }, { item }) => goods.kindsOf([item])[0]?.kind) })
+  .queries({ link: takes({ item: t.int }, ({ goods, player }, { item }) => goods.kindsOf([item], player)[0]?.kind) })
   .at('spells.endsAt', ({ goods, spells }, { item, owner }) => {
     spells.delete(item);
     goods.setProps(item, { bonus: 0 }, owner);
@@ -89,7 +90,7 @@ test('players of an added shard bid and save, and their events keep their order'
   game.check();
 });
 
-test("rules that name an item's owner only in `spends` or `bring` still find the item", async () => {
+test("rules that name an item's owner only in `spends` or `bring` still find the item in a real world", () => {
   const named = { player: t.player, item: t.int };
   const smithy = feature('linearizable', { goods, came: event(named) }).commandsBy('operator', {
     hone: takes(named, (c, { item }) => unless(c.goods.setProps(item, { bonus: 1 })), {
@@ -101,11 +102,16 @@ test("rules that name an item's owner only in `spends` or `bring` still find the
         : unless(c.goods.setProps(item, { bonus: 0 })),
     ),
   });
-  const game = await simulate(world({ smithy: smithy.on(smithy, 'came', () => {}) }, START), { shards: 3 });
-  const ann = await game.player('ann');
-  const item = (await ann.holdings.mine().orThrow()).items[0]?.id;
-  for (const call of ['smithy.hone', 'smithy.dull']) {
-    await game.pass('1 s');
-    assert.equal(said(await game.call(call, { player: ann.session.player, item })), 'done');
+  const homes = new LinkedHomes(world({ smithy: smithy.on(smithy, 'came', () => {}) }, START));
+  homes.enter(1, homes.shards[1]);
+  const [{ id: item }] = homes.goodsOf(1).items;
+  for (const [call, bonus] of [
+    ['smithy.hone', 1],
+    ['smithy.dull', 0],
+  ] as const) {
+    homes.play(0, call, { player: 1, item }, homes.hub);
+    homes.pass(1_000);
+    assert.equal(homes.goodsOf(1).items[0].props.bonus, bonus);
   }
+  assert.deepEqual(homes.faults, []);
 });

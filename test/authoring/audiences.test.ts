@@ -17,7 +17,7 @@ const PARIS = { lat: 488_566_000, lon: 23_522_000 };
 /** A zone that reaches 1 km around Paris ends here. */
 const ZONE_EDGE = { ...PARIS, lon: 181 * 2 ** 17 };
 const REGION_EDGE = { ...PARIS, lon: 600_000_000 };
-const LEVEL = { stock: [] } as const;
+const OPTIONS = { stock: [] } as const;
 
 const clans = feature('linearizable', {
   members: table({ player: t.player.key, clan: t.text(16), isSpy: t.flag }),
@@ -57,7 +57,7 @@ const field = open.sight(({ members, looks, player }) => {
   const groups = member ? [member.clan] : [];
   return { groups, shownTo: member?.isSpy || look?.isCloaked ? groups : null };
 });
-const earth = world({ clans, field }, LEVEL);
+const earth = world({ clans, field }, OPTIONS);
 
 const room = { rows: ['....', '....'], objects: [{ type: 'spawn', x: 1.5, y: 1.5 }] };
 const ways = feature('regional', { field, maps: tilemaps({ town: room, cave: room }, { start: 'town' }) }).commands({
@@ -66,7 +66,7 @@ const ways = feature('regional', { field, maps: tilemaps({ town: room, cave: roo
     move(player, maps.get(to).spawn);
   }),
 });
-const onMaps = world({ clans, field, ways }, LEVEL);
+const onMaps = world({ clans, field, ways }, OPTIONS);
 
 type Anybody = Player<typeof earth, { readonly others: ReadonlyMap<number, unknown> }>;
 type Viewer = Pick<Anybody, 'session' | 'field' | 'clans'> & {
@@ -163,7 +163,7 @@ test("nothing hidden reaches an outsider's socket through a failover, a split an
     () => game.kill('primary of eu'),
     () => game.heal(),
     () => game.split('eu', { at: PARIS }),
-    () => game.publish(world({ clans, field: field.commands({ rest: () => 1 }) }, LEVEL)),
+    () => game.publish(world({ clans, field: field.commands({ rest: () => 1 }) }, OPTIONS)),
   ];
   for (const change of changes) {
     await change();
@@ -277,7 +277,7 @@ for (const edge of ['region', 'zone'] as const) {
 }
 
 test('a publish brings and removes .sight, and an erasure reveals no row', { skip: untilNight }, async () => {
-  const game = await simulate(world({ clans, field: open }, LEVEL), { walking: true });
+  const game = await simulate(world({ clans, field: open }, OPTIONS), { walking: true });
   const all = await cast(
     (name) => game.player(name),
     (each) => each.position.enter(PARIS).orThrow(),
@@ -285,7 +285,7 @@ test('a publish brings and removes .sight, and an erasure reveals no row', { ski
   await game.publish(earth);
   await game.pass('2 s');
   expectSecrets(all);
-  await game.publish(world({ clans, field: open }, LEVEL));
+  await game.publish(world({ clans, field: open }, OPTIONS));
   await game.pass('2 s');
   assert.deepEqual([sees(all.eve, all.ann), kindsOf(all.bob)], [true, ['secret hat']]);
   await game.call('erasures.erase', { player: all.ann.session.player, by: 'mara', days: 0 }).orThrow();
@@ -320,7 +320,7 @@ test('a cloak in a row that is too large for its mirror reveals nobody', async (
   const camp = feature('regional', { cloaks: mirror(spies, 'cloaks') }).sight(({ cloaks, player }) => ({
     shownTo: cloaks.get(player) ? [] : null,
   }));
-  const game = await simulate(world({ spies, camp }, LEVEL));
+  const game = await simulate(world({ spies, camp }, OPTIONS));
   const [ann, eve] = [await game.player('ann'), await game.player('eve')];
   await ann.spies.hide().orThrow();
   for (const each of [ann, eve]) each.position.enter(PARIS);
@@ -338,12 +338,11 @@ test("a world is refused if it couldn't keep a secret", () => {
     [table({ player: t.player.key, kind: t.int.seen }).shownTo('player'), /follow their players/],
   ] as const;
   for (const [rows, message] of refused)
-    assert.throws(() => world({ a: feature('regional', { rows }) }, LEVEL), message);
-  assert.throws(() => world({ clans, field }), /write \{ apiLevel: 3 \}/);
-  assert.throws(() => world({ clans, field: field.sight(() => ({})) }, LEVEL), /a world has one/);
+    assert.throws(() => world({ a: feature('regional', { rows }) }, OPTIONS), message);
+  assert.throws(() => world({ clans, field: field.sight(() => ({})) }, OPTIONS), /a world has one/);
 });
 
-export const larger = world({ clans, field, more: feature('regional', { herbs: parts.drops }) }, LEVEL);
+export const larger = world({ clans, field, more: feature('regional', { herbs: parts.drops }) }, OPTIONS);
 /** A released program may hand a player to a helper that knows only some features. */
 export const narrowed = (me: ClientPlayer<typeof larger>): ClientPlayer<typeof earth> => me;
 

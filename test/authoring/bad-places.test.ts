@@ -131,8 +131,8 @@ test('a feature whose places make no sense is refused before its world starts', 
       () => feature('regional', { herbs: table({ ...place, story: t.text(2_000).seen }) }),
     ],
     [
-      /"x" is met within 10 metres: say 15 or more, or write apiLevel: 3/,
-      () => feature('regional', { herbs: table({ ...place, kind: t.int.seen }) }).met('herbs.place', 10, () => {}),
+      /"x" is met within 0.1 metres: say 0.5 or more/,
+      () => feature('regional', { herbs: table({ ...place, kind: t.int.seen }) }).met('herbs.place', 0.1, () => {}),
     ],
     [
       /players see "herbs.kind" where they stand, in a region, and the feature is linearizable: make it regional/,

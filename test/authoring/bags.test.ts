@@ -57,7 +57,7 @@ for (const shards of [1, 3]) {
     assert.deepEqual([filled(), homes.faults], [[], []]);
   });
 
-  test(`death takes equipment, offers, letters and lots, but nothing that is promised, in ${shards} logs`, () => {
+  test(`death takes equipment, offers, letters and lots, but nothing untradeable, in ${shards} logs`, () => {
     const { homes, play, look } = opened(shards);
     play(1, 'bank.wield', { item: 1 });
     play(1, 'bank.win', { kind: 'medal' });
@@ -70,10 +70,10 @@ for (const shards of [1, 3]) {
     assert.partialDeepStrictEqual(look(2), { gold: 80, items: [{ id: 1, slot: null }], stacks: { stone: 38 } });
     assert.equal(play(2, 'trade.accept', { offer }), 'no-such-offer');
     assert.equal(play(1, 'bank.die', { isAll: true }), 'dropped');
-    assert.deepEqual(look(3), { gold: 20, items: [], stacks: { stone: 7 } });
+    assert.deepEqual(look(3), { gold: 20, items: [], stacks: { stone: 12 } });
     assert.equal(play(2, 'mail.take', { letter }), 'no-such-letter');
     assert.equal(play(3, 'auctions.bid', { lot: unsold.lot, gold: 2 }), 'no-such-lot');
-    const kept = { gold: 0, goldLocked: 0, items: [{ kind: 'medal' }], stacks: [{ count: 0, locked: 5 }] };
+    const kept = { gold: 0, goldLocked: 0, items: [{ kind: 'medal' }], stacks: [] };
     assert.partialDeepStrictEqual(homes.goodsOf(1), kept);
     assert.deepEqual(homes.faults, []);
     assert.ok(homes.hub.replaysAlike());
@@ -176,8 +176,8 @@ test('untradeable goods reach no other player and no bag, but can be looted and 
   const { play, run, bag } = opened();
   run((c) => c.goods.give(bag, 'medal') ?? c.goods.give(bag, 'honour') ?? c.goods.move(bag, 1, 'all'));
   for (const named of [{ items: [4] }, { stacks: [{ kind: 'honour', count: 1 }] }]) {
-    const stake = { ...NONE, ...named };
-    const { offer } = play(2, 'trade.offer', { to: 1, give: { ...NONE, gold: 1 }, want: stake });
+    const stake = { gold: 0, items: [], stacks: [], ...named };
+    const { offer } = play(2, 'trade.offer', { to: 1, give: { ...NONE, gold: 1 }, want: { ...NONE, ...stake } });
     const answers = [
       play(1, 'trade.give', { to: 2, ...stake }),
       play(1, 'trade.offer', { to: 2, give: stake, want: NONE }),
@@ -252,11 +252,7 @@ test('an export has the row, an erasure keeps its goods, and staff recover them 
 
 test('a world refuses a bag that it could not keep safe, and no caller can name one', () => {
   const columns = { id: t.player.key, level: t.int, bag: goods.bag(1) };
-  const made =
-    (parts: Loose, apiLevel = 3) =>
-    () =>
-      world({ a: feature('linearizable', parts) }, { stock: [], apiLevel });
-  assert.throws(made({ goods, rows: table(columns) }, 2), /needs a newer API level/);
+  const made = (parts: Loose) => () => world({ a: feature('linearizable', parts) }, { stock: [] });
   assert.throws(made({ rows: table(columns) }), /needs the result of holdings\.with/);
   assert.throws(made({ goods, rows: table(columns).ownedBy('id') }), /remove \.ownedBy/);
   assert.throws(() => goods.bag(0), /1 to 1000 places/);

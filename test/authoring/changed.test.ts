@@ -38,7 +38,7 @@ const camp = plainCamp
   });
 
 test('rules hear once of each ban, deletion, erasure and return, in shards and through a failover', async () => {
-  const options = { stock: [mail], characters: 2, newPlayers: { gold: 10 } };
+  const options = { stock: [mail], trade: 'gifts' as const, characters: 2, newPlayers: { gold: 10 } };
   await simulate(world({ court, ladder }, options), { shards: 2, twin: true }, async (game) => {
     const [ann, bob, cid] = [await game.player('ann'), await game.player('bob'), await game.player('cid')];
     const { characters } = ann.account;

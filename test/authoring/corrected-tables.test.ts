@@ -1,70 +1,40 @@
-// Tables refuse bad values with a sentence. Code of the first API level keeps its old behaviour, so its logs replay.
+// Tables refuse bad values with a sentence.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, t, table, takes, world } from 'bluemarble';
-import { API_LEVEL, atApiLevel, FIRST_API_LEVEL } from '../../src/base/api-level.ts';
 import type { AnyColumn } from '../../src/wire/columns.ts';
 import type { ConvergentFeature } from '../../src/world/convergent/feature.ts';
 import type { Feature } from '../../src/world/core/feature.ts';
 import { AskedCopies } from '../support/asked-copies.ts';
 import { AuthoredGroup } from '../support/authored-group.ts';
-import { unrevisedMachine } from '../support/unrevised-machine.ts';
+import { asKeptCode } from '../support/kept-code.ts';
 
-function answersAt(level: number): readonly unknown[] {
-  const lots = atApiLevel(level, () =>
-    feature('linearizable', { rows: table({ id: t.id, bids: t.counter, limit: t.int.optional.default(5) }) }).commands({
-      add: ({ rows }) => rows.add(7, { bids: 1 }).id,
-      unlimited: ({ rows }) => rows.insert({ limit: null }).limit,
-    }),
-  );
-  const ask = new AuthoredGroup(world({ lots })).player(1);
-  return [ask('lots.add'), ask('lots.unlimited')];
-}
-
-test('code that a release kept decides as it did then, and new code gets the corrections', () => {
-  assert.deepEqual(answersAt(FIRST_API_LEVEL), [1, 5]);
-  assert.deepEqual(answersAt(API_LEVEL), ['faulty-call', null]);
-});
-
-test('add begins the row that t.id numbers next, unless the file names level 3 or the entry is older', () => {
-  const pot = feature('linearizable', { rows: table({ id: t.id, gold: t.counter }) }).commands({
-    add: ({ rows }) => rows.add(1, { gold: 2 }),
+test('add begins no row of a table with t.id, and a written null stays in a column with a default', () => {
+  const lots = feature('linearizable', {
+    rows: table({ id: t.id, bids: t.counter, limit: t.int.optional.default(5) }),
+  }).commands({
+    addNext: ({ rows }) => rows.add(1, { bids: 1 }).id,
+    add: ({ rows }) => rows.add(7, { bids: 1 }).id,
+    unlimited: ({ rows }) => rows.insert({ limit: null }).limit,
   });
-  const ask = new AuthoredGroup(world({ pot })).player(1);
-  assert.deepEqual(
-    [ask('pot.add'), ask('pot.add')],
-    [
-      { id: 1, gold: 2 },
-      { id: 1, gold: 4 },
-    ],
-  );
-  assert.equal(new AuthoredGroup(world({ pot })).player(1)('pot.add'), 'faulty-call');
-  const old = new AuthoredGroup(world({ pot }));
-  old.machine = unrevisedMachine(old.features);
-  assert.equal(old.player(1)('pot.add'), 'faulty-call');
+  const ask = new AuthoredGroup(world({ lots })).player(1);
+  assert.deepEqual([ask('lots.addNext'), ask('lots.add'), ask('lots.unlimited')], ['faulty-call', 'faulty-call', null]);
 });
 
-test("a level that this release doesn't know is refused", () => {
-  assert.throws(() => world({}, { stock: [], apiLevel: 5 }), /needs a newer BlueMarble/);
-  for (const apiLevel of [1, 2.5]) assert.throws(() => world({}, { apiLevel }), /write apiLevel: 4/);
-});
-
-test('a file that names no level may have long texts and optional sets in a convergent table', () => {
+test('kept code may have long texts and optional sets in a convergent table', () => {
   const rows = table({ player: t.player.key, text: t.text(5_000), seen: t.set(t.int).optional });
   const notes = feature('convergent', { rows }).commands({
     write: takes({ length: t.int }, ({ rows, player }, { length }) => rows.put({ player, text: 'x'.repeat(length) })),
     see: ({ rows, player }) => rows.add(player, { seen: 7 } as never).seen,
   });
-  const features: readonly Feature[] = world({ notes });
+  const features: readonly Feature[] = asKeptCode(() => world({ notes }));
   const copies = new AskedCopies(features as readonly ConvergentFeature[]);
   assert.deepEqual(copies.value(0, 1, 'notes.write', { length: 2 }), { player: 1, text: 'xx', seen: [] });
   assert.deepEqual(copies.value(0, 2, 'notes.see'), [7]);
   assert.throws(() => copies.ask(0, 1, 'notes.write', { length: 5_000 }), /holds 4096/);
-  const counted = feature('convergent', { rows: table({ player: t.player.key, count: t.counter.default(5) }) });
-  assert.throws(() => world({ counted }), /begins at 0/);
 });
 
-test("code of level 3 with a convergent column that copies can't merge doesn't load, and kept code still does", () => {
+test("a new file with a convergent column that copies can't merge doesn't load, and kept code still does", () => {
   const refused: readonly (readonly [AnyColumn, RegExp])[] = [
     [t.text(15_000), /notes.rows.value allows 15000 characters, and a convergent column holds 4096/],
     [t.object({ lines: t.list(t.text(5_000), 2) }).optional, /allows 5000 characters/],
@@ -73,10 +43,9 @@ test("code of level 3 with a convergent column that copies can't merge doesn't l
   ];
   for (const [column, sentence] of refused) {
     const value = column as typeof t.flag;
-    const load = (options?: { apiLevel: number }) =>
-      world({ notes: feature('convergent', { rows: table({ player: t.player.key, value }) }) }, options);
-    assert.throws(() => load({ apiLevel: 3 }), sentence);
-    assert.equal(atApiLevel(FIRST_API_LEVEL, load).length, 1);
+    const load = () => world({ notes: feature('convergent', { rows: table({ player: t.player.key, value }) }) });
+    assert.throws(load, sentence);
+    assert.equal(asKeptCode(load).length, 1);
   }
 });
 

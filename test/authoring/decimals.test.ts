@@ -1,11 +1,10 @@
 // `t.decimal` keeps fractions exactly. It rounds what rules compute, and refuses what people mistype.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { call, dataTable, event, feature, holdings, push, t, table, takes, world } from 'bluemarble';
+import { call, dataTable, feature, holdings, push, t, table, takes, world } from 'bluemarble';
 import { tablesIn } from '../../src/adapters/csv/tables.ts';
 import { sentPushes } from '../../src/authoring/core/push.ts';
 import { editFaultIn } from '../../src/authoring/staff/row-edits.ts';
-import { enterApiLevel } from '../../src/base/api-level.ts';
 import type { CsvCells } from '../../src/base/data-file.ts';
 import { Random } from '../../src/base/random.ts';
 import { readDescription } from '../../src/codegen/read-description.ts';
@@ -19,7 +18,6 @@ import { RowFilter } from '../../src/world/rows/row-filter.ts';
 import { AuthoredGroup } from '../support/authored-group.ts';
 import { ChangingLog } from '../support/changing-log.ts';
 
-const LEVEL = { apiLevel: 4 } as const;
 const price = t.decimal(2, -1_000, 1_000);
 const { schema: said, kept } = price['~column'];
 
@@ -70,7 +68,7 @@ test('rows, results and pushes round what a rule has computed', () => {
     })),
     tooMuch: call({ returns: price }, () => 1_001),
   });
-  const ann = new AuthoredGroup(world({ shop }, LEVEL)).player(1);
+  const ann = new AuthoredGroup(world({ shop })).player(1);
   assert.deepEqual(ann('shop.store', { price: 19.99 }), { id: 1, price: 22.99, tip: 0.3 });
   assert.deepEqual([ann('shop.quote'), ann('shop.tooMuch')], [{ all: [0.3, 22.99], none: null }, 'faulty-call']);
   assert.deepEqual(sentPushes('shop', { sold: push({ price }) })('sold').valueOf({ price: taxed }), { price: 22.99 });
@@ -108,7 +106,7 @@ test('indexes find, sort and rank decimals, also by a computed number', () => {
   });
   const order = values.toSorted((a, b) => a - b);
   const ranks = values.map((value) => 1 + values.filter((other) => other > value).length);
-  assert.deepEqual(new AuthoredGroup(world({ game }, LEVEL)).player(1)('game.play'), {
+  assert.deepEqual(new AuthoredGroup(world({ game })).player(1)('game.play'), {
     orders: [order, order, order],
     ranks: [ranks, ranks],
     found: [2, 2, 2, 2, 2, 1, 0],
@@ -120,7 +118,7 @@ function fileWith(column: AnyColumn, value?: unknown) {
   const hero = feature('linearizable', { rows })
     .commands({ begin: (context) => void context.rows.insert({ player: 1, value }) })
     .queries({ mine: (context) => context.rows.all() });
-  return world({ hero }, LEVEL);
+  return world({ hero });
 }
 
 test('a publish keeps each value, or is refused', () => {
@@ -199,7 +197,7 @@ test('generated C# reads a decimal as a double, and never as the row of a table 
   const topology = { groups: groups.slice(0, 1).map((group) => ({ ...group, features: ['shop'] })), regions };
   const row = { kind: 'object', fields: { id: { kind: 'number' }, value: { kind: 'number' } } } as const;
   const answers = () => ({ shop: { put: { args: { kind: 'any' } as const, value: row, refusals: [] } } });
-  const description = JSON.parse(describedWorld({ topology, answers, features: world({ shop }, LEVEL) }) ?? '');
+  const description = JSON.parse(describedWorld({ topology, answers, features: world({ shop }) }) ?? '');
   const { args, value } = description.features.shop.calls.put;
   assert.deepEqual([args.fields.price, value.row], [{ kind: 'decimal', places: 2, min: -1_000, max: 1_000 }, 'prices']);
   const source = worldSource(readDescription(description).features, 'Game');
@@ -220,20 +218,4 @@ test('each misuse is refused with a sentence that says what to write', () => {
     [() => holdings.with({ kinds: [{ kind: 'axe' }], props: { price } }), /as 15 for 0.15/],
   ];
   for (const [misuse, message] of misuses) assert.throws(misuse, { name: 'InvalidInputError', message });
-});
-
-test('a decimal needs API level 4, and a publish waits for nodes that have it', () => {
-  const plain = feature('linearizable', {});
-  for (const shop of [
-    feature('linearizable', { it: table({ id: t.id, all: t.list(price, 2) }) }),
-    feature('linearizable', { it: event({ price }) }),
-    plain.commands({ it: takes({ price }, () => null) }),
-    plain.queries({ it: call({ returns: price }, () => 1) }),
-  ])
-    assert.throws(() => world({ shop }), /shop.it has a t.decimal.*apiLevel: 4/);
-  const tooNew = new Set<string>();
-  const leave = enterApiLevel(2, tooNew);
-  t.decimal(2);
-  leave();
-  assert.deepEqual([...tooNew], ['t.decimal']);
 });

@@ -2,10 +2,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, holdings, reject, t, table, takes, world } from 'bluemarble';
-import { atApiLevel, FIRST_API_LEVEL } from '../../src/base/api-level.ts';
 import { RELEASE_GOODS, releaseGoods } from '../../src/wire/economy/held-goods.ts';
 import { RELEASED_MAX } from '../../src/world/changes/removed-goods.ts';
 import { ChangingLog } from '../support/changing-log.ts';
+import { withoutLockChecks } from '../support/kept-code.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 
 const [ANN, BOB] = [1, 2];
 const stake = { gold: t.int, items: t.items(5) };
@@ -34,7 +35,9 @@ function pawnshop() {
 const both = () => world({ pawn: pawnshop(), bank: pawnshop() });
 const bankAlone = () => world({ bank: pawnshop() });
 
-function opened(file = both()): ChangingLog {
+const older = withoutLockChecks('older', pawnshop());
+
+function opened(file: readonly Feature[] = both()): ChangingLog {
   const log = new ChangingLog(file);
   for (const player of [ANN, BOB]) log.ask(player, 'holdings.open');
   return log;
@@ -84,11 +87,11 @@ test('a feature that returns without a release has its rows and its goods', () =
   assert.deepEqual(log.heldGoods(), [{ feature: 'pawn', gold: 300, items: 0 }]);
 });
 
-test('goods that another feature has freed and set aside again stay locked', () => {
-  const log = opened();
+test('goods that older code has freed, and another feature has set aside again, stay locked', () => {
+  const log = opened([...both(), older]);
   const goods = { gold: 300, items: [log.ask(ANN, 'pawn.make')] };
   log.ask(ANN, 'pawn.hold', goods);
-  log.ask(ANN, 'bank.free', goods);
+  log.ask(ANN, 'older.free', goods);
   log.ask(ANN, 'bank.hold', goods);
   log.publish(bankAlone());
   assert.deepEqual(log.release('pawn'), { gold: 0, items: 0, isDone: true });
@@ -96,13 +99,10 @@ test('goods that another feature has freed and set aside again stay locked', () 
 });
 
 test("gold that may be another feature's stays on record, until an operator forces its release", () => {
-  const log = opened();
+  const log = opened([...both(), older]);
   // The bank once freed more than it had on record.
-  log.ask(ANN, 'pawn.hold', { gold: 100, items: [] });
+  log.ask(ANN, 'older.hold', { gold: 100, items: [] });
   log.ask(ANN, 'bank.free', { gold: 100, items: [] });
-  log.publish(bankAlone());
-  log.release('pawn');
-  log.publish(both());
   log.ask(ANN, 'pawn.hold', { gold: 300, items: [] });
   log.ask(ANN, 'bank.hold', { gold: 50, items: [] });
   log.publish(bankAlone());
@@ -143,15 +143,4 @@ test('one release frees a limited number of balances, and says when to call agai
   assert.deepEqual(log.release('pawn'), { gold: 2, items: 0, isDone: true });
   checkpoint.mustBeAsBegun();
   log.restart();
-});
-
-test('code of the first level keeps no record, and its log answers a release as earlier releases do', () => {
-  const log = opened(atApiLevel(FIRST_API_LEVEL, both));
-  log.ask(ANN, 'pawn.hold', { gold: 300, items: [] });
-  assert.equal(log.release('pawn'), 'unknown-call');
-  log.publish(both());
-  log.ask(ANN, 'pawn.hold', { gold: 5, items: [] });
-  assert.equal(log.publish(atApiLevel(FIRST_API_LEVEL, both)), undefined);
-  log.ask(ANN, 'pawn.free', { gold: 305, items: [] });
-  assert.equal(spendable(log).gold, 1_000);
 });

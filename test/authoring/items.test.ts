@@ -20,7 +20,7 @@ function featuresWith(changes: Partial<CatalogueOptions> = {}) {
     give: takes(amount, ({ goods, player }, { kind, count }) => unless(goods.give(player, kind, { count }))),
     equip: takes(item, ({ goods, player }, args) => unless(goods.equip(player, args.item))),
     unequip: takes(item, ({ goods, player }, args) => unless(goods.unequip(player, args.item))),
-    upgrade: takes(item, ({ goods }, args) => unless(goods.setProps(args.item, { bonus: 2 }))),
+    upgrade: takes(item, ({ goods, player }, args) => unless(goods.setProps(args.item, { bonus: 2 }, player))),
     worn: ({ goods, player }) => goods.equipped(player)['weapon']?.props.bonus ?? null,
   });
   const pawn = feature('linearizable', { ...parts }).commands({

@@ -9,7 +9,7 @@ import { integer, nothing } from '../../src/wire/schema.ts';
 import { type Feature, query } from '../../src/world/core/feature.ts';
 import { type Ledger, ledgerOf } from '../../src/world/ledger/ledger.ts';
 import { TailedLog, ZonedRegion } from '../sim/steps/zones/zoned-region.ts';
-import { by, text } from '../support/zoned-logs.ts';
+import { text } from '../support/zoned-logs.ts';
 
 const [item, owner] = [t.int, t.player];
 const forge = feature('linearizable', {
@@ -51,18 +51,16 @@ const census: Feature<Ledger> = {
     return ledgerOf(needed);
   },
 };
-const worldAt = (apiLevel: number) => world({ forge }, { apiLevel, stock: [] }, census as Feature);
+const file = world({ forge }, { stock: [] }, census as Feature);
 
-function economy(apiLevel: number, shard: object, revision?: number): TailedLog {
-  const features = worldFeatures(worldAt(apiLevel)).filter(({ name }) =>
-    ['$setup', 'holdings', 'forge', 'census'].includes(name),
-  );
+function economy(shard: object): TailedLog {
+  const features = worldFeatures(file).filter(({ name }) => ['$setup', 'holdings', 'forge', 'census'].includes(name));
   const here = { number: 2, name: 'economy', otherRegions: [], homeOf: () => 2, ...shard };
-  return new TailedLog(new ZonedRegion(features, revision), here, features);
+  return new TailedLog(new ZonedRegion(features), here, features);
 }
 
 test('an item needs its owner, unless it is set aside or the rule has touched that player', async () => {
-  const game = await simulate(worldAt(3));
+  const game = await simulate(file);
   const ann = (await game.player('ann')).session.player;
   const ask = (call: string, args: object) => game.call(`forge.${call}`, args).orThrow();
   const axe = await ask('make', { owner: ann });
@@ -79,17 +77,14 @@ test('an item needs its owner, unless it is set aside or the rule has touched th
   assert.equal(await ask('mapped', { item: axe }), 'axe');
 });
 
-test('a scan of the ledger is a warning for older code, and throws from level 3', async () => {
-  const game = await simulate(worldAt(2));
-  await game.call('census.items').orThrow();
-  assert.match(game.findings().join(), /^census\.items reads all items of the ledger/);
-  await game.publish(worldAt(3));
-  await assert.rejects(game.call('census.items').orThrow(), /reads all items of the ledger/);
+test('a scan of the ledger throws in a test', async () => {
+  const game = await simulate(file);
+  await assert.rejects(game.call('census.items').orThrow(), /census\.items reads all items of the ledger/);
 });
 
-test("only a shard rejects what it can't know, and only from level 3", () => {
-  const play = (apiLevel: number, shard: object) => {
-    const log = economy(apiLevel, shard);
+test("only a shard rejects what it can't know", () => {
+  const play = (shard: object) => {
+    const log = economy(shard);
     const said = [
       ...[256, 257].map((size) => log.append('forge.round', { size })),
       log.append('forge.hone', { item: 1, owner: null }),
@@ -98,22 +93,12 @@ test("only a shard rejects what it can't know, and only from level 3", () => {
     return [...said.map((each) => text(each).split(' ')[0]), log.rows('forge.rounds').length];
   };
   const hub = { shard: 0, hub: 2 };
-  assert.deepEqual(play(3, hub), ['done', 'across-shards', 'across-shards', 'across-shards', 1]);
-  for (const said of [play(3, {}), play(2, hub)]) assert.deepEqual(said, ['done', 'done', 'no-such-item', 'done', 2]);
-});
-
-test('a log ignores the owner until its revision, as older nodes do', () => {
-  const outcomes = [0, 1].map((revision) => {
-    const log = economy(2, {}, revision);
-    log.append('holdings.open', null, by(1, 1));
-    log.append('forge.make', { owner: 1 });
-    return text(log.append('forge.hone', { item: 1, owner: 2 }));
-  });
-  assert.deepEqual(outcomes, ['done', 'no-such-item']);
+  assert.deepEqual(play(hub), ['done', 'across-shards', 'across-shards', 'across-shards', 1]);
+  assert.deepEqual(play({}), ['done', 'done', 'no-such-item', 'done', 2]);
 });
 
 test("a hand-written rule never takes another shard's item for a destroyed one", async () => {
-  assert.match(text(economy(3, { shard: 0, hub: 2 }).query('census.owner', 1)), /^across-shards/);
-  const game = await simulate(worldAt(3));
+  assert.match(text(economy({ shard: 0, hub: 2 }).query('census.owner', 1)), /^across-shards/);
+  const game = await simulate(file);
   await assert.rejects(game.call('census.owner', 1).orThrow(), /in place of ledger\.itemOf\(owner, id\)/);
 });

@@ -1,15 +1,13 @@
 // Every lock has an owner: a rule can't free the goods of an offer, a letter, a lot or another feature.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { atApiLevel, FIRST_API_LEVEL, NAMED_API_LEVEL } from '../../src/base/api-level.ts';
 import { feature, holdings, reject, t, takes, world } from '../../src/index.ts';
 import { simulate } from '../../src/sim/simulate/index.ts';
-import { REVISE } from '../../src/world/core/revision.ts';
 import { reasonOf } from '../support/asked-group.ts';
 import { ChangingLog } from '../support/changing-log.ts';
 import { LinkedShards } from '../support/linked-shards.ts';
-import { unrevisedMachine } from '../support/unrevised-logs.ts';
 import { DEMO_OPTIONS } from '../support/demo-options.ts';
+import { withoutLockChecks } from '../support/kept-code.ts';
 
 const [ANN, BOB] = [1, 2];
 const stake = { gold: t.int, items: t.items(5) };
@@ -25,29 +23,29 @@ function pawnshop(listed: object = {}) {
   });
 }
 
-/** Returns an economy of release 0.2.0. */
-function stored(file = world({ pawn: pawnshop() }, DEMO_OPTIONS)) {
-  const shards = new LinkedShards(file, unrevisedMachine);
+/** The economy also has the feature `older`, which frees and locks goods as code of 0.1.0 did. */
+function stored() {
+  const file = world({ pawn: pawnshop() }, DEMO_OPTIONS, withoutLockChecks('older', pawnshop()));
+  const shards = new LinkedShards(file);
   for (const player of [ANN, BOB]) shards.hub.ask(player, 'holdings.open');
   const { hub } = shards;
   const ask = (call: string, args: unknown, player = ANN): string => reasonOf(hub.ask(player, call, args));
   return { hub, ask };
 }
 
-for (const level of [FIRST_API_LEVEL, 2]) {
-  test(`at API level ${level}, a rule frees its own stored locks, and none of a stock feature`, () => {
-    const { hub, ask } = stored(atApiLevel(level, () => world({ pawn: pawnshop() }, DEMO_OPTIONS)));
+for (const holder of ['pawn', 'older']) {
+  test(`a rule frees the goods that ${holder} has locked, and none of a stock feature`, () => {
+    const { hub, ask } = stored();
     const lot = hub.ask(BOB, 'auctions.open', { items: [4], gold: 1, forMs: 600_000 }).order;
     const locking = [
       ask('trade.offer', { to: BOB, give: { gold: 10, items: [1] }, want: coins(1) }),
       ask('mail.send', { to: BOB, text: 'hi', gold: 20, items: [2] }),
       ask('auctions.bid', { lot, gold: 40 }),
       ask('freight.store', { item: 5, region: 'eu' }, BOB),
-      ask('pawn.hold', { gold: 5, items: [3] }),
+      ask(`${holder}.hold`, { gold: 5, items: [3] }),
     ];
     assert.deepEqual(new Set(locking), new Set(['done']));
     hub.restart();
-    hub.apply(REVISE);
     for (const call of ['pawn.free', 'pawn.pass']) {
       for (const goods of [coins(6), LANTERN, { gold: 0, items: [2] }]) assert.equal(ask(call, goods), 'faulty-call');
       for (const item of [4, 5]) assert.equal(ask(call, { gold: 0, items: [item] }, BOB), 'faulty-call');
@@ -62,14 +60,13 @@ test('offers, letters and lots whose goods an older rule has freed end, and sell
   const { hub, ask } = stored();
   const give = { gold: 10, items: [1] };
   const offer = hub.ask(ANN, 'trade.offer', { to: BOB, give, want: coins(50) }).order;
-  assert.equal(ask('pawn.free', give), 'done');
+  assert.equal(ask('older.free', give), 'done');
   const letter = hub.ask(ANN, 'mail.send', { to: BOB, text: 'hi', ...give }).order;
-  ask('pawn.free', give);
+  ask('older.free', give);
   const lot = hub.ask(ANN, 'auctions.open', { items: [1], gold: 1, forMs: 60_000 }).order;
   assert.equal(ask('auctions.bid', { lot, gold: 40 }, BOB), 'done');
-  ask('pawn.free', LANTERN);
+  ask('older.free', LANTERN);
   ask('pawn.hold', LANTERN);
-  hub.apply(REVISE);
   assert.equal(ask('trade.accept', { offer }, BOB), 'no-such-offer');
   assert.partialDeepStrictEqual(hub.ask(BOB, 'mail.take', { letter }), { value: { gold: 0 } });
   ask('trade.offer', { to: ANN, give: coins(10), want: coins(1) }, BOB);
@@ -100,21 +97,18 @@ test("a rule can't free the stacks of an offer, and its error names the owner", 
   });
 });
 
-test("from API level 3, a feature frees another one's goods only if it lists that feature", () => {
-  const file = () => {
-    const pawn = pawnshop();
-    return world({ pawn, bank: pawnshop(), clerk: pawnshop({ pawn }) }, DEMO_OPTIONS);
-  };
-  const log = new ChangingLog(atApiLevel(FIRST_API_LEVEL, file));
+test("a feature frees another one's goods only if it lists that feature", () => {
+  const pawn = pawnshop();
+  const features = { pawn, bank: pawnshop(), clerk: pawnshop({ pawn }) };
+  const log = new ChangingLog(world(features, DEMO_OPTIONS, withoutLockChecks('older', pawnshop())));
   log.ask(ANN, 'holdings.open');
-  log.ask(ANN, 'bank.hold', coins(7));
-  assert.equal(log.publish(atApiLevel(NAMED_API_LEVEL, file)), undefined);
+  log.ask(ANN, 'older.hold', coins(7));
   log.ask(ANN, 'pawn.hold', { gold: 30, items: [1] });
   assert.deepEqual(
     [coins(8), LANTERN].map((goods) => log.ask(ANN, 'bank.free', goods)),
     ['faulty-call', 'faulty-call'],
   );
-  assert.equal(log.ask(ANN, 'bank.free', coins(7)), null, 'it set this aside before it had a record');
+  assert.equal(log.ask(ANN, 'bank.free', coins(7)), null, 'no feature has this on record');
   assert.equal(log.ask(ANN, 'clerk.free', { gold: 30, items: [1] }), null);
   log.ask(ANN, 'bank.hold', coins(30));
   assert.equal(log.ask(ANN, 'pawn.free', coins(30)), 'faulty-call');

@@ -51,7 +51,7 @@ const keep = feature('regional', {
   );
 
 test('a closed door stops a guard and its sight, and an open one lets it walk around the wall', async () => {
-  const game = await simulate(world({ keep }));
+  const game = await simulate(world({ keep }, { divisible: false }));
   const ann = await game.player('ann');
   ann.position.enter();
   const guardTiles = async () => (await ann.keep.guards().orThrow()).map(({ x, y }) => [x, y].map(Math.floor));

@@ -4,7 +4,6 @@ import test from 'node:test';
 import { feature, holdings, mirror, reject, t, table, takes, world } from 'bluemarble';
 import { type Game, simulate } from 'bluemarble/test';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
-import { atApiLevel, FIRST_API_LEVEL } from '../../src/base/api-level.ts';
 import { remembered, todaysStock } from '../../src/host/core/kept-code.ts';
 import { planChange } from '../../src/host/core/world-change.ts';
 import { withShards } from '../../src/services/topology/shards.ts';
@@ -121,6 +120,4 @@ test('a wrong mirror is refused with a sentence when the world loads', () => {
   assert.throws(() => world({ field }, { stock: [] }), /"field" works with a feature that is not in this world/);
   const bank = feature('linearizable', { levels: anyMirror(heroes, 'levels') });
   assert.throws(() => world({ heroes, bank }, { stock: [] }), /only regional features have mirrors/);
-  const early = () => world({ hunt: feature('regional', { gear: mirror(goods) }) }, { stock: [] });
-  assert.throws(() => atApiLevel(FIRST_API_LEVEL, early), /needs API level 2/);
 });

@@ -6,9 +6,7 @@ import { addShard } from '../../src/services/changes/added-shards.ts';
 import { warningsOf } from '../../src/services/changes/changes.ts';
 import { simulate } from '../../src/sim/simulate/index.ts';
 import { missingSpends } from '../../src/world/shards/older/missing-spends.ts';
-import { reasonOf } from '../support/asked-group.ts';
-import { LinkedShards, SECOND, threeShards } from '../support/linked-shards.ts';
-import { unrevisedMachine } from '../support/unrevised-logs.ts';
+import { threeShards } from '../support/linked-shards.ts';
 import { worldFeatures } from '../../src/presets/registry.ts';
 
 const unless = (refused: string | undefined) => (refused === undefined ? undefined : reject(refused));
@@ -42,18 +40,6 @@ const OPTIONS = { stock: [], newPlayers: { gold: 100, items: [] } } as const;
 /** Shards with homes need no `spends`. */
 const OLDER_SHARDS = { shards: 2, hasOlderShards: true };
 const file = world({ shop }, OPTIONS);
-
-test('the list names the rules that read or take goods, also through helpers, and no others', () => {
-  const named = [
-    'shop.buy',
-    'shop.alms',
-    'shop.helped',
-    'the query shop.gold',
-    'shop at houses.taxAt',
-    'shop on fined',
-  ];
-  assert.deepEqual(missingSpends(file), named);
-});
 
 test('a shard is added only with consent, and a second run needs none', () => {
   const now = threeShards();
@@ -118,31 +104,20 @@ const chest = feature('linearizable', { holdings }).commands({
   all: (c) => c.holdings.of(c.player),
 });
 
-test('a rule may read back what it has given, unless its file names API level 3', async () => {
-  await simulate(world({ chest }, OPTIONS), OLDER_SHARDS, async (game) => {
+test("a rule can't read absent goods, not even those that it has just given", () =>
+  simulate(world({ chest }, OPTIONS), OLDER_SHARDS, async (game) => {
     const ann = await game.player('ann');
-    assert.equal(await ann.chest.open().orThrow(), 'lamp');
+    await assert.rejects(async () => ann.chest.open(), /chest\.open lacks `spends`/);
     await assert.rejects(async () => ann.chest.all(), /chest\.all lacks `spends`/);
-  });
-  await simulate(world({ chest }, OPTIONS), OLDER_SHARDS, async (game) => {
-    await assert.rejects(async () => (await game.player('ann')).chest.open(), /chest\.open lacks `spends`/);
-  });
-});
+  }));
 
-test('entries of release 0.2.0 keep their refusal', () => {
-  const shards = new LinkedShards(world({ shop }), unrevisedMachine);
-  shards.enter(1, SECOND);
-  assert.equal(reasonOf(shards.hub.ask(1, 'shop.buy')), 'not-enough-gold');
-});
-
-const LEVEL_3 = OPTIONS as const;
 const NO_GOODS = { spends: () => ({}) };
 const letting = parts.commands({
   rent: takes({}, (c) => c.houses.insert({ player: c.player, rentAt: c.now + 1_000, taxAt: 0 }), NO_GOODS),
 });
 
-test('at level 3, rules that could declare `spends` need consent, and the others get a warning', () => {
-  const features = world({ shop }, LEVEL_3);
+test('rules that could declare `spends` need consent, and the others get a warning', () => {
+  const features = world({ shop }, OPTIONS);
   const commands = ['buy', 'alms', 'helped', 'prize', 'count'].map((name) => `shop.${name}`);
   assert.deepEqual(missingSpends(features), [...commands, 'shop on due', 'shop on fined']);
   const facts = { running: [], code: { features: worldFeatures(features) } };
@@ -152,14 +127,14 @@ test('at level 3, rules that could declare `spends` need consent, and the others
   );
 });
 
-test('at level 3, a world whose timer brings its gold gets a shard without consent', () => {
+test('a world whose timer brings its gold gets a shard without consent', () => {
   const rent = letting
     .at('houses.rentAt', (c, { player }) => {
       c.houses.delete(player);
       return c.holdings.bring(player, { gold: 5 }, 'due', { player }) ? undefined : charge(c, player);
     })
     .on(parts, 'due', (c, { player }) => charge(c, player), { spends: () => ({}) });
-  return simulate(world({ rent }, LEVEL_3), OLDER_SHARDS, async (game) => {
+  return simulate(world({ rent }, OPTIONS), OLDER_SHARDS, async (game) => {
     const ann = await game.player('ann');
     await game.addShard();
     await ann.rent.rent().orThrow();
@@ -175,7 +150,7 @@ const UNCHECKED = {
 };
 for (const [kind, rent] of Object.entries(UNCHECKED)) {
   test(`a ${kind} rule fails loudly if its goods are in another shard`, async () => {
-    const played = simulate(world({ rent }, LEVEL_3), OLDER_SHARDS, async (game) => {
+    const played = simulate(world({ rent }, OPTIONS), OLDER_SHARDS, async (game) => {
       const ann = await game.player('ann');
       await ann.rent.rent().orThrow();
       ann.session.close();
@@ -194,7 +169,7 @@ test('a poor player outside the hub gets the reason of the rule only with `isAtM
     exact: takes({}, (c) => toll(c, c.player), { spends: () => ({ gold: 101 }) }),
     atMost: takes({}, (c) => toll(c, c.player), { spends: () => ({ gold: 101, isAtMost: true }) }),
   });
-  return simulate(world({ gate }, LEVEL_3), OLDER_SHARDS, async (game) => {
+  return simulate(world({ gate }, OPTIONS), OLDER_SHARDS, async (game) => {
     const ann = await game.player('ann');
     assert.partialDeepStrictEqual(await ann.gate.exact(), { reason: 'not-enough-gold' });
     assert.partialDeepStrictEqual(await ann.gate.atMost(), { reason: 'too-poor' });

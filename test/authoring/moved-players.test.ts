@@ -71,9 +71,9 @@ const OPTIONS = { stock: [] } as const;
 const regional: readonly Feature[] = world({ shrine }, OPTIONS).filter(({ promise }) => promise === 'regional');
 
 class Region extends AskedGroup {
-  constructor(foundingRevision = 1, features = regional) {
+  constructor(features = regional) {
     const here = { number: 1, name: 'eu', otherRegions: [], homeOf: () => undefined };
-    super(features, here, () => createVersionedMachine({ ...onlyThese(features), foundingRevision }, here).machine);
+    super(features, here, () => createVersionedMachine(onlyThese(features), here).machine);
   }
 
   pray(): string {
@@ -98,11 +98,6 @@ test('a move overrides the places in entries until the primary reports the arriv
   region.arrive();
   region.restart();
   assert.equal(region.pray(), 'done');
-});
-
-test('entries before the revision replay as they were decided', () => {
-  const region = new Region(0);
-  assert.deepEqual([region.pray(), region.pray()], ['done', 'done']);
 });
 
 test('a rule that refuses or throws has moved nobody', () => {
@@ -142,7 +137,7 @@ test('a log that repeats its steps after an exception sees the moves of their ti
   const fail = (): never => assert.fail('cracked');
   const { undoLog: _undoLog, ...own } = regional.find(({ name }) => name === 'shrine') as Feature;
   const commands = { crack: { ...own.commands['count'], apply: fail } };
-  const region = new Region(1, [...regional, { ...own, name: 'bell', needs: ['shrine'], commands } as Feature]);
+  const region = new Region([...regional, { ...own, name: 'bell', needs: ['shrine'], commands } as Feature]);
   const count = () => region.ask(ANN, 'shrine.count', null, PARIS);
   for (const step of [count, () => region.pray(), count, () => region.arrive(), count]) step();
   assert.equal(reasonOf(region.ask(ANN, 'bell.crack')), 'faulty-call');

@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { call, feature, flat, metresOf, placeAt, t, table, takes, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
-import { atApiLevel, FIRST_API_LEVEL } from '../../src/base/api-level.ts';
 
 const START = flat(1_000, 1_000);
 
@@ -49,7 +48,7 @@ const spells = feature('regional', {}).commands({
 });
 
 test('rules find named players anywhere in the region, and commands look around their caller', async () => {
-  const game = await simulate(world({ hunt, spells }));
+  const game = await simulate(world({ hunt, spells }, { divisible: false }));
   const [ann, bob, cat, dan] = [
     await game.player('ann'),
     await game.player('bob'),
@@ -96,16 +95,4 @@ test('options that cannot work are refused with a sentence', () => {
     [region.at('pits.at', () => {}, { sees: 5, max: 257 }), /from 1 to 256/],
   ] as const;
   for (const [field, sentence] of wrong) assert.throws(() => world({ field }), sentence);
-});
-
-test('code of the first API level keeps its commands', () => {
-  const make = () =>
-    world({
-      field: feature('regional', { pits: table({ id: t.id, place: t.place, at: t.time }) })
-        .commands({ go: takes({}, () => {}, { sees: 5 }) })
-        .at('pits.at', () => {}, { sees: 5, max: 99 }),
-    });
-  const [field] = atApiLevel(FIRST_API_LEVEL, make);
-  assert.deepEqual(Object.keys(field?.commands ?? {}), ['go', '$correct', '$restore', '$turn']);
-  assert.ok(field?.commands['go'] && !('wants' in field.commands['go']));
 });

@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, reject, t, table, takes, world } from 'bluemarble';
-import { atApiLevel, FIRST_API_LEVEL } from '../../src/base/api-level.ts';
 import { AuthoredGroup } from '../support/authored-group.ts';
 
 function shopWorld() {
@@ -49,10 +48,4 @@ test("a query can't write another feature's table", () => {
   ann('shop.buy', { ends: 'well' });
   assert.equal(ann('shop.steal'), 'faulty-call');
   assert.deepEqual(ann('bag.mine'), [1]);
-});
-
-test('code of the first API level still throws, so that its entries replay as they were decided', () => {
-  const group = new AuthoredGroup(atApiLevel(FIRST_API_LEVEL, shopWorld));
-  assert.equal(group.player(1)('shop.buy', { ends: 'well' }), 'faulty-call');
-  assert.match(group.faults.join(), /only calls of "bag" change its tables/);
 });

@@ -16,13 +16,13 @@ const OPTIONS = { stock: [], newPlayers: { gold: 10, items: ['medal', 'token'] }
 
 /** A test sets the rule that `bank.run` runs next. */
 let probed: (context: Loose) => unknown;
-function bankWorld(options: BagOptions | undefined, apiLevel = 4) {
+function bankWorld(options: BagOptions | undefined) {
   const bank = feature('linearizable', {
     goods,
     vaults: table({ id: t.int.key, player: t.player, friend: t.player.optional, bag: goods.bag(4, options) }),
     chests: table({ id: t.int.key, bag: goods.bag(4) }),
   }).commands({ run: (context) => probed(context) ?? null });
-  return world({ bank }, { ...OPTIONS, apiLevel });
+  return world({ bank }, OPTIONS);
 }
 
 /** Players 1 and 2 have the medal and the vault of their number. Player 1 also has vault 3. */
@@ -102,14 +102,14 @@ test("an export has the goods in the player's own bags", () => {
 });
 
 test('an older vault gets its player at its next write, and keeps them when the option goes', () => {
-  const { homes, run, move, mine } = opened(1, bankWorld(undefined, 3));
+  const { homes, run, move, mine } = opened(1, bankWorld(undefined));
   assert.deepEqual([move(1, mine, { gold: 4 }), move(1, mine, { items: [1] })], ['done', 'untradeable']);
   assert.equal(homes.publish(bankWorld(OWN), 'own'), undefined);
   assert.equal(
     run((c) => c.goods.move(1, c.vaults.put(c.vaults.get(1)).bag, { items: [1] })),
     'done',
   );
-  assert.equal(homes.publish(bankWorld(undefined, 3), 'back'), undefined);
+  assert.equal(homes.publish(bankWorld(undefined), 'back'), undefined);
   homes.hub.restart();
   assert.equal(
     run((c) => c.goods.try.move(c.vaults.get(1).bag, 2, { items: [1] })),
@@ -131,7 +131,6 @@ test('a publish removes a feature only once its bags are empty', () => {
 });
 
 test('a wrong option gets a sentence', () => {
-  assert.throws(() => bankWorld(OWN, 3), /write \{ apiLevel: 4 \}/);
   for (const owner of ['id', 'friend', 'nobody', 'toString'])
     assert.throws(() => bankWorld({ owner }), /name a t.player column/);
   assert.throws(() => bankWorld({ heir: 'player' }), /remove the option heir/);

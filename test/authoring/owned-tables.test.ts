@@ -63,8 +63,7 @@ test("no rule can change a row's owner", () => {
 });
 
 test("world() refuses an owner that shards couldn't follow", () => {
-  const refuses = (zoo: Loose, sentence: RegExp, options: Loose = OPTIONS) =>
-    assert.throws(() => world({ field, zoo }, options), sentence);
+  const refuses = (zoo: Loose, sentence: RegExp) => assert.throws(() => world({ field, zoo }, OPTIONS), sentence);
   const having = (rows: Loose) => feature('linearizable', { rows });
   const field = feature('regional', { fed: event({ player: t.player, name: t.text(9) }) });
   // @ts-expect-error The owner is no key column.
@@ -74,11 +73,10 @@ test("world() refuses an owner that shards couldn't follow", () => {
     having(pets).on(field, 'fed', () => {}, { owner: 'name' }),
     /name a t.player column/,
   );
-  refuses(having(pets.ownedBy('id')), /would search all players/);
+  refuses(having(pets.ownedBy('id')), /"id" doesn't always hold a player/);
   refuses(having(pets.foundBy({ decade: ({ age }) => [age] })), /"decade" would search all players/);
   refuses(having(table({ player: t.player.key, tag: t.int.unique }).ownedBy('player')), /keep "tag" unique/);
   refuses(feature('regional', { pets }), /make the feature linearizable/);
-  refuses(having(pets), /apiLevel: 3/, { stock: [] });
 });
 
 test('staff see the rows of all shards', async () => {

@@ -44,7 +44,7 @@ const cooldownKind: PartKind<Cooldown> = {
     const names = Object.entries(features).flatMap(([name, { parts }]) =>
       Object.keys(parts).flatMap((part) => (parts[part]?.kind === 'cooldown' ? [`${name}.${part}`] : [])),
     );
-    return world({ cooldowns: feature('linearizable', {}).queries({ names: () => names }) }, DEMO_GOODS);
+    return world({ cooldowns: feature('linearizable', {}).queries({ names: () => names }) });
   },
 };
 
@@ -111,7 +111,7 @@ test("a new kind's helper feature follows the studio's features", () => {
   const built = spellWorld();
   assert.deepEqual(
     built.map(({ name }) => name),
-    ['spells', 'cooldowns'],
+    ['$setup', 'spells', 'cooldowns'],
   );
   assert.deepEqual(new AuthoredGroup(built).player(1)('cooldowns.names'), ['spells.fireball']);
 });

@@ -134,7 +134,7 @@ test('a pose that never changes outlasts a new optional field, and returns once 
   assert.match(String(errors.mock.calls[0]?.arguments[0]), /Nobody sees this pose: .*sits/);
 });
 
-test('a pose is refused outside a region, with free text, if it is large or a second one, and below API level 4', () => {
+test('a pose is refused outside a region, with free text, and if it is large or a second one', () => {
   const aim = pose({ aim: t.int });
   const one = feature('regional', { aim });
   // @ts-expect-error -- players stand in regions
@@ -142,5 +142,4 @@ test('a pose is refused outside a region, with free text, if it is large or a se
   assert.throws(() => feature('regional', { says: pose({ words: t.list(t.text(8), 2) }) }), /free text/);
   assert.throws(() => feature('regional', { bones: pose({ all: t.list(t.int, 99) }) }), /at most 256 characters/);
   assert.throws(() => world({ one, two: feature('regional', { aim }) }), /one pose/);
-  assert.throws(() => world({ one }), /needs API level 4/);
 });

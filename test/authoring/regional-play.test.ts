@@ -1,9 +1,8 @@
 // Regional rules of an ordinary game: a held player fights, and a vendor stands at a fixed place.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { call, event, feature, holdings, reject, t, table, takes, world } from 'bluemarble';
+import { call, event, feature, holdings, positions, reject, t, table, takes, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
-import { API_LEVEL, atApiLevel, FIRST_API_LEVEL } from '../../src/base/api-level.ts';
 import { DEMO_GOODS } from '../support/demo-options.ts';
 
 function huntingWorld() {
@@ -22,8 +21,8 @@ function huntingWorld() {
   return world({ hunt, spoils }, DEMO_GOODS);
 }
 
-async function withHeldPlayer(level: number) {
-  const game = await simulate(atApiLevel(level, huntingWorld));
+async function withHeldPlayer() {
+  const game = await simulate(huntingWorld());
   const [ann, bob] = [await game.player('ann'), await game.player('bob')];
   const gold = () => Promise.all([ann, bob].map(async (each) => (await each.holdings.mine().orThrow()).gold));
   await ann.hunt.pay({ to: bob.session.player }).orThrow();
@@ -36,7 +35,7 @@ async function withHeldPlayer(level: number) {
 }
 
 test('a held player fights and gets loot, but no event takes their gold', async () => {
-  const { game, ann, bob, gold } = await withHeldPlayer(API_LEVEL);
+  const { game, ann, bob, gold } = await withHeldPlayer();
   assert.deepEqual(await gold(), [950, 1_050]);
   await ann.hunt.shoot().orThrow();
   await ann.hunt.pay({ to: bob.session.player }).orThrow();
@@ -45,20 +44,15 @@ test('a held player fights and gets loot, but no event takes their gold', async 
   game.check();
 });
 
-test("in code of the first API level, whose handlers ignore holds, a held player's events are still refused", async () => {
-  const { ann } = await withHeldPlayer(FIRST_API_LEVEL);
-  assert.partialDeepStrictEqual(await ann.hunt.shoot(), { reason: 'goods-held' });
-});
-
 const STALL = { lat: 488_566_000, lon: 23_522_000 };
 
 function townWorld() {
-  const stall = feature('regional', {}).commands({
+  const stall = feature('regional', { positions }).commands({
     buy: takes({ metres: t.int }, ({ isNear }, { metres }) =>
       isNear({ ...STALL, lat: STALL.lat + 900 }, metres) ? 'sold' : reject('too-far'),
     ),
   });
-  const guide = feature('regional', {}).commands({
+  const guide = feature('regional', { positions }).commands({
     locate: call({ returns: t.int }, ({ standsAt }) => standsAt?.lat ?? 0),
   });
   const bell = feature('regional', { rings: table({ id: t.id }) }).commands({ ring: ({ rings }) => rings.insert({}) });
@@ -75,8 +69,9 @@ test('a feature without a table of places asks where its caller stands', async (
   assert.equal(await ann.guide.locate().orThrow(), STALL.lat);
 });
 
-test('only features that ask get positions, and none of the first API level', () => {
-  const seeing = (level: number) =>
-    atApiLevel(level, townWorld).flatMap(({ name, seesPlaces }) => (seesPlaces ? [name] : []));
-  assert.deepEqual([seeing(API_LEVEL), seeing(FIRST_API_LEVEL)], [['stall', 'guide'], []]);
+test('only features that list positions get them', () => {
+  assert.deepEqual(
+    townWorld().flatMap(({ name, seesPlaces }) => (seesPlaces ? [name] : [])),
+    ['stall', 'guide'],
+  );
 });

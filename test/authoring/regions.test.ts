@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { event, feature, t, table, takes, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
-import { atApiLevel, FIRST_API_LEVEL } from '../../src/base/api-level.ts';
 
 const PARIS = { lat: 488_500_000, lon: 23_500_000 };
 const TOKYO = { lat: 356_800_000, lon: 1_396_900_000 };
@@ -105,12 +104,4 @@ test("a newcomer's own query waits for joined, and a watch delivers once it has 
   assert.ok(outside.kind === 'rejected' && outside.reason === 'not-here');
   cem.position.enter(PARIS);
   assert.equal(await cem.field.me().orThrow(), 2);
-});
-
-test('a regional feature hears of players only once every machine is upgraded', () => {
-  const early = () => world({ hunt: feature('regional', {}).joined(() => {}) });
-  assert.throws(
-    () => atApiLevel(FIRST_API_LEVEL, early),
-    /"hunt" is regional and hears of players, which needs API level 2/,
-  );
 });

@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, removed, t, table, world } from 'bluemarble';
-import { API_LEVEL, atApiLevel, FIRST_API_LEVEL } from '../../src/base/api-level.ts';
 import { winsFile } from '../sim/worlds/wins.ts';
 import type { Columns } from '../../src/wire/columns.ts';
 import type { Feature } from '../../src/world/core/feature.ts';
@@ -10,19 +9,17 @@ import { ChangingLog } from '../support/changing-log.ts';
 
 const ANN = 7;
 
-function heroes(columns: Columns, row: object = {}, level = API_LEVEL): readonly Feature[] {
+function heroes(columns: Columns, row: object = {}): readonly Feature[] {
   const rows = table({ player: t.player.key, ...(columns as Record<never, never>) });
-  return atApiLevel(level, () =>
-    world({
-      hero: feature('linearizable', { heroes: rows })
-        .commands({ begin: ({ heroes: all, player }) => void all.insert({ player, ...row }) })
-        .queries({ mine: ({ heroes: all, player }) => all.get(player) }),
-    }),
-  );
+  return world({
+    hero: feature('linearizable', { heroes: rows })
+      .commands({ begin: ({ heroes: all, player }) => void all.insert({ player, ...row }) })
+      .queries({ mine: ({ heroes: all, player }) => all.get(player) }),
+  });
 }
 
-function begun(columns: Columns, row: object, level = API_LEVEL): ChangingLog {
-  const log = new ChangingLog(heroes(columns, row, level));
+function begun(columns: Columns, row: object): ChangingLog {
+  const log = new ChangingLog(heroes(columns, row));
   log.ask(ANN, 'hero.begin');
   return log;
 }
@@ -41,45 +38,30 @@ function assertChange(log: ChangingLog, file: readonly Feature[], row: object): 
   assertRow(log, row);
 }
 
-for (const [before, after] of [
-  [API_LEVEL, API_LEVEL],
-  [FIRST_API_LEVEL, API_LEVEL],
-  [FIRST_API_LEVEL, FIRST_API_LEVEL],
-] as const) {
-  test(`the previous file of level ${before} gets the values of a column that level ${after} renamed`, () => {
-    const log = begun({ xp: t.counter }, { xp: 500 }, before);
-    const renamed = heroes({ experience: t.counter.was('xp') }, {}, after);
-    assert.equal(after === FIRST_API_LEVEL ? log.publishAsReleased(renamed) : log.publish(renamed), undefined);
-    assertChange(log, heroes({ xp: t.counter }, {}, before), { xp: 500 });
-  });
+test('the previous file gets the values of a renamed column', () => {
+  const log = begun({ xp: t.counter }, { xp: 500 });
+  const renamed = heroes({ experience: t.counter.was('xp') });
+  assert.equal(log.publish(renamed), undefined);
+  assertChange(log, heroes({ xp: t.counter }), { xp: 500 });
+});
 
-  test(`a table that level ${after} renamed keeps its numbers and timers under level ${before} without .was`, () => {
-    const log = new ChangingLog(atApiLevel(before, () => winsFile({ table: 'wins', time: 'paysAt' })));
-    const paid = (): unknown => log.ask(ANN, 'lottery.paid');
-    log.ask(ANN, 'lottery.win', { inMs: 10 });
-    log.pass(100);
-    const renamed = atApiLevel(after, () =>
-      winsFile({ table: 'prizes', tableWas: 'wins', time: 'dueAt', timeWas: 'paysAt' }),
-    );
-    // This one lies before the last timer that ran, so it waits among the rows to try again.
-    log.ask(ANN, 'lottery.win', { inMs: -500 });
-    assert.equal(after === FIRST_API_LEVEL ? log.publishAsReleased(renamed) : log.publish(renamed), undefined);
-    assert.equal(log.publish(atApiLevel(before, () => winsFile({ table: 'prizes', time: 'dueAt' }))), undefined);
-    log.pass(100);
-    assert.deepEqual(paid(), [1, 1]);
-    assert.equal(log.ask(ANN, 'lottery.win', { inMs: 10 }), 3);
-    assert.equal(log.publish(atApiLevel(before, () => winsFile({ table: 'wins', time: 'paysAt' }))), undefined);
-    log.restart();
-    log.pass(100);
-    assert.deepEqual(paid(), [1, 1, 1]);
-  });
-}
-
-test('a change that an earlier release wrote replays as it was decided', () => {
-  const log = begun({ xp: t.counter }, { xp: 500 }, FIRST_API_LEVEL);
-  log.publishAsReleased(heroes({ experience: t.counter.was('xp') }, {}, FIRST_API_LEVEL));
-  log.publishAsReleased(heroes({ xp: t.counter }, {}, FIRST_API_LEVEL));
-  assertRow(log, { xp: 0 });
+test('a renamed table keeps its numbers and timers in a file without .was', () => {
+  const log = new ChangingLog(winsFile({ table: 'wins', time: 'paysAt' }));
+  const paid = (): unknown => log.ask(ANN, 'lottery.paid');
+  log.ask(ANN, 'lottery.win', { inMs: 10 });
+  log.pass(100);
+  const renamed = winsFile({ table: 'prizes', tableWas: 'wins', time: 'dueAt', timeWas: 'paysAt' });
+  // This one lies before the last timer that ran, so it waits among the rows to try again.
+  log.ask(ANN, 'lottery.win', { inMs: -500 });
+  assert.equal(log.publish(renamed), undefined);
+  assert.equal(log.publish(winsFile({ table: 'prizes', time: 'dueAt' })), undefined);
+  log.pass(100);
+  assert.deepEqual(paid(), [1, 1]);
+  assert.equal(log.ask(ANN, 'lottery.win', { inMs: 10 }), 3);
+  assert.equal(log.publish(winsFile({ table: 'wins', time: 'paysAt' })), undefined);
+  log.restart();
+  log.pass(100);
+  assert.deepEqual(paid(), [1, 1, 1]);
 });
 
 test('an older file gets its values back over several renames whose .was is gone', () => {

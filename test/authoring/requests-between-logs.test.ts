@@ -17,7 +17,6 @@ import { retryEvents } from '../../src/wire/events/skipped-events.ts';
 import type { FeatureVersion } from '../../src/world/core/feature-versions.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
 import { ALWAYS_EVENTS_MAX } from '../../src/world/core/outboxes.ts';
-import { REVISION } from '../../src/world/core/revision.ts';
 import { answered } from '../../src/world/shards/events.ts';
 import { shards } from '../../src/world/shards/older/feature.ts';
 import { AskedGroup, serviceCommand } from '../support/asked-group.ts';
@@ -68,11 +67,10 @@ class Town extends LogLinks {
   readonly faults: string[] = [];
   readonly lines: AuditLine[] = [];
   readonly #first: readonly Feature[];
-  readonly #revision: number;
 
-  constructor(own: readonly Feature[] = FIRST, revision: number = REVISION) {
+  constructor(own: readonly Feature[] = FIRST) {
     super(new Map([HUB, SECOND, EU].map((log) => [log, new AskedGroup(partFor(log, own))])));
-    [this.#first, this.#revision] = [own, revision];
+    this.#first = own;
     for (const log of [HUB, SECOND, EU]) this.log(log).machine = this.#machineOf(log, own);
     this.log(HUB).serve('shards.settle', { player: 2, among: [SECOND] });
     for (const player of [1, 2]) this.log(HUB).ask(player, 'holdings.open');
@@ -123,7 +121,7 @@ class Town extends LogLinks {
     const find = ({ name, code }: FeatureVersion) => (code === '' ? first : later).find((each) => each.name === name);
     const wanted = featureVersionsOf(later, next === this.#first ? '' : 'next');
     return createVersionedMachine(
-      { founding: featureVersionsOf(first), foundingRevision: this.#revision, wanted, find },
+      { founding: featureVersionsOf(first), wanted, find },
       { ...surroundingsOf(threeShards(), log), homeOf: () => HUB },
       ({ cause }) => this.faults.push(String(cause)),
       (line) => this.lines.push(line),
@@ -183,26 +181,21 @@ test(
   },
 );
 
-test("a command whose request is turned away doesn't say that it hasn't happened, except at the revision of 0.3.0", () => {
-  for (const [revision, reason] of [
-    [REVISION, 'too-busy'],
-    [1, 'too-many-events-wait'],
-  ] as const) {
-    const town = new Town(FIRST, revision);
-    const repeat = town.ask(1, 'buy', { gold: 1 });
-    const body = encodeEvent(answered, {
-      entry: 1,
-      player: 1,
-      session: 1_001,
-      number: 1,
-      reply: new Uint8Array(),
-      isUndone: true,
-      isAll: true,
-      partner: 0,
-    });
-    town.deliver({ origin: HUB, to: EU, events: [{ number: 1_000, body }] });
-    assert.deepEqual([repeat(), town.notes], [reason, ['1: too-many-events-wait']]);
-  }
+test("a command whose request is turned away doesn't say that it hasn't happened", () => {
+  const town = new Town();
+  const repeat = town.ask(1, 'buy', { gold: 1 });
+  const body = encodeEvent(answered, {
+    entry: 1,
+    player: 1,
+    session: 1_001,
+    number: 1,
+    reply: new Uint8Array(),
+    isUndone: true,
+    isAll: true,
+    partner: 0,
+  });
+  town.deliver({ origin: HUB, to: EU, events: [{ number: 1_000, body }] });
+  assert.deepEqual([repeat(), town.notes], ['too-busy', ['1: too-many-events-wait']]);
 });
 
 test("a restored region stops counting its open requests, and still takes the replies that weren't lost", () => {

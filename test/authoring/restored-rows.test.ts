@@ -11,7 +11,7 @@ import { serviceQuery, serviceValue } from '../../src/wire/calls/command.ts';
 import { FIND_ROWS, findRows, unpackedResults } from '../../src/wire/staff/row-search.ts';
 import type { Feature } from '../../src/world/core/feature.ts';
 import { placeIn } from '../sim/steps/zones/zone-game.ts';
-import { EAST, REGION, WEST, ZonedRegion } from '../sim/steps/zones/zoned-region.ts';
+import { EAST, REGION, WEST } from '../sim/steps/zones/zoned-region.ts';
 import { bankOptions, goods } from '../support/bank-world.ts';
 import { LinkedHomes, type Loose, type WatchedLog } from '../support/linked-homes.ts';
 import game, { steps, write } from '../support/rows-game.ts';
@@ -151,18 +151,6 @@ test('no goods come or go with a row', async () => {
   assert.partialDeepStrictEqual(homes.hub.serve('shed.$restore', { table: 'claims', at: '', rows: [] }), {
     reason: 'not-correctable',
   });
-});
-
-test('a log that may have copies of an older release answers as those do', () => {
-  const { region } = new ZonedRegion(game, 0);
-  const answers = [
-    region.append('camp.$correct', { table: 'guests', was: { player: 1 }, set: null }),
-    region.append('camp.$restore', { table: 'guests', at: '', rows: [] }),
-  ];
-  assert.deepEqual(
-    answers,
-    [1, 2].map((order) => ({ kind: 'rejected', reason: 'unknown-call', order })),
-  );
 });
 
 /** Pitches 40 tents in a cell, and begins to move the cell. Its letter has several pieces. */

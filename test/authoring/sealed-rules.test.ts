@@ -1,4 +1,4 @@
-// A rule gets its own time and chance from the built-in functions, and from API level 4 nothing else of its machine.
+// A rule gets its own time and chance from the built-in functions, and nothing else of its machine.
 import assert from 'node:assert/strict';
 import { randomInt } from 'node:crypto';
 import { hostname } from 'node:os';
@@ -12,13 +12,13 @@ import { AuthoredGroup } from '../support/authored-group.ts';
 import { type Tolls, tollWorld } from '../support/toll-feature.ts';
 
 /** Returns the result or the error of a command, and then of a query. */
-function decided(rule: (now: number) => unknown, apiLevel: number = 4): readonly unknown[] {
+function decided(rule: (now: number) => unknown): readonly unknown[] {
   sealMachine(globalThis);
   const run = ({ now }: { readonly now: number }) => rule(now) as object;
   const inn = feature('linearizable', { talks: table({ id: t.id }) })
     .commands({ act: run })
     .queries({ look: run });
-  const group = new AuthoredGroup(world({ inn }, { apiLevel }));
+  const group = new AuthoredGroup(world({ inn }));
   const ann = group.player(1);
   return ['inn.act', 'inn.look'].map((call) => ann(call)).map((each) => group.faults.shift() ?? each);
 }
@@ -43,19 +43,18 @@ function dates(): readonly string[] {
   return [...parsed, ...written, named, ...parts, String(at).split('(')[0], new Date(NaN)].map(String);
 }
 
-test('dates in a rule work as on a machine in UTC, and older code keeps its time zone', (context) => {
+test('dates in a rule work as on a machine in UTC', (context) => {
   keepTimeZone(context);
   process.env['TZ'] = 'UTC';
   const inUtc = dates();
   process.env['TZ'] = 'America/St_Johns';
   assert.deepEqual(decided(dates), [inUtc, inUtc]);
   assert.notDeepEqual(dates(), inUtc);
-  assert.deepEqual(decided(dates, 3)[0], dates());
 });
 
 test("every clock shows the rule's now", () => {
   const plain = (now: number) => [Date.now(), new Date().getTime(), performance.now()].every((each) => each === now);
-  assert.deepEqual([...decided(plain, 2), ...decided(plain)], [true, true, true, true]);
+  assert.deepEqual(decided(plain), [true, true]);
   const { format } = new Intl.DateTimeFormat('en', { dateStyle: 'long', timeStyle: 'long' });
   const others = (now: number) =>
     process.hrtime.bigint() === BigInt(now) * 1_000_000n &&
@@ -90,7 +89,6 @@ test('a rule finds no environment, and is refused secrets and facts of its machi
     decided(() => ({ ...process.env })),
     [{}, {}],
   );
-  assert.equal(decided(() => process.env['PATH'], 3)[0], process.env['PATH']);
   for (const rule of [() => randomInt(6), () => crypto.randomUUID(), () => hostname(), () => process.memoryUsage()])
     for (const each of decided(rule)) assert.match(String(each), /RuleError: inn.\w+ calls (?:crypto|os|process)\./);
 });
@@ -101,11 +99,9 @@ test('an index never gets the time or the chance of the rule that writes its row
   const inn = feature('linearizable', { talks }).commands({
     talk: (context) => [context.talks.insert({}), context.talks.by('day', 0)],
   });
-  for (const apiLevel of [3, 4]) {
-    const group = new AuthoredGroup(world({ inn }, { apiLevel }));
-    assert.equal(group.player(1)('inn.talk'), 'faulty-call');
-    assert.match(group.faults.join(), /calls Date.now\(\)/);
-  }
+  const group = new AuthoredGroup(world({ inn }));
+  assert.equal(group.player(1)('inn.talk'), 'faulty-call');
+  assert.match(group.faults.join(), /calls Date.now\(\)/);
 });
 
 test('a tile has its own numbers, whoever reads it first, and an effect keeps the real machine', async () => {

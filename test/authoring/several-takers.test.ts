@@ -2,8 +2,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { event, feature, reject, t, table, world } from 'bluemarble';
-import { simulate } from 'bluemarble/test';
-import { atApiLevel, FIRST_API_LEVEL } from '../../src/base/api-level.ts';
 import { deliverEvents } from '../../src/wire/events/events.ts';
 import { encodeWith } from '../../src/wire/schema.ts';
 import { retryEvents } from '../../src/wire/events/skipped-events.ts';
@@ -105,8 +103,4 @@ test('an event gets one answer while the way back is full, and a retry runs the 
   assert.deepEqual(counts(), [1, 0, 0]);
   retry();
   assert.deepEqual(counts(), [1, 1, 1]);
-});
-
-test('code of the first API level still leaves an event to one feature, as earlier releases need', async () => {
-  await assert.rejects(simulate(atApiLevel(FIRST_API_LEVEL, hunting)), /both take the event "hunt.shot"/);
 });

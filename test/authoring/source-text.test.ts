@@ -1,4 +1,4 @@
-// At API level 3, a feature declares what it needs. How its functions are written changes nothing.
+// A feature declares what it needs. How its functions are written changes nothing.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { type ContextOf, feature, holdings, positions, world } from 'bluemarble';
@@ -8,22 +8,19 @@ import { command, type Feature } from '../../src/world/core/feature.ts';
 import { createGroupMachine } from '../../src/world/group-machine.ts';
 import { missingSpends } from '../../src/world/shards/older/missing-spends.ts';
 import { AskedGroup, reasonOf } from '../support/asked-group.ts';
-import { unrevisedMachine } from '../support/unrevised-machine.ts';
 
 const STALL = { lat: 488_566_000, lon: 23_522_000 };
-const LEVEL_3 = { stock: [] };
+const OPTIONS = { stock: [] };
 const bare = feature('regional', {});
 const isAtStall = ({ isNear }: ContextOf<typeof bare>) => isNear(STALL, 5);
 
 test('a feature that lists positions may ask for them in a helper', async () => {
-  for (const apiLevel of [2, 3]) {
-    const stall = feature('regional', { positions }).commands({ buy: (context) => isAtStall(context) });
-    await simulate(world({ stall }, { apiLevel, stock: [] }), {}, async (game) => {
-      const ann = await game.player('ann');
-      await ann.position.enter(STALL);
-      assert.equal(await ann.stall.buy().orThrow(), true);
-    });
-  }
+  const stall = feature('regional', { positions }).commands({ buy: (context) => isAtStall(context) });
+  await simulate(world({ stall }, OPTIONS), {}, async (game) => {
+    const ann = await game.player('ann');
+    await ann.position.enter(STALL);
+    assert.equal(await ann.stall.buy().orThrow(), true);
+  });
 });
 
 test('without positions, each way to ask for them fails with advice', () => {
@@ -34,7 +31,7 @@ test('without positions, each way to ask for them fails with advice', () => {
     own: ({ placeOf, player }) => placeOf(player),
     copy: ({ ask, ...rest }) => (rest.player > 0 ? ask(shop, 'sell') : 0),
   });
-  return simulate(world({ shop, stall }, LEVEL_3), {}, async (game) => {
+  return simulate(world({ shop, stall }, OPTIONS), {}, async (game) => {
     const ann = await game.player('ann');
     assert.equal(await ann.stall.copy().orThrow(), 1);
     for (const call of ['near', 'where', 'own'] as const)
@@ -47,17 +44,19 @@ test('only a regional feature can list positions', () => {
   assert.throws(() => feature('linearizable', { positions }), /make it regional/);
 });
 
-test('a comment gives a feature positions at level 2, but not at level 3', () => {
+test('a comment gives a feature no positions', () => {
   const stall = bare.commands({ buy: (context) => /* isNear */ isAtStall(context) });
-  const sees = (apiLevel: number) => world({ stall }, { apiLevel }).some(({ seesPlaces }) => seesPlaces === true);
-  assert.deepEqual([sees(2), sees(3)], [true, false]);
+  assert.equal(
+    world({ stall }).some(({ seesPlaces }) => seesPlaces === true),
+    false,
+  );
 });
 
 test('a comment hides no rule from `shard add`', () => {
   const shop = feature('linearizable', { holdings }).commands({
     buy: (context) => /* .bring( */ context.holdings.spend(context.player, 5),
   });
-  assert.deepEqual(missingSpends(world({ shop }, LEVEL_3)), ['shop.buy']);
+  assert.deepEqual(missingSpends(world({ shop }, OPTIONS)), ['shop.buy']);
 });
 
 test('a hand-written `advance` with a rest parameter runs in an idle log, and gets its context', () => {
@@ -77,7 +76,7 @@ test('a hand-written `advance` with a rest parameter runs in an idle log, and ge
     },
     advance: (...words) => void orders.add(words[4]?.order),
   };
-  return simulate(world({}, LEVEL_3, clock), {}, async (game) => {
+  return simulate(world({}, OPTIONS, clock), {}, async (game) => {
     await game.player('ann');
     orders.clear();
     await game.pass('5 s');
@@ -85,7 +84,7 @@ test('a hand-written `advance` with a rest parameter runs in an idle log, and ge
   });
 });
 
-test('at level 2, a helper without positions fails with the same advice', () => {
+test('a helper without positions fails with the same advice', () => {
   const stall = bare.commands({ buy: (context) => isAtStall(context) });
   return simulate(world({ stall }, { stock: [] }), {}, async (game) => {
     const ann = await game.player('ann');
@@ -110,17 +109,15 @@ const counter: Feature<{ entries: number }> = {
   advance: (...words) => void words[0].entries++,
 };
 
-function savedAfterException(machineOf: typeof createGroupMachine, restarts: boolean): Uint8Array {
+function savedAfterException(restarts: boolean): Uint8Array {
   const other = feature('linearizable', {}).commands({ pass: () => null });
-  const group = new AskedGroup([counter, ...world({ other })], undefined, machineOf);
+  const group = new AskedGroup([counter, ...world({ other })], undefined, createGroupMachine);
   group.ask(1, 'other.pass');
   if (restarts) group.restart();
   assert.equal(reasonOf(group.ask(1, 'counter.fail')), 'faulty-call');
   return group.machine.snapshot();
 }
 
-test('below level 3, an exception keeps the earlier work of an `advance` with a rest parameter on every copy', () => {
-  assert.deepEqual(savedAfterException(createGroupMachine, false), savedAfterException(createGroupMachine, true));
-  const [running, restarted] = [false, true].map((restarts) => savedAfterException(unrevisedMachine, restarts));
-  assert.notDeepEqual(running, restarted, 'old entries replay as they were decided');
+test('an exception keeps the earlier work of an `advance` with a rest parameter on every copy', () => {
+  assert.deepEqual(savedAfterException(false), savedAfterException(true));
 });

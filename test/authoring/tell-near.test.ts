@@ -78,18 +78,13 @@ test('a nearby message is in no history, can be reported, and a mute stops the n
   assert.match(JSON.stringify(await ann.chat.say({ channel: 'near', text: 'ruder' })), /player-muted/);
 });
 
-test('tellNear throws for a long value, and below API level 4', async () => {
+test('tellNear throws for a long value', async () => {
   const horn = () =>
     feature('regional', { blown: push({ tune: t.text(9_000) }) }).commands({
       blow: ({ tellNear, player }) => tellNear(player, 5, 'blown', { tune: 'a'.repeat(9_000) }),
     });
-  for (const [apiLevel, error] of [
-    [4, /at most 8192 characters/],
-    [3, /needs API level 4/],
-  ] as const) {
-    await simulate(world({ horn: horn() }, { apiLevel, stock: [] }), {}, async (game) => {
-      const bob = await game.player('bob');
-      await assert.rejects(bob.horn.blow(), error);
-    });
-  }
+  await simulate(world({ horn: horn() }, { stock: [] }), {}, async (game) => {
+    const bob = await game.player('bob');
+    await assert.rejects(bob.horn.blow(), /at most 8192 characters/);
+  });
 });

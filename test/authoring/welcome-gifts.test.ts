@@ -9,7 +9,6 @@ import { feature, holdings, t, table, world } from '../../src/index.ts';
 import { TIME_ENTRY } from '../../src/runtime/applied-state.ts';
 import { simulate } from '../../src/sim/simulate/index.ts';
 import { AuthoredGroup } from '../support/authored-group.ts';
-import { unrevisedMachine } from '../support/unrevised-machine.ts';
 import { DEMO_GOODS } from '../support/demo-options.ts';
 
 const inn = feature('linearizable', { holdings, seen: table({ id: t.id, what: t.text(20) }) })
@@ -96,11 +95,4 @@ test('a short visit without holdings gets `joined` and `left`', () => {
   log.report(false);
   log.pass(OPENING_MS);
   assert.deepEqual(log.seen, ['not-open', 'left']);
-});
-
-test('entries before the revision run `joined` at once', () => {
-  const log = new Inn();
-  log.machine = unrevisedMachine(log.features);
-  log.report(true);
-  assert.deepEqual(log.seen, ['not-open']);
 });

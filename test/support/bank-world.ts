@@ -49,5 +49,9 @@ export const bank = feature('linearizable', {
     }),
   });
 
-export const bankOptions = { stock: [mail, auctions], newPlayers: { gold: 100, items: ['sword'] } };
+export const bankOptions = {
+  stock: [mail, auctions],
+  trade: 'gifts' as const,
+  newPlayers: { gold: 100, items: ['sword'] },
+};
 export default world({ bank }, bankOptions);

@@ -38,7 +38,7 @@ export const campOf = (price = 5) =>
       pack: ({ goods, packs, player }) => goods.give(packs.put({ player }).bag, 'wood').reportTo('chopped', { player }),
       die: takes({ place: t.place }, ({ chests, goods, player, now }, { place }) => {
         const corpse = chests.insert({ place, rotsAt: now + ROT_MS });
-        goods.move(player, corpse.bag, 'all', { endOffers: true });
+        goods.move(player, corpse.bag, 'all', { endOffers: true }).reportTo('died');
         return corpse.id;
       }),
       push: takes(
@@ -75,6 +75,7 @@ export const campOf = (price = 5) =>
         return pack && { refused: pack.refused, wood: goods.of(pack.bag)?.stacks['wood'] ?? 0 };
       },
     })
+    .reported('died', {}, () => {})
     .reported('chopped', { player: t.player }, ({ packs }, outcome, { player }) => {
       if (outcome.kind === 'rejected' && outcome.reason === 'bag-full') packs.add(player, { refused: 1 });
     })

@@ -136,7 +136,6 @@ const land = feature('regional', {
 
 export interface PlayOptions {
   readonly seed: number;
-  readonly apiLevel: number;
   /** Each round has one fault. */
   readonly rounds: number;
   /** The world then has three shards and a zone, and a twin test judges it too. */
@@ -145,8 +144,8 @@ export interface PlayOptions {
   readonly realms?: 'founded' | 'grown';
 }
 
-async function openGame({ seed, apiLevel, isDivided, realms }: PlayOptions) {
-  const options = { apiLevel, stock: [], topology: 'small', newPlayers: { gold: FIRST_COUNT } } as const;
+async function openGame({ seed, isDivided, realms }: PlayOptions) {
+  const options = { stock: [], topology: 'small', newPlayers: { gold: FIRST_COUNT } } as const;
   const features = { yard, ...(realms && { land }) } as { yard: typeof yard; land: typeof land };
   const shape = realms && { zones: 0, ...(realms === 'founded' ? { realms: ['eu', 'asia'] } : { shards: 1 }) };
   const game = await simulate(world(features, options), { seed, twin: isDivided, ...shape });
@@ -156,7 +155,7 @@ async function openGame({ seed, apiLevel, isDivided, realms }: PlayOptions) {
 }
 
 async function open(options: PlayOptions) {
-  const [{ seed, apiLevel, realms }, game] = [options, await openGame(options)];
+  const [{ seed, realms }, game] = [options, await openGame(options)];
   const enter = (name: string) => game.player(name, realms && 'asia');
   const players = [await enter('ann'), await enter('bob'), await enter('cid')] as const;
   const places = realms ? await players[0].land.places().orThrow() : PLACES;
@@ -172,15 +171,15 @@ async function open(options: PlayOptions) {
     });
     played.push({ rule, caller: me.session.player, answer: said.kind === 'done' ? said.value : said.kind });
   };
-  return { game, players, mills, random, pick, played, start, apiLevel, places, realms };
+  return { game, players, mills, random, pick, played, start, places, realms };
 }
 type Play = Awaited<ReturnType<typeof open>>;
 
-function drawRule({ random, pick, players, mills, apiLevel }: Play): Omit<Rule, 'number'> {
+function drawRule({ random, pick, players, mills }: Play): Omit<Rule, 'number'> {
   const sides: Side[] = ['left', 'right', null, ...pick([[], players.map(({ session }) => session.player)])];
   const steps = Array.from({ length: random.integer(1, 3) }, (): Step => {
     const from = pick(sides);
-    const kind = pick(from === null && apiLevel < 4 ? KINDS.slice(1) : KINDS);
+    const kind = pick(KINDS);
     return { from, to: pick(sides.filter((side) => side !== from)), kind, count: random.integer(1, 5) };
   });
   const start = pick([...STARTS, 'command', 'cost'] as const);

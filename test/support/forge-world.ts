@@ -85,5 +85,5 @@ const forge = parts
     reports.insert({ text: `${name} ${outcome.kind === 'done' ? 'done' : outcome.reason}` });
   });
 
-export const forgeWorldAt = (apiLevel: number) =>
-  world({ forge, bank }, { apiLevel, stock: [], newPlayers: { gold: 10, items: ['stick', 'key'] } });
+export const forgeWorld = () =>
+  world({ forge, bank }, { stock: [], newPlayers: { gold: 10, items: ['stick', 'key'] } });

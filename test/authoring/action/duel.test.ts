@@ -103,12 +103,11 @@ test('a forged time looks back 400 ms at most, and never ahead', async () => {
 });
 
 test('a world refuses rewinds that could not work', () => {
-  const worldWith = (apiLevel: 3 | 4, options: object) => {
+  const worldWith = (options: object) => {
     const maps = tilemaps({ pit: { rows: ['.'], objects: [{ type: 'spawn', x: 0.5, y: 0.5 }] } }, { start: 'pit' });
     const shoot = takes({ seenAt: t.time }, () => null, options);
-    return () => world({ arena: feature('regional', { maps }).commands({ shoot }) }, { apiLevel, stock: [] });
+    return () => world({ arena: feature('regional', { maps }).commands({ shoot }) }, { stock: [] });
   };
-  assert.throws(worldWith(3, { sees: 9, rewinds: 'seenAt' }), /needs API level 4/);
-  assert.throws(worldWith(4, { rewinds: 'seenAt' }), /add sees/);
-  assert.throws(worldWith(4, { sees: 9, rewinds: 'when' }), /has no argument "when"/);
+  assert.throws(worldWith({ rewinds: 'seenAt' }), /add sees/);
+  assert.throws(worldWith({ sees: 9, rewinds: 'when' }), /has no argument "when"/);
 });

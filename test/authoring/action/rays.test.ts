@@ -1,16 +1,16 @@
 // A ray ends before walls, thin walls, closed doors and layers, and hits nothing behind them.
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import test from 'node:test';
 import { feature, layer, t, table, takes, tilemaps, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
 
 const rows = ['....#...', '....~...', '........', '........', '........', '........'];
 const range = { rows, objects: [{ type: 'spawn', x: 0.5, y: 0.5 }] };
 
-function rangeWorld(apiLevel: 3 | 4) {
+function rangeWorld() {
   const edges = { range: [{ x: 4, y: 2, side: 'left', kind: 'wall' }] } as const;
   const archery = feature('regional', {
-    maps: tilemaps({ range }, { start: 'range', metresPerTile: 2, ...(apiLevel === 4 && { edges }) }),
+    maps: tilemaps({ range }, { start: 'range', metresPerTile: 2, edges }),
     doors: table({ id: t.int.key, place: t.place, isClosed: t.flag.blocks }),
     land: layer(
       { kind: t.word('air', 'rock').default('air') },
@@ -40,11 +40,11 @@ function rangeWorld(apiLevel: 3 | 4) {
       for (let count = 0; count < 100_000; count++) maps.ray(maps.get('range').spawn, { x: 1, y: 0 }, { metres: 500 });
     },
   });
-  return world({ archery }, { apiLevel, stock: [] });
+  return world({ archery }, { stock: [] });
 }
 
 test('a ray stops at each kind of obstacle, and passes water unless it stops with steps', async () => {
-  const { archery } = await (await simulate(rangeWorld(4))).player('ann');
+  const { archery } = await (await simulate(rangeWorld())).player('ann');
   await archery.build().orThrow();
   const cast = (y: number, stops: 'sight' | 'steps' = 'sight', x = 3) =>
     archery.cast({ x, y, metres: 12, stops }).orThrow();
@@ -56,7 +56,7 @@ test('a ray stops at each kind of obstacle, and passes water unless it stops wit
 });
 
 test('a ray that ends at an obstacle hits a body that leans against it, and none behind it', async () => {
-  const { archery } = await (await simulate(rangeWorld(4))).player('ann');
+  const { archery } = await (await simulate(rangeWorld())).player('ann');
   await archery.build().orThrow();
   for (const row of [0, 2, 3, 4]) {
     const graze = (hundredths: number) => archery.graze({ row, hundredths }).orThrow();
@@ -64,13 +64,12 @@ test('a ray that ends at an obstacle hits a body that leans against it, and none
   }
 });
 
-test('rays count as steps, have a longest length, and need API level 4', async () => {
-  const failure = (apiLevel: 3 | 4, metres?: number) =>
-    simulate(rangeWorld(apiLevel), {}, async (game) => {
+test('rays count as steps, and have a longest length', async () => {
+  const failure = (metres?: number) =>
+    simulate(rangeWorld(), {}, async (game) => {
       const { archery } = await game.player('ann');
       await (metres === undefined ? archery.flood() : archery.cast({ x: 2, y: 0, metres, stops: 'sight' }));
     });
-  await assert.rejects(failure(4), /steps/);
-  await assert.rejects(failure(4, 501), /can't be 501 metres long/);
-  await assert.rejects(failure(3, 5), /maps.ray\(\) needs API level 4/);
+  await assert.rejects(failure(), /steps/);
+  await assert.rejects(failure(501), /can't be 501 metres long/);
 });

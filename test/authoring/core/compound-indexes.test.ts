@@ -5,7 +5,6 @@ import test from 'node:test';
 import { type ContextOf, feature, type Reading, reject, t, table, takes, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
 import ladderWorld from '../../../examples/ladder.ts';
-import { atApiLevel, FIRST_API_LEVEL } from '../../../src/base/api-level.ts';
 import { nodeId } from '../../../src/base/id.ts';
 import type { ConvergentFeature } from '../../../src/world/convergent/feature.ts';
 import type { Feature } from '../../../src/world/core/feature.ts';
@@ -13,7 +12,6 @@ import { AuthoredGroup } from '../../support/authored-group.ts';
 import { ChangingLog } from '../../support/changing-log.ts';
 import { Stores } from '../../support/stores.ts';
 import { sanctions } from '../../../src/system/sanctions.ts';
-import { DEMO_GOODS } from '../../support/demo-options.ts';
 
 const WEEK_MS = 604_800_000;
 const plain = table({
@@ -197,22 +195,10 @@ test('a convergent table refuses ranks and offsets with a sentence', () => {
     page: ({ scores }) => scores.range('points', { offset: 1 }),
   });
   const stores = new Stores({
-    features: world({ apart }, DEMO_GOODS) as readonly unknown[] as readonly ConvergentFeature[],
+    features: world({ apart }) as readonly unknown[] as readonly ConvergentFeature[],
   });
   for (const call of ['apart.rank', 'apart.top', 'apart.page']) {
     stores.now([nodeId(8), 1], call, null);
     assert.match(String(stores.faults.pop()?.cause), /copies of scores keep no rows in order/);
   }
-});
-
-test('code of the first API level has no rank and no compound index, and its range ignores offset as it did', () => {
-  atApiLevel(FIRST_API_LEVEL, () => {
-    assert.equal(
-      tried((rows) => rows.range('points', { offset: 2 }).length, plain),
-      3,
-    );
-    assert.match(String(tried((rows) => rows.rank('points', { points: 1 }), plain)), /rank is not a function/);
-    assert.match(String(tried((rows) => rows.top('points'), plain)), /top is not a function/);
-    assert.throws(() => tried(() => 0), /needs API level 2: upgrade every node/);
-  });
 });

@@ -3,11 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { call, feature, t, table, takes, world } from 'bluemarble';
 import { addReadSteps, addSteps, countStep } from '../../../src/base/step-budget.ts';
-import { onlyThese } from '../../../src/world/core/feature-versions.ts';
-import { createVersionedMachine } from '../../../src/world/group-machine.ts';
-import { REVISE } from '../../../src/world/core/revision.ts';
 import { AuthoredGroup } from '../../support/authored-group.ts';
-import { ALONE } from '../../support/unrevised-machine.ts';
 
 /** Takes the steps of a long loop without its time. */
 function work(millions: number, add = addReadSteps): number {
@@ -39,22 +35,6 @@ const declaring = league
   .queries({ survey: takes(size, (_, { millions }) => work(millions)) }, { steps })
   .at('seasons.endsAt', ({ seasons }, { id }) => void (work(150) && seasons.delete(id)), { steps });
 
-test('without apiLevel, a rule may compute for 100 million steps, but writes no more than before', () => {
-  const ann = new AuthoredGroup(world({ league })).player(1);
-  for (const name of ['league.rank', 'league.look'])
-    assert.deepEqual([ann(name, { millions: 100 }), ann(name, { millions: 101 })], [100, 'faulty-call']);
-  assert.deepEqual([ann('league.write', { millions: 20 }), ann('league.write', { millions: 21 })], [20, 'faulty-call']);
-});
-
-test('entries that 0.3.0 decided get no spare steps', () => {
-  const group = new AuthoredGroup(world({ league }));
-  group.machine = createVersionedMachine({ ...onlyThese(group.features), foundingRevision: 1 }, ALONE).machine;
-  const ann = group.player(1);
-  assert.equal(ann('league.rank', { millions: 21 }), 'faulty-call');
-  group.apply(REVISE);
-  assert.equal(ann('league.rank', { millions: 21 }), 21);
-});
-
 test('commands, queries and timers get the steps that they declare, and other rules keep theirs', () => {
   const group = new AuthoredGroup(world({ league: declaring }));
   const ann = group.player(1);
@@ -80,9 +60,7 @@ test('a rule that keeps running out of its declared steps gets the reduced budge
   assert.equal(group.player(4)('league.close', { millions: 1 }), 'faulty-call');
 });
 
-test('steps need level 4, and a number within the limits', () => {
-  for (const each of [declaring, league.joined(() => {}, { steps }), league.at('seasons.endsAt', () => {}, { steps })])
-    assert.throws(() => world({ each }), /has the option steps: write apiLevel: 4/);
+test('steps need a number within the limits', () => {
   for (const wrong of [5, Infinity, 30_000_000.5, 500_000_001])
     assert.throws(() => league.joined(() => {}, { steps: wrong }), /give a whole number from 20000000 to 500000000/);
 });

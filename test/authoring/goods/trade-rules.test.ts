@@ -31,14 +31,14 @@ function opened(game: ConstructorParameters<typeof LinkedHomes>[0], shards = 1, 
 
 for (const shards of [1, 3]) {
   test(`the option trade decides on gifts and offers, in ${shards} logs`, () => {
-    const choices = [{ apiLevel: 3 }, { trade: 'gifts' }, {}, { trade: false }] as const;
+    const choices = [{ trade: 'gifts' }, {}, { trade: false }] as const;
     for (const features of [{}, { plain }]) {
       const seen = choices.map((choice) => {
         const { homes, play } = opened(world(features as {}, { ...options, ...choice }), shards);
         const answers = [play(1, 'trade.give', { to: 2, ...coins(5) }), play(1, 'trade.offer', offerTo(2))];
         return [...answers.map(reasonOf), homes.goodsOf(1).gold].join();
       });
-      assert.deepEqual(seen, ['done,done,94', 'done,done,94', 'call-closed,done,99', 'call-closed,call-closed,100']);
+      assert.deepEqual(seen, ['done,done,94', 'call-closed,done,99', 'call-closed,call-closed,100']);
     }
   });
 
@@ -56,8 +56,8 @@ for (const shards of [1, 3]) {
   });
 }
 
-test('offers that are open when a publish turns trade off return their goods, and level 3 trades again', async () => {
-  const before = world({ plain }, options);
+test('offers that are open when a publish turns trade off return their goods, and the earlier file trades again', async () => {
+  const before = world({ plain }, { ...options, trade: 'gifts' });
   await simulate(before, { shards: 3 }, async (game) => {
     const [ann, bob] = [await game.player('ann'), await game.player('bob')];
     const to = bob.session.player;
@@ -73,27 +73,24 @@ test('offers that are open when a publish turns trade off return their goods, an
   });
 });
 
-test('a file that names only its API level allows no gifts, from its start or after a publish', async () => {
+test('a file without the option allows no gifts, from its start or after a publish', async () => {
   const inn = feature('regional', {}).commands({ rest: () => {} });
-  const fileAt = (apiLevel: number) => world({ inn }, { apiLevel });
-  for (const levels of [
-    [3, 4, 3],
-    [4, 3],
-  ] as const) {
-    await simulate(fileAt(levels[0]), { shards: 2 }, async (game) => {
-      const [ann, bob] = [await game.player('ann'), await game.player('bob')];
-      for (const [at, level] of levels.entries()) {
-        if (at > 0) await game.publish(fileAt(level));
-        for (const [me, other] of [
-          [ann, bob],
-          [bob, ann],
-        ] as const) {
-          const gift = await me.trade.give({ to: other.session.player, gold: 1, items: [] });
-          assert.equal(reasonOf(gift), level === 4 ? 'call-closed' : 'done');
-        }
+  const { newPlayers } = options;
+  const fileWith = (hasGifts: boolean) =>
+    world({ inn }, { newPlayers: { gold: newPlayers.gold }, ...(hasGifts && { trade: 'gifts' }) });
+  await simulate(fileWith(false), { shards: 2 }, async (game) => {
+    const [ann, bob] = [await game.player('ann'), await game.player('bob')];
+    for (const [at, hasGifts] of [false, true, false].entries()) {
+      if (at > 0) await game.publish(fileWith(hasGifts));
+      for (const [me, other] of [
+        [ann, bob],
+        [bob, ann],
+      ] as const) {
+        const gift = await me.trade.give({ to: other.session.player, gold: 1, items: [] });
+        assert.equal(reasonOf(gift), hasGifts ? 'done' : 'call-closed');
       }
-    });
-  }
+    }
+  });
 });
 
 test('a published guard reads a shared table from every shard, and a wrong guard lets nothing through', async () => {
@@ -287,11 +284,8 @@ test('a wrong option or rule says what to write', () => {
   const regional: Loose = feature('regional', {});
   const wrong: readonly (readonly [Loose, Loose, RegExp])[] = [
     [plain, { ...options, trade: true }, /trade must be false, 'offers' or 'gifts'/],
-    [plain, { ...options, trade: false }, /option trade .* apiLevel: 4/],
-    [plain.endOffers(() => {}), options, /endOffers.* apiLevel: 4/],
     [plain.trading(false as never), options, /needs a rule/],
     [regional.trading(() => {}), options, /move it to a linearizable feature/],
-    [feature('linearizable', {}).trading(() => {}), { apiLevel: 4 }, /needs options/],
   ];
   for (const [own, given, message] of wrong) assert.throws(() => world({ own }, given), message);
 });
@@ -356,46 +350,35 @@ for (const how of [{}, { shards: 3 }, { twin: true }]) {
 }
 
 for (const shards of [1, 3]) {
-  test(`from API level 4, a death ends the player's bids and their lots with a bid, in ${shards} logs`, () => {
-    const seen = [3, 4].map((apiLevel) => {
-      const { homes, play } = opened(world({ pawn }, { ...options, apiLevel, stock: [auctions] }), shards);
-      const [own, other] = [1, 2].map((seller) => play(seller, 'auctions.open', lotOf(homes, seller)).value.lot);
-      play(1, 'auctions.bid', { lot: other, gold: 90 });
-      play(3, 'auctions.bid', { lot: own, gold: 5 });
-      homes.pass(1_000);
-      play(1, 'pawn.fine');
-      assert.equal(homes.goodsOf(1).goldLocked, 90);
-      play(1, 'pawn.die');
-      const cheap = reasonOf(play(3, 'auctions.bid', { lot: other, gold: 4 }));
-      homes.wait(120_000);
-      homes.pass(1_000);
-      assert.deepEqual(homes.faults, []);
-      return [
-        cheap,
-        ...[1, 2, 3].map((player) => homes.goodsOf(player)).map(({ gold, items }) => `${gold} ${items.length}`),
-      ];
-    });
-    assert.deepEqual(seen, [
-      ['too-low', '5 1', '190 0', '95 2'],
-      ['too-low', '0 0', '100 1', '100 1'],
-    ]);
+  test(`a death ends the player's bids and their lots with a bid, in ${shards} logs`, () => {
+    const { homes, play } = opened(world({ pawn }, { ...options, stock: [auctions] }), shards);
+    const [own, other] = [1, 2].map((seller) => play(seller, 'auctions.open', lotOf(homes, seller)).value.lot);
+    play(1, 'auctions.bid', { lot: other, gold: 90 });
+    play(3, 'auctions.bid', { lot: own, gold: 5 });
+    homes.pass(1_000);
+    play(1, 'pawn.fine');
+    assert.equal(homes.goodsOf(1).goldLocked, 90);
+    play(1, 'pawn.die');
+    const cheap = reasonOf(play(3, 'auctions.bid', { lot: other, gold: 4 }));
+    homes.wait(120_000);
+    homes.pass(1_000);
+    assert.deepEqual(homes.faults, []);
+    const held = [1, 2, 3].map((player) => homes.goodsOf(player)).map(({ gold, items }) => `${gold} ${items.length}`);
+    assert.deepEqual([cheap, ...held], ['too-low', '0 0', '100 1', '100 1']);
   });
 }
 
 test('a real world reports the gold, item or stack that a feature without the rule saves, and takes the rest', () => {
-  for (const [apiLevel, limit] of [
-    [3, 'kept-holds'],
-    [4, 'unended-holds'],
-  ] as const) {
-    const { homes, play } = opened(world({ pawn }, { ...options, apiLevel }), 3, 4);
-    takeReachedLimits();
-    for (const [at, stake] of [{ gold: 60 }, { items: [homes.goodsOf(2).items[0].id] }, { ore: 1 }, {}].entries()) {
-      play(at + 1, 'pawn.pledge', { gold: 0, items: [], ore: 0, ...stake });
-      play(at + 1, 'pawn.die');
-    }
-    assert.partialDeepStrictEqual(homes.goodsOf(1), { gold: 0, goldLocked: 60 });
-    assert.deepEqual(takeReachedLimits(), [{ limit, at: 'pawn.die, with the holds of "pawn",', times: 3 }]);
+  const { homes, play } = opened(world({ pawn }, options), 3, 4);
+  takeReachedLimits();
+  for (const [at, stake] of [{ gold: 60 }, { items: [homes.goodsOf(2).items[0].id] }, { ore: 1 }, {}].entries()) {
+    play(at + 1, 'pawn.pledge', { gold: 0, items: [], ore: 0, ...stake });
+    play(at + 1, 'pawn.die');
   }
+  assert.partialDeepStrictEqual(homes.goodsOf(1), { gold: 0, goldLocked: 60 });
+  assert.deepEqual(takeReachedLimits(), [
+    { limit: 'unended-holds', at: 'pawn.die, with the holds of "pawn",', times: 3 },
+  ]);
 });
 
 test('a test fails for a missing or endless rule, and a rejection undoes the whole death', () =>

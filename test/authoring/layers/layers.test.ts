@@ -267,7 +267,6 @@ test('mistakes in a declaration get a sentence', () => {
   assert.throws(() => world({ bank: feature('linearizable', { forest }) }), /make its feature regional/);
   // @ts-expect-error -- a query only reads
   home.queries({ dig: (call) => call.forest.reset(at(1)) });
-  assert.throws(() => world({ home }), /needs API level 3/);
   assert.throws(() => world({ home: feature('regional', { forest }) }), /needs a map/);
   assert.throws(() => tilemaps({ isle: { ...ISLE, width: 16_385 } }, { start: 'isle' }), /1 to 16384/);
   assert.throws(() => tilemaps({ isle: ISLE, run: ISLE }, { start: 'isle', instanced: ['run'] }), /can have 4096/);

@@ -15,6 +15,7 @@ import { planUp } from '../../../src/host/up.ts';
 import { openWorld, saveWorld } from '../../../src/host/core/world-folder.ts';
 import { type BlocksOption, tilemaps } from '../../../src/index.ts';
 import type { Feature } from '../../../src/world/core/feature.ts';
+import { enterLoad } from '../../../src/base/former-code.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 
 /** In a row, 2 collides, 3 is deep, 4 is a bridge and 5 has a shape. */
@@ -51,8 +52,7 @@ const maps = tilemaps({ inn, town: { ...town } }, ${JSON.stringify({ start: 'inn
 export default world({ field: feature('regional', { maps }) }, { stock: [] });`;
   save('world.js', source);
   const file = join(project, 'world.js');
-  const nameLevel = (level: number): void => save('world.js', source.replace('stock:', `apiLevel: ${level}, stock:`));
-  return { project, file, nameLevel, save, saveMap, read: () => readWorldFile(file) };
+  return { project, file, save, saveMap, read: () => readWorldFile(file) };
 }
 
 const ART_AND_COLLISIONS = tiles('walls', '00001') + tiles('collisions', '00101');
@@ -88,8 +88,7 @@ for (const [what, layers, blocks, walls] of PICKED) {
     keepCode(project, file);
     for (const name of ['town.TMX', 'land.tsx']) rmSync(join(project, name));
     assert.deepEqual([file.features, keptFeatures(project, file.digest)].map(wallsOf), [walls, walls]);
-    const tooNew = ['no layer at all', 'an unused property'].includes(what) ? ['a map without walls (town.TMX)'] : [];
-    assert.deepEqual([file.code?.tooNew, file.code?.reads.reads], [tooNew, []]);
+    assert.deepEqual(file.code?.reads.reads, []);
   });
 }
 
@@ -103,7 +102,6 @@ for (const [what, layers, blocks, message] of [
   ['misspelled fences', objects('a'), { walls: [], fences: 'b' }, /fits "b" under fences/],
   ['a misspelled list of sides', objects('a'), { walls: [], oneWay: { enter: 'b' } }, /"b" . under oneWay/],
   ['an unknown side', tiles('a', '30000'), { walls: [], oneWay: { exit: 'depth' } }, /tile 2 of "land" has "9"/],
-  ['fences below level 4', objects('a'), { walls: [], fences: 'a' }, /write apiLevel: 4/],
   ['an unknown field', ART_AND_COLLISIONS, { layers: 'a' }, /under blocks: pass a layer's name/],
   ['a value without its property', ART_AND_COLLISIONS, { value: 1 }, /add the property/],
 ] as const) {
@@ -132,7 +130,8 @@ test('a world of 0.2.0 starts with its doubtful walls, until its files change', 
       async ({ found }) => found,
     );
   await assert.rejects(start(), /unclear what blocks/);
-  const released = await readWorldFile(file, undefined, { acceptsDoubts: true });
+  const leave = enterLoad(true);
+  const released = await readWorldFile(file).finally(leave);
   saveWorld(openWorld({ folder, basePort: undefined, entropy, file: released }));
   assert.equal(
     readFileSync(join(folder, 'code', released.digest, '1.TMX'), 'utf8'),
@@ -206,14 +205,8 @@ for (const [what, layer] of [
   ['a layer named solid', tiles('solid', '10000')],
   ['a collider object', objects('a', box(0, 10, 'type="collider"'))],
 ] as const) {
-  test(`a map with ${what} keeps the walls of 0.2.0 and warns, and level 3 refuses it`, async (t) => {
-    const { mock } = t.mock.method(process, 'emitWarning', () => {});
-    const { read, nameLevel } = studioWith(t, tiles('walls', '00001') + layer);
-    assert.equal(wallsOf((await read()).features), '....#');
-    assert.match(String(mock.calls[0]?.arguments[0]), /unclear what blocks/);
-    nameLevel(3);
-    await assert.rejects(read(), /unclear what blocks/);
-  });
+  test(`a map with ${what} is refused`, (t) =>
+    assert.rejects(studioWith(t, tiles('walls', '00001') + layer).read(), /unclear what blocks/));
 }
 
 const sided = (x: number, name: string, value: string): string =>
@@ -271,8 +264,7 @@ for (const [what, layers, blocks, lines] of [
   ],
 ] as const) {
   test(`edges come from ${what}, also in kept code`, async (t) => {
-    const { project, file, read, nameLevel } = studioWith(t, layers, blocks, 2);
-    nameLevel(4);
+    const { project, file, read } = studioWith(t, layers, blocks, 2);
     const printed: string[] = [];
     const terminal = { print: (text: string): void => void printed.push(text) } as Terminal;
     await drawMaps({ file, only: ['town'], blocks: undefined, isJson: false }, terminal);

@@ -14,7 +14,7 @@ const [meadow, vault] = [town, town];
 const SPOT = { x: 2.5, y: 1.5 };
 const MISUSES = ['insert', 'put', 'update', 'near', 'isNear', 'distance', 'walk', 'players', 'tell', 'see'] as const;
 
-function worldOn(maps: ReturnType<typeof tilemaps<string, string>>, apiLevel: 3 | 4 = 4) {
+function worldOn(maps: ReturnType<typeof tilemaps<string, string>>) {
   const field = feature('regional', {
     maps,
     doors: table({ id: t.int.key, place: t.place, isClosed: t.flag.blocks }).zonedBy('place'),
@@ -79,7 +79,7 @@ function worldOn(maps: ReturnType<typeof tilemaps<string, string>>, apiLevel: 3 
       }),
       isOpen: takes({ map: t.int }, (call, { map }) => call.maps.object(map * 2 ** 20 + 1) !== undefined),
     });
-  return world({ field }, { apiLevel, topology: 'small', stock: [parties({ max: 4 })] });
+  return world({ field }, { topology: 'small', stock: [parties({ max: 4 })] });
 }
 
 const maps = tilemaps(
@@ -367,7 +367,6 @@ test("a world refuses channels that can't work, and says what to write", () => {
     ...[0, 2.5, '25', 100_001].map((size) => [{ channels: { town: size } }, /a whole number of players/] as const),
   ] as const)
     assert.throws(() => mapsWith(options), advice);
-  assert.throws(() => worldOn(maps, 3), /channels needs API level 4/);
   const farm = feature('regional', { maps, land: layer({ kind: t.word('dust', 'wall').default('dust') }) });
   assert.throws(() => world({ farm }, { stock: [] }), /take it out of channels/);
 });

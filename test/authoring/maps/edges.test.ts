@@ -88,7 +88,7 @@ const EDGES: readonly MapEdge[] = [
   { x: 1, y: TOP + 2, side: 'up', kind: 'fence' },
 ];
 
-function fileWith(apiLevel: 3 | 4, edges?: readonly MapEdge[]) {
+function fileWith(edges?: readonly MapEdge[]) {
   const maps = tilemaps({ town }, { start: 'town', ...(edges && { edges: { town: edges } }) });
   const field = feature('regional', { maps }).commands({
     look(rule) {
@@ -96,12 +96,12 @@ function fileWith(apiLevel: 3 | 4, edges?: readonly MapEdge[]) {
       return [Math.floor(map.pointOf(rule.standsAt ?? map.spawn).y) - TOP, rule.maps.canSee(rule.standsAt, map.spawn)];
     },
   });
-  return world({ field }, { apiLevel, stock: [] });
+  return world({ field }, { stock: [] });
 }
 
 for (const zones of [0, 1]) {
   test(`a player walks around a published wall and down a ledge, and can't climb back (${zones} zones)`, () =>
-    simulate(fileWith(3), { walking: true, zones }, async (game) => {
+    simulate(fileWith(), { walking: true, zones }, async (game) => {
       const { position, field } = await game.player('ann');
       const walk = async (x: number, row: number) => {
         while (position.walkTo({ x, y: TOP + row + 0.5 }, 100) === 'walking') await game.pass('100 ms');
@@ -109,7 +109,7 @@ for (const zones of [0, 1]) {
         return field.look().orThrow();
       };
       await position.enter();
-      await game.publish(fileWith(4, EDGES));
+      await game.publish(fileWith(EDGES));
       await game.pass('1 s');
       assert.deepEqual(await walk(1.5, 0), [0, false]);
       assert.deepEqual(await walk(0.5, 2), [2, true]);
@@ -123,13 +123,12 @@ for (const zones of [0, 1]) {
       await game.pass('1 s');
       assert.deepEqual([await field.look().orThrow(), Math.floor(position.point?.y ?? 0)], [[2, true], TOP + 2]);
       await game.heal();
-      await game.publish(fileWith(3));
+      await game.publish(fileWith());
       await game.pass('1 s');
       assert.deepEqual(await walk(1.5, 0), [0, true]);
     }));
 }
 
-test('edges need level 4, and a tile of their map', () => {
-  assert.throws(() => fileWith(3, []), /write apiLevel: 4/);
-  assert.throws(() => fileWith(4, [{ x: 0.5, y: 0, side: 'up', kind: 'wall' }]), /whole x and y of one of its tiles/);
+test('edges need a tile of their map', () => {
+  assert.throws(() => fileWith([{ x: 0.5, y: 0, side: 'up', kind: 'wall' }]), /whole x and y of one of its tiles/);
 });

@@ -4,9 +4,8 @@ import { test } from 'node:test';
 import { feature, type PlainGrid, t, table, takes, tilemaps, type TilemapsOptions, world } from 'bluemarble';
 import { Random } from '../../../src/base/random.ts';
 import type { Place } from '../../../src/wire/calls/calls.ts';
-import { REVISE, reviseTo } from '../../../src/world/core/revision.ts';
 import { ChangingLog } from '../../support/changing-log.ts';
-import { EU, StoredWorld } from '../../support/stored-world.ts';
+import { StoredWorld } from '../../support/stored-world.ts';
 
 const ANN = 1;
 const spawn = { type: 'spawn', x: 1.5, y: 1.5 };
@@ -215,9 +214,6 @@ test('the refusal tells how an entity of LDtk gets its ID back', () => {
     /the Chest at tile 2, 1 has another ID now.*In LDtk, add an Integer field objectId to Chest, and set it to 7 /,
   );
   assert.equal(region.edit(withChests(chest(500_007, 3.5), chest(7, 2.5))), 'taken');
-  const released = new StoredWorld(fileWith(withChests(chest(7, 2.5))));
-  released.log(EU).apply(reviseTo(1));
-  assert.match(released.publish(fileWith(withChests(chest(7, 3.5), chest(500_007, 2.5)))).join(), /Give it id: 7/);
 });
 
 test('a wrong shift is refused with what to pass', () => {
@@ -251,22 +247,9 @@ test('a removed map does the same, and its places never lie on a later map', () 
 
 test('a file without maps must retire them, and they return only to their spots', () => {
   const [game, earth] = [new StoredWorld(fileWith()), world({}, { stock: [] })];
-  game.log(EU).apply(REVISE);
   assert.throws(() => game.publish(earth, ['camp']), /has maps.*retired = \['camp', '\$plots'\]/);
   assert.deepEqual(game.publish(earth, ['camp', '$plots']), []);
   assert.match(game.publish(fileWith({ town: resized(TOWN, [4]) })).join(), /shifted/);
-});
-
-test('entries from before the revision replay as they were decided', () => {
-  const game = new StoredWorld(fileWith());
-  assert.deepEqual(game.publish(fileWith({ town: resized(TOWN, [4]) })), []);
-  game.log(EU).ask(ANN, 'camp.go', { map: 'vault', x: 1 });
-  assert.equal(game.log(EU).ask(ANN, 'camp.settle', { x: 2 }).kind, 'done');
-  game.log(EU).ask(ANN, 'camp.close');
-  game.log(EU).ask(ANN, 'camp.go', { map: 'town', x: 5 });
-  game.log(EU).apply(REVISE);
-  game.restart();
-  assert.partialDeepStrictEqual(game.log(EU).query(ANN, 'camp.saves'), { value: 0 });
 });
 
 test('the studio must say at which side a bare room has grown, though its objects keep their numbers', () => {

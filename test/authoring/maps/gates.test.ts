@@ -5,7 +5,6 @@ import { feature, reject, t, table, takes, tilemaps, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
 import { onlyThese } from '../../../src/world/core/feature-versions.ts';
 import { createVersionedMachine } from '../../../src/world/group-machine.ts';
-import { REVISE } from '../../../src/world/core/revision.ts';
 import { AskedGroup } from '../../support/asked-group.ts';
 import { untilNight } from '../../support/nightly.ts';
 
@@ -57,11 +56,11 @@ const file = world({ keep }, { stock: [] });
 
 const HERE = { number: 1, name: 'eu', otherRegions: [], homeOf: () => undefined };
 const regional = file.filter(({ promise }) => promise === 'regional');
-const newLog = (foundingRevision: number) => createVersionedMachine({ ...onlyThese(regional), foundingRevision }, HERE);
+const newLog = () => createVersionedMachine(onlyThese(regional), HERE);
 
 class Region extends AskedGroup {
-  constructor(revision = 1) {
-    super(regional, HERE, () => newLog(revision).machine);
+  constructor() {
+    super(regional, HERE, () => newLog().machine);
   }
 
   probe(x: number, y: number): unknown {
@@ -69,7 +68,7 @@ class Region extends AskedGroup {
   }
 
   get maps() {
-    const { machine, space } = newLog(1);
+    const { machine, space } = newLog();
     machine.restore(this.machine.snapshot());
     return [...(space.terrain?.all() ?? [])];
   }
@@ -108,26 +107,13 @@ test("a move enters a gate only while it's open", () => {
   assert.equal(region.ask(ANN, 'keep.blink', { x: 3, y: 0 }).kind, 'done');
 });
 
-test('entries from before the revision know only the middle of a gate, and may move a player into it', () => {
-  const region = new Region(0);
-  assert.partialDeepStrictEqual(region.probe(5, 0), { sees: true, walks: true });
-  assert.equal(region.ask(ANN, 'keep.blink', { x: 3, y: 2 }).kind, 'done');
-  assert.equal(region.ask(ANN, 'keep.annex').kind, 'done');
-  region.apply(REVISE);
-  assert.partialDeepStrictEqual(region.probe(5, 0), { sees: false, walks: false });
-});
-
-test('without an API level, a player from another map arrives in a closed gate, except in entries of 0.3.0', () => {
-  const moves = (features: typeof regional, foundingRevision: number) => {
-    const newMachine = () => createVersionedMachine({ ...onlyThese(features), foundingRevision }, HERE).machine;
-    const region = new AskedGroup(features, HERE, newMachine);
-    region.ask(ANN, 'keep.descend');
-    return [0, 2].map((y) => region.ask(ANN, 'keep.blink', { x: 3, y }).kind);
-  };
-  const released = world({ keep }, { stock: [] }).filter(({ promise }) => promise === 'regional');
-  assert.deepEqual(moves(released, 2), ['done', 'rejected']);
-  assert.deepEqual(moves(released, 1), ['rejected', 'rejected']);
-  assert.deepEqual(moves(regional, 2), ['rejected', 'rejected']);
+test('a player from another map is not moved into a closed gate', () => {
+  const region = new Region();
+  region.ask(ANN, 'keep.descend');
+  assert.deepEqual(
+    [0, 2].map((y) => region.ask(ANN, 'keep.blink', { x: 3, y }).kind),
+    ['rejected', 'rejected'],
+  );
 });
 
 test('the client knows the same closed tiles, and walks through once the gate opens', () =>

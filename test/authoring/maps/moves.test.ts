@@ -1,11 +1,10 @@
 // Where rules find players whom the log has just moved, and where those go back to.
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import test from 'node:test';
 import { feature, reject, t, takes, tilemaps, world } from 'bluemarble';
 import type { Place } from '../../../src/wire/calls/calls.ts';
 import { onlyThese } from '../../../src/world/core/feature-versions.ts';
 import { createVersionedMachine } from '../../../src/world/group-machine.ts';
-import { REVISE } from '../../../src/world/core/revision.ts';
 import { AskedGroup } from '../../support/asked-group.ts';
 
 const [ANN, BOB] = [1, 2];
@@ -38,10 +37,10 @@ const field = feature('regional', {
   });
 
 class Region extends AskedGroup {
-  constructor(foundingRevision = 1) {
+  constructor() {
     const regional = world({ field }).filter(({ promise }) => promise === 'regional');
     const here = { number: 1, name: 'eu', otherRegions: [], homeOf: () => undefined };
-    super(regional, here, () => createVersionedMachine({ ...onlyThese(regional), foundingRevision }, here).machine);
+    super(regional, here, () => createVersionedMachine(onlyThese(regional), here).machine);
   }
 
   /** Returns a tile's middle on the player's map. */
@@ -74,7 +73,7 @@ test('a rule finds a player on their new map, though the primary saw them in the
 });
 
 test('near leaves out a player whom an earlier entry has taken to another map', () => {
-  const region = new Region(0);
+  const region = new Region();
   const others = { near: [ANN, BOB].map((player) => ({ player, ...region.place(player, player) })), located: [] };
   const shout = () =>
     (
@@ -84,7 +83,5 @@ test('near leaves out a player whom an earlier entry has taken to another map', 
     ).value;
   assert.deepEqual(shout(), [ANN, BOB]);
   region.ask(BOB, 'field.descend', { backAt: null });
-  assert.deepEqual(shout(), [ANN, BOB], 'entries before the revision replay as they were decided');
-  region.apply(REVISE);
   assert.deepEqual(shout(), [ANN]);
 });

@@ -96,8 +96,8 @@ class Region extends ChangingLog {
   readonly faults: string[] = [];
   #tickMs = 0;
 
-  constructor(file = fileWith(), revision?: number) {
-    super(file, [], revision);
+  constructor(file = fileWith()) {
+    super(file, []);
     this.failed = ({ cause }) => void this.faults.push(String(cause));
   }
 
@@ -256,16 +256,6 @@ test('an instance closes on time, or five minutes after its last player has left
   region.ask(ANN, 'field.close', { inMs: 60 * MINUTE_MS });
   region.pass(8 * MINUTE_MS);
   assert.deepEqual(maps(), ['town', 'town']);
-});
-
-test('before the revision, a new instance clears only 1,000 leftover rows', () => {
-  const region = new Region(fileWith(), 0);
-  region.ask(ANN, 'field.descend', { count: 2_000 });
-  const place = region.plots.all().find(({ isInstance }) => isInstance)?.spawn;
-  for (let entry = 0; entry < 8; entry++) region.pass(20 * MINUTE_MS);
-  region.ask(ANN, 'litter.drop', { place, count: 1_500 });
-  region.ask(BOB, 'field.descend', { count: 400 });
-  assert.equal(region.ask(ANN, 'litter.coins'), 500);
 });
 
 test('the instance after the 2,000th is refused, and plots are used again with new object IDs', () => {

@@ -41,7 +41,7 @@ const ruin = parts
     move(player, maps.get(maps.at(place).name === 'hall' ? 'cave' : 'hall').spawn);
   })
   .queries({ tale: ({ tales, player }) => tales.get(player)?.text ?? '' });
-const LEVEL = { stock: [] } as const;
+const OPTIONS = { stock: [] } as const;
 
 for (const options of [{}, { zones: [{ map: 'cave' }], twin: true }]) {
   const isZoned = 'zones' in options;
@@ -49,7 +49,7 @@ for (const options of [{}, { zones: [{ map: 'cave' }], twin: true }]) {
     `two runners meet each hidden trap and portal once, also after a failover${isZoned ? ', in zones' : ''}`,
     { skip: isZoned && untilNight },
     () =>
-      simulate(world({ ruin }, LEVEL), { ...options, walking: true }, async (game) => {
+      simulate(world({ ruin }, OPTIONS), { ...options, walking: true }, async (game) => {
         const runners = [await game.player('ann'), await game.player('bob')];
         for (const { position } of runners) await position.enter();
         const runTo = async (x: number, tale: string): Promise<void> => {
@@ -77,7 +77,7 @@ test('a placed player meets the rows at each stop, and each rule of a guard runs
   const guarded = ruin
     .met('guards.place', 35, ({ tales }, _, player) => note(tales, player, 'warned'))
     .met('guards.place', 15, ({ tales }, _, player) => note(tales, player, 'attacked'), { locates: () => [] });
-  return simulate(world({ guarded }, LEVEL), {}, async (game) => {
+  return simulate(world({ guarded }, OPTIONS), {}, async (game) => {
     const ann = await game.player('ann');
     ann.position.enter();
     for (const x of [10.5, 0.5]) ann.position.moveTo({ x, y: 0.5 });
@@ -97,7 +97,7 @@ test('a runner on the Earth meets each mine once, also at the edge of a zone', {
     .queries({ hits: ({ hits, player }) => hits.get(player)?.count ?? 0 });
   const edge = Math.floor(PARIS.lat / 2 ** 20) * 2 ** 20;
   const north = (metres: number) => ({ lat: edge + Math.round(metres * METRE), lon: PARIS.lon });
-  return simulate(world({ field }, LEVEL), { walking: true, zones: [{ at: north(1_010), km: 1 }] }, async (game) => {
+  return simulate(world({ field }, OPTIONS), { walking: true, zones: [{ at: north(1_010), km: 1 }] }, async (game) => {
     const ann = await game.player('ann');
     await ann.position.enter(north(-30));
     await game.pass('11 s');
@@ -115,8 +115,7 @@ test('a runner on the Earth meets each mine once, also at the edge of a zone', {
 test('a world refuses rules that could never run', () => {
   const pits = feature('regional', { pits: table({ id: t.id, place: t.place, to: t.place, at: t.time }) });
   const rule = () => {};
-  assert.throws(() => world({ x: pits.met('pits.place', 0.4, rule) }, LEVEL), /say 0.5 or more/);
-  assert.throws(() => world({ x: pits.met('pits.to', 1, rule) }, LEVEL), /first place: name place/);
-  assert.throws(() => world({ x: pits.met('pits.place', 20, rule) }), /not seen.*apiLevel: 3/);
-  assert.throws(() => world({ x: pits.at('pits.at', rule).at('pits.at', rule) }, LEVEL), /two rules for pits.at/);
+  assert.throws(() => world({ x: pits.met('pits.place', 0.4, rule) }, OPTIONS), /say 0.5 or more/);
+  assert.throws(() => world({ x: pits.met('pits.to', 1, rule) }, OPTIONS), /first place: name place/);
+  assert.throws(() => world({ x: pits.at('pits.at', rule).at('pits.at', rule) }, OPTIONS), /two rules for pits.at/);
 });

@@ -1,7 +1,7 @@
 // A regional query knows where its player stands.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { feature, positions, reject, t, table, takes, tilemaps, world } from 'bluemarble';
+import { feature, reject, t, table, takes, tilemaps, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
 
 const OPTIONS = { topology: 'small', stock: [] } as const;
@@ -79,17 +79,14 @@ test('a query finds its walking player after a move, in a zone, apart from their
   });
 });
 
-test('a query that lacks the level or the positions says what to write', async () => {
-  const place = { lat: 0, lon: 0 };
-  const old = feature('regional', { positions }).queries({ look: ({ isNear }) => isNear(place, 3) });
-  const bare = feature('regional', {}).queries({ look: ({ isNear }) => isNear(place, 3) });
-  for (const [file, advice] of [
-    [world({ shop: old }, OPTIONS), /write apiLevel: 4/],
-    [world({ shop: bare }, OPTIONS), /import positions/],
-  ] as const) {
-    const played = simulate(file, { seed: 1 }, async (game) => void (await (await game.player('ann')).shop.look()));
-    await assert.rejects(played, advice);
-  }
+test('a query that lacks the positions says what to write', async () => {
+  const shop = feature('regional', {}).queries({ look: ({ isNear }) => isNear({ lat: 0, lon: 0 }, 3) });
+  const played = simulate(
+    world({ shop }, OPTIONS),
+    { seed: 1 },
+    async (game) => void (await (await game.player('ann')).shop.look()),
+  );
+  await assert.rejects(played, /import positions/);
 });
 
 test("on the Earth, a query at any gateway sees the target of its player's move at once", async () => {
@@ -109,17 +106,4 @@ test("on the Earth, a query at any gateway sees the target of its player's move 
       assert.equal(await me.shrine.isThere().orThrow(), true);
     }
   });
-});
-
-test("below API level 4, a query's standsAt stays undefined, and says once what to write", async ({ mock }) => {
-  const printed = mock.method(console, 'log', () => {});
-  const shop = feature('regional', { positions }).queries({ isHere: ({ standsAt }) => standsAt !== undefined });
-  await simulate(world({ shop }, OPTIONS), { seed: 1 }, async (game) => {
-    const ann = await game.player('ann');
-    for (let turn = 0; turn < 2; turn++) assert.equal(await ann.shop.isHere().orThrow(), false);
-  });
-  assert.equal(
-    printed.mock.calls.filter((call) => /standsAt .* write apiLevel: 4/.test(call.arguments.join())).length,
-    1,
-  );
 });

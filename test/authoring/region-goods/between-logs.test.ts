@@ -162,11 +162,11 @@ test('a rule hears of a refused order once', () => {
 
 test("a corpse gets all goods before the victim's next order, and rots with them", () => {
   const camp = new Camp();
-  const corpse = camp.ask(ANN, 'die', { place })();
+  const corpse = camp.ask(ANN, 'die', { place });
   assert.equal(camp.play(ANN, 'put', { wood: 1 }), 'not-enough-items');
-  assert.deepEqual(camp.look(corpse).held, { gold: 10, items: [], stacks: { wood: 20 } });
+  assert.deepEqual(camp.look(corpse()).held, { gold: 10, items: [], stacks: { wood: 20 } });
   camp.pass(ROT_MS);
-  assert.deepEqual([camp.look(corpse), camp.abandoned()], ['no-chest', []]);
+  assert.deepEqual([camp.look(corpse()), camp.abandoned()], ['no-chest', []]);
 });
 
 test('the goods of a row that a log has lost stay until staff hand them out or destroy them', () => {
@@ -225,12 +225,11 @@ test('a region that has lost news of a bag asks for it again', () => {
   assert.equal(camp.play(ANN, 'raze', {}), 'bag-not-empty');
 });
 
-test('a world refuses a cost that nobody would take, and goods in a region below API level 3', () => {
+test('a world refuses a cost that nobody would take', () => {
   const buy = takes({}, () => {}, { costs: () => ({ gold: 1 }) });
   assert.throws(() => world({ a: feature('regional', {}).commands({ buy }) }, CAMP_OPTIONS), /list the result/);
   assert.throws(
     () => world({ a: feature('linearizable', { wares }).commands({ buy }) }, CAMP_OPTIONS),
     /only players' regional/,
   );
-  assert.throws(() => world({ a: feature('regional', { wares }) }, { stock: [] }), /apiLevel: 3/);
 });

@@ -8,7 +8,7 @@ const SEEDS = Number(process.env['ORDER_SEEDS'] ?? 1);
 test("each rule's goods move wholly or not at all, and its answer and rows say which", async () => {
   const [done, refused] = [new Array<string>(), new Array<string>()];
   for (let seed = 1; seed <= SEEDS; seed++) {
-    const played = await playOrders({ seed, apiLevel: 4, isDivided: seed % 4 > 0, rounds: 3 });
+    const played = await playOrders({ seed, isDivided: seed % 4 > 0, rounds: 3 });
     assert.deepEqual(played.faults, [], `seed ${seed}`);
     done.push(...played.done);
     refused.push(...played.refused);
@@ -20,17 +20,8 @@ test("each rule's goods move wholly or not at all, and its answer and rows say w
 test('the same holds in a realm whose players travel with orders and costs under way', async () => {
   for (let seed = 1; seed <= SEEDS; seed++) {
     const realms = seed % 2 === 1 ? 'founded' : 'grown';
-    const { faults, done } = await playOrders({ seed, apiLevel: 4, isDivided: true, rounds: 3, realms });
+    const { faults, done } = await playOrders({ seed, isDivided: true, rounds: 3, realms });
     assert.deepEqual(faults, [], `seed ${seed}`);
     assert.ok(done.length >= 6, `seed ${seed} has only ${done.length} rules that were done`);
   }
-});
-
-test('at API level 3 the same play moves goods in part, and warns of each rule', async (context) => {
-  const { mock } = context.mock.method(process, 'emitWarning', () => {});
-  const { faults } = await playOrders({ seed: 1, apiLevel: 3, isDivided: false, rounds: 1 });
-  assert.match(faults.join(), /is off by/);
-  const warnings = mock.calls.map((call) => call.arguments[0]).join('\n');
-  assert.match(warnings, /^yard.cost moves goods in several steps.*apiLevel: 4/m);
-  assert.match(warnings, /^An order of yard.command was refused with "/m);
 });

@@ -5,6 +5,7 @@ import { feature, holdings, reject, t, table, takes, tilemaps, world } from 'blu
 import { type Player, simulate } from 'bluemarble/test';
 import type { BagOptions } from '../../../src/wire/economy/bags.ts';
 import { bagWarnings } from '../../../src/world/ledger/bag-changes.ts';
+import { asKeptCode } from '../../support/kept-code.ts';
 
 const kinds = [{ kind: 'sword' }, { kind: 'medal' }, { kind: 'ore', stack: 10 }];
 const goods = holdings.with({ kinds, untradeable: ['medal'], bag: 3 });
@@ -15,13 +16,12 @@ const OPTIONS = { stock: [], topology: 'small', newPlayers: { gold: 100, items: 
 
 interface Edition {
   readonly bag?: BagOptions;
-  readonly apiLevel?: number;
   /** `null` removes the map. */
   readonly field?: string | null;
   readonly acceptedEdits?: string[];
 }
 
-function fileOf({ bag = { heir: 'owner' }, apiLevel = 4, field = '....', acceptedEdits = [] }: Edition = {}) {
+function fileOf({ bag = { heir: 'owner' }, field = '....', acceptedEdits = [] }: Edition = {}) {
   const rooms: Record<string, typeof yard> = { yard, crypt: yard, ...(field !== null && { field: roomOf(field) }) };
   const maps = tilemaps(rooms, { start: 'yard', instanced: ['crypt'], removed: field ? [] : ['field'], acceptedEdits });
   const corpses = table({ id: t.id, place: t.place, owner: t.player, bag: goods.bag(9, bag) });
@@ -48,7 +48,7 @@ function fileOf({ bag = { heir: 'owner' }, apiLevel = 4, field = '....', accepte
       smelt: takes({ ore: t.int }, (it, stacks) => it.goods.take(it.player, { stacks })),
     })
     .reported('moved', {}, () => {});
-  return world({ life }, { ...OPTIONS, apiLevel });
+  return world({ life }, OPTIONS);
 }
 
 async function opened(edition: Edition = {}, options: Parameters<typeof simulate>[1] & object = {}) {
@@ -90,7 +90,7 @@ test('a row that comes after its instance has closed ends at once, in any zone',
   game.check();
 });
 
-test('an heir gets what fits, and the rest as they make room. At level 3 again, staff have the rest', async () => {
+test('an heir gets what fits, and the rest as they make room.', async () => {
   const { game, ann, abandoned } = await opened();
   await ann.life.die({ on: 'crypt', ore: 25 }).orThrow();
   await game.pass('4 s');
@@ -101,7 +101,6 @@ test('an heir gets what fits, and the rest as they make room. At level 3 again, 
   }
   const without = world({ shop: feature('linearizable', { goods }) }, OPTIONS);
   await assert.rejects(game.publish(without, { retired: ['life', '$plots'] }), /still wait for their heir/);
-  await game.publish(fileOf({ apiLevel: 3, bag: {} }));
   const [{ bag } = { bag: 0 }] = await abandoned();
   assert.partialDeepStrictEqual(await game.call('holdings.of', { player: bag }).orThrow(), { stacks: [{ count: 5 }] });
 });
@@ -141,8 +140,8 @@ test("a player's own bag in a region heeds their hold, and returns their untrade
   assert.deepEqual([await goodsOf(ann), await goodsOf(bob)], ['0 medal', '200 medal sword sword']);
 });
 
-test("a publish can't cut a filled bag off its map. Removing the map serves the heirs of a level 3 world", async () => {
-  const { game, ann } = await opened({ apiLevel: 3, bag: {} });
+test("a publish can't cut a filled bag off its map. Removing the map serves the heirs of bags that had none", async () => {
+  const { game, ann } = await asKeptCode(() => opened({ bag: {} }));
   await ann.life.die({ on: 'field' }).orThrow();
   const refusal = String(await game.publish(fileOf({ field: '...' })).catch((cause) => cause));
   const acceptedEdits = /acceptedEdits: \['(.*?)'/.exec(refusal)?.slice(1) ?? assert.fail(refusal);
@@ -152,11 +151,11 @@ test("a publish can't cut a filled bag off its map. Removing the map serves the 
   assert.equal(await goodsOf(ann), '100 medal sword');
 });
 
-test('a bag that could be stranded is refused at level 4, and named in a warning below it', () => {
+test('a bag that could be stranded is refused in a new file, and named in a warning for kept code', () => {
   const advice =
     /life.corpses.bag would strand its goods when an instance closes: write goods.bag\(9, \{ heir: 'owner' \}\)/;
   assert.throws(() => fileOf({ bag: {} }), advice);
-  assert.match(bagWarnings(fileOf({ bag: {}, apiLevel: 3 })).join(), advice);
+  assert.match(bagWarnings(asKeptCode(() => fileOf({ bag: {} }))).join(), advice);
   assert.deepEqual(bagWarnings(fileOf()), []);
   const build =
     (boxes: object, more: object = {}) =>
@@ -178,9 +177,9 @@ test('a bag that could be stranded is refused at level 4, and named in a warning
   assert.throws(build(passed), /heir would get its owner's untradeable goods/);
 });
 
-test('a publish of level 3 warns that bags lose their heirs', async (context) => {
+test('a return to kept code warns that bags lose their heirs', async (context) => {
   const game = await simulate(fileOf());
   const warned = context.mock.method(process, 'emitWarning', () => {});
-  await game.publish(fileOf({ bag: {}, apiLevel: 3 }));
+  await game.publish(asKeptCode(() => fileOf({ bag: {} })));
   assert.match(warned.mock.calls.map((call) => call.arguments[0]).join(), /life.corpses.bag would strand its goods/);
 });

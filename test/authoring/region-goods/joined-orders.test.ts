@@ -1,4 +1,4 @@
-// From API level 4, a rule's orders and its cost happen together. Each player here lives in another shard than the hub.
+// A rule's orders and its cost happen together. Each player here lives in another shard than the hub.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { simulate } from 'bluemarble/test';
@@ -12,7 +12,7 @@ import { onlyThese } from '../../../src/world/core/feature-versions.ts';
 import { orderAlertsIn } from '../../../src/world/findings/order-alerts.ts';
 import { createVersionedMachine } from '../../../src/world/group-machine.ts';
 import type { AskedGroup } from '../../support/asked-group.ts';
-import { forgeWorldAt } from '../../support/forge-world.ts';
+import { forgeWorld } from '../../support/forge-world.ts';
 import { LinkedHomes, type Loose } from '../../support/linked-homes.ts';
 import { restorerOf } from '../../support/restored-region.ts';
 import { ECONOMY, EU, StoredWorld } from '../../support/stored-world.ts';
@@ -32,8 +32,8 @@ function askIn(region: AskedGroup, call: string, args: unknown = null, player = 
   return repeat;
 }
 
-function begin(ore: number, apiLevel = 4) {
-  const file = forgeWorldAt(apiLevel);
+function begin(ore: number) {
+  const file = forgeWorld();
   const logs = new LinkedHomes(file);
   for (const player of [ANN, BOB]) logs.enter(player, logs.shards[player]);
   const ask = askIn.bind(undefined, logs.region);
@@ -158,18 +158,6 @@ test('a command that a refusal would leave half done throws, and names the safe 
   );
 });
 
-test('older source keeps its meaning, and status names its risky rules', () => {
-  const { file, logs, play, read } = begin(0, 3);
-  assert.deepEqual([play('smelt'), play('careless'), read().ingot], [1, null, 1]);
-  assert.deepEqual([play('unlock', { count: 1 }), play('rain', { count: 1 })], ['unknown-kind', 'faulty-call']);
-  assert.match(String(logs.faults[0]?.cause), /earn\(\).*apiLevel: 4/);
-  const sentences = orderSentences(ordersView([orderAlertsIn(file)])).join();
-  assert.match(
-    sentences,
-    /forge.smelt was refused with "not-enough-items".*forge.careless changes rows.*forge.smelt moves goods/,
-  );
-});
-
 test('status counts each refusal once, however many tries and copies it has', () => {
   const { file, play } = begin(0);
   for (const call of ['smelt', 'smelt']) play(call);
@@ -183,7 +171,7 @@ test('status counts each refusal once, however many tries and copies it has', ()
 });
 
 test('status counts refusals afresh after a restart, and when earlier code is published again', async () => {
-  const file = forgeWorldAt(4);
+  const file = forgeWorld();
   const game = await simulate(file, { seed: 1 });
   const ann = await game.player('ann');
   const refusals = () => orderAlertsIn(file).refusedOrders?.length;
@@ -197,14 +185,14 @@ test('status counts refusals afresh after a restart, and when earlier code is pu
   await game.heal();
   assert.equal(refusals(), 0);
   await refuse();
-  await game.publish(forgeWorldAt(4));
+  await game.publish(forgeWorld());
   await game.publish(file);
   assert.equal(refusals(), 0);
   await refuse();
 });
 
 test("a held oven changes no row, and a refusal that nobody handles fails a studio's test", async () => {
-  const game = await simulate(forgeWorldAt(4), { seed: 1 });
+  const game = await simulate(forgeWorld(), { seed: 1 });
   const ann = await game.player('ann');
   await ann.forge.load({ count: 1 }).orThrow();
   const player = await ann.forge.bag().orThrow();
@@ -238,8 +226,8 @@ test("the audit log has a rule's moves under its command, and an undo follows th
   assert.deepEqual([...stacks, ...audit, ...requests, ...openRequests], []);
 });
 
-function beginStored(apiLevel: number) {
-  const stored = new StoredWorld(forgeWorldAt(apiLevel));
+function beginStored() {
+  const stored = new StoredWorld(forgeWorld());
   const [region, economy] = [stored.log(EU), stored.log(ECONOMY)];
   const ask = askIn.bind(undefined, region);
   const exchange = (rounds = 5): void => {
@@ -255,35 +243,19 @@ function beginStored(apiLevel: number) {
   return { stored, region, ask, exchange, look: (): Loose => said(region.query(ANN, 'forge.look')) };
 }
 
-test('a world changes its API level both ways while orders and costs are under way', () => {
-  const { stored, ask, exchange, look } = beginStored(3);
-  const calls = [ask('smelt'), ask('craft', { count: 1 })];
-  assert.deepEqual(stored.publish(forgeWorldAt(4)), []);
-  exchange(1);
-  calls.push(ask('smelt'), ask('buy', { count: 2 }), ask('buy', { count: 1 }));
-  assert.deepEqual(stored.publish(forgeWorldAt(3)), []);
-  stored.restart();
-  exchange();
-  assert.deepEqual(
-    calls.map((each) => each()),
-    [1, null, 2, 'not-enough-gold', 1],
-  );
-  assert.deepEqual(look(), { ...EMPTY, runs: 2, gold: 4, ore: 2, ingot: 2 });
-});
-
 test('hundreds of orders stay joined across entries, a publish and a restart', () => {
-  const { stored, ask, exchange, look } = beginStored(4);
+  const { stored, ask, exchange, look } = beginStored();
   const calls = [ask('rain', { count: 11 }), ask('rain', { count: 10 })];
   stored.links.deliver(stored.links.pending(EU, ECONOMY) ?? assert.fail());
   assert.equal(stored.links.pending(ECONOMY, EU), undefined);
-  assert.deepEqual(stored.publish(forgeWorldAt(4)), []);
+  assert.deepEqual(stored.publish(forgeWorld()), []);
   stored.restart();
   exchange();
   assert.deepEqual([calls.map((each) => each()), look().gold], [['not-enough-gold', null], 600]);
 });
 
 test('a restore keeps the rows of joined orders, and those under way end once', async (context) => {
-  const { stored, region, ask, exchange, look } = beginStored(4);
+  const { stored, region, ask, exchange, look } = beginStored();
   ask('smelt');
   const { index } = region;
   exchange();

@@ -8,7 +8,6 @@ import { AuditTrail } from '../../../src/world/checks/audit-trail.ts';
 import { emptyHaven, havenWorld } from '../../support/haven-world.ts';
 import { linesOf, totalsOf } from '../../support/home-books.ts';
 import { LinkedHomes, type Loose, type WatchedLog } from '../../support/linked-homes.ts';
-import { SERVICES } from '../../../src/world/core/engine-services.ts';
 import { Needs, SlotWatch } from '../../../src/world/homes/slot-watch.ts';
 
 const [ANN, BOB, CID] = [1, 2, 3];
@@ -221,7 +220,7 @@ test('all logs have their own numbers for bags', () => {
   }
 });
 
-test("a shard of 0.3.0 takes the number of a high log's bag for an absent player", () => {
+test("a shard takes the number of a high log's bag for no player", () => {
   const log = {
     shard: 1,
     nowMs: 0,
@@ -230,13 +229,9 @@ test("a shard of 0.3.0 takes the number of a high log's bag for an absent player
     holds: () => false,
     keeperOf: () => undefined,
   };
-  const causes = [1, 2].map((revision) => {
-    const here = { [SERVICES]: { revision: () => revision } } as Loose;
-    const [watch, needs] = [new SlotWatch({ ...log, here }), new Needs()];
-    watch.during(needs, ANN, () => watch.touches(spanOfBags(BAG_LOG_MAX).first));
-    return [needs.cause, needs.absent.size].join();
-  });
-  assert.deepEqual(causes, [',1', 'a bag,0']);
+  const [watch, needs] = [new SlotWatch({ ...log, here: {} as Loose }), new Needs()];
+  watch.during(needs, ANN, () => watch.touches(spanOfBags(BAG_LOG_MAX).first));
+  assert.deepEqual([needs.cause, needs.absent.size], ['a bag', 0]);
 });
 
 /** Makes one call, moves a player, stops or restarts a log, or lets a few events arrive. Returns a build's answer. */

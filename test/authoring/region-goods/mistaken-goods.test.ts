@@ -12,9 +12,9 @@ const goods = holdings.with({ kinds: [{ kind: 'wood', stack: 50 }] });
 type Rule = (context: Loose) => Loose;
 
 /** Plays the rule once. Returns its fault, and the player's gold and wood. */
-function play(where: 'regional' | 'linearizable', act: Rule, { apiLevel = 4, part = goods }: Loose = {}) {
+function play(where: 'regional' | 'linearizable', act: Rule, { part = goods }: Loose = {}) {
   const camp = feature(where as 'regional', { goods: part as typeof goods }).commands({ act });
-  const logs = new LinkedHomes(world({ camp }, { apiLevel, stock: [], newPlayers: { gold: 10, items: [] } }), 1);
+  const logs = new LinkedHomes(world({ camp }, { stock: [], newPlayers: { gold: 10, items: [] } }), 1);
   logs.enter(1);
   if (where === 'regional') logs.region.ask(1, 'camp.act', 'args' in act ? {} : null);
   else logs.play(1, 'camp.act');
@@ -42,13 +42,11 @@ const ADVISED = /^10 gold, 0 wood.*write them as \{ gold/;
 for (const where of ['regional', 'linearizable'] as const) {
   test(`a ${where} rule throws for goods that would count as nothing`, () => {
     for (const stake of SLIPS) assert.match(play(where, swaps(stake)), ADVISED);
-    assert.equal(play(where, swaps({ wood: 5 }), { apiLevel: 3 }), '10 gold, 1 wood.');
   });
 
   test(`a ${where} rule throws for a price that its list lacks`, () => {
     for (const stake of [{ gold: undefined }, { gold: null }, { gold: 1, stacks: undefined }, { items: undefined }])
       assert.match(play(where, swaps(stake)), /^10 gold, 0 wood.*reject the call first/);
-    assert.equal(play(where, swaps({ gold: undefined }), { apiLevel: 3 }), '10 gold, 1 wood.');
   });
 
   test(`a ${where} rule may pass a whole row as goods, or none`, () => {
@@ -59,7 +57,6 @@ for (const where of ['regional', 'linearizable'] as const) {
   test(`a ${where} rule throws for a bare amount`, () => {
     const gives: Rule = (it) => it.goods.give(it.player, 'wood', 5);
     assert.match(play(where, gives), /0 wood.*write \{ count: 5 \}/);
-    assert.equal(play(where, gives, { apiLevel: 3 }), '10 gold, 1 wood.');
   });
 }
 
@@ -74,7 +71,6 @@ test('a mistaken cost builds nothing for free', () => {
   for (const cost of [undefined, null, { gold: undefined }])
     assert.match(play('regional', builds({ costs: () => cost })), /^10 gold, 0 wood.* is (undefined|null)/);
   assert.equal(play('regional', builds({ costs: () => ({}) })), '10 gold, 1 wood.');
-  assert.equal(play('regional', builds({ costs: () => undefined }), { apiLevel: 3 }), '10 gold, 1 wood.');
   assert.throws(() => play('regional', builds({ cost: () => ({ gold: 1 }) })), /camp.act .*write costs/);
 });
 
@@ -85,7 +81,6 @@ test('a world is refused if a regional rule chains its orders as refusals', () =
   ];
   for (const rule of chains) assert.throws(() => play('regional', rule), /right side would never run/);
   assert.equal(play('linearizable', chains[0] as Rule), '8 gold, 1 wood.');
-  assert.equal(play('regional', chains[0] as Rule, { apiLevel: 3 }), '8 gold, 0 wood.');
   const harmless: Rule = ({ goods, player }) => {
     // goods.take(player, 'all') ?? goods.spend(player, 1)
     goods.take(player, { gold: [2].at(0) ?? 1 });
@@ -123,7 +118,6 @@ test("a helper that tests for a refusal works in the economy, and throws at a re
     const rule: Rule = (it) => helper(it);
     assert.match(play('regional', rule), /^10 gold, 0 wood.*uses an order as a condition/, helper.name);
     assert.equal(play('linearizable', rule), '8 gold, 1 wood.');
-    assert.equal(play('regional', rule, { apiLevel: 3 }), '8 gold, 0 wood.');
   }
 });
 

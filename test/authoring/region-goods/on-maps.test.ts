@@ -4,6 +4,7 @@ import test from 'node:test';
 import { feature, layer, reject, t, table, takes, tilemaps, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
 import { CAMP_OPTIONS, wares } from '../../support/camp-world.ts';
+import { asKeptCode } from '../../support/kept-code.ts';
 
 const room = { rows: ['....', '....'], objects: [{ type: 'spawn', x: 0.5, y: 0.5 }] };
 const farm = feature('regional', {
@@ -33,8 +34,11 @@ const farm = feature('regional', {
     for (const { player } of near(place, 15)) goods.move(player, bag, 'all', { endOffers: true });
   });
 
-test('one of two players pays for a tile of another zone, and a closed instance leaves its goods to staff', async () => {
-  const game = await simulate(world({ farm }, CAMP_OPTIONS), { twin: true, zones: [{ map: 'field' }] });
+test('one of two players pays for a tile of another zone, and kept code leaves the goods of a closed instance to staff', async () => {
+  const game = await simulate(
+    asKeptCode(() => world({ farm }, CAMP_OPTIONS)),
+    { twin: true, zones: [{ map: 'field' }] },
+  );
   const players = [await game.player('ann'), await game.player('bob')] as const;
   const [ann, bob] = players;
   const gold = () => Promise.all(players.map(async (me) => (await me.holdings.mine().orThrow()).gold));

@@ -12,10 +12,10 @@ const forge = feature('regional', { goods }).commands({
   fail: takes({}, () => reject('no'), { costs: () => ({ gold: 1 }) }),
 });
 
-test('a command with costs that returns an order fails, and costs nothing', async () => {
+test('a command with costs costs nothing if its order is refused', async () => {
   const game = await simulate(world({ forge, bank }, CAMP_OPTIONS), { seed: 1 });
   const ann = await game.player('ann');
-  await assert.rejects(async () => ann.forge.craft({}).orThrow(), /can't return an order/);
+  await assert.rejects(async () => ann.forge.craft({}).orThrow(), /bag-full/);
   assert.equal((await ann.holdings.mine().orThrow()).gold, 10);
 });
 

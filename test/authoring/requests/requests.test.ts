@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { call, event, feature, holdings, type Outcome, reject, t, table, takes, world } from 'bluemarble';
 import { type AnyCalls, simulate } from 'bluemarble/test';
-import { atApiLevel, FIRST_API_LEVEL } from '../../../src/base/api-level.ts';
 import type { Call, OfferOf, Rejection } from '../../../src/wire/calls/offer.ts';
 
 const shop = feature('linearizable', { holdings })
@@ -63,7 +62,7 @@ test('a player gets the result or refusal of either rule, and nothing else moves
   assert.deepEqual(await ann.field.mine().orThrow(), [0, 1]);
   assert.deepEqual(said(await ann.field.pay()), { left: 3 });
   const direct = (ann as unknown as AnyCalls)['shop']?.['buy'] ?? assert.fail();
-  await assert.rejects(direct({ price: 1 }), /players may not make this call/);
+  await assert.rejects(direct({ price: 1 }), /this world has no such call/);
   assert.equal(await gold(), 900);
 
   const sanction = { player: ann.session.player, reason: 'a test', by: 'mia', forMs: 3_600_000 };
@@ -107,6 +106,4 @@ test('a world refuses requests in the wrong place', () => {
   assert.throws(() => world({ shop, own: loose('regional').replied(shop, 'sell', run) }), /has no request "sell"/);
   assert.throws(() => world({ field }), /add that feature to world/);
   assert.throws(() => world({ shop: shop.commands({ buy: run }) }), /is a request and a call/);
-  const old = atApiLevel(FIRST_API_LEVEL, () => feature('linearizable', {}).requests({ run }));
-  assert.throws(() => world({ old }), /upgrade all nodes first/);
 });

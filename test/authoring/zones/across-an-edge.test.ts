@@ -8,7 +8,6 @@ import { Arrivals } from '../../../src/services/space/arrivals.ts';
 import { onlyThese } from '../../../src/world/core/feature-versions.ts';
 import type { Feature } from '../../../src/world/core/feature.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../../src/world/group-machine.ts';
-import { REVISION } from '../../../src/world/core/revision.ts';
 import type { RunningFeature } from '../../../src/world/core/running-features.ts';
 import { changesToReport } from '../../../src/world/visits/region-visits.ts';
 import { zonesFeature } from '../../../src/world/zones/zones-feature.ts';
@@ -66,14 +65,14 @@ class Split extends LogLinks {
   readonly standsIn = new Map([ANN, BOB].map((each) => [each, EU]));
   readonly #machines = new Map<number, VersionedMachine>();
 
-  constructor(foundingRevision: number = REVISION) {
+  constructor() {
     const regional = [...file.filter(({ promise }) => promise === 'regional'), zonesFeature as Feature];
     const featuresOf = (log: number) => (log === ECONOMY ? file.filter((each) => !regional.includes(each)) : regional);
     super(new Map([ECONOMY, EU, ZONE].map((log) => [log, new AskedGroup(featuresOf(log))])));
     for (const number of [ECONOMY, EU, ZONE]) {
       const here = { number, name: number === ECONOMY ? 'economy' : 'eu', otherRegions: [], homeOf: () => ECONOMY };
       const made = createVersionedMachine(
-        { ...onlyThese(featuresOf(number)), foundingRevision },
+        onlyThese(featuresOf(number)),
         { ...here, regionNamed: (name) => (name === 'eu' ? EU : undefined), ...(number === ZONE && { zoneOf: EU }) },
         ({ cause }) => void this.faults.push(String(cause)),
       );
@@ -254,19 +253,14 @@ test("an event for a zone's own region arrives once, and a row that is written b
   assert.deepEqual([split.count('heard'), split.row('town.stalls', stall)['log'], split.faults], [1, EU, []]);
 });
 
-test('a reply that is on its way to another zone at a restore still runs its rule, from the first revision on', () => {
-  for (const [revision, runs] of [
-    [0, 0],
-    [REVISION, 1],
-  ]) {
-    const split = new Split(revision);
-    const stall = split.open(EU, { place: CITY, victim: ANN });
-    split.play(300);
-    split.log(EU).ask(ANN, 'town.buy', { stall });
-    split.send(EU, ECONOMY);
-    split.send(ECONOMY, EU);
-    split.log(EU).serve('$replies.restored', null);
-    split.play(2_000);
-    assert.deepEqual([split.row('town.stalls', stall)['sold'], split.count('buys')], [runs, runs]);
-  }
+test('a reply that is on its way to another zone at a restore still runs its rule', () => {
+  const split = new Split();
+  const stall = split.open(EU, { place: CITY, victim: ANN });
+  split.play(300);
+  split.log(EU).ask(ANN, 'town.buy', { stall });
+  split.send(EU, ECONOMY);
+  split.send(ECONOMY, EU);
+  split.log(EU).serve('$replies.restored', null);
+  split.play(2_000);
+  assert.deepEqual([split.row('town.stalls', stall)['sold'], split.count('buys')], [1, 1]);
 });

@@ -38,18 +38,15 @@ for (const opener of ['the region', 'a zone']) {
   });
 }
 
-test('a log of 0.3.0 still gives a zone instances by its share of the plots', () => {
+test('a zone with a sixteenth of the plots gets half of the instances', () => {
   const sixteenth = tileAt(originOf(PLOT_COUNT - 1), BLOCK_SHIFT);
-  const inZone = [1, 2].map((revision) => {
-    const all = new ZonedRegion(
-      world({ keep, tally }, { stock: [] }).filter(({ promise }) => promise === 'regional'),
-      revision,
-    );
-    all.join();
-    assert.equal(all.region.append('$zones.seal', { ...sixteenth, to: EAST, players: [] }).kind, 'done');
-    for (let number = 1; number <= 32; number++)
-      assert.equal(all.region.append('keep.open', null, by(1, number)).kind, 'done');
-    return all.region.rows<{ plot: number }>('$plots.plots').filter(({ plot }) => isPlotIn(plot, sixteenth)).length;
-  });
-  assert.deepEqual(inZone, [2, 16]);
+  const all = new ZonedRegion(world({ keep, tally }, { stock: [] }).filter(({ promise }) => promise === 'regional'));
+  all.join();
+  assert.equal(all.region.append('$zones.seal', { ...sixteenth, to: EAST, players: [] }).kind, 'done');
+  for (let number = 1; number <= 32; number++)
+    assert.equal(all.region.append('keep.open', null, by(1, number)).kind, 'done');
+  const inZone = all.region
+    .rows<{ plot: number }>('$plots.plots')
+    .filter(({ plot }) => isPlotIn(plot, sixteenth)).length;
+  assert.equal(inZone, 16);
 });

@@ -67,8 +67,8 @@ const land = feature('regional', {
 const valueOf = (said: Said): unknown => (said.kind === 'done' ? said.value : assert.fail(text(said)));
 const accesses = (features: readonly Feature[]) => findingsIn(features).map((each) => each.text.split('. ')[0]);
 
-function divided(apiLevel: number) {
-  const logs = zoned(world({ land }, { apiLevel }));
+function divided() {
+  const logs = zoned(world({ land }));
   valueOf(logs.region.append('$zones.seal', SEAL));
   logs.settle();
   return { ...logs, store: valueOf(logs.east.append('land.found', { place: IN_ZONE })) };
@@ -107,7 +107,7 @@ test('an undivided log answers every rule, and counts those that an edge could b
 });
 
 test("a divided log rejects a call whose true answer it can't know, and nothing of it stays", () => {
-  const { region, east } = divided(3);
+  const { region, east } = divided();
   const refused = [
     region.append('land.build', { place: AT_EDGE }),
     region.append('land.name', { place: FAR }),
@@ -120,14 +120,8 @@ test("a divided log rejects a call whose true answer it can't know, and nothing 
   assert.equal(text(region.append('land.build', { place: FAR })), 'done');
 });
 
-test("older code keeps one zone's answers", () => {
-  const { region } = divided(2);
-  assert.equal(text(region.append('land.build', { place: AT_EDGE })), 'done');
-  assert.equal(valueOf(region.append('land.census', null)), 2);
-});
-
 test('a timer that needs a thing of another zone is reported, and delivers after the merge', () => {
-  const { all, region, east, settle, store } = divided(3);
+  const { all, region, east, settle, store } = divided();
   region.append('land.send', { place: FAR, to: store });
   settle(1_000);
   assert.match(all.faults.join(), /land\.carts\.arrivesAt needs a row of land\.stores from another zone/);
@@ -138,7 +132,7 @@ test('a timer that needs a thing of another zone is reported, and delivers after
 });
 
 test("a query that has read a player's rows follows its thing, and takes the player along", () => {
-  const { region, store } = divided(3);
+  const { region, store } = divided();
   assert.equal(text(region.query('land.mine', { id: store }, 1)), `in-another-zone ${EAST} 1`);
 });
 
@@ -189,12 +183,8 @@ test("any node decides a log of `dev` as `dev` did, because only the world's top
   ]);
 });
 
-test("a test throws a finding at the author's line from level 3, and lists it for older code", async () => {
+test("a test throws a finding at the author's line", async () => {
   const game = await simulate(world({ land }, { stock: [] }));
-  await game.call('land.build', { place: FAR }).orThrow();
-  assert.match(game.findings().join(), /^land\.build calls land\.stores\.near\(\)/);
-  assert.deepEqual(game.zoning().scans, game.findings());
-  await game.publish(world({ land }, { stock: [] }));
   await assert.rejects(async () => game.call('land.census'), {
     message: /land\.census reads land\.stores by count.*perZone: true.*divisible: false/,
     stack: /at census .*findings\.test\.ts/,

@@ -8,7 +8,7 @@ const blank = { width: 8, height: 8, objects: [{ type: 'spawn', x: 0.5, y: 0.5 }
 const ENDS = { from: t.place, to: t.place };
 const LADDER = { x: 1.5, y: 1.5 };
 
-function cryptWorld(apiLevel: 3 | 4) {
+function cryptWorld() {
   const crypt = feature('regional', {
     maps: tilemaps({ town: blank, floor: blank }, { start: 'town', instanced: ['floor'] }),
     land: layer({ kind: t.word('dust', 'wall').default('dust') }, { blocks: { steps: { kind: ['wall'] } } }),
@@ -30,11 +30,11 @@ function cryptWorld(apiLevel: 3 | 4) {
       maps.isFree(from) && maps.isFree(to) ? move(player, to) : reject('no-way'),
     ),
   });
-  return world({ crypt }, { apiLevel, topology: 'small', stock: [] });
+  return world({ crypt }, { topology: 'small', stock: [] });
 }
 
 test('a ladder checks floors that opened before or after a split, also after a kill and a merge', async () => {
-  await simulate(cryptWorld(4), { seed: 1 }, async (game) => {
+  await simulate(cryptWorld(), { seed: 1 }, async (game) => {
     const { crypt, position } = await game.player('ann');
     await position.enter();
     const build = async (depth: number) => {
@@ -56,38 +56,31 @@ test('a ladder checks floors that opened before or after a split, also after a k
   });
 });
 
-for (const [apiLevel, count, why] of [
-  [3, 3, 'at API level 3'],
-  [4, 20, 'for lack of reserved plots'],
-] as const) {
-  test(`floors that opened apart ${why} come together, and their ladders wait for that`, async () => {
-    await simulate(cryptWorld(apiLevel), { seed: 2 }, async (game) => {
-      const { crypt, position } = await game.player('ann');
-      await position.enter();
-      await game.split('eu', { map: 'floor' });
-      const ladders = [];
-      for (const from of await Promise.all([1, 2, 3].map(() => crypt.open().orThrow()))) {
-        for (const to of await crypt.extend({ from, count }).orThrow()) {
-          await crypt.block({ to }).orThrow();
-          ladders.push({ from, to });
-        }
+test('floors that opened apart for lack of reserved plots come together, and their ladders wait for that', async () => {
+  const count = 20;
+  await simulate(cryptWorld(), { seed: 2 }, async (game) => {
+    const { crypt, position } = await game.player('ann');
+    await position.enter();
+    await game.split('eu', { map: 'floor' });
+    const ladders = [];
+    for (const from of await Promise.all([1, 2, 3].map(() => crypt.open().orThrow()))) {
+      for (const to of await crypt.extend({ from, count }).orThrow()) {
+        await crypt.block({ to }).orThrow();
+        ladders.push({ from, to });
       }
-      assert.equal(ladders.length, 3 * count);
-      if (apiLevel === 3) await game.publish(cryptWorld(4));
-      for (const ends of ladders) assert.partialDeepStrictEqual(await crypt.climb(ends), { reason: 'no-way' });
-    });
+    }
+    assert.equal(ladders.length, 3 * count);
+    for (const ends of ladders) assert.partialDeepStrictEqual(await crypt.climb(ends), { reason: 'no-way' });
   });
-}
+});
 
 test('a ladder between two dungeons is a finding that advises partOf', async () => {
-  const { crypt } = await (await simulate(cryptWorld(4), { seed: 3 })).player('ann');
+  const { crypt } = await (await simulate(cryptWorld(), { seed: 3 })).player('ann');
   const from = await crypt.dig({ from: await crypt.open().orThrow() }).orThrow();
   await assert.rejects(async () => crypt.climb({ from, to: await crypt.open().orThrow() }), /instances with partOf/);
 });
 
-test('a rule that uses the instance that it opens is a finding, and a warning at API level 3', async () => {
-  const [older, newer] = [await simulate(cryptWorld(3), { seed: 4 }), await simulate(cryptWorld(4), { seed: 4 })];
-  assert.equal(await (await older.player('ann')).crypt.peek().orThrow(), true);
-  assert.match(older.findings().join(), /Do that work in \.opened/);
-  await assert.rejects(async () => (await newer.player('ann')).crypt.peek(), /Do that work in \.opened/);
+test('a rule that uses the instance that it opens is a finding', async () => {
+  const game = await simulate(cryptWorld(), { seed: 4 });
+  await assert.rejects(async () => (await game.player('ann')).crypt.peek(), /Do that work in \.opened/);
 });

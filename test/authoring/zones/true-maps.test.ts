@@ -8,7 +8,7 @@ const blank = { width: 8, height: 8, objects: [{ type: 'spawn', x: 0.5, y: 0.5 }
 const name = t.word('isle', 'cellar', 'moor');
 const JOINED = { together: [['isle', 'cellar']] } as const;
 
-function mineWorld(apiLevel: 3 | 4, joins: Partial<typeof JOINED> = {}, perZone = false) {
+function mineWorld(joins: Partial<typeof JOINED> = {}, perZone = false) {
   const mine = feature('regional', {
     maps: tilemaps({ isle: blank, cellar: blank, moor: blank }, { start: 'isle', ...joins }),
     land: layer({ kind: t.word('grass', 'lava', 'wall').default('grass') }, { blocks: { steps: { kind: ['wall'] } } }),
@@ -65,11 +65,11 @@ function mineWorld(apiLevel: 3 | 4, joins: Partial<typeof JOINED> = {}, perZone 
       bodies.update(player, { felt: [...felt, `dream ${fires.near(maps.of(player).spawn, 5).length}`] });
     })
     .at('bodies.spiesAt', ({ land }) => void land.get({ map: 'moor', x: 1, y: 1 }));
-  return world({ mine }, { apiLevel, topology: 'small', stock: [] });
+  return world({ mine }, { topology: 'small', stock: [] });
 }
 
 test("a player's timer reads the map under them, wherever their rows are, also behind a portal and after a kill", async () => {
-  await simulate(mineWorld(3), { seed: 1, walking: true }, async (game) => {
+  await simulate(mineWorld(), { seed: 1, walking: true }, async (game) => {
     const [ann, bob] = [await game.player('ann'), await game.player('bob')];
     await ann.position.enter();
     await bob.position.enter();
@@ -103,7 +103,7 @@ test("a player's timer reads the map under them, wherever their rows are, also b
 
 test("joined maps move together, and the twin test finds no difference in their rules or in players' timers", async () => {
   const options = { seed: 2, twin: true, shards: 1, zones: [{ map: 'cellar' }] };
-  await simulate(mineWorld(4, JOINED), options, async (game) => {
+  await simulate(mineWorld(JOINED), options, async (game) => {
     const ann = await game.player('ann');
     await ann.position.enter();
     await ann.mine.wall().orThrow();
@@ -121,7 +121,7 @@ test("joined maps move together, and the twin test finds no difference in their 
 
 for (const apart of [['isle'], ['cellar', 'isle']]) {
   test(`with zones for ${apart.join(' and ')}, no unknown tile is free, and a publish that joins the maps reunites them`, async () => {
-    await simulate(mineWorld(3, {}, true), { seed: 3 }, async (game) => {
+    await simulate(mineWorld({}, true), { seed: 3 }, async (game) => {
       const ann = await game.player('ann');
       await ann.position.enter();
       await ann.mine.wall().orThrow();
@@ -135,7 +135,7 @@ for (const apart of [['isle'], ['cellar', 'isle']]) {
       assert.equal(await ann.mine.peek().orThrow(), false);
       assert.partialDeepStrictEqual(await ann.mine.climb(), { reason: 'across-zones' });
       assert.partialDeepStrictEqual(await ann.mine.dig(), { reason: 'across-zones' });
-      await game.publish(mineWorld(4, JOINED));
+      await game.publish(mineWorld(JOINED));
       const outcomes = await Promise.all([ann.mine.count({ ids }), ann.mine.climb(), ann.mine.dig()]);
       assert.partialDeepStrictEqual(outcomes, [{ value: 2 }, { reason: 'no-way' }, { value: ['lava', 'lava'] }]);
     });
@@ -143,7 +143,7 @@ for (const apart of [['isle'], ['cellar', 'isle']]) {
 }
 
 test('the tiles of an unjoined map are a finding that advises together, and perZone hides none', async () => {
-  const game = await simulate(mineWorld(4, {}, true), { seed: 4 });
+  const game = await simulate(mineWorld({}, true), { seed: 4 });
   const ann = await game.player('ann');
   await ann.position.enter();
   const fire = await ann.mine.kindle({ map: 'isle' }).orThrow();
@@ -162,5 +162,4 @@ test('a wrong together says what to write', () => {
   assert.throws(make([['a', 'd']]), /name one of a, b, c/);
   assert.throws(make([['a', 'c']]), /partOf/);
   assert.throws(make([['a', 'b'], ['b']]), /name each map once/);
-  assert.throws(() => mineWorld(3, JOINED), /write apiLevel: 4/);
 });
