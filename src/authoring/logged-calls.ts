@@ -142,7 +142,7 @@ export function takerOf(
     runRule(state, context, options, (given) => run(given, value));
     // Nobody repeats an event as a player repeats a call. The log keeps an event that throws.
     // A stock handler must not throw, because that reports a fault of the engine.
-    if (state.call.isCrowded && !options.isStock)
+    if (state.call.isOutboxFull && !options.isStock)
       throw new InvalidInputError('the event that it sends found no room, because too many wait for another log');
   });
   return owner === undefined ? plain : { ...plain, ownerOf: (value) => ownerIn(value, owner) };

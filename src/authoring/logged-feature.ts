@@ -114,10 +114,10 @@ export function loggedFeature(o: Assembled): Feature<FeatureState> & Correctable
     due: ({ due: rows }) => rows.nextMs,
     [isIdle]: () => true,
     ...sightHooks(name, plan, entryEnd.after),
-    facts({ undoLog, tables: all, last }) {
+    facts({ undoLog, tables: all, deletedRows }) {
       if (!undoLog.hasFollowed) return NONE;
       // Nobody else writes into its undo log, so all that has changed is its own.
-      const [facts, ofDeleted] = [factsOf(undoLog.take(), all), last.take()];
+      const [facts, ofDeleted] = [factsOf(undoLog.take(), all), deletedRows.take()];
       return ofDeleted.length === 0 ? facts : [...facts, ...ofDeleted];
     },
   });

@@ -11,7 +11,7 @@ export const inRealm: readonly PlantedFault[] = [
       {
         file: 'authoring/core/entry.ts',
         from: `  if (decision.kind === 'rejected') takeBack();`,
-        to: `  if (o.isStock && decision.kind === 'rejected') takeBack();`,
+        to: `  if (options.isStock && decision.kind === 'rejected') takeBack();`,
       },
     ],
   },

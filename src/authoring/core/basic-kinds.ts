@@ -65,7 +65,7 @@ export const featureKind: PartKind<SomeFeature> = {
     const other = needed.get(feature.names.of(part, feature.name)) as FeatureState;
     call.borrowsFrom(other.call);
     watched.set(name, { undoLog: other.undoLog, readsTables: true });
-    return { written: other.lent, read: other.beside };
+    return { written: other.lent, read: other.othersReading };
   },
   staysInLog: true,
 };

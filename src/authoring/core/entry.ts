@@ -1,6 +1,9 @@
-// Runs one rule within an entry of the log. The rule gets its context, and either all of its work counts or none.
+// Runs one rule within an entry of the log. Either all of the rule's work counts, or none.
 //
-// Commands, timers and event handlers all run through `runRule`. An exception goes on to the log, which undoes the rule.
+// A rule is a function that an author wrote: a command, a timer or an event handler. Each runs through `runRule`.
+// 1. If a rule rejects, `runRule` undoes its rows, events and pushes.
+// 2. If a rule throws, the exception goes on to the log, which undoes the rule and reports the fault.
+// 3. A rule that returns can still be refused, for example if it took goods that staff hold. See `decideRule`.
 import { type Decision, done, InvalidInputError, invariant, rejected } from '../../base/errors.ts';
 import { copyTemplate, flatCopy } from '../../base/flat-copy.ts';
 import { playerId } from '../../base/id.ts';
@@ -29,37 +32,39 @@ import { NEAR_PUSH } from '../../wire/space/nearby.ts';
 import { checkedNearPush, type TellNearOptions } from './tell-near.ts';
 import type { Row } from './rows.ts';
 
+/** Describes one rule. `described.ts` makes it once, when the world loads. */
 export interface RuleOptions extends CheckedRule {
-  /** `feature.call`, for messages. */
+  /** Names the rule in messages, such as `shop.buy`. */
   readonly at: string;
   readonly pushes: SentPushes;
   readonly events: SentEvents;
+  /** Whether the rule belongs to one of BlueMarble's stock features. */
   readonly isStock: boolean;
-  /** Only a studio's rule has it. */
+  /** Names the feature that the rule belongs to. A stock rule has none, so it skips the checks of its goods. */
   readonly author?: RuleAuthor | undefined;
   /** Whether the rule is rejected if it takes the goods of a restricted owner. */
   readonly heedsOwners: boolean;
-  /** Whether the rule must run in this log, though a row that it looks for has gone to another log. */
+  /** The rule runs in this log, even if a row that it needs has moved to another zone. */
   readonly staysHere?: true;
-  /** Has a function for each rule of `.reported()`, which checks its values. */
+  /** Checks the values of `reportTo`, by the name of their `.reported()` rule. */
   readonly reports?: ReadonlyMap<string, (values: unknown) => unknown> | undefined;
-  /** A call has it if its author has described the answer. */
+  /** The result and the refusals that the author has declared with `call()`, if any. */
   readonly answered?: Answered | undefined;
 }
 
-/** In an event handler, `origin` is the log that sent the event. */
+/** The entry as a rule sees it. In an event handler, `origin` is the log that sent the event. */
 export type Entry = EntryContext & { readonly player?: number; readonly origin?: number } & Pick<Seen, 'at' | 'look'>;
 
-/** The twin test watches a feature's rules through this. No state of a node has one. */
+/** Lets the twin test watch a feature's rules. A real node has none. */
 export interface RuleTap {
-  /** The next rule runs for this row. */
+  /** Announces that the next rule is the timer of this row. */
   due(due: DueRow): void;
-  /** Returns the `t.id` of a new row. The log would give it `id`. */
+  /** Returns the `t.id` for a new row, in place of the log's own `id`. */
   id(id: number): number;
-  /** Stands in for `runRule`. `proceed` runs the rule. */
+  /** Replaces `runRule`. It calls `proceed` to run the rule. */
   run(
     entry: Entry,
-    o: RuleOptions,
+    options: RuleOptions,
     work: (context: object) => unknown,
     proceed: () => Decision<unknown>,
   ): Decision<unknown>;
@@ -73,80 +78,83 @@ export interface FollowedRule {
   wasAbsent(): boolean;
 }
 
-/** Hears what each rule touches, in a feature whose rows may lie in several logs. */
+/** Tracks the players and rows that each rule uses, in a feature whose rows may lie in several zones. */
 export interface RuleGuard {
   /** Reports a player whom the current rule needs. */
   touches(player: number): void;
   /** Begins to follow the next rule. Returns `undefined` if this log has all rows. */
   follow(context: { readonly here?: Surroundings | undefined }, staysHere?: boolean): FollowedRule | undefined;
-  /** Looks for findings in the rule that has just begun. */
+  /** Checks the rule that has just begun for findings: accesses that a split of the region would break. */
   check(context: { readonly here?: Surroundings | undefined }, movement: 'moves' | 'query' | 'stays'): void;
-  /** Reports the row of a timer, which its rule gets without asking. */
+  /** Reports a timer's own row, because the rule gets it without a read. */
   runsFor(table: string, row: Row): void;
 }
 
+/** Runs after a rule has returned. A refusal undoes the rule. */
 type EndCheck = () => Decision<never> | undefined;
 
-/** Collects what a rule sends to another log once it has succeeded, such as its orders for goods. */
-export interface SentAtEnd {
+/** Collects a regional rule's orders for goods, and sends them to the economy if the rule succeeds. */
+export interface PendingOrders {
   /** Says whether the last rule's player waits for an order. */
   readonly isAwaited: boolean;
+  /** Forgets the orders of the previous rule. */
   begin(): void;
+  /** Returns whether the value is one of this rule's orders. */
   has(result: unknown): boolean;
   /** Throws if the rule's orders can't go with its request. */
   mustAllowRequest(): void;
   /** Throws if the rule has passed an order to `reject`. */
   mustBeReason(reason: unknown, options: RuleOptions): void;
-  /** A refusal undoes the rule. */
+  /** Sends the orders, or returns the refusal that undoes the rule. */
   send(result: unknown, options: RuleOptions): Decision<never> | undefined;
 }
 
 const ASK_FIRST = '. To go on without the goods, ask fits(player, kind, { count }) before you give';
 
-/** Runs a rule. If it rejects, nothing has changed. */
+/** Runs `work` with the rule's context. If the result is a refusal, nothing has changed. */
 export function runRule(
   { call }: { readonly call: Call },
   entry: Entry,
-  o: RuleOptions,
+  options: RuleOptions,
   work: (context: object) => unknown,
 ): Decision<unknown> {
-  if (call.tap === undefined) return runAtomically(call, entry, o, work);
-  return call.tap.run(entry, o, work, runAtomically.bind(undefined, call, entry, o, work));
+  if (call.tap === undefined) return runAtomically(call, entry, options, work);
+  return call.tap.run(entry, options, work, runAtomically.bind(undefined, call, entry, options, work));
 }
 
 /** Runs a linearizable rule for a player, as a part of the rule of `outer`. If it rejects, so does the outer rule. */
 export function runInnerRule(
   outer: Call,
   { call, player }: { readonly call: Call; readonly player: number },
-  options: RuleOptions,
+  own: RuleOptions,
   work: (context: object) => unknown,
 ): void {
-  const o = { ...options, heedsOwners: outer.heedsOwners };
+  const options = { ...own, heedsOwners: outer.heedsOwners };
   const resume = outer.suspend();
   let decision: Decision<unknown>;
   try {
-    decision = decideRule(call, call.begin({ ...outer.entry, player }, o), o, work);
+    decision = decideRule(call, call.begin({ ...outer.entry, player }, options), options, work);
   } finally {
     resume();
   }
   if (decision.kind === 'done') return;
-  if (decision.reason === TOO_BUSY) outer.isCrowded = true;
-  else outer.restricted ??= decision as Decision<never>;
+  if (decision.reason === TOO_BUSY) outer.isOutboxFull = true;
+  else outer.pendingRefusal ??= decision as Decision<never>;
 }
 
 function runAtomically(
   call: Call,
   entry: Entry,
-  o: RuleOptions,
+  options: RuleOptions,
   work: (context: object) => unknown,
 ): Decision<unknown> {
   const takeBack = nestedContextOf(entry).mark();
-  const context = call.begin(entry, o);
+  const context = call.begin(entry, options);
   let decision: Decision<unknown>;
-  reach.begin(o, entry.here);
-  if (o.findings !== undefined) call.guard?.check(entry, o.staysHere === true ? 'stays' : 'moves');
+  reach.begin(options, entry.here);
+  if (options.findings !== undefined) call.guard?.check(entry, options.staysHere === true ? 'stays' : 'moves');
   try {
-    decision = decideRule(call, context, o, work);
+    decision = decideRule(call, context, options, work);
   } catch (cause) {
     decision = reach.endWith(cause);
   }
@@ -156,41 +164,43 @@ function runAtomically(
   return decision;
 }
 
+/** Runs the rule, and then the checks that can still refuse it. The order of the checks decides the reply. */
 function decideRule(
   call: Call,
   context: object,
-  o: RuleOptions,
+  options: RuleOptions,
   work: (context: object) => unknown,
 ): Decision<unknown> {
   let result: unknown;
   try {
-    result = decide(o.at, work, context, o.author && new EntryStandIn(o.at, call.entry));
+    result = decide(options.at, work, context, options.author && new EntryStandIn(options.at, call.entry));
   } finally {
     call.isRunning = false;
     // Missing goods also explain an exception of the rule, so their fault replaces it.
-    if (call.lacking !== undefined) throwFirst(call.lacking.values());
+    if (call.absentGoods !== undefined) throwFirst(call.absentGoods.values());
   }
   if (isRejection(result)) {
-    call.orders?.mustBeReason(result.reason, o);
+    call.orders?.mustBeReason(result.reason, options);
     return result;
   }
-  if (call.refused !== undefined) {
-    const advice = call.refused.startsWith('holdings.give ') ? ASK_FIRST : '';
+  if (call.lastRefusal !== undefined) {
+    const advice = call.lastRefusal.startsWith('holdings.give ') ? ASK_FIRST : '';
     throw new InvalidInputError(
-      `${o.at} went on although ${call.refused}: return reject(…) with that reason, so that nothing happens${advice}`,
+      `${options.at} went on although ${call.lastRefusal}: return reject(…) with that reason, so that nothing happens${advice}`,
     );
   }
-  if (call.restricted !== undefined) return call.restricted;
-  const unsent = call.orders?.send(result, o);
-  if (unsent !== undefined) return unsent;
+  if (call.pendingRefusal !== undefined) return call.pendingRefusal;
+  const refusedOrder = call.orders?.send(result, options);
+  if (refusedOrder !== undefined) return refusedOrder;
   if (call.orders?.has(result) === true) result = null;
-  const kept = call.endChecks
+  const failedCheck = call.endChecks
     ?.values()
     .map((check) => check())
     .find((refusal) => refusal !== undefined);
-  if (kept !== undefined) return kept;
-  if (call.isCrowded) return rejected(o.answered?.refusals.includes('too-busy') === true ? 'too-busy' : TOO_BUSY);
-  return done(o.answered === undefined ? plain(result) : result);
+  if (failedCheck !== undefined) return failedCheck;
+  if (call.isOutboxFull)
+    return rejected(options.answered?.refusals.includes('too-busy') === true ? 'too-busy' : TOO_BUSY);
+  return done(options.answered === undefined ? plain(result) : result);
 }
 
 function throwFirst(faults: Iterable<(() => Error) | undefined>): void {
@@ -198,55 +208,56 @@ function throwFirst(faults: Iterable<(() => Error) | undefined>): void {
 }
 
 type Context = Readonly<Record<string, unknown>>;
-/** Later releases added these fields to the context. An older feature may have a part with such a name, which wins. */
-const YOUNGER = ['order', 'origin', 'here', 'standsAt'];
-/** It isn't enumerable, so a rule can still copy its context. */
+/** A part with one of these names replaces that field of the context. */
+const REPLACEABLE_FIELDS = ['order', 'origin', 'here', 'standsAt'];
+/** Makes `standsAt` throw in a feature without positions. It isn't enumerable, so a rule can still copy its context. */
 const UNDECLARED_POSITION: PropertyDescriptor = { enumerable: false, get: () => lacksPositions('standsAt') };
 
 /**
- * The running call. It builds its rule's context, and takes what the rule sends. The log sends that once the entry is safe.
- * All calls of a state share one, because a new one would cost each call half a microsecond.
+ * Holds the state of the running rule. It builds the rule's context, and passes its events and pushes to the log.
+ * All rules of a feature reuse one `Call`, because a new object would cost each rule half a microsecond.
  */
 export class Call implements CallUnderWay {
-  refused: string | undefined;
-  /** The refusal for the first restricted owner whose goods the rule took, or that of an inner rule. */
-  restricted: Decision<never> | undefined;
-  /** Whether an event found no room. */
-  isCrowded = false;
+  /** Describes the last refusal by a method of `holdings`. The rule must then reject, or else it throws. */
+  lastRefusal: string | undefined;
+  /** Refuses the rule when it ends, because it took a restricted owner's goods or an inner rule has rejected. */
+  pendingRefusal: Decision<never> | undefined;
+  /** Whether an event didn't fit into its outbox. The rule is then refused when it ends. */
+  isOutboxFull = false;
   isRunning = false;
-  /** The fault for each player whose absent goods the rule has read. It's `undefined` if the rule brings them. */
-  lacking: Map<number, (() => Error) | undefined> | undefined;
+  /** Has an error for each player whose goods the rule has read in another shard, unless the rule fetches them. */
+  absentGoods: Map<number, (() => Error) | undefined> | undefined;
   /** In a world with maps, it corrects the places of players whom an earlier entry has moved to another map. */
-  placed: ((entry: Entry) => Entry) | undefined;
-  /** Only a world with channels has it. */
+  correctPlaces: ((entry: Entry) => Entry) | undefined;
+  /** Throws for a place that lies in no channel. Only a world with channels has it. */
   checkPlace: CheckPlace | undefined;
-  /** Only a regional feature has it. */
+  /** Only a regional feature has a guard. */
   guard: RuleGuard | undefined;
   tap: RuleTap | undefined;
-  /** Only a regional feature that lists the goods has these two. */
-  orders: SentAtEnd | undefined;
+  /** Only a regional feature that lists the goods has `orders` and `onNewBag`. */
+  orders: PendingOrders | undefined;
   onNewBag: ((bag: number) => void) | undefined;
   onDroppedBag: CallUnderWay['onDroppedBag'];
   endChecks: EndCheck[] | undefined;
-  /** The rule of this call changes the feature's tables now. */
+  /** The call whose rule writes this feature's tables now. It's another feature's call while that one borrows them. */
   #writer: Call = this;
   #entry: Entry | undefined;
   #hasMovedCaller = false;
-  /** Where this rule has moved players. The primary learns it only after the rule's `tellNear`. */
+  /** The new places of the players whom this rule has moved. `tellNear` needs them before the primary knows them. */
   #movedTo: Map<unknown, Place> | undefined;
   #refusesStandsAt = false;
-  #o: RuleOptions | undefined;
+  #options: RuleOptions | undefined;
   #context: Record<string, unknown> = {};
-  /** The parts, if one of them has a younger name. */
-  #renamed: Context | undefined;
+  /** The feature's parts, if one of them has a name from `REPLACEABLE_FIELDS`. */
+  #replacingParts: Context | undefined;
   /** The calls of the features whose tables this feature writes. */
   #lenders: readonly Call[] | undefined;
 
-  /** Prepares the context, once for each state. `asked` says what rules can ask about places. */
-  sees(parts: Context, asked: Reach): void {
+  /** Prepares the context, once for each state. `places` says which places its rules can ask about. */
+  prepareContext(parts: Context, places: Reach): void {
     const { tell, tellRegion, tellNear, send, trySend } = this;
-    const sight = sightWithin(asked, () => this.#now(), this.moved.bind(this));
-    this.#refusesStandsAt = asked === 'undeclared' && !Object.hasOwn(parts, 'standsAt');
+    const sight = sightWithin(places, () => this.#runningEntry(), this.noteMove.bind(this));
+    this.#refusesStandsAt = places === 'undeclared' && !Object.hasOwn(parts, 'standsAt');
     this.#context = copyTemplate({
       order: 0,
       origin: undefined,
@@ -263,20 +274,20 @@ export class Call implements CallUnderWay {
       tell,
       send,
     });
-    this.#renamed = YOUNGER.some((name) => Object.hasOwn(parts, name)) ? parts : undefined;
+    this.#replacingParts = REPLACEABLE_FIELDS.some((name) => Object.hasOwn(parts, name)) ? parts : undefined;
   }
 
-  /** Returns the context of the next rule. Only stock rules are known to leave it as it is. */
-  begin(given: Entry, o: RuleOptions): object {
-    const entry = this.placed === undefined ? given : this.placed(given);
+  /** Starts the next rule, and returns its context. A studio's rule gets a copy, because it may change the object. */
+  begin(given: Entry, options: RuleOptions): object {
+    const entry = this.correctPlaces === undefined ? given : this.correctPlaces(given);
     this.#entry = entry;
-    this.#o = o;
-    this.guard?.follow(entry, o.staysHere);
-    this.refused = undefined;
-    this.restricted = undefined;
-    this.isCrowded = false;
+    this.#options = options;
+    this.guard?.follow(entry, options.staysHere);
+    this.lastRefusal = undefined;
+    this.pendingRefusal = undefined;
+    this.isOutboxFull = false;
     this.isRunning = true;
-    this.lacking = undefined;
+    this.absentGoods = undefined;
     this.orders?.begin();
     this.endChecks = undefined;
     this.#writer = this;
@@ -291,23 +302,24 @@ export class Call implements CallUnderWay {
     context['player'] = entry.player;
     context['now'] = entry.nowMs;
     context['random'] = entry.chance;
-    if (this.#renamed !== undefined) for (const name of YOUNGER) context[name] = this.#renamed[name] ?? context[name];
-    if (o.isStock) return context;
+    if (this.#replacingParts !== undefined)
+      for (const name of REPLACEABLE_FIELDS) context[name] = this.#replacingParts[name] ?? context[name];
+    if (options.isStock) return context;
     const own = flatCopy(context);
     return this.#refusesStandsAt ? Object.defineProperty(own, 'standsAt', UNDECLARED_POSITION) : own;
   }
 
-  /** Another rule may use this call or its lenders, until you call the result. */
+  /** Saves the running rule, so that an inner rule can use this call. Call the result to continue. */
   suspend(): () => void {
-    const { refused, restricted, isCrowded, lacking, endChecks } = this;
-    const [entry, o] = [this.#now(), this.#rule()];
+    const { lastRefusal, pendingRefusal, isOutboxFull, absentGoods, endChecks } = this;
+    const [entry, options] = [this.#runningEntry(), this.#runningRule()];
     return () => {
-      this.begin(entry, o);
-      Object.assign(this, { refused, restricted, isCrowded, lacking, endChecks });
+      this.begin(entry, options);
+      Object.assign(this, { lastRefusal, pendingRefusal, isOutboxFull, absentGoods, endChecks });
     };
   }
 
-  /** Tables of another feature are changed in this call, too: `call` is that feature's. */
+  /** Lets the running rule write the tables of the feature that `call` belongs to. */
   lendTo(call: Call): void {
     call.#entry = this.#entry;
     call.#writer = this;
@@ -324,45 +336,45 @@ export class Call implements CallUnderWay {
   }
 
   trying<Result>(work: () => Result): Result {
-    const { refused } = this;
+    const { lastRefusal } = this;
     const result = work();
-    this.refused = refused;
+    this.lastRefusal = lastRefusal;
     return result;
   }
 
   get entry(): Entry {
-    return this.#now();
+    return this.#runningEntry();
   }
 
   get heedsOwners(): boolean {
-    return this.#rule().heedsOwners;
+    return this.#runningRule().heedsOwners;
   }
 
   get order(): number {
-    return this.#now().order;
+    return this.#runningEntry().order;
   }
 
   get author(): RuleAuthor | undefined {
-    return this.#rule().author;
+    return this.#runningRule().author;
   }
 
   get nowMs(): number {
-    return this.#now().nowMs;
+    return this.#runningEntry().nowMs;
   }
 
   get here(): Surroundings {
-    return this.#now().here;
+    return this.#runningEntry().here;
   }
 
-  /** Notes that the rule moves a player. Returns where they stand, if this is their own command's first move of them. */
-  movesFrom(player: number): Seen['at'] {
-    if (this.#now().player !== player || this.#hasMovedCaller) return undefined;
+  /** Returns where the caller stands, at the first move by their own command. Otherwise returns `undefined`. */
+  placeBeforeMove(player: number): Seen['at'] {
+    if (this.#runningEntry().player !== player || this.#hasMovedCaller) return undefined;
     this.#hasMovedCaller = true;
-    return this.#now().at;
+    return this.#runningEntry().at;
   }
 
   /** Lets later rules see the player at this place. In a divided region, that news travels with the player's rows. */
-  moved(player: number, place: Place, isOnMap: boolean = false): void {
+  noteMove(player: number, place: Place, isOnMap: boolean = false): void {
     if (!Number.isSafeInteger(player) || player < 1) return;
     this.guard?.touches(player);
     (this.#movedTo ??= new Map()).set(player, place);
@@ -370,56 +382,56 @@ export class Call implements CallUnderWay {
   }
 
   event(name: string): EventShape<unknown> {
-    return this.#rule().events(name).shape;
+    return this.#runningRule().events(name).shape;
   }
 
   restrictionOf(owner: number): Restriction | undefined {
-    return nestedContextOf(this.#now()).restrictionOf(owner);
+    return nestedContextOf(this.#runningEntry()).restrictionOf(owner);
   }
 
   takesFrom(owner: number, way: 'given' | 'otherwise'): void {
-    const restriction = this.#o?.heedsOwners === true ? this.restrictionOf(owner) : undefined;
+    const restriction = this.#options?.heedsOwners === true ? this.restrictionOf(owner) : undefined;
     // A guest may use their goods up. A held player may not.
     if (restriction === undefined || (restriction === 'may-not-give' && way !== 'given')) return;
-    this.restricted ??= refusalOf(restriction, owner);
+    this.pendingRefusal ??= refusalOf(restriction, owner);
   }
 
   lacksGoods(player: number, fault: () => Error): void {
-    // The rule has returned the goods as its result.
+    // The rule has ended, and its result is being read. No later check would throw the fault.
     if (!this.isRunning) throw fault();
-    if (this.lacking?.has(player) !== true) (this.lacking ??= new Map()).set(player, fault);
+    if (this.absentGoods?.has(player) !== true) (this.absentGoods ??= new Map()).set(player, fault);
   }
 
   bringsGoods(player: number): void {
-    (this.lacking ??= new Map()).set(player, undefined);
+    (this.absentGoods ??= new Map()).set(player, undefined);
   }
 
   refuse<Reason extends string>(at: string, reason: Reason): Reason {
-    this.refused = `${at} refused with "${reason}"`;
+    this.lastRefusal = `${at} refused with "${reason}"`;
     return reason;
   }
 
   // These two are methods, because V8 leaves optimized code for each call of a private getter.
-  #now(): Entry {
+  #runningEntry(): Entry {
     invariant(this.#entry !== undefined, 'a rule runs');
     return this.#entry;
   }
 
-  #rule(): RuleOptions {
-    invariant(this.#o !== undefined, 'a rule runs');
-    return this.#o;
+  #runningRule(): RuleOptions {
+    invariant(this.#options !== undefined, 'a rule runs');
+    return this.#options;
   }
 
   readonly tell = (player: number, push: string, value: unknown): void => {
-    const { name, valueOf } = this.#rule().pushes(push);
+    const { name, valueOf } = this.#runningRule().pushes(push);
     addSteps(STEPS_OF.message);
-    this.#now().tell(playerId(player), name, valueOf(value));
+    this.#runningEntry().tell(playerId(player), name, valueOf(value));
   };
 
   readonly tellRegion = (push: string, value: unknown): void => {
-    const { name, valueOf } = this.#rule().pushes(push);
+    const { name, valueOf } = this.#runningRule().pushes(push);
     addSteps(STEPS_OF.message);
-    this.#now().tellRegion(name, valueOf(value));
+    this.#runningEntry().tellRegion(name, valueOf(value));
   };
 
   readonly tellNear = (
@@ -427,31 +439,34 @@ export class Call implements CallUnderWay {
     metres: number,
     ...[push, value, options]: readonly [string, unknown, TellNearOptions?]
   ): void => {
-    const { name, valueOf } = this.#rule().pushes(push);
+    const { name, valueOf } = this.#runningRule().pushes(push);
     addSteps(STEPS_OF.message);
     if (typeof around === 'object') this.checkPlace?.('tellNear()', around);
     const call = { around, movedTo: this.#movedTo?.get(around), metres, push: name, value: valueOf(value), options };
-    this.#now().tellRegion(NEAR_PUSH, checkedNearPush(call, this.#now()));
+    this.#runningEntry().tellRegion(NEAR_PUSH, checkedNearPush(call, this.#runningEntry()));
   };
 
   readonly send = (event: string, value: unknown, aim?: unknown): void => {
-    if (!this.trySend(event, value, aim)) this.isCrowded = true;
+    if (!this.trySend(event, value, aim)) this.isOutboxFull = true;
   };
 
   readonly trySend = (event: string, value: unknown, aim?: unknown): boolean => {
     addSteps(STEPS_OF.message);
-    const { here, origin } = this.#now();
-    divisionIn(this.#now())?.sends(event);
-    const { name, shape, to, aimed, keep, columns, emitIn } = this.#rule().events(event);
-    const emit = emitIn === undefined ? this.#now().emit : emitIn(this.#now());
+    const { here, origin } = this.#runningEntry();
+    divisionIn(this.#runningEntry())?.sends(event);
+    const { name, shape, to, aimed, keep, columns, emitIn } = this.#runningRule().events(event);
+    const emit = emitIn === undefined ? this.#runningEntry().emit : emitIn(this.#runningEntry());
     const args =
-      columns === undefined ? askedBy(this.#now(), value as object) : shape.args.parse(picked(columns, value), name);
+      columns === undefined
+        ? withCommand(this.#runningEntry(), value as object)
+        : shape.args.parse(picked(columns, value), name);
     const isAimed = aimed !== undefined && typeof aim !== 'number';
     const logs = aim === undefined ? to(here, origin) : isAimed ? aimed(here, aim) : [aim as number];
-    // All logs get the event, or none does. Other routes than those of `event-routes.ts` must replay as they were decided.
+    // A studio's event reaches all its logs, or none. An event of `eventTo` stays in the outboxes that had room.
     const takeBack =
-      (isAimed && logs.length > 1) || emitIn !== undefined ? nestedContextOf(this.#now()).mark() : undefined;
-    const heedsOwners = this.#rule().heedsOwners && columns !== undefined;
+      (isAimed && logs.length > 1) || emitIn !== undefined ? nestedContextOf(this.#runningEntry()).mark() : undefined;
+    // Only the handlers of a studio's event are sure to leave restricted goods alone.
+    const heedsOwners = this.#runningRule().heedsOwners && columns !== undefined;
     let isSent = true;
     for (const each of logs)
       isSent = each !== undefined && emit(shape, args, { to: each, keep, heedsOwners }) && isSent;
@@ -461,6 +476,6 @@ export class Call implements CallUnderWay {
 }
 
 /** Adds the running command to an event, unless the event names one. */
-function askedBy(entry: Entry, value: object): object {
+function withCommand(entry: Entry, value: object): object {
   return 'command' in value ? value : { ...value, command: commandIn(entry) };
 }

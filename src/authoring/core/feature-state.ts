@@ -1,7 +1,9 @@
 // Creates the state of a feature in its log: its tables, its timers, and what its rules find under each part's name.
 //
-// Commands get `parts`, and queries get `reading`. Other features of the log read `beside`, and their commands write
-// `lent`. Subjects plug in at two points: a `PartKind` opens one part, and a `StateExtension` sees the whole state.
+// `logged-feature.ts` calls it when a log starts, loads a checkpoint or changes its rules. Each table gets four views:
+// - `parts`: the feature's own commands write it. `reading`: its own queries read it.
+// - `lent`: commands of other features write it. `othersReading`: their queries read it.
+// Subjects plug in at two points. A `PartKind` opens one part, and a `StateExtension` sees the whole state.
 import { invariant } from '../../base/errors.ts';
 import type { Fact } from '../../wire/staff/audit-log.ts';
 import { RowChanges } from '../../world/tables/row-changes.ts';
@@ -37,58 +39,64 @@ import type { OwnTable, NewState, StateExtension } from './state-extension.ts';
 type Context = Readonly<Record<string, unknown>>;
 
 export interface FeatureState extends TablesState {
+  /** Lists all tables in their saved order: the record of held goods, the author's tables, then the hidden ones. */
   readonly tables: readonly Stored[];
   readonly call: Call;
+  /** Finds the rows whose timers are due. */
   readonly due: DueWork;
-  /** The progress of `due`, for rows that change logs. It's absent if the rows hold all of it. */
+  /** Moves a row's timers with it to another log. It's absent with `.savedAs()`, where the rows hold their timers. */
   readonly timers: MovingTimers | undefined;
-  /** Has the rows whose timers look around first. */
+  /** Finds the due rows of timers with `sees` or `locates`. The region's primary must first look for their players. */
   readonly turns: TimedRows;
+  /** The parts as the feature's commands get them. */
   readonly parts: Context;
+  /** The parts as the feature's queries get them. */
   readonly reading: Context;
-  readonly beside: Context;
-  /** The tables that commands of other features change. */
+  /** The stored parts as the queries of other features get them. */
+  readonly othersReading: Context;
+  /** The stored parts as the commands of other features get them. */
   readonly lent: Context;
   /** Tells live queries how each part of `reading` changes. */
   readonly watched: ReadonlyMap<string, WatchedPart>;
   /** Collects the values that the archive keeps of deleted rows. */
-  readonly last: RowChanges;
-  /** It's absent in a feature with `.savedAs()`, which saves only its author's tables. */
+  readonly deletedRows: RowChanges;
+  /** The counters of `t.id`, and the progress of timers. A feature with `.savedAs()` has none. */
   readonly hidden: HiddenTables | undefined;
-  /** This table records what the feature's capabilities have set aside, if it keeps one. */
+  /** Records the goods that the feature has set aside. Only a studio's feature with `holdings` has it. */
   readonly held: HeldTable | undefined;
 }
 
 export interface StateOptions {
   readonly plans: TablePlans;
-  /** Says what rules can ask about places. */
+  /** Says which places the feature's rules can ask about. */
   readonly reach: Reach;
   readonly extensions: readonly StateExtension[];
 }
 
-export function createState(feature: Described, needed: NeededStates, o: StateOptions): FeatureState {
+/** Returns a state with empty tables. `needed` has the states of the features that this one uses. */
+export function createState(feature: Described, needed: NeededStates, options: StateOptions): FeatureState {
   const { name, plan } = feature;
   const undoLog = new UndoLog();
   const call = new Call();
-  const held = o.plans.recordsGoods ? createHeldTable(name, undoLog, o.plans.recordsInSlots) : undefined;
-  const contexts = { parts: emptyContext(plan), reading: emptyContext(plan), beside: emptyContext(plan) };
-  const { parts, reading, beside } = contexts;
-  const created = o.plans.planned.map(({ part, table, plan: planned }) => {
-    const bound = boundTo({ needed, reading }, planned, plan.saved?.tables[part]);
+  const held = options.plans.recordsGoods ? createHeldTable(name, undoLog, options.plans.recordsInSlots) : undefined;
+  const contexts = { parts: emptyContext(plan), reading: emptyContext(plan), othersReading: emptyContext(plan) };
+  const { parts, reading, othersReading } = contexts;
+  const created = options.plans.planned.map(({ part, table, plan: planned }) => {
+    const bound = withSavedFormat({ needed, reading }, planned, plan.saved?.tables[part]);
     return { part, table, stored: createTable(bound, undoLog) as unknown as Stored<Row> };
   });
   const watched = new Map<string, WatchedPart>(created.map(({ part }) => [part, { undoLog, readsTables: true }]));
-  const last = new RowChanges(undoLog);
+  const deletedRows = new RowChanges(undoLog);
   const columns = dueColumns(plan, created, false);
   const { due, hidden, followingOf } =
     plan.saved === undefined
-      ? withHiddenTables(columns, { ...o, undoLog, call })
-      : withoutHiddenTables(plan.saved, columns, { call, last });
+      ? withHiddenTables(columns, { ...options, undoLog, call })
+      : withoutHiddenTables(plan.saved, columns, { call, deletedRows });
   const tables = created.map((each) => ({ ...each, views: addRows(feature, each, followingOf(each), contexts) }));
   const state: NewState = { feature, needed, undoLog, call, held, tables, watched, members: {} };
   openParts(state, contexts);
-  const fields = o.extensions.map((extension) => extension.open?.(state));
-  call.sees({ ...state.members, ...parts }, o.reach);
+  const extensionFields = options.extensions.map((extension) => extension.open?.(state));
+  call.prepareContext({ ...state.members, ...parts }, options.reach);
   const all = [
     held ?? [],
     created.map(({ stored }) => stored),
@@ -103,14 +111,14 @@ export function createState(feature: Described, needed: NeededStates, o: StateOp
     turns: new TimedRows(dueColumns(plan, created, true)),
     parts,
     reading,
-    beside,
+    othersReading,
     lent: Object.freeze(Object.fromEntries(created.map(({ part }) => [part, parts[part]]))),
     watched,
-    last,
+    deletedRows,
     hidden,
     held,
   };
-  return Object.assign(own, ...fields) as FeatureState;
+  return Object.assign(own, ...extensionFields) as FeatureState;
 }
 
 /** Returns the table `feature.part`. It ignores the name of the feature, which may be a former one. */
@@ -119,7 +127,7 @@ export function tableNamed({ tables }: FeatureState, of: string): Stored | undef
   return tables.find(({ name }) => name.endsWith(part));
 }
 
-type Contexts = Readonly<Record<'parts' | 'reading' | 'beside', Record<string, unknown>>>;
+type Contexts = Readonly<Record<'parts' | 'reading' | 'othersReading', Record<string, unknown>>>;
 
 /** A part named `__proto__` needs its field beforehand, or it would become the prototype. */
 function emptyContext(plan: FeaturePlan): Record<string, unknown> {
@@ -131,15 +139,16 @@ function addRows(
   { name }: Described,
   { part, table, stored }: OwnTable,
   following: Following,
-  { parts, reading, beside }: Contexts,
+  { parts, reading, othersReading }: Contexts,
 ): readonly ReadRows[] {
   parts[part] = new WrittenRows(stored, table.columns, following);
   reading[part] = new ReadRows(stored, 'a query only reads, so make it a command');
-  beside[part] = new ReadRows(stored, `only calls of "${name}" change its tables`);
-  return Object.hasOwn(parts, part) ? ([parts[part], reading[part], beside[part]] as ReadRows[]) : [];
+  othersReading[part] = new ReadRows(stored, `only calls of "${name}" change its tables`);
+  return Object.hasOwn(parts, part) ? ([parts[part], reading[part], othersReading[part]] as ReadRows[]) : [];
 }
 
-function openParts(state: NewState, { parts, reading, beside }: Contexts): void {
+/** Lets each part's kind put its own methods into the contexts, in place of the plain rows. */
+function openParts(state: NewState, { parts, reading, othersReading }: Contexts): void {
   const { plan } = state.feature;
   for (const [name, part] of Object.entries(plan.parts)) {
     const kind = kindOf(plan, part);
@@ -154,7 +163,7 @@ function openParts(state: NewState, { parts, reading, beside }: Contexts): void 
     parts[name] = opened.written;
     if ('read' in opened) reading[name] = opened.read;
     // Other features see only the parts that are stored.
-    if (kind.table !== undefined) beside[name] = opened.read;
+    if (kind.table !== undefined) othersReading[name] = opened.read;
   }
 }
 
@@ -167,19 +176,20 @@ interface Bookkeeping extends Pick<FeatureState, 'due' | 'hidden'> {
 function withoutHiddenTables(
   saved: SavedState,
   columns: readonly DueColumn[],
-  { call, last }: Pick<FeatureState, 'call' | 'last'>,
+  { call, deletedRows }: Pick<FeatureState, 'call' | 'deletedRows'>,
 ): Bookkeeping {
   const followingOf = ({ part, stored }: OwnTable): Following => ({
     nextId: () => call.order + (saved.tables[part]?.skipsLostNumbers ? lostNumbers(call.here) : 0),
     nowMs: () => call.nowMs,
     deleted(row) {
       const kept = saved.tables[part]?.archivedLast?.(row as never);
-      if (kept !== undefined) last.note(stored.name, stored.keyOf(row) as Fact['key'], kept);
+      if (kept !== undefined) deletedRows.note(stored.name, stored.keyOf(row) as Fact['key'], kept);
     },
   });
   return { due: new TimedRows(columns), hidden: undefined, followingOf };
 }
 
+/** Two hidden tables number the rows, and remember which timers have run. */
 function withHiddenTables(
   columns: readonly DueColumn[],
   { plans, extensions, undoLog, call }: StateOptions & Pick<FeatureState, 'undoLog' | 'call'>,
@@ -214,9 +224,9 @@ function withHiddenTables(
   return { due, hidden, followingOf };
 }
 
-/** Returns the columns of the timers that look around, or of those that don't. */
-function dueColumns(plan: FeaturePlan, tables: readonly OwnTable[], isSeeing: boolean): readonly DueColumn[] {
-  const timed = plan.due.filter(({ sees, metres }) => metres === undefined && (sees !== undefined) === isSeeing);
+/** Returns the time columns of `.at` rules. `looksAround` selects the rules with `sees`, or those without. */
+function dueColumns(plan: FeaturePlan, tables: readonly OwnTable[], looksAround: boolean): readonly DueColumn[] {
+  const timed = plan.due.filter(({ sees, metres }) => metres === undefined && (sees !== undefined) === looksAround);
   return timed.map(({ at, run }) => {
     const [part = '', column = ''] = at.split('.');
     const { table, stored } = tables.find((each) => each.part === part) as OwnTable;
@@ -230,8 +240,8 @@ function dueColumns(plan: FeaturePlan, tables: readonly OwnTable[], isSeeing: bo
   });
 }
 
-/** Gives the functions of `.savedAs()` the states that they read. `reading` is filled later. */
-function boundTo(
+/** Adds the encodings and the archived values of `.savedAs()` to a table's plan. `reading` is filled later. */
+function withSavedFormat(
   { needed, reading }: { readonly needed: NeededStates; readonly reading: Context },
   plan: Plan<Fields>,
   { columns, archived }: Partial<SavedTable> = {},

@@ -1,6 +1,7 @@
-// A feature at run time: its parts, and the functions that its author wrote.
+// Describes a feature as its author wrote it: its parts, such as tables, and its rules, which are plain functions.
 //
-// `feature.ts` collects the plan step by step, and `world.ts` turns it into the `Feature` that logs run.
+// Each method of `builder/feature.ts` adds to the plan. `world.ts` then turns it into the `Feature` that logs run.
+// The plan drops the author's types, so the engine treats all features alike. Each `…Run` is a kind of rule.
 import type { ArgumentShape } from '../../base/rule-call.ts';
 import type { EventShape } from '../../wire/events/events.ts';
 import type { NeededStates } from '../../world/core/feature.ts';
@@ -11,15 +12,18 @@ import type { Spending, Taken, Answered } from './call-types.ts';
 import type { Columns } from '../../wire/columns.ts';
 import type { SomePart, SomeParts } from './some-part.ts';
 
-/** A call as its author wrote it, without its types. */
+/** A command, a query or another rule. Its options are properties of the function. */
 export interface Run extends LookOptions {
   (context: object, args?: unknown): unknown;
+  /** Describes the arguments. It's absent if the rule takes none. */
   readonly args?: Taken;
   /** The author's own function, if `takes` or `call` has wrapped it. */
   readonly written?: unknown;
-  /** It's `undefined` if only the compiler knows the answer's type. */
+  /** The result and the refusals that `call()` declares. Without it, only the compiler knows them. */
   readonly answered?: Answered | undefined;
+  /** Names the goods that the rule needs. Only shards without homes depend on it. */
   spends?(args: unknown): Spending;
+  /** Returns the price of a regional command. */
   readonly costs?: (args: unknown) => unknown;
 }
 export type Runs = Readonly<Record<string, Run>>;
@@ -35,19 +39,21 @@ export type OutsideCaller = 'operator' | 'service';
 /** A rule of `.at` or `.met`. `at` names its column as `table.column`. */
 export interface DueRun extends LookOptions {
   readonly at: string;
-  /** How many metres it looks around. It's 0 if it only locates players, and absent if it needs no look. */
+  /** The radius in metres within which the rule finds players. It's 0 if the rule has only `locates`. */
   readonly sees?: number | undefined;
-  /** It runs when a player comes within so many metres, and at no time. */
+  /** Only a rule of `.met` has it. The rule runs when a player comes within this distance. */
   readonly metres?: number;
   run(context: object, row: object, player?: number): unknown;
 }
 
 /** A handler for another feature's event, or for an event with a shape of its own. */
 export interface TakenRun {
+  /** The feature that sends the event, for `.on`. */
   readonly from?: SomeFeature;
   readonly event: string;
+  /** The event's encoding, for `.onEvent`. */
   readonly shape?: EventShape<unknown>;
-  /** Describes the value for reports, if `shape` doesn't. */
+  /** Describes the event's value in reports of faults, if `shape` doesn't. */
   readonly described?: ArgumentShape;
   /** Names the call in another log that causes the event, for the audit log. */
   readonly by?: string | undefined;
@@ -64,7 +70,7 @@ export interface RepliedRun {
   run(context: object, outcome: unknown, args: unknown): unknown;
 }
 
-/** A rule for each player of whom a part shows something new. */
+/** A rule of `.changed`. It runs for each player whose value in `part` has changed. */
 export interface ChangedRun {
   readonly part: string;
   readonly run: Run;
@@ -83,7 +89,7 @@ export type FinishedRun = (context: object, outcome: unknown, input: unknown) =>
 /** A rule for each map or instance that opens. */
 export type OpenedRun = (context: object, map: object) => unknown;
 
-/** Describes to `savedAs` how a table was saved before it had columns. */
+/** Tells `.savedAs()` how a hand-written feature has saved and archived this table. */
 export interface SavedTable<Row = never, Tables = never> {
   /** The table's name in the archive. */
   readonly name: string;
@@ -93,9 +99,9 @@ export interface SavedTable<Row = never, Tables = never> {
   archived?(row: Row, tables: Tables): Readonly<Record<string, number | string>>;
   /** Returns the values that the archive keeps for a deleted row. By default it keeps nothing. */
   archivedLast?(row: Row): Readonly<Record<string, number | string>>;
-  /** New rows leave out the numbers of lost ones. The feature needs the stock trait of this name. */
+  /** New rows skip the IDs that a restore has lost. The feature needs the stock trait of this name. */
   readonly skipsLostNumbers?: true;
-  /** Returns further changes for a due row that gets a later time, because its rule needs a shard that is away. */
+  /** Returns further changes for a row whose timer is postponed, because its shard can't be reached. */
   delayed?(row: Row, now: number): object;
   /**
    * The columns that `range` uses, in addition to the key and the timer. Each one slows writes down. The default is all
@@ -115,62 +121,71 @@ export interface SavedTable<Row = never, Tables = never> {
   readonly timer?: { readonly column: string; readonly of: string; readonly isInRow?: boolean };
 }
 
-/** The state of a feature that was written by hand before. */
+/** The arguments of `.savedAs()`. With them, a rewritten feature keeps the bytes of its hand-written version. */
 export interface SavedState {
   readonly version: number;
   readonly tables: Readonly<Record<string, SavedTable>>;
-  /** One entry runs this many timers, if the former code had another limit. */
+  /** Limits the timers that one entry runs, as the hand-written version did. */
   readonly duePerEntry?: number | undefined;
 }
 
 /** How a stock feature keeps a table in memory. This changes neither its answers nor its saved bytes. */
 export type Storage = Pick<Plan<Fields>, 'isPacked' | 'ordered' | 'owner' | 'told'>;
 
+/** Has all that the builder has collected for one feature. Most lists are named after the method that fills them. */
 export interface FeaturePlan {
-  /** By table. Only BlueMarble's own features have it. */
-  readonly storage?: Readonly<Record<string, Storage>>;
   readonly guarantee: Guarantee;
   readonly parts: SomeParts;
   /** Has the kind of each part. Read it with `kindsOf`: a `PartKind` takes plans, so this file can't name that type. */
   readonly kinds: readonly { readonly name: string }[];
+  /** The feature's former name, from `.was()`. */
+  readonly formerly: string | undefined;
+  /** It's `undefined` unless the feature has `.savedAs()`. */
+  readonly saved: SavedState | undefined;
+
+  // Players, staff and other features call these rules.
   readonly commands: Runs;
   readonly queries: Runs;
-  /** The calls that regional commands make with `ask`. Absent in a feature without any. */
+  /** The calls that regional commands make with `ask`. */
   readonly requests?: Runs;
+  /** Says who may make each command and query. */
+  readonly callers: Readonly<Record<string, 'player' | OutsideCaller>>;
+  /** Says for each query how old a watched result may be. */
+  readonly maxAgesMs?: ReadonlyMap<string, number>;
+
+  // The engine runs these rules by itself.
+  /** The rules of `.at` and `.met`. */
+  readonly due: readonly DueRun[];
+  /** The event handlers of `.on` and `.onEvent`. */
+  readonly taken: readonly TakenRun[];
+  readonly joined: readonly Run[];
+  readonly left: readonly Run[];
   readonly replied?: readonly RepliedRun[];
   readonly changed?: readonly ChangedRun[];
   readonly reported?: readonly ReportedRun[];
+  /** Has each rule under the name of its effect. */
   readonly finished?: ReadonlyMap<string, FinishedRun>;
   readonly opened?: readonly OpenedRun[];
   readonly trading?: readonly Run[];
   readonly endOffers?: readonly Run[];
   readonly departing?: readonly Run[];
   readonly travelled?: readonly Run[];
-  /** It holds the rules of `.sight`. `world()` refuses more than one. */
+  /** `world()` refuses more than one such rule. */
   readonly sight?: readonly Run[];
-  /** `world()` sets it for the regional features of a world with maps. */
+
+  // The engine sets these fields. No author does.
+  /** The world's maps. Each regional feature of a world with maps has them. */
   readonly maps?: WorldMaps | undefined;
-  /** `world()` sets it for a studio's features, unless the world has `divisible: false`. */
+  /** Counts the accesses that shards or zones would break. A world with `divisible: false` counts none. */
   readonly findings?: Findings | undefined;
-  /** `world()` sets it for kept code that uses positions without declaring them. */
-  readonly needsPositions?: true;
-  /** The feature keeps no record of the goods that it sets aside. Only a removed feature of 0.1.0 has it. */
-  readonly lacksRecord?: true;
-  /** Says who may make each call. */
-  readonly callers: Readonly<Record<string, 'player' | OutsideCaller>>;
-  /** These rules run when a player comes or goes. */
-  readonly joined: readonly Run[];
-  readonly left: readonly Run[];
-  /** The feature's former name. */
-  readonly formerly: string | undefined;
-  /** It's `undefined` unless the feature has `.savedAs()`. */
-  readonly saved: SavedState | undefined;
-  readonly due: readonly DueRun[];
-  readonly taken: readonly TakenRun[];
-  /** Its rows are neither frozen nor kept in the order of their keys: see the plan of a table. */
+  /** Marks a feature that BlueMarble ships. It skips checks that guard a studio's rules, such as frozen rows. */
   readonly isStock?: boolean;
-  /** Says for each query how old a watched result may be. */
-  readonly maxAgesMs?: ReadonlyMap<string, number>;
+  /** Says for each table how it's kept in memory. Only BlueMarble's own features have it. */
+  readonly storage?: Readonly<Record<string, Storage>>;
+  /** Marks kept code that uses positions without declaring them. See `places/former-positions.ts`. */
+  readonly needsPositions?: true;
+  /** Marks a removed feature that 0.1.0 has saved without a record of held goods. */
+  readonly lacksRecord?: true;
 }
 
 /** A feature of `feature()`, without the types of its parts and calls. */
@@ -211,6 +226,7 @@ export interface Other<K = string, P = unknown> {
   readonly parts: P;
 }
 
+/** Names the parts of one kind, such as all tables. */
 export type PartsThatAre<P, Kind extends string> = {
   [Name in keyof P]: P[Name] extends { readonly kind: Kind } ? Name : never;
 }[keyof P];

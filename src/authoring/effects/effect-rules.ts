@@ -58,7 +58,7 @@ export function starterOf(name: string, effect: DescribedEffect, call: Call): Ef
     return to !== undefined && entry.emit(started, start, { to, keep: 'always', heedsOwners });
   };
   const start = (given: unknown): void => {
-    if (!tryStart(given)) call.isCrowded = true;
+    if (!tryStart(given)) call.isOutboxFull = true;
   };
   return Object.freeze({ start, tryStart });
 }

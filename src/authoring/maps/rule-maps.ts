@@ -177,8 +177,8 @@ export function moveOnMaps(plots: Plots, call: Call): (player: number, to: Spot)
       );
     const left = stays.of(playerOf(plots, player, 'move')).map;
     if (left === map || plotsJoinedWith(plots, map.plot).includes(left.plot)) mustBeUncovered(map, place);
-    stays.move(player, { map, place }, call.movesFrom(player));
-    call.moved(player, place, true);
+    stays.move(player, { map, place }, call.placeBeforeMove(player));
+    call.noteMove(player, place, true);
     if (left === map) return;
     plots.channels?.moved(player, named);
     instances.review(left.id, call.nowMs);

@@ -73,7 +73,7 @@ export const tablesOnMaps: StateExtension = {
     }
     const zoned = zonedRulesOf(call);
     if (zoned !== undefined) zoned.plots = plots;
-    call.placed = (entry) => onMapOfStay(plots, entry);
+    call.correctPlaces = (entry) => onMapOfStay(plots, entry);
     members['move'] = moveOnMaps(plots, call);
     if (plots.channels !== undefined) refuseOriginals(plots, state);
     return { plots };

@@ -40,7 +40,7 @@ const withPlace: QuerySight = ({ call }, asked, context, run) => {
     if (lacksPlace) throw PLACE_NEEDED;
     // These reads tell a watch that the result is one player's, and changes with time.
     const entry = { player: context['player'], nowMs: context['now'], here: asked.here, at: asked.at ?? undefined };
-    return (call.placed?.(entry as Entry) ?? entry).at;
+    return (call.correctPlaces?.(entry as Entry) ?? entry).at;
   };
   const isNear: OwnSight['isNear'] = (place, metres) => {
     call.checkPlace?.('isNear()', place);

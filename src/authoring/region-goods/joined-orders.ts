@@ -116,14 +116,14 @@ function refuse({ state, call, options, by }: EndedRule, reason: string, detail:
 function send(rule: EndedRule, orders: readonly ReadyOrder[], foresight: Foresight): void {
   const { state, call, by, isAwaited, payment } = rule;
   const id = nextEventId(call.entry);
-  if (!expect(state, id, orders, foresight)) call.isCrowded = true;
+  if (!expect(state, id, orders, foresight)) call.isOutboxFull = true;
   const sent = orders.map(({ work, json, report }) => ({ work: json, report, bags: bagsNamedBy(work) }));
   // The payment goes first, so that the orders find room in the player's bag.
   if (payment !== undefined) sent.unshift({ work: JSON.stringify(payment), report: null, bags: [] });
   const common = { by, isAwaited, isByStaff: !rule.options.heedsOwners };
   for (const [at, order] of sent.entries()) {
     const set = { id, at, of: sent.length, hasChanges: rule.hasChanges };
-    if (!sendToEconomy(joined, { ...common, ...order, set }, call.entry)) call.isCrowded = true;
+    if (!sendToEconomy(joined, { ...common, ...order, set }, call.entry)) call.isOutboxFull = true;
   }
 }
 

@@ -123,7 +123,7 @@ function takeOutcome(
     const got = { outcome: outcome(), values: JSON.parse(report.note) as unknown };
     noteCall(options.at, by.player, got, new OutcomeShape(() => ({ values: formOfColumns(rule.values) })));
     runRule(own, context, options, (given) => run(given, got.outcome, read(got.values)));
-    if (own.call.isCrowded)
+    if (own.call.isOutboxFull)
       throw new InvalidInputError('the event that it sends found no room, because too many wait for another log');
   }
   if (!isAwaited) return;

@@ -18,7 +18,7 @@ import {
 } from '../../wire/economy/orders.ts';
 import { commandIn } from '../../world/ledger/booked.ts';
 import { fittingJson } from '../core/answer.ts';
-import type { Call, Entry, RuleOptions, SentAtEnd } from '../core/entry.ts';
+import type { Call, Entry, RuleOptions, PendingOrders } from '../core/entry.ts';
 import type { ItemStake } from '../goods/item-holdings.ts';
 import { wholeStake } from '../goods/ledger-holdings.ts';
 import type { OrderedWork, Payment } from './order-types.ts';
@@ -46,7 +46,7 @@ interface Placed {
   report?: { readonly name: string; readonly values: unknown };
 }
 
-export class RuleOrders implements SentAtEnd {
+export class RuleOrders implements PendingOrders {
   isAwaited = false;
   readonly #state: OrdersState;
   readonly #call: Call;
@@ -140,7 +140,7 @@ export class RuleOrders implements SentAtEnd {
     const all = Array.from(this.#placed.values(), (each) => ({ ...each, report: reportOf(each.report, options) }));
     const isAwaited = by.player > 0 && (payment !== undefined || all.some(({ isAlone }) => !isAlone));
     const keepsResult = isAwaited && payment === undefined && (result ?? null) !== null && !this.has(result);
-    if (keepsResult && !state.hasRoomFor(by.player)) call.isCrowded = true;
+    if (keepsResult && !state.hasRoomFor(by.player)) call.isOutboxFull = true;
     this.isAwaited = isAwaited;
     const hasChanges = this.#hasChangedRows || this.#moved !== this.#movedBefore || all.some(({ isAlone }) => isAlone);
     return sendJoined({ state, index: this.#index, call, options, by, hasChanges, isAwaited, payment }, all);

@@ -44,7 +44,7 @@ export function applyAsking(
       if (result !== ASKED)
         throw new InvalidInputError(`${options.at} must return its ask(…): use .replied() to work with the result`);
       state.call.orders?.mustAllowRequest();
-      if (!openRequest(asked, context)) state.call.isCrowded = true;
+      if (!openRequest(asked, context)) state.call.isOutboxFull = true;
       return null;
     });
     return asked !== undefined && decision.kind === 'done' ? AWAITS_REPLY : decision;

@@ -268,7 +268,7 @@ function runReplied(
   const copy: unknown = JSON.parse(JSON.stringify(outcome));
   noteCall(options.at, open.player, { outcome, args }, new OutcomeShape(() => ({ args: formOf(request.args) })));
   runRule(state, entry, options, (given) => run(given, copy, args));
-  if (state.call.isCrowded)
+  if (state.call.isOutboxFull)
     throw new InvalidInputError('the event that it sends found no room, because too many wait for another log');
 }
 

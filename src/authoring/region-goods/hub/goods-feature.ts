@@ -283,7 +283,7 @@ function runOrder(context: Context, order: SentOrder): unknown {
   if (work.kind === 'pay') return refusing(pay(context, order.by.player, work));
   // A row has these bags. If it's gone by now, the region reports that again when it gets their contents.
   for (const bag of order.bags) abandoned.delete(bag);
-  return refusing(carryOut(work, { goods, call, ledger: contents.ledger })) ?? (call as Call).restricted;
+  return refusing(carryOut(work, { goods, call, ledger: contents.ledger })) ?? (call as Call).pendingRefusal;
 }
 
 /** If a loss has ended the reservation, the player pays from their free goods. */
@@ -291,7 +291,7 @@ function pay(context: Context, player: number, { id, cost }: Payment): string | 
   const stake = release(context, id) ?? stakeFor(JSON.stringify(cost), player, context.goods);
   const refusal = typeof stake === 'string' ? stake : context.goods.take(player, stake);
   // The rule has run, so a hold doesn't stop its payment.
-  (context.regions.call as Call).restricted = undefined;
+  (context.regions.call as Call).pendingRefusal = undefined;
   return refusal;
 }
 
