@@ -15,7 +15,6 @@ import { planUp } from '../../../src/host/up.ts';
 import { openWorld, saveWorld } from '../../../src/host/core/world-folder.ts';
 import { type BlocksOption, tilemaps } from '../../../src/index.ts';
 import type { Feature } from '../../../src/world/core/feature.ts';
-import { enterLoad } from '../../../src/base/former-code.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 
 /** In a row, 2 collides, 3 is deep, 4 is a bridge and 5 has a shape. */
@@ -130,8 +129,7 @@ test('a world of 0.2.0 starts with its doubtful walls, until its files change', 
       async ({ found }) => found,
     );
   await assert.rejects(start(), /unclear what blocks/);
-  const leave = enterLoad(true);
-  const released = await readWorldFile(file).finally(leave);
+  const released = await readWorldFile(file, undefined, { formerLevel: 2 });
   saveWorld(openWorld({ folder, basePort: undefined, entropy, file: released }));
   assert.equal(
     readFileSync(join(folder, 'code', released.digest, '1.TMX'), 'utf8'),
