@@ -87,9 +87,12 @@ test('a feature that returns without a release has its rows and its goods', () =
   assert.deepEqual(log.heldGoods(), [{ feature: 'pawn', gold: 300, items: 0 }]);
 });
 
-test('goods that older code has freed, and another feature has set aside again, stay locked', () => {
+test('goods that another feature has freed and set aside again stay locked', () => {
   const log = opened([...both(), older]);
   const goods = { gold: 300, items: [log.ask(ANN, 'pawn.make')] };
+  // Code of 0.2.0 could free the pawnshop's gold from the bank. These calls leave the same records.
+  log.ask(ANN, 'older.hold', { gold: 300, items: [] });
+  log.ask(ANN, 'bank.free', { gold: 300, items: [] });
   log.ask(ANN, 'pawn.hold', goods);
   log.ask(ANN, 'older.free', goods);
   log.ask(ANN, 'bank.hold', goods);
