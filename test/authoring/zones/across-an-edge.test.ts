@@ -211,7 +211,12 @@ test('a log names the meetings that it has undone, and keeps the others', () => 
   split.play(500);
   const keys = [ANN, BOB].map((victim) => String(split.open(ZONE, { place: CITY, victim })));
   const meet = (met: readonly string[]) =>
-    split.log(ZONE).serve(`town.${TURN}`, turnsOf(met.map((key) => ({ at: 'stalls.place', key, near: [] }))));
+    split
+      .log(ZONE)
+      .serve(
+        `town.${TURN}`,
+        turnsOf(met.map((key) => ({ at: 'stalls.place', key, near: [{ player: BOB, ...CITY }] }))),
+      );
   const first = meet(keys);
   assert.deepEqual(first.kind === 'rejected' && [first.reason, first.detail], [TURNS_WAIT, '10']);
   split.settle();
