@@ -25,6 +25,9 @@ const PARAMS = {
 };
 const TAR_BYTES_MAX: number = 2 ** 30;
 
+/** The commit of the previous release, whose sources lie in `nodes`. */
+export const PREVIOUS = 'e418477';
+
 export const WORLDS: string = join(import.meta.dirname, 'worlds');
 
 /**
@@ -75,7 +78,7 @@ export function sourcesOf(commit: string): string {
   return folder;
 }
 
-/** The folder of a release as a studio installs it, built once by its own tool. Releases since 418a08b have one. */
+/** The folder of a release as a studio installs it, built once by its own tool. */
 export function packageOf(commit: string): string {
   const folder = sourcesOf(commit);
   const built = join(folder, 'built');

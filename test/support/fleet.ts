@@ -4,6 +4,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
 import type { Topology } from '../../src/services/topology/topology.ts';
 import type { NodeStatus } from '../../src/wire/status/status.ts';
@@ -39,6 +40,14 @@ export class Fleet<Release extends string> {
     const child = spawn(process.execPath, this.#releases[release](name), { stdio: ['ignore', 'ignore', 'inherit'] });
     this.#t.after(() => child.kill('SIGKILL'));
     this.#running.set(name, child);
+  }
+
+  /** Starts a node that must end by itself. */
+  async failedStart(name: string, release: Release): Promise<{ readonly code: number | null; readonly err: string }> {
+    const child = spawn(process.execPath, this.#releases[release](name), { stdio: ['ignore', 'ignore', 'pipe'] });
+    this.#t.after(() => child.kill('SIGKILL'));
+    const [err] = await Promise.all([text(child.stderr), waitUntil(`${name} ends`, () => child.exitCode !== null)]);
+    return { code: child.exitCode, err };
   }
 
   /** Ends the node in order, and starts it in the other release; then waits until it holds what the others hold. */
@@ -87,6 +96,6 @@ export class Fleet<Release extends string> {
   }
 
   async troubles(): Promise<string> {
-    return (await this.statuses()).flatMap(({ troubles }) => troubles.map(({ text }) => text)).join('\n');
+    return (await this.statuses()).flatMap(({ troubles }) => troubles.map((trouble) => trouble.text)).join('\n');
   }
 }

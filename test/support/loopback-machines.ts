@@ -8,7 +8,6 @@ import { once } from 'node:events';
 import { cpSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { supervisorOf } from '../../src/adapters/node/processes/control.ts';
 import { type Client, connect, type OwnCalls } from '../../src/client/index.ts';
 import type { Topology } from '../../src/services/topology/topology.ts';
 import { freeBasePort } from './free-base-port.ts';
@@ -77,11 +76,6 @@ export class Computer {
     const hasEnded = (): boolean => child.exitCode !== null || child.signalCode !== null;
     if (hasEnded()) return;
     child.kill(signal);
-    // An older release may never exit after it has stopped its nodes. The upgrade guide says to kill it then.
-    if (this.#release !== TODAY) {
-      await waitUntil('up releases its folder', async () => (await supervisorOf(this.data)) === undefined);
-      child.kill('SIGKILL');
-    }
     await waitUntil('up ends', hasEnded);
   }
 
@@ -103,6 +97,7 @@ export interface LoopbackWorld {
   /** The addresses of the three gateways. */
   readonly urls: readonly string[];
   readonly operatorPort: number;
+  readonly nodes: Topology['nodes'];
   /** Starts the nodes of one of the three machines, always with the same words. */
   start(machine: Computer): Up;
   /** A further computer with the same project. */
@@ -144,6 +139,7 @@ export async function loopbackWorld(
     another,
     urls,
     operatorPort,
+    nodes,
     start: (machine) => machine.up('--world', 'world.ts', '--topology', 'my.json', '--only', namesOn(machine)),
     async player(name, calls) {
       const client = connect({ urls, calls, deadlineMs: PATIENCE_MS, unavailableMs: PATIENCE_MS });

@@ -1,6 +1,6 @@
 // A studio's world file for tests on several machines: players tip each other, and a table counts the tips.
 //
-// It uses only what 418a08b exports, so that release runs it too.
+// Release 0.4.0 runs it too.
 import type { OwnCalls } from '../../src/client/index.ts';
 
 export const TIPS_WORLD = `
@@ -20,6 +20,11 @@ const tips = feature('linearizable', { holdings, given: table({ player: t.player
 
 export default world({ tips }, { newPlayers: { gold: 1000, items: ['lantern', 'compass', 'rope'] }, trade: 'gifts' });
 `;
+
+/** Returns the file with further options of `world()`. */
+export function tipsWorld(options: string): string {
+  return TIPS_WORLD.replace("trade: 'gifts'", `trade: 'gifts', ${options}`);
+}
 
 export const TIPS_CALLS: OwnCalls = {
   'tips.give': { kind: 'command', promise: 'linearizable' },

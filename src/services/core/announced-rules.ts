@@ -22,7 +22,7 @@ type Log = Pick<GroupPlan, 'number' | 'features'>;
 
 /** The rules that any log may ask for, under a number that no log has. */
 const OF_ANY_LOG: Entry = [0, LOG_RULES.map((name) => versionOfFeature({ name, version: 1 }))];
-/** Marks a text that leaves out logs. No log has this number. */
+/** Without this entry, 0.4.0 takes a text for a list of all logs. No log has this number. */
 const SHORTENED: number = STORE + 1;
 
 export interface RulesSource extends WorldCode {
@@ -45,8 +45,8 @@ export class AnnouncedRules {
     return new AnnouncedRules(JSON.stringify([...entries, OF_ANY_LOG, [SHORTENED, []]]));
   }
 
-  get isShortened(): boolean {
-    return this.#byLog.has(SHORTENED);
+  get isReadable(): boolean {
+    return this.#byLog.size > 0;
   }
 
   /** Returns `undefined` for a log that the text doesn't list. */
@@ -56,7 +56,6 @@ export class AnnouncedRules {
 
   isLike(other: AnnouncedRules): boolean {
     if (this.text === other.text) return true;
-    if (!this.isShortened && !other.isShortened) return false;
     const shared = [...this.#byLog.keys()].filter((log) => log > 0 && other.#byLog.has(log));
     return [0, STORE, ...shared].every((log) =>
       areSameVersions(this.versionsOf(log) ?? [], other.versionsOf(log) ?? []),
@@ -90,8 +89,8 @@ function allLogs(source: RulesSource): readonly Log[] {
 }
 
 /**
- * Lists a log as 0.3.0 does, because that release compares whole texts. The first entry has the versions from before
- * 0.2.0 that have the same calls. The true versions follow under the log's negative number.
+ * Lists a log exactly as 0.4.0 does, and serves only that release. The first entry has earlier versions with the same
+ * calls. The true versions follow under the log's negative number.
  */
 function entriesOf(log: number, wanted: FeatureVersions): readonly Entry[] {
   const known = wanted.map((rule) =>
@@ -110,7 +109,7 @@ function versionsIn(rules: string): ReadonlyMap<number, FeatureVersions> {
     const logs = JSON.parse(rules) as readonly (readonly [number, unknown])[];
     return new Map(logs.map(([number, each]) => [number, featureVersions.parse(each, 'edition')]));
   } catch (cause) {
-    // A later release may say it otherwise: it is not ours then, and all that counts.
+    // A later release may write another text. Its rules then count as different.
     if (!(cause instanceof InvalidInputError || cause instanceof SyntaxError || cause instanceof TypeError))
       throw cause;
     return new Map();

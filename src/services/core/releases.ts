@@ -2,7 +2,7 @@
 //
 // `node.ts` has one where machines are upgraded one by one. Nodes that one supervisor starts together announce nothing.
 // A node announces the rules for every log over each new link, and again after a publish. Leaders keep the current
-// rules until all nodes announce the same. An announcement ends with its link, because a node may come back with the previous release.
+// rules until all nodes announce the same. An announcement ends with its link, because a node may return with another release.
 // `release-survey.ts` asks the unlinked nodes. Only a publish goes on without nodes that are down (`needed-nodes.ts`).
 import type { NodeId } from '../../base/id.ts';
 import { type Clock, isLinked, type Peers } from '../../runtime/ports.ts';
@@ -11,7 +11,7 @@ import type { LinkNews } from '../../wire/peers/link-news.ts';
 import { encodePeerMessage, type PeerMessage } from '../../wire/peers/peer.ts';
 import { STORE } from '../../wire/calls/levels.ts';
 import { isAskedAlike } from '../../world/core/feature-versions.ts';
-import { PREVIOUS_REVISION, type RevisedBehaviour, REVISION, revisionHas } from '../../world/core/revision.ts';
+import { type RevisedBehaviour, REVISION, revisionHas } from '../../world/core/revision.ts';
 import { networkOf } from '../topology/network.ts';
 import { AnnouncedRules, listedLogFor } from './announced-rules.ts';
 import { ReleaseSurvey } from './release-survey.ts';
@@ -89,8 +89,7 @@ export class Releases {
   get #excused(): ReadonlySet<NodeId> {
     const { studio, peers, topology } = this.#o;
     const { publish, digest } = studio?.live ?? {};
-    if (publish?.isFenced !== true || publish.digest !== digest || this.upgrade.common < PREVIOUS_REVISION)
-      return new Set();
+    if (publish?.isFenced !== true || publish.digest !== digest) return new Set();
     const down = new Set(this.#others.flatMap(({ id }) => (peers.connected(id) ? [] : id)));
     return down.difference(neededNodes(topology, down));
   }
@@ -197,7 +196,7 @@ export class Releases {
     const theirs = rules.versionsOf(plan.number);
     // A node without a studio's convergent features says nothing of the store.
     // A node with an older topology says nothing of a new log.
-    if (theirs === undefined && (log === STORE || rules.isShortened)) return false;
+    if (theirs === undefined && (log === STORE || rules.isReadable)) return false;
     const { find, wanted = [] } = logRules(plan, this.#o);
     return !isAskedAlike(call, [wanted, theirs ?? []], { find });
   }

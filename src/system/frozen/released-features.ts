@@ -1,6 +1,6 @@
 // Records which features, and which versions of them, released worlds have.
 //
-// Nodes replay old entries by this record, and announce their rules as 0.3.0 does. Frozen: only add to it.
+// Nodes replay old entries by this record, and announce their rules as 0.4.0 does. Frozen: only add to it.
 import { hasStacks } from '../item-holdings.ts';
 
 /** A world file without options has these features, in this order. The list is frozen. */

@@ -1,9 +1,9 @@
-// A backup that 418a08b made on three machines is restored by today's release.
+// A backup that 0.4.0 made on three machines is restored by today's release.
 import assert from 'node:assert/strict';
 import { cpSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
-import { packageOf } from '../../released/archive.ts';
+import { packageOf, PREVIOUS } from '../../released/archive.ts';
 import { loopbackWorld, TODAY, whyNoLoopbackMachines } from '../../support/loopback-machines.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { valueOf } from '../../support/players.ts';
@@ -15,8 +15,8 @@ import { isWhole, ONLY } from '../../support/world-on-machines.ts';
 
 const skip = whyNoLoopbackMachines || untilNight;
 
-test('after a backup of 418a08b is restored on three machines, no newcomer has a lost number', { skip }, async (t) => {
-  const { operator, machines, player, start } = await loopbackWorld(t, TIPS_WORLD, packageOf('418a08b'));
+test('after a backup of 0.4.0 is restored on three machines, no newcomer has a lost number', { skip }, async (t) => {
+  const { operator, machines, player, start } = await loopbackWorld(t, TIPS_WORLD, packageOf(PREVIOUS));
   for (const world of machines.map(start)) await until(world, isWhole);
   const ann = await player('ann', TIPS_CALLS);
   const annsNumber = ann.player;

@@ -1,32 +1,43 @@
-// A studio's world on three machines is upgraded as the manual says: from 0.3.0 one by one, from 0.2.0 together.
+// A studio's world on three machines is upgraded as the manual says: from 0.4.0 one by one, or together.
 //
-// Both releases are real, with their own `up`: `test/released/nodes/` has their sources.
+// Both releases are real, with their own `up`: `test/released/nodes/` has the sources of 0.4.0.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { globSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import test from 'node:test';
+import test, { type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Client } from '../../../src/client/index.ts';
+import { crc32 } from 'node:zlib';
+import type { Client, OwnCalls } from '../../../src/client/index.ts';
 import type { WorldView } from '../../../src/host/status/view.ts';
-import { findWorld } from '../../../src/host/core/world-folder.ts';
-import { packageOf } from '../../released/archive.ts';
+import { isMarkedUpgraded } from '../../../src/host/core/world-format.ts';
+import { packageOf, PREVIOUS } from '../../released/archive.ts';
 import { type Computer, loopbackWorld, TODAY, whyNoLoopbackMachines } from '../../support/loopback-machines.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { valueOf } from '../../support/players.ts';
-import { until } from '../../support/real-world.ts';
-import { TIPS_CALLS, TIPS_WORLD } from '../../support/tips-world.ts';
+import { exitOf, until, type Up } from '../../support/real-world.ts';
+import { TIPS_CALLS, TIPS_WORLD, tipsWorld } from '../../support/tips-world.ts';
+import { assertNoNodeFailed, assertSameStates } from '../../support/two-releases.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { isWhole } from '../../support/world-on-machines.ts';
 
 const skip = whyNoLoopbackMachines || untilNight;
 const TIP_EVERY_MS = 50;
 const GOLD = 1_000;
+const AT_LEVEL_4 = tipsWorld('stock: [], apiLevel: 4');
+/** Its table has another column, so each copy converts the rows. */
+const WITH_COLUMN = AT_LEVEL_4.replace('count: t.int', 'count: t.int, last: t.player.optional').replace(
+  'player, count }',
+  'player, count, last: to }',
+);
+const WITH_QUERY = WITH_COLUMN.replace(
+  '.queries({',
+  '.queries({ last: ({ given, player }) => given.get(player)?.last ?? 0,',
+);
+const CALLS: OwnCalls = { ...TIPS_CALLS, 'tips.last': { kind: 'query', promise: 'linearizable' } };
 
 const isWell = (view: WorldView): boolean => isWhole(view) && view.troubles.length === 0;
 const onlyWaits = (view: WorldView): boolean =>
   isWhole(view) && view.troubles.every(({ text }) => text.includes('upgrade in progress'));
-
-const hasTopologyInLog = ({ data }: Computer): boolean => findWorld(data)?.topology.revision !== undefined;
 
 interface Tipping {
   /** How many tips each player has given. */
@@ -44,123 +55,196 @@ async function tip(ann: Client, bob: Client, tipping: Tipping): Promise<void> {
   }
 }
 
-test('machines go back to 0.3.0 under play until the last one is upgraded', { skip }, async (t) => {
-  const former = packageOf('4922014');
-  const { machines, player, start } = await loopbackWorld(t, TIPS_WORLD, former);
-  const [first, second, third] = machines;
-  for (const world of machines.map(start)) await until(world, isWell);
-  const [ann, bob] = [await player('ann', TIPS_CALLS), await player('bob', TIPS_CALLS)];
+/** Starts a world with 0.4.0. Two players tip each other until `end`. */
+async function playedWorld(t: TestContext, source: string) {
+  const former = packageOf(PREVIOUS);
+  const world = await loopbackWorld(t, source, former);
+  const { machines, player, start, nodes } = world;
+  for (const each of machines.map(start)) await until(each, isWell);
+  const [ann, bob] = [await player('ann', CALLS), await player('bob', CALLS)];
   for (const each of [ann, bob]) valueOf(await each.call('holdings.open', null));
   const tipping = { rounds: 0, isOver: false };
   t.after(() => (tipping.isOver = true));
-  const tipped = tip(ann, bob, tipping);
-  const change = async (machine: Computer, release: string, isReady: (view: WorldView) => boolean): Promise<void> => {
-    await machine.stop();
-    machine.install(release);
-    await until(start(machine), isReady);
+  let tipped = tip(ann, bob, tipping);
+  const goOn = async (): Promise<void> => {
     const { rounds } = tipping;
     await Promise.race([tipped, waitUntil('players tip again', () => tipping.rounds > rounds + 2)]);
   };
+  const pause = async (): Promise<void> => {
+    tipping.isOver = true;
+    await tipped;
+    await assertSameStates(nodes);
+    for (const machine of machines) await assertNoNodeFailed(machine.world);
+  };
+  const install = async (machine: Computer, release: string): Promise<void> => {
+    if (machine.world.process.exitCode === null) await assertNoNodeFailed(machine.world);
+    await machine.stop();
+    machine.install(release);
+  };
+  return {
+    ...world,
+    former,
+    ann,
+    bob,
+    goOn,
+    install,
+    async change(machine: Computer, release: string, isReady: (view: WorldView) => boolean): Promise<void> {
+      await install(machine, release);
+      await until(start(machine), isReady);
+      await goOn();
+    },
+    async compareStates(): Promise<void> {
+      await pause();
+      tipping.isOver = false;
+      tipped = tip(ann, bob, tipping);
+    },
+    async end(): Promise<void> {
+      await pause();
+      for (const each of [ann, bob]) {
+        assert.equal(valueOf(await each.ask('tips.mine', null)), tipping.rounds);
+        assert.equal(valueOf(await each.call('holdings.mine', null)).gold, GOLD);
+      }
+      await Promise.all(machines.map((machine) => machine.stop()));
+    },
+  };
+}
+
+async function publish(machine: Computer, source: string): Promise<{ code: number | null; said: string }> {
+  writeFileSync(join(machine.project, 'next.ts'), source);
+  const { code, out, err } = await machine.run('publish', 'next.ts', '--no-tests', '--no-simulation');
+  return { code, said: out + err };
+}
+
+async function assertPublishes(machine: Computer, source: string): Promise<void> {
+  const { code, said } = await publish(machine, source);
+  assert.equal(code, 0, said);
+}
+
+/** `start` must end with this sentence, and leave every file of the machine as it was. */
+async function assertRefused(machine: Computer, start: (machine: Computer) => Up, sentence: RegExp): Promise<void> {
+  const files = (): ReadonlyMap<string, number> => {
+    const paths = globSync(join(machine.data, '**')).filter((path) => statSync(path).isFile());
+    return new Map(paths.map((path) => [path, crc32(readFileSync(path))]));
+  };
+  const before = files();
+  const world = start(machine);
+  assert.equal(await exitOf(world), 2);
+  assert.match(await world.err, sentence);
+  assert.deepEqual(files(), before);
+}
+
+/** Gives all groups a leader on the first machine, and makes all copies write a checkpoint. */
+async function leadAndSave(first: Computer): Promise<void> {
+  for (const group of ['auth', 'economy', 'guild', 'world']) {
+    await waitUntil(`global-1 leads ${group}`, async () => {
+      const { out, err } = await first.run('node', 'transfer', group, 'global-1');
+      return `${out}${err}`.includes(`global-1 leads ${group}`);
+    });
+  }
+  await waitUntil('all copies have saved', async () => (await first.run('region', 'checkpoint')).code === 0);
+}
+
+test('machines go back to 0.4.0 under play until the last one is upgraded', { skip }, async (t) => {
+  const world = await playedWorld(t, AT_LEVEL_4);
+  const { machines, former, ann, player, start, install, change, compareStates } = world;
+  const [first, second, third] = machines;
 
   await change(first, TODAY, onlyWaits);
-  const history = await first.run('audit', 'player', String(ann.player));
+  const history = await first.run('world', 'audit', 'player', String(ann.player));
   assert.match(history.out, /tips\.give/, history.err);
   assert.doesNotMatch(history.err, /Resume or restart/);
   await change(second, TODAY, onlyWaits);
   // New leaders write entries and new nodes write checkpoints, which the former release must read.
-  for (const group of ['auth', 'economy', 'guild', 'world']) {
-    await waitUntil(`global-1 leads ${group}`, async () => {
-      const { out, err } = await first.run('transfer', group, 'global-1');
-      return `${out}${err}`.includes(`global-1 leads ${group}`);
-    });
-  }
-  const cid = await player('cid', TIPS_CALLS);
+  await leadAndSave(first);
+  const cid = await player('cid', CALLS);
   valueOf(await cid.call('holdings.open', null));
-  await waitUntil('all copies have saved', async () => (await first.run('checkpoint')).code === 0);
+  await compareStates();
   await change(first, former, onlyWaits);
   await change(second, former, isWell);
   await change(third, former, isWell);
-  assert.equal((await player('cid', TIPS_CALLS)).player, cid.player);
+  assert.equal((await player('cid', CALLS)).player, cid.player);
 
   await change(first, TODAY, onlyWaits);
   await change(second, TODAY, onlyWaits);
+  assert.ok(!machines.some(({ data }) => isMarkedUpgraded(data)));
   await change(third, TODAY, isWell);
+  await waitUntil('all folders are marked', () => machines.every(({ data }) => isMarkedUpgraded(data)));
   // The way back is closed now, and trying it does no harm.
-  await first.stop();
-  first.install(former);
-  assert.match(await start(first).err, /has format 3|of a newer release of BlueMarble/);
+  await install(first, former);
+  await assertRefused(first, start, /has format 4 .* start it with a newer BlueMarble/);
   await change(first, TODAY, isWell);
-  tipping.isOver = true;
-  await tipped;
-  for (const each of [ann, bob]) {
-    assert.equal(valueOf(await each.ask('tips.mine', null)), tipping.rounds);
-    assert.equal(valueOf(await each.call('holdings.mine', null)).gold, GOLD);
-  }
+  await world.end();
 });
 
-test(
-  'a machine of 0.2.0 is refused, and its world is upgraded all at once',
-  { skip: untilNight || whyNoLoopbackMachines },
-  async (t) => {
-    const advice = /runs a release before 0\.3\.0.* upgrade them together, or upgrade each to 0\.3\.0 first/;
-    const former = packageOf('a7ee562');
-    const { machines, player, start } = await loopbackWorld(t, TIPS_WORLD, former);
-    const [first, second, third] = machines;
-    for (const world of machines.map(start)) await until(world, isWell);
-    const [ann, bob] = [await player('ann', TIPS_CALLS), await player('bob', TIPS_CALLS)];
-    for (const each of [ann, bob]) valueOf(await each.call('holdings.open', null));
-    const give = async (): Promise<unknown> => valueOf(await ann.ask('tips.give', { to: bob.player }));
-
-    await first.stop();
-    first.install(TODAY);
-    const stored = (): string => readFileSync(join(first.data, 'world.json'), 'utf8');
-    const before = stored();
-    assert.match(await start(first).err, advice);
-    assert.equal(stored(), before);
-    assert.equal(await give(), 1);
-
-    // The operator forgets the third machine, and starts it last.
-    await Promise.all(machines.map((machine) => machine.stop()));
-    second.install(TODAY);
-    for (const world of [first, second].map(start))
-      await until(world, ({ groups }) => groups.every(({ leader }) => leader !== undefined));
-    start(third);
-    await until(first.world, ({ troubles }) =>
-      troubles.some(({ text }) => text.includes('global-3') && advice.test(text)),
-    );
-    const { out } = await first.run('status');
-    assert.match(out.replaceAll(/\s+/g, ' '), advice);
-    assert.equal(await give(), 2);
-
-    await third.stop();
-    third.install(TODAY);
-    await until(start(third), isWell);
-    assert.equal(await give(), 3);
-    await waitUntil('the log has the topology', () => machines.every(hasTopologyInLog));
-    await Promise.all(machines.map((machine) => machine.stop()));
-  },
-);
-
-test('a world that 0.3.0 has given a second shard is upgraded, with a step back', { skip }, async (t) => {
-  const former = packageOf('4922014');
-  const { machines, player, start } = await loopbackWorld(t, TIPS_WORLD, former);
+test('halfway through an upgrade, the rules change only in ways that 0.4.0 knows', { skip }, async (t) => {
+  const world = await playedWorld(t, AT_LEVEL_4);
+  const { machines, former, ann, bob, start, install, change, compareStates, goOn } = world;
   const [first, second, third] = machines;
-  for (const world of machines.map(start)) await until(world, isWell);
-  const [ann, bob] = [await player('ann', TIPS_CALLS), await player('bob', TIPS_CALLS)];
-  for (const each of [ann, bob]) valueOf(await each.call('holdings.open', null));
-  await waitUntil('a shard is added', async () => (await first.run('shard', 'add', 'economy-2')).code === 0);
-  const steps = [
-    [first, TODAY],
-    [second, TODAY],
-    [first, former],
-    [first, TODAY],
-    [third, TODAY],
-  ] as const;
-  for (const [at, [machine, release]] of steps.entries()) {
-    await machine.stop();
-    machine.install(release);
-    await until(start(machine), machine === third ? isWell : onlyWaits);
-    assert.equal(valueOf(await ann.ask('tips.give', { to: bob.player })), at + 1);
+
+  await install(first, TODAY);
+  writeFileSync(join(first.project, 'world.ts'), WITH_COLUMN);
+  await assertRefused(first, start, /world\.ts has changed, and another machine still runs 0\.4\.0/);
+  writeFileSync(join(first.project, 'world.ts'), AT_LEVEL_4);
+  await change(first, TODAY, onlyWaits);
+  await change(second, TODAY, onlyWaits);
+  await leadAndSave(first);
+  const refused = await publish(first, WITH_COLUMN);
+  assert.equal(refused.code, 2);
+  assert.match(refused.said, /Nothing was published: the world hasn't finished its upgrade/);
+
+  await assertPublishes(third, WITH_COLUMN);
+  await goOn();
+  // The first service key makes a feature join the group `world`.
+  const key = await first.run('access', 'service-key', 'shop', '--all');
+  assert.equal(key.code, 0, key.err);
+  await compareStates();
+  // Each release replays both changes. These machines still have the first file.
+  await change(second, TODAY, onlyWaits);
+  await change(first, former, onlyWaits);
+  await compareStates();
+
+  await change(first, TODAY, onlyWaits);
+  await change(third, TODAY, isWell);
+  await assertPublishes(first, WITH_QUERY);
+  assert.equal(valueOf(await ann.ask('tips.last', null)), bob.player);
+  await goOn();
+  await world.end();
+});
+
+test('a world below level 4 is refused beside 0.4.0, and is upgraded all at once', { skip }, async (t) => {
+  const world = await playedWorld(t, TIPS_WORLD);
+  const { machines, start, install, goOn } = world;
+  const [first, second] = machines;
+
+  await install(first, TODAY);
+  await assertRefused(first, start, /an older meaning.* apiLevel: 4.*`bluemarble down --all`/);
+  await goOn();
+  await world.change(first, world.former, isWell);
+
+  const { code, err } = await second.run('down', '--all');
+  assert.equal(code, 0, err);
+  for (const machine of machines) {
+    await exitOf(machine.world);
+    machine.install(TODAY);
   }
-  await Promise.all(machines.map((machine) => machine.stop()));
+  for (const each of machines.map(start)) await until(each, isWell);
+  await goOn();
+  await waitUntil('all folders are marked', () => machines.every(({ data }) => isMarkedUpgraded(data)));
+  await world.end();
+  assert.match(await first.world.err, /these things may behave differently/);
+});
+
+test('a world that 0.4.0 has given level 4 and a second shard is upgraded, with a step back', { skip }, async (t) => {
+  const world = await playedWorld(t, tipsWorld('stock: []'));
+  const { machines, former, change, compareStates } = world;
+  const [first, second, third] = machines;
+  await assertPublishes(first, AT_LEVEL_4);
+  await waitUntil('a shard is added', async () => (await first.run('shard', 'add', 'economy-2')).code === 0);
+  await change(first, TODAY, onlyWaits);
+  await change(second, TODAY, onlyWaits);
+  await compareStates();
+  await change(first, former, onlyWaits);
+  await change(first, TODAY, onlyWaits);
+  await change(third, TODAY, isWell);
+  await world.end();
 });

@@ -1,19 +1,19 @@
-// Worlds are upgraded while players trade: one of 0.3.0 node by node, and an older one all at once.
+// Worlds are upgraded while players trade: node by node, or all at once.
 //
-// The former releases are real: `test/released/nodes/` has their sources. Each node runs by itself, as service managers do.
+// Release 0.4.0 is real: `test/released/nodes/` has its sources. Each node runs by itself, as service managers do.
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '../../../src/client/index.ts';
-import { planChange, type FormerWorld } from '../../../src/host/core/world-change.ts';
 import { findWorld, saveWorld } from '../../../src/host/core/world-folder.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { withOlderShards } from '../../../src/services/topology/shards.ts';
 import { parseTopology, type Topology } from '../../../src/services/topology/topology.ts';
-import { REVISION } from '../../../src/world/core/revision.ts';
-import { filesOf, packageOf, sourcesOf } from '../../released/archive.ts';
+import { PREVIOUS_REVISION, REVISION } from '../../../src/world/core/revision.ts';
+import { packageOf, PREVIOUS } from '../../released/archive.ts';
 import { Fleet } from '../../support/fleet.ts';
 import { freeBasePort } from '../../support/free-base-port.ts';
 import { untilNight } from '../../support/nightly.ts';
@@ -21,6 +21,9 @@ import { player, valueOf } from '../../support/players.ts';
 import { PROGRAM } from '../../support/program.ts';
 import { exitOf, folderOf, upBy } from '../../support/real-world.ts';
 import { smallTopology } from '../../support/small-topology.ts';
+import { studioFolder } from '../../support/studio-folder.ts';
+import { TIPS_WORLD, tipsWorld } from '../../support/tips-world.ts';
+import { assertSameStates } from '../../support/two-releases.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
 const GOLD = 1_000;
@@ -34,34 +37,48 @@ const OFFERS = 24;
 
 type Release = 'former' | 'today';
 
-/** Returns the nodes of a world, each of which can run the former release or today's. */
-function fleetOf(t: TestContext, commit: string, topology: Topology, stock?: FormerWorld['stock']): Fleet<Release> {
+const programOf = (release: Release): readonly string[] =>
+  release === 'today' ? PROGRAM : [join(packageOf(PREVIOUS), 'dist/cli/main.js')];
+
+/** Returns the nodes of a world, each of which can run either release. `source` is the text of its world file. */
+function fleetOf(t: TestContext, topology: Topology, source?: string): Fleet<Release> {
   const folder = folderOf(t);
-  const [nodes, former, today] = [join(folder, 'nodes'), join(folder, 'former.json'), join(folder, 'today.json')];
+  const [nodes, file] = [join(folder, 'nodes'), join(folder, 'topology.json')];
   mkdirSync(nodes, { recursive: true });
-  writeFileSync(former, JSON.stringify(topology));
-  // As `up` does it: today's features come into the logs, which remember what they began with.
-  writeFileSync(today, JSON.stringify(stock ? planChange({ folder, topology, stock }, undefined).topology : topology));
-  const wordsOf = (file: string, name: string) => [
-    'node',
-    '--topology',
-    file,
-    '--name',
-    name,
-    '--data',
-    join(nodes, name),
-  ];
-  return new Fleet(
-    t,
-    { folder: nodes, topology },
-    {
-      // That release's archive has no package.
-      former: (name) =>
-        commit === '05569ab'
-          ? [...process.execArgv, join(sourcesOf(commit), 'run-node.ts'), former, name, join(nodes, name)]
-          : [join(packageOf(commit), 'dist/cli/main.js'), ...wordsOf(former, name)],
-      today: (name) => [...PROGRAM, ...wordsOf(today, name)],
-    },
+  writeFileSync(file, JSON.stringify(topology));
+  const wordsOf = (release: Release) => {
+    const words = [...programOf(release), 'node', '--topology', file, ...worldWords(t, release, source)];
+    return (name: string) => [...words, '--name', name, '--data', join(nodes, name)];
+  };
+  return new Fleet(t, { folder: nodes, topology }, { former: wordsOf('former'), today: wordsOf('today') });
+}
+
+/** Puts the world file into a project that has installed the release. */
+function worldWords(t: TestContext, release: Release, source: string | undefined): readonly string[] {
+  if (source === undefined) return [];
+  const file = join(release === 'today' ? studioFolder(t) : studioFolder(t, packageOf(PREVIOUS)), 'world.ts');
+  writeFileSync(file, source);
+  return ['--world', file];
+}
+
+/** Returns three nodes with the topology that 0.4.0 prints for this world file. */
+async function studioFleet(t: TestContext, source: string): Promise<Fleet<Release>> {
+  const words = ['world', 'topology', '--topology', 'small', '--port', String(await freeBasePort())];
+  const printed = execFileSync(process.execPath, [
+    ...programOf('former'),
+    ...words,
+    ...worldWords(t, 'former', source),
+  ]);
+  return fleetOf(t, parseTopology(JSON.parse(printed.toString())), source);
+}
+
+function gatewaysOf({ topology }: Fleet<Release>): readonly number[] {
+  return topology.nodes.flatMap(({ kind, httpPort }) => (kind === 'region' ? httpPort : []));
+}
+
+async function untilUpgraded(fleet: Fleet<Release>): Promise<void> {
+  await waitUntil('the upgrade is finished', async () =>
+    (await fleet.statuses()).every(({ engineRevision }) => engineRevision === REVISION),
   );
 }
 
@@ -106,34 +123,56 @@ async function compareStates(fleet: Fleet<Release>, players: readonly Client[]):
 }
 
 test(
-  'a world of 0.3.0 is upgraded node by node while players trade, and can go back until the last',
+  'a world of 0.4.0 is upgraded node by node while players trade, and can go back until the last',
   { skip: untilNight },
   async (t) => {
-    const basePort = await freeBasePort();
-    const small = parseTopology(smallTopology({ basePort, gateways: 0 }));
-    const fleet = fleetOf(t, '4922014', withOlderShards(withAllFeatures(small, []), 2));
-    await upgrade(t, fleet, basePort, async (players) => {
+    const small = parseTopology(smallTopology({ basePort: await freeBasePort(), gateways: 0 }));
+    const fleet = fleetOf(t, withOlderShards(withAllFeatures(small, []), 2));
+    await upgrade(t, fleet, async (players) => {
       for (const name of fleet.names.slice(1).toReversed()) await fleet.change(name, 'today');
       await compareStates(fleet, players);
       assert.match(await fleet.troubles(), /upgrade in progress, old rules still apply\. Waiting for global-1/);
-      assert.ok(
-        (await fleet.statuses()).every(({ isRevised, engineRevision = 1 }) => isRevised && engineRevision === 1),
-      );
+      assert.ok((await fleet.statuses()).every(({ engineRevision }) => engineRevision === PREVIOUS_REVISION));
       // Registers, then logs in.
-      for (let times = 0; times < 2; times++) await player(t, { name: 'late', ports: [basePort + 4] });
+      for (let times = 0; times < 2; times++) await player(t, { name: 'late', ports: gatewaysOf(fleet) });
       for (const name of ['global-2', 'west']) await fleet.change(name, 'former');
       for (const name of ['global-2', 'west', 'global-1']) await fleet.change(name, 'today');
-      await waitUntil('the upgrade is finished', async () =>
-        (await fleet.statuses()).every(({ engineRevision }) => engineRevision === REVISION),
-      );
+      await untilUpgraded(fleet);
       await fleet.change('west', 'today');
     });
-    assert.deepEqual(fleet.unread(), []);
   },
 );
 
-test('0.3.0 refuses an upgraded world before it starts a node, even with --accept-loss', async (t) => {
-  const [folder, former] = [folderOf(t), [join(packageOf('4922014'), 'dist/cli/main.js')]];
+test('nodes with a world file at level 4 are upgraded one by one, and can go back', { skip: untilNight }, async (t) => {
+  const fleet = await studioFleet(t, tipsWorld('stock: [], apiLevel: 4'));
+  await upgrade(t, fleet, async (players) => {
+    for (const name of ['node-1', 'node-2']) await fleet.change(name, 'today');
+    await compareStates(fleet, players);
+    await fleet.change('node-1', 'former');
+    for (const name of ['node-1', 'node-3']) await fleet.change(name, 'today');
+    await untilUpgraded(fleet);
+    await fleet.change('node-2', 'today');
+  });
+  // Such a node has no `world.json`, so only its logs stop 0.4.0.
+  await fleet.stop('node-1');
+  const { code, err } = await fleet.failedStart('node-1', 'former');
+  assert.equal(code, 2, err);
+  assert.match(err, /revision 3 of a newer release of BlueMarble/);
+});
+
+test('nodes with a world file below level 4 are upgraded all at once', { skip: untilNight }, async (t) => {
+  const fleet = await studioFleet(t, TIPS_WORLD);
+  await upgrade(t, fleet, async () => {
+    await Promise.all(fleet.names.map((name) => fleet.stop(name)));
+    for (const name of fleet.names) fleet.start(name, 'today');
+    await fleet.areWell();
+    await untilUpgraded(fleet);
+    await fleet.change('node-2', 'today');
+  });
+});
+
+test('0.4.0 refuses an upgraded world before it starts a node, even with --accept-loss', async (t) => {
+  const [folder, former] = [folderOf(t), programOf('former')];
   const words = ['--topology', 'small', '--port', String(await freeBasePort()), '--for', '1s'];
   for (const program of [former, PROGRAM]) {
     const world = upBy(program, t, folder, words);
@@ -141,58 +180,23 @@ test('0.3.0 refuses an upgraded world before it starts a node, even with --accep
   }
   const late = upBy(former, t, folder, [...words, '--accept-loss', 'node-1,node-2']);
   assert.equal(await exitOf(late), 2);
-  assert.match(await late.err, /^[^\n]*has format 3 .* start it with a newer BlueMarble\.\n$/);
+  assert.match(await late.err, /^[^\n]*has format 4 .* start it with a newer BlueMarble\.\n$/);
   // A start writes the file anew, and may fail before it learns the revision.
   saveWorld(findWorld(folder) ?? assert.fail());
-  assert.match(await upBy(former, t, folder, words).err, /has format 3/);
+  assert.match(await upBy(former, t, folder, words).err, /has format 4/);
 });
-
-test(
-  'a new node refuses nodes of 05569ab, and their world is upgraded all at once',
-  { skip: untilNight },
-  async (t) => {
-    const basePort = await freeBasePort();
-    const { stock } = JSON.parse(
-      Buffer.from(filesOf('05569ab-shards').get('world.json') ?? []).toString(),
-    ) as FormerWorld;
-    const small = parseTopology(smallTopology({ basePort, gateways: 0 }));
-    const fleet = fleetOf(t, '05569ab', withOlderShards(withOnly(withAllFeatures(small, []), stock ?? {}), 2), stock);
-    await upgrade(t, fleet, basePort, async (players) => {
-      await fleet.stop('global-1');
-      fleet.start('global-1', 'today');
-      await waitUntil('the new node says what to do', async () =>
-        /no link with global-2: .* before 0\.3\.0.* upgrade them together/.test(await fleet.troubles()),
-      );
-      assert.deepEqual((await fleet.statuses()).find(({ name }) => name === 'global-1')?.peersConnected, []);
-      await Promise.all(fleet.names.map((name) => fleet.stop(name)));
-      for (const name of fleet.names) fleet.start(name, 'today');
-      await fleet.areWell();
-      const [ann] = players;
-      await waitUntil('the new features are there', async () => (await ann?.ask('wilds.mine'))?.kind === 'done');
-      await waitUntil('things grow where players are', () => players.every(({ things }) => things.size > 0));
-    });
-    assert.deepEqual(fleet.unread(), []);
-  },
-);
 
 /** Has three players trade from the first node to the last, and finds all that they have. */
 async function upgrade(
   t: TestContext,
   fleet: Fleet<Release>,
-  basePort: number,
   change: (players: readonly Client[]) => Promise<void>,
 ): Promise<void> {
   for (const name of fleet.names) fleet.start(name, 'former');
   await fleet.areWell();
-  const ports = [4, 5, 6].map((id) => basePort + id);
+  const ports = gatewaysOf(fleet);
   const players = await Promise.all(
-    ['ann', 'bob', 'cid'].map((name, at) =>
-      player(t, {
-        name,
-        ports: [...ports.slice(at), ...ports.slice(0, at)],
-        calls: { 'wilds.mine': { kind: 'query', promise: 'regional' } },
-      }),
-    ),
+    ['ann', 'bob', 'cid'].map((name, at) => player(t, { name, ports: [...ports.slice(at), ...ports.slice(0, at)] })),
   );
   for (const each of players) valueOf(await each.call('holdings.open', null));
   // They see each other, and ask for things.
@@ -214,12 +218,7 @@ async function upgrade(
     held.reduce((sum, each) => sum + each),
     players.length * GOLD,
   );
-}
-
-/** What a release did not have is left out. */
-function withOnly(topology: Topology, stock: Readonly<Record<string, number>>): Topology {
-  const known = <Plan extends { readonly features: readonly string[] }>(plan: Plan): Plan => {
-    return { ...plan, features: plan.features.filter((name) => Object.hasOwn(stock, name)) };
-  };
-  return { ...topology, groups: topology.groups.map(known), regions: topology.regions.map(known) };
+  await assertSameStates(fleet.topology.nodes);
+  await fleet.areWell();
+  assert.deepEqual(fleet.unread(), []);
 }

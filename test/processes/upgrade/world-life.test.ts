@@ -1,4 +1,4 @@
-// One real world of 0.3.0 on three machines is backed up, upgraded, grown and split, while two players play.
+// One real world of 0.4.0 on three machines is backed up, upgraded, grown and split, while two players play.
 //
 // The former release is real, with its own `up`: `test/released/nodes/` has its sources. Each reply must count exactly
 // one more than the last, so a lost or doubled command shows at once.
@@ -9,17 +9,17 @@ import test from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type * as Clients from '../../../src/client/index.ts';
 import type { WorldView } from '../../../src/host/status/view.ts';
-import { packageOf } from '../../released/archive.ts';
+import { packageOf, PREVIOUS } from '../../released/archive.ts';
 import { northOfEdge } from '../../support/edge-world.ts';
 import type lifeWorld from '../../support/life-world.ts';
 import { type Computer, loopbackWorld, NODES, TODAY, whyNoLoopbackMachines } from '../../support/loopback-machines.ts';
 import type { Ending } from '../../support/players.ts';
 import { until } from '../../support/real-world.ts';
+import { assertNoNodeFailed, assertSameStates } from '../../support/two-releases.ts';
 import { PATIENCE_MS, waitUntil } from '../../support/wait-until.ts';
 import { backUpAllNodes } from '../../support/whole-backup.ts';
 import { isWhole } from '../../support/world-on-machines.ts';
 
-const RELEASE = '4922014';
 const SOURCE = readFileSync(join(import.meta.dirname, '../../support/life-world.ts'), 'utf8');
 const ROUND_EVERY_MS = 100;
 const GOLD = 1_000;
@@ -36,7 +36,7 @@ async function done(computer: Computer, ...words: string[]): Promise<void> {
 
 /** Players keep the released client. */
 async function enter(t: Ending, urls: readonly string[], name: string, metres: number) {
-  const { connect } = (await import(join(packageOf(RELEASE), 'dist/client/index.js'))) as typeof Clients;
+  const { connect } = (await import(join(packageOf(PREVIOUS), 'dist/client/index.js'))) as typeof Clients;
   const patient = { deadlineMs: PATIENCE_MS, unavailableMs: PATIENCE_MS };
   const me = await connect<typeof lifeWorld>(urls, patient).enter({ name, password: 'long enough' });
   t.after(() => me.session.close());
@@ -77,15 +77,16 @@ async function play(t: Ending, urls: readonly string[]) {
 }
 
 test(
-  'a world of 0.3.0 loses nothing in a backup, an upgrade, growth and a split',
+  'a world of 0.4.0 loses nothing in a backup, an upgrade, growth and a split',
   { skip: whyNoLoopbackMachines },
   async (t) => {
-    const former = packageOf(RELEASE);
-    const { operator, machines, start, another, urls, operatorPort } = await loopbackWorld(t, SOURCE, former);
+    const former = packageOf(PREVIOUS);
+    const { operator, machines, start, another, urls, operatorPort, nodes } = await loopbackWorld(t, SOURCE, former);
     const [first, second, third] = machines;
     for (const world of machines.map(start)) await until(world, isWell);
     const players = await play(t, urls);
     const change = async (machine: Computer, release: string, isReady: typeof isWell): Promise<void> => {
+      await assertNoNodeFailed(machine.world);
       await machine.stop();
       machine.install(release);
       await until(start(machine), isReady);
@@ -102,27 +103,25 @@ test(
     // New leaders write entries and new nodes write checkpoints, which the former release must read.
     for (const group of ['auth', 'economy', 'guild', 'world']) {
       await waitUntil(`global-1 leads ${group}`, async () => {
-        const { out, err } = await first.run('transfer', group, 'global-1');
+        const { out, err } = await first.run('node', 'transfer', group, 'global-1');
         return `${out}${err}`.includes(`global-1 leads ${group}`);
       });
     }
     await players.goOn('new nodes took the lead');
-    await waitUntil('all copies have saved', async () => (await first.run('checkpoint')).code === 0);
+    await waitUntil('all copies have saved', async () => (await first.run('region', 'checkpoint')).code === 0);
     await change(first, former, onlyWaits);
     await change(first, TODAY, onlyWaits);
-    // A world records a new key only with the revision of 0.3.0.
-    assert.doesNotMatch((await first.run('key', 'shop', '--all')).err, /upgrade/);
-    const raised = join(first.project, 'raised.ts');
-    writeFileSync(raised, SOURCE.replace('apiLevel: 3', 'apiLevel: 4'));
-    assert.match((await first.run('publish', raised)).err, /uses apiLevel: 4\. .* runs 0\.3\.0/);
+    const changed = join(first.project, 'changed.ts');
+    writeFileSync(changed, SOURCE.replace('apiLevel: 4,', ''));
+    assert.match((await first.run('publish', changed)).err, /hasn't finished its upgrade/);
     await change(third, TODAY, isWell);
-    await done(first, 'publish', raised);
-    await players.goOn('the publish at level 4');
+    await done(first, 'publish', changed);
+    await players.goOn('the publish');
 
     operator.install(TODAY);
     const fourth = another();
     fourth.install(TODAY);
-    await done(operator, 'certs', '--topology', 'my.json', '--add', 'global-4@127.0.0.4,north@127.0.0.4');
+    await done(operator, 'world', 'certs', '--topology', 'my.json', '--add', 'global-4@127.0.0.4,north@127.0.0.4');
     cpSync(join(operator.project, 'keys', '127.0.0.4'), fourth.data, { recursive: true });
     fourth.up('--join', `127.0.0.1:${operatorPort}`);
     await done(first, 'node', 'add', 'global-4', '--kind', 'global', '--host', '127.0.0.4', '--join', 'economy');
@@ -131,11 +130,25 @@ test(
     await players.goOn('the growth');
 
     const { lat, lon } = northOfEdge(1_300);
-    await done(first, 'zone', 'split', 'east', '--at', `${lat / 1e7},${lon / 1e7}`, '--km', '1', '--on', 'north');
+    await done(
+      first,
+      'region',
+      'zone',
+      'split',
+      'east',
+      '--at',
+      `${lat / 1e7},${lon / 1e7}`,
+      '--km',
+      '1',
+      '--on',
+      'north',
+    );
     await until(first.world, ({ regions }) => regions.some((zone) => zone.primary === 'north' && zone.players === 1));
     await players.goOn('the split');
     await until(first.world, isWell);
     await players.end();
+    await assertSameStates(nodes);
+    for (const { world } of machines) await assertNoNodeFailed(world);
 
     // Today's release starts from the former release's backup.
     await Promise.all([...machines, fourth].map((machine) => machine.stop()));

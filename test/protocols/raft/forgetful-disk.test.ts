@@ -5,7 +5,7 @@ import test from 'node:test';
 import { nodeId } from '../../../src/base/id.ts';
 import { Random } from '../../../src/base/random.ts';
 import * as today from '../../../src/protocols/raft/index.ts';
-import { sourcesOf } from '../../released/archive.ts';
+import { PREVIOUS, sourcesOf } from '../../released/archive.ts';
 import { Cluster, type Member, putBack } from '../../support/raft-cluster.ts';
 
 const SEEDS = 20;
@@ -131,8 +131,8 @@ test('a holder that returns to a leader without its committed entries stops, and
   for (const message of sends(7, 3)) assert.equal(hears(message)[0], false);
 });
 
-test("members of 0.3.0 and of today read each other's questions and answers, and then vote", async () => {
-  const released = (await import(join(sourcesOf('4922014'), 'src/protocols/raft/index.ts'))) as typeof today;
+test("members of 0.4.0 and of today read each other's questions and answers, and then vote", async () => {
+  const released = (await import(join(sourcesOf(PREVIOUS), 'src/protocols/raft/index.ts'))) as typeof today;
   const membership = { incoming: [], outgoing: [], learners: [], retiring: [] };
   const snapshot = { index: 0, term: 0, timeMs: 0, membership, digest: 0 };
   const voters = [1, 2].map(nodeId);

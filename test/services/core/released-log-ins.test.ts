@@ -1,26 +1,19 @@
-// Gateways of 0.3.0 and of today hear each other's rules, as in the middle of an upgrade.
+// Gateways of 0.4.0 and of today hear each other's rules, as in the middle of an upgrade.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import test from 'node:test';
 import { nodeId } from '../../../src/base/id.ts';
 import { decodePeerMessage } from '../../../src/wire/peers/peer.ts';
 import { isWorldRevised } from '../../../src/services/core/releases.ts';
-import { FIRST_REVISIONS, type RevisedBehaviour } from '../../../src/world/core/revision.ts';
-import { sourcesOf } from '../../released/archive.ts';
+import { FIRST_REVISIONS, PREVIOUS_REVISION, type RevisedBehaviour } from '../../../src/world/core/revision.ts';
+import { PREVIOUS, sourcesOf } from '../../released/archive.ts';
 
-const FILES = [
-  'presets/registry',
-  'presets/world-topology',
-  'services/topology/topology',
-  'services/topology/own-features',
-];
-const RELEASES_OF_0_3_0 = 'services/releases';
+const FILES = ['presets/registry', 'presets/world-topology', 'services/topology/topology', 'services/core/releases'];
 
 const TODAY = join(import.meta.dirname, '../../..');
 
 async function gateway(root: string, self: number) {
-  const files = [...FILES, root === TODAY ? 'services/core/releases' : RELEASES_OF_0_3_0];
-  const code = Object.assign({}, ...(await Promise.all(files.map((file) => import(join(root, 'src', `${file}.ts`))))));
+  const code = Object.assign({}, ...(await Promise.all(FILES.map((file) => import(join(root, 'src', `${file}.ts`))))));
   const topology = code.withAllFeatures(code.seedTopology({ world: 'seed' }), []);
   const sent: Uint8Array[] = [];
   const peers = { send: (_to: number, frame: Uint8Array) => sent.push(frame), flush() {}, connected: () => true };
@@ -37,7 +30,7 @@ async function gateway(root: string, self: number) {
 }
 
 test('gateways of both releases announce the same rules, so no log-in waits', async () => {
-  const former = await gateway(sourcesOf('4922014'), 6);
+  const former = await gateway(sourcesOf(PREVIOUS), 6);
   const today = await gateway(TODAY, 7);
   former.releases.received(nodeId(7), today.said);
   today.releases.received(nodeId(6), former.said);
@@ -51,16 +44,18 @@ test('gateways of both releases announce the same rules, so no log-in waits', as
   }
   assert.equal(today.releases.isMisread('accounts.jumpNumbers', today.auth), false);
   assert.equal(former.releases.isLike(nodeId(7)), true);
+  assert.deepEqual({ ...today.said, release: '' }, { ...former.said, release: '' });
 });
 
-test('halfway through an upgrade, each behaviour of 0.3.0 is on in both releases, and no later one', async () => {
-  const [running, restarted] = [await gateway(sourcesOf('4922014'), 6), await gateway(sourcesOf('4922014'), 8)];
+test('halfway through an upgrade, both releases have the previous revision, and no gate is open', async () => {
+  const [running, restarted] = [await gateway(sourcesOf(PREVIOUS), 6), await gateway(sourcesOf(PREVIOUS), 8)];
   const today = await gateway(TODAY, 7);
-  running.releases.upgrade.finish();
+  running.releases.upgrade.reach(PREVIOUS_REVISION);
   today.releases.received(nodeId(6), running.said);
-  for (const [name, first] of Object.entries(FIRST_REVISIONS))
-    assert.equal(isWorldRevised(today, name as RevisedBehaviour), first === 1, name);
-  assert.equal(restarted.releases.upgrade.isFinished, false);
+  assert.equal(today.releases.upgrade.common, PREVIOUS_REVISION);
+  for (const name of Object.keys(FIRST_REVISIONS))
+    assert.equal(isWorldRevised(today, name as RevisedBehaviour), false, name);
+  assert.equal(restarted.releases.upgrade.common, 0);
   restarted.releases.received(nodeId(7), today.said);
-  assert.equal(restarted.releases.upgrade.isFinished, true);
+  assert.equal(restarted.releases.upgrade.common, PREVIOUS_REVISION);
 });

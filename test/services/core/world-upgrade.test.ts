@@ -22,7 +22,7 @@ function firstNode() {
     raised() {},
   });
   const { suffix } = upgrade;
-  const hearNew = (node: NodeId) => upgrade.heard(node, `0.4.0${suffix}`);
+  const hearNew = (node: NodeId) => upgrade.heard(node, `0.5.0${suffix}`);
   for (const { id } of topology.nodes.slice(1, -1)) hearNew(id);
   return { upgrade, clock, silent, hearNew, trouble: () => [...troubles.values()].join() };
 }
@@ -30,9 +30,9 @@ function firstNode() {
 test('an upgrade waits for its last node, and status names that node', () => {
   const { upgrade, hearNew, trouble } = firstNode();
   assert.equal(upgrade.common === REVISION, false);
-  upgrade.heard(LAST, '0.3.0+r1.1');
+  upgrade.heard(LAST, '0.4.0+r2.2');
   assert.match(trouble(), /^upgrade in progress.* Waiting for \S+ \(older release\)$/);
-  assert.equal(hearNew(LAST), '0.4.0');
+  assert.equal(hearNew(LAST), '0.5.0');
   assert.deepEqual([upgrade.common === REVISION, trouble()], [true, '']);
 });
 
@@ -57,7 +57,7 @@ test('an upgrade finishes once a node that paused during the last announcement s
 test('status calls a node unreachable only while it is silent', () => {
   const { upgrade, clock, silent, trouble } = firstNode();
   silent.add(SECOND);
-  upgrade.heard(LAST, '0.3.0+r1.1');
+  upgrade.heard(LAST, '0.4.0+r2.2');
   assert.match(trouble(), /\(unreachable\)/);
   silent.clear();
   clock.advance(2_000);
@@ -70,8 +70,8 @@ test('status calls a node unreachable only while it is silent', () => {
 test('a restarted node learns of a finished upgrade from any other, and reports a node that went back', () => {
   const [finished, restarted] = [firstNode(), firstNode()];
   finished.hearNew(LAST);
-  restarted.upgrade.heard(SECOND, `0.4.0${finished.upgrade.suffix}`);
-  restarted.upgrade.heard(LAST, '0.3.0+r1.1');
+  restarted.upgrade.heard(SECOND, `0.5.0${finished.upgrade.suffix}`);
+  restarted.upgrade.heard(LAST, '0.4.0+r2.2');
   assert.equal(restarted.upgrade.common === REVISION, true);
   assert.match(restarted.trouble(), /can't go back/);
 });
@@ -79,11 +79,11 @@ test('a restarted node learns of a finished upgrade from any other, and reports 
 test('the common revision is the lowest of all nodes, and never falls', () => {
   const { upgrade, hearNew } = firstNode();
   assert.equal(upgrade.suffix, `+r${REVISION}.0`);
-  upgrade.heard(LAST, '0.3.0+r1.0');
-  assert.equal(upgrade.suffix, `+r${REVISION}.1`);
+  upgrade.heard(LAST, '0.4.0+r2.0');
+  assert.equal(upgrade.suffix, `+r${REVISION}.2`);
   upgrade.forget(LAST);
   upgrade.reach(0);
-  assert.equal(upgrade.common, 1);
+  assert.equal(upgrade.common, 2);
   hearNew(LAST);
   assert.equal(upgrade.suffix, `+r${REVISION}.${REVISION}`);
 });

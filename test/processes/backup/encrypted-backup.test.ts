@@ -5,17 +5,13 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { BACKUP_KEY, newBackupKey } from '../../../src/adapters/buckets/backup-key.ts';
 import { findWorld } from '../../../src/host/core/world-folder.ts';
-import { packageOf } from '../../released/archive.ts';
 import { run, untilBackedUp } from '../../support/backed-world.ts';
 import { freeBasePort } from '../../support/free-base-port.ts';
-import { loopbackWorld, TODAY, whyNoLoopbackMachines } from '../../support/loopback-machines.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { player } from '../../support/players.ts';
 import { runCommand } from '../../support/program.ts';
 import { allUp, end, folderOf, until, up, type Up } from '../../support/real-world.ts';
 import { S3_ENV, startS3, withS3 } from '../../support/s3-server.ts';
-import { waitUntil } from '../../support/wait-until.ts';
-import { isWhole } from '../../support/world-on-machines.ts';
 
 const NAME = 'annabelle';
 const [OLD, NEW] = [newBackupKey(), newBackupKey()];
@@ -130,28 +126,3 @@ test('an encrypted backup in S3 is rehearsed and restored', { skip: untilNight |
   assert.deepEqual([keyless.code, JSON.parse(keyless.out).state], [2, 'unreadable']);
   await assertRestores(t, OLD.key, address);
 });
-
-test(
-  "a key doesn't break a backup of 0.3.0, and encrypts nothing until the upgrade is finished",
-  { skip: untilNight || whyNoLoopbackMachines },
-  async (t) => {
-    process.env[BACKUP_KEY] = OLD.key;
-    const source = readFileSync(join(import.meta.dirname, '../../support/life-world.ts'), 'utf8');
-    const { machines, start: startOn } = await loopbackWorld(t, source, packageOf('4922014'));
-    const [[first, second], plain, encrypted] = [machines, folderOf(t), folderOf(t)];
-    for (const world of machines.map(startOn)) await until(world, isWhole);
-    await waitUntil('the backup starts', async () => (await first.run('backup', '--to', plain)).code === 0);
-    await second.stop();
-    second.install(TODAY);
-    const upgraded = startOn(second);
-    await until(upgraded, isWhole);
-    // Each release's command must be refused.
-    for (const machine of [first, second])
-      assert.match((await machine.run('backup', '--to', encrypted)).err, /older release, which can't encrypt/);
-    await untilBackedUp(upgraded);
-    for (const machine of machines) await machine.stop();
-    const { code, out, err } = await runCommand(['backup', '--rehearse', plain]);
-    assert.equal(code, 0, out + err);
-    assert.match(err, /this backup isn't encrypted/);
-  },
-);

@@ -223,7 +223,10 @@ test('a stopped world of a release retires stock features at its next start', { 
   unpack('8791e2f-ended', folder);
   const file = join(studioFolder(t), 'world.ts');
   const retired = ['chat', 'land', 'reports'];
-  writeFileSync(file, `export default [];\nexport const retired = ${JSON.stringify(retired)};\n`);
+  const options = '{ stock: [crafting, mail], newPlayers: {} }';
+  const lines = ["import { world } from 'bluemarble';", "import { crafting, mail } from 'bluemarble/stock';"];
+  lines.push(`export default world({}, ${options});`, `export const retired = ${JSON.stringify(retired)};`);
+  writeFileSync(file, lines.join('\n'));
   for (const words of [['--world', file], []]) {
     const world = up(t, folder, '--port', String(port), ...words);
     await until(world, (view) => allUp(view) && view.troubles.length === 0);

@@ -12,7 +12,7 @@ import {
   unpackKept,
 } from '../../../src/adapters/node/code/kept-module.ts';
 import { loadModule } from '../../../src/adapters/node/code/module-file.ts';
-import { sourcesOf } from '../../released/archive.ts';
+import { PREVIOUS, sourcesOf, unpack } from '../../released/archive.ts';
 
 const FEATURE = new URL('../../../src/base/errors.ts', import.meta.url).href;
 
@@ -69,45 +69,30 @@ test('code that was never kept is refused by a sentence that says what to restor
   assert.throws(() => loadKept(kept, 'abc'), /code.abc.module\.json can't be read.*restore/);
 });
 
-for (const release of ['418a08b', 'a7ee562']) {
-  test(`code that ${release} kept or sent gets names that no compiler takes, and both releases load it`, async (t) => {
-    const adapters = join(sourcesOf(release), 'src/adapters/node');
-    const [keeper, loader] = await Promise.all(
-      ['kept-module.ts', 'module-file.ts'].map((name) => import(join(adapters, name))),
-    );
-    const home = studioOf(t, 4);
-    const [file, kept, sent] = [join(home, 'old.ts'), join(home, 'code'), join(home, 'sent')];
-    writeFileSync(
-      file,
-      "import { price } from './prices.ts'; import dice from 'dice'; export default price * dice.sides;",
-    );
-    const { digest, ...code } = await loader.loadModule(file, '');
-    keeper.keepModule(kept, digest, release === '418a08b' ? code.sources : code);
-    unpackKept(sent, packKept(kept, digest));
-    renameKeptSources(kept);
-    for (const folder of [kept, sent])
-      assert.deepEqual(
-        readdirSync(join(folder, digest)).filter((name) => /\.[jt]s$/.test(name)),
-        [],
-      );
-    assert.equal(keeper.loadKept(kept, digest).default, 24);
-    assert.equal(loadKept(sent, digest)['default'], 24);
-  });
-}
+test('code that 05569ab kept or sent gets names that no compiler takes, and still loads', (t) => {
+  const home = studioOf(t, 0);
+  const [kept, sent] = [join(home, 'code'), join(home, 'sent')];
+  unpack('05569ab-shards', home);
+  const [digest = ''] = keptModules(kept);
+  const sourcesIn = (folder: string) => readdirSync(join(folder, digest)).filter((name) => /\.[jt]s$/.test(name));
+  assert.deepEqual(sourcesIn(kept), ['0.ts']);
+  unpackKept(sent, packKept(kept, digest));
+  renameKeptSources(kept);
+  for (const folder of [kept, sent]) {
+    assert.deepEqual(sourcesIn(folder), []);
+    assert.ok(Array.isArray(loadKept(folder, digest)['default']));
+  }
+});
 
-test('earlier releases load code that this one kept, also if it imports bluemarble/feature', async (t) => {
+test('0.4.0 loads former code that this release kept, and refuses new code with a sentence', async (t) => {
   const home = studioOf(t, 0);
   const [file, kept] = [join(home, 'by-hand.ts'), join(home, 'code')];
   writeFileSync(file, `export { done as default } from '${new URL('../../../src/feature.ts', import.meta.url).href}';`);
-  const { digest, ...code } = await loadModule(file, '');
-  keepModule(kept, digest, code);
-  for (const [commit, path] of [
-    ['418a08b', 'adapters/node/kept-module.ts'],
-    ['4922014', 'adapters/node/code/kept-module.ts'],
-  ] as const) {
-    const released = join(sourcesOf(commit), 'src');
-    const reader = await import(join(released, path));
-    const { done } = await import(join(released, 'base/errors.ts'));
-    assert.equal(reader.loadKept(kept, digest).default, done);
-  }
+  const [former, newest] = [await loadModule(file, '', { formerLevel: 2 }), await loadModule(file, '')];
+  for (const code of [former, newest]) keepModule(kept, code.digest, code);
+  const released = join(sourcesOf(PREVIOUS), 'src');
+  const reader = await import(join(released, 'adapters/node/code/kept-module.ts'));
+  const { done } = await import(join(released, 'base/errors.ts'));
+  assert.equal(reader.loadKept(kept, former.digest).default, done);
+  assert.throws(() => reader.loadKept(kept, newest.digest), /Start this world with a newer BlueMarble/);
 });

@@ -1,4 +1,4 @@
-// Stock features leave a world with shards, a world on three machines, and a world that is being upgraded.
+// Stock features leave a world with shards, and a world on three machines.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -8,19 +8,19 @@ import { text } from 'node:stream/consumers';
 import test from 'node:test';
 import type { Client } from '../../../src/client/index.ts';
 import type { WorldView } from '../../../src/host/status/view.ts';
-import { packageOf } from '../../released/archive.ts';
-import { type Computer, loopbackWorld, TODAY, whyNoLoopbackMachines } from '../../support/loopback-machines.ts';
+import { type Computer, loopbackWorld, whyNoLoopbackMachines } from '../../support/loopback-machines.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { player, valueOf } from '../../support/players.ts';
 import { PROGRAM } from '../../support/program.ts';
 import { end, until, upSharded } from '../../support/real-world.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
-import { TIPS_CALLS, TIPS_WORLD } from '../../support/tips-world.ts';
+import { TIPS_CALLS, TIPS_WORLD, tipsWorld } from '../../support/tips-world.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { isWhole } from '../../support/world-on-machines.ts';
 
 const skip = whyNoLoopbackMachines || untilNight;
 const EAST = 5;
+const LISTING = `import { auctions } from 'bluemarble/stock';${tipsWorld('stock: [auctions]')}`;
 const RETIRING = `${TIPS_WORLD}export const retired = ['auctions'];\n`;
 const HOLDS_A_LOT = /"auctions" can't be removed while it holds the goods of \d lots?/;
 
@@ -47,7 +47,7 @@ async function publish(machine: Computer, source: string): Promise<{ code: numbe
 
 test('a stock feature leaves all shards once no shard has its goods', { skip: untilNight }, async (t) => {
   const file = join(studioFolder(t), 'world.ts');
-  writeFileSync(file, TIPS_WORLD);
+  writeFileSync(file, LISTING);
   const { world, basePort } = await upSharded(t, 2, '--world', file);
   const published = async (source: string, code: number): Promise<string> => {
     writeFileSync(file, source);
@@ -73,21 +73,18 @@ test('a stock feature leaves all shards once no shard has its goods', { skip: un
       return items.filter(({ locked }) => !locked).length === 3;
     });
   }
-  await published(TIPS_WORLD, 0);
+  await published(LISTING, 0);
   for (const { seller } of sellers) assert.equal(await hasAuctions(seller), true);
   await until(world, isWell);
   assert.equal(await end(world, 'SIGINT'), 0);
 });
 
-test('a stock feature leaves three machines that were upgraded together from 418a08b', { skip }, async (t) => {
-  const { machines, player: register, start } = await loopbackWorld(t, TIPS_WORLD, packageOf('418a08b'));
+test('a stock feature leaves three machines', { skip }, async (t) => {
+  const { machines, player: register, start } = await loopbackWorld(t, LISTING);
   const [first, second, third] = machines;
   for (const world of machines.map(start)) await until(world, isWell);
   const ann = await register('ann', TIPS_CALLS);
   const lot = await openLot(ann);
-  await Promise.all(machines.map((machine) => machine.stop()));
-  for (const machine of machines) machine.install(TODAY);
-  for (const world of machines.map(start)) await until(world, isWell);
   assert.match((await publish(second, RETIRING)).said, HOLDS_A_LOT);
   valueOf(await ann.ask('auctions.cancel', lot));
   const removed = await publish(second, RETIRING);
@@ -100,7 +97,7 @@ test('a stock feature leaves three machines that were upgraded together from 418
   await second.stop();
   assert.equal(await hasAuctions(ann), false);
   await until(start(second), isWell);
-  const back = await publish(third, TIPS_WORLD);
+  const back = await publish(third, LISTING);
   assert.equal(back.code, 0, back.said);
   assert.equal(await hasAuctions(ann), true);
 });

@@ -5,7 +5,7 @@ import test from 'node:test';
 
 import type bossWorld from '../../../examples/boss.ts';
 import * as today from '../../../src/client/index.ts';
-import { sourcesOf } from '../../released/archive.ts';
+import { PREVIOUS, sourcesOf } from '../../released/archive.ts';
 import { northOfEdge } from '../../support/edge-world.ts';
 import { freeBasePort } from '../../support/free-base-port.ts';
 import { untilNight } from '../../support/nightly.ts';
@@ -31,14 +31,13 @@ test('a boss fight goes on while its tile moves and either primary dies', { skip
   const summoned = JSON.stringify({ place: northOfEdge(5), health: HEALTH });
   const boss = Number(/\d+/.exec(await run('feature', 'call', 'raid.summon', summoned, '--region', 'eu'))?.[0]);
 
-  const released = (await import(join(sourcesOf('418a08b'), 'src/client/index.ts'))) as typeof today;
-  // Today's clients know only the gateway of the region's primary, which is killed later. Released ones need a list.
+  const released = (await import(join(sourcesOf(PREVIOUS), 'src/client/index.ts'))) as typeof today;
+  // The clients know only the gateway of the region's primary, which is killed later.
   const fighters = await Promise.all(
     [15, 12, -15, -12].map(async (metres, at) => {
       const { connect } = at % 2 === 0 ? today : released;
-      const urls = (at % 2 === 0 ? [8] : [8, 6, 7, 9]).map((offset) => urlOf(port + offset));
       const who = { name: `fighter${at}`, password: 'long enough' };
-      const me = await connect<typeof bossWorld>(urls, patient).enter(who);
+      const me = await connect<typeof bossWorld>(urlOf(port + 8), patient).enter(who);
       t.after(() => me.session.close());
       await me.position.enter(northOfEdge(metres)).orThrow();
       await waitUntil('the fighter sees the boss', () => me.position.things.size > 0);
