@@ -3,6 +3,7 @@
 // Tests open them, `logs.ts` replays them, `pack.ts` and `pack-node.ts` make new ones. Archives are tar, compressed with zstd.
 import { execFileSync } from 'node:child_process';
 import {
+  cpSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -68,6 +69,8 @@ export function sourcesOf(commit: string): string {
   mkdirSync(UNPACKED, { recursive: true });
   const draft = mkdtempSync(`${folder}-`);
   unpack(`../nodes/${commit}`, draft);
+  // All releases have the same coasts and towns, so the archive lacks them.
+  cpSync(join(import.meta.dirname, '../../earth'), join(draft, 'earth'), { recursive: true });
   try {
     renameSync(draft, folder);
   } catch (cause) {
