@@ -79,7 +79,7 @@ test('a zone reports that it forgets its oldest erased player', async () => {
 });
 
 test('a zone reports the moved rows that staff edits can’t follow', () => {
-  const zone = { number: 1, nowMs: 0, state: { pointers: { put() {} } } };
+  const zone = { number: 1, nowMs: 0, peer: () => ({ sent: 1 }), state: { pointers: { put() {} } } };
   const move = (length: number) => {
     const rows = Array.from({ length }, (_, key) => ({ table: 'pets', key: String(key), anchor: '' }));
     pointAfter(zone as never, [{ rows } as never], 2, 1);

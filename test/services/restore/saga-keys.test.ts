@@ -12,7 +12,7 @@ import { saga } from '../../../src/world/sagas/saga.ts';
 import { SeedWorld } from '../../support/seed-world.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 
-test("a saga that starts after a restore has its start in its key, and one of the backup's keeps its key", async () => {
+test('each saga has its start in its key, before and after a restore', async () => {
   const keys: string[] = [];
   const charge = ({ key }: { readonly key: string }) => (keys.push(key), done(null));
   const step = { name: 'charge', args: nothing, value: nothing, isOutside: true };
@@ -26,5 +26,5 @@ test("a saga that starts after a restore has its start in its key, and one of th
     await link.call('shop.buy', null, `${session}.${at + 1}`);
     await world.clock.live(ms);
   }
-  assert.match(keys.join(), /^shop\/\d+\/payment,shop\/\d+-\w+\/payment$/);
+  assert.match(keys.join(), /^shop\/\d+-\w+\/payment,shop\/\d+-\w+\/payment$/);
 });

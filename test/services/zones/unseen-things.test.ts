@@ -13,9 +13,7 @@ const quarry = feature('regional', {
   miners: table({ player: t.player.key, hits: t.counter }),
 })
   .commands({
-    drop: takes({ place: t.place }, ({ rocks }, { place }) =>
-      rocks.near(place, 0.5).length > 0 ? reject('taken') : rocks.insert({ place, hits: 0 }).id,
-    ),
+    drop: takes({ place: t.place }, ({ rocks }, { place }) => rocks.insert({ place, hits: 0 }).id),
     hit: takes(rock, ({ rocks, miners, player }, { rock: id }) => {
       const found = rocks.get(id);
       if (!found) return reject('gone');
@@ -56,7 +54,7 @@ test('players on both sides of an edge reach each rock by its ID, and a smashed 
   await edge.finished();
   await edge.until('one stands in the zone', () => edge.playersIn(ZONE) === 1);
   const bornInZone = await north('drop', { place: northOfEdge(13) });
-  assert.ok(Number(bornInZone) > Number(moved) + 1, 'the zone has numbered the rock');
+  assert.ok(Number(bornInZone) > Number(moved) + 1, `the zone has numbered the rock: ${moved}, ${bornInZone}`);
 
   for (const [at, id] of [stayed, moved, bornInZone].entries()) {
     const args = { rock: id };

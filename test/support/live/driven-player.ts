@@ -1,6 +1,6 @@
 // Connects a shipped client to the gateways of a world in memory. A driver of the test vectors runs the client.
 //
-// So the same code plays with the TypeScript client, with the C# client, and with their released versions.
+// So the same code plays with the TypeScript client, with the C# client, and with those of the previous release.
 import type { NodeId } from '../../../src/base/id.ts';
 import type { PlayerLink, PlayerListener } from '../../../src/runtime/ports.ts';
 import type { SeedWorld } from '../seed-world.ts';
@@ -24,8 +24,8 @@ export class DrivenPlayer {
   readonly received: string[] = [];
   /** The gateway sees too many unread bytes, so it sends no changes. */
   isSlow = false;
-  /** Gateways refuse the argument `edits`, as those of earlier releases do. */
-  meetsEarlierGateways = false;
+  /** Gateways don't hear the argument `edits`, so they send each change in its long form. */
+  hidesEdits = false;
   hasAskedForEdits = false;
   readonly #drive: Driver;
   readonly #seed: SeedWorld;
@@ -75,7 +75,7 @@ export class DrivenPlayer {
 
   #send(text: string): void {
     this.hasAskedForEdits ||= text.includes(EDITS);
-    const read = this.meetsEarlierGateways ? text.replaceAll(EDITS, '"unknown":true') : text;
+    const read = this.hidesEdits ? text.replaceAll(EDITS, '"edits":null') : text;
     this.#connection?.gateway.text(this.#connection.link, read);
   }
 

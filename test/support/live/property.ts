@@ -81,7 +81,7 @@ class Run {
       () => this.#close(),
       () => this.#ban(),
       () => this.#readSlowly(),
-      () => this.#meetEarlierGateway(),
+      () => this.#watchWithoutEdits(),
       () => this.#loseLeader(),
       () => this.#loseRegionNode(),
     ];
@@ -162,13 +162,13 @@ class Run {
     }
   }
 
-  async #meetEarlierGateway(): Promise<void> {
-    this.story.push('meet a gateway that refuses edits');
-    for (const isEarlier of [true, false]) {
-      this.#ann.meetsEarlierGateways = isEarlier;
+  async #watchWithoutEdits(): Promise<void> {
+    this.story.push('watch without edits');
+    for (const isHidden of [true, false]) {
+      this.#ann.hidesEdits = isHidden;
       this.#ann.break();
       await this.#stir();
-      if (isEarlier) await this.#check();
+      if (isHidden) await this.#check();
     }
   }
 
