@@ -70,9 +70,9 @@ test("the preview of a table's restore names a row that today's column would rou
 test("other code reads the values of an event and of an effect's work exactly, or not at all", () => {
   for (const [before, value, after, isTaken] of CHANGES) {
     const work = effect({ takes: { value: after }, returns: { value: after } }, (input) => input)['~effect'];
-    const sent = encodeWith(eventSchema({ value: before }, 4), { value });
+    const sent = encodeWith(eventSchema({ value: before }), { value });
     for (const read of [
-      () => decodeWith(eventSchema({ value: after }, 4), sent),
+      () => decodeWith(eventSchema({ value: after }), sent),
       () => work.readInput({ value }),
       () => work.readStoredResult({ value }),
     ]) {

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { call, feature, reject, t, table, world } from 'bluemarble';
 import { connect } from 'bluemarble/client';
+import { mail } from 'bluemarble/stock';
 import { formOf } from '../../src/wire/schema.ts';
 import { AuthoredGroup } from '../support/authored-group.ts';
 
@@ -20,6 +21,7 @@ const notes = feature('linearizable', { notes: table({ note: t.id, owner: t.play
   })
   .queries({ mine: call({ returns: t.list(t.text(40), 9) }, ({ notes, player }) => notes.by('owner', player).map(({ text }) => text)) });
 const described = world({ notes });
+const withMail = world({ notes }, { stock: [mail] });
 
 test('callers get what is described, and the list of refusals is there without the compiler', () => {
   const group = new AuthoredGroup(described);
@@ -41,7 +43,7 @@ test('an answer that is none of those fails the call, and nothing has happened',
 
 /** Never run: the compiler holds it to the description. */
 export async function typed(): Promise<void> {
-  const me = await connect<typeof described>().enter({ name: 'ann', password: 'a long password' });
+  const me = await connect<typeof withMail>().enter({ name: 'ann', password: 'a long password' });
   const written = await me.notes.write({ text: 'a map' });
   if (written.kind === 'rejected') written.reason satisfies 'empty' | string;
   const { note } = await me.notes.write({ text: 'a map' }).orThrow();
