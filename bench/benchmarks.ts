@@ -48,7 +48,6 @@ import { benchStart } from './start.ts';
 import { benchSteps } from './steps.ts';
 import { benchStoreReturn } from './store-return.ts';
 import { benchStore } from './store.ts';
-import { benchTables } from './tables.ts';
 import { benchTornGuilds } from './torn-guilds.ts';
 import { benchTrade } from './trade.ts';
 import { benchTransfers } from './transfers.ts';
@@ -300,12 +299,6 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
       rounds: 100,
       unit: 'thousands of players',
       run: asNode(benchStoreReturn),
-    },
-    tables: {
-      measures: 'tables, beside states that are written by hand',
-      rounds: 7,
-      words: 'parts of the names of cases',
-      run: asNode(benchTables),
     },
     'torn-guilds': {
       measures: 'guilds after a network split',

@@ -5,7 +5,7 @@
 import { systemClock } from '../adapters/node/clock.ts';
 import { keptFeatures } from '../host/core/kept-code.ts';
 import { type ChangeToTry, type ChangedLog, changedLogs, withAllShards } from '../host/publish/change-trial.ts';
-import { replay } from '../services/restore/past-log.ts';
+import { applyFirstCommands, replay } from '../services/restore/past-log.ts';
 import { codeOf } from '../host/code/remembered-code.ts';
 import type { OwnFeatures } from '../host/core/world-change.ts';
 import type { World } from '../host/core/world-folder.ts';
@@ -123,8 +123,9 @@ async function opened(log: ChangedLog, { code, topology, alive }: Copying): Prom
   const { plan, number, isRegion } = log;
   const here = surroundingsOf(topology, number);
   const stored = await log.stored();
-  const whole = new OpenMachine(logRules(plan, code), (rules) => createVersionedMachine(rules, here));
+  const whole = new OpenMachine(logRules(plan, { ...code, topology }), (rules) => createVersionedMachine(rules, here));
   replay(whole.ruled, { stored, isRegion, at: alive });
+  if (stored !== undefined && whole.ruled.former() !== undefined) applyFirstCommands(whole.ruled, endOfState(stored));
   alive();
   return { plan, number, isRegion, whole, here, timeMs: stored === undefined ? 0 : endOfState(stored).timeMs };
 }

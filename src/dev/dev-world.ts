@@ -17,6 +17,7 @@ import type { WorldFile } from '../host/core/world-file.ts';
 import { pauseFor } from '../runtime/in-pieces.ts';
 import type { Clock, Entropy, Issuers, Logger, PeerListener, Peers } from '../runtime/ports.ts';
 import type { NodePorts } from '../services/core/node-role.ts';
+import { markUpgraded } from '../host/core/world-format.ts';
 import { formerEngines } from '../host/core/former-engines.ts';
 import { startWorldNode, type WorldNode } from '../services/node.ts';
 import { isOfRules } from '../services/core/open-rules.ts';
@@ -97,6 +98,7 @@ export class DevWorld {
     await this.#settled();
     this.#inForce = save;
     this.#former.add(contentOf(first));
+    markUpgraded(folder.path);
     return isLast;
   }
 

@@ -3,7 +3,7 @@
 // The build packs this file with all that it imports, and `up` stores the pack in the world's folder.
 // `world/former-log.ts` describes the calls. Later releases rely on their names and shapes.
 import type { EngineCalls, LogToOpen } from './core/former-engines.ts';
-import { stockFeatures, worldFeatures } from '../presets/registry.ts';
+import { findFeature, stockFeatures, worldFeatures } from '../presets/registry.ts';
 import { logRules } from '../services/topology/log-rules.ts';
 import { surroundingsOf } from '../services/topology/surroundings.ts';
 import type { AuditLine } from '../wire/staff/audit-log.ts';
@@ -45,8 +45,12 @@ async function open({ folder, digest, plan, topology }: LogToOpen): Promise<Vers
   // The plan may name the features of later code. No entry asks what the log wants.
   const known = plan.features.filter((name) => features.some((feature) => feature.name === name));
   const rules = logRules({ ...plan, features: known }, { features, studio: studioCode(folder, digest), topology });
+  // Later code may list a stock feature that the first code has replaced with its own.
+  const find: typeof rules.find = (wanted) =>
+    rules.find(wanted) ??
+    [findFeature(wanted.name)].find((each) => wanted.code === '' && each?.version === wanted.version);
   return createVersionedMachine(
-    { ...rules, engines: undefined },
+    { ...rules, find, engines: undefined },
     surroundingsOf(topology, plan.number),
     (fault) => faults.push({ ...fault, cause: fault.cause instanceof Error ? fault.cause : String(fault.cause) }),
     (line) => lines.push(structuredClone(line)),

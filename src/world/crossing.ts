@@ -31,6 +31,8 @@ export interface CrossingOptions {
   readonly engines: LogEngines;
   /** Returns the highest revision that every node knows. It's absent where no node runs the log. */
   readonly commonRevision: (() => number) | undefined;
+  /** Called on a leader whose log answers nobody until all nodes know this revision. */
+  readonly awaitsNodes: (() => void) | undefined;
   /** Makes this engine's machine. It must pass the revision of each snapshot to `loading`. */
   readonly create: (loading: (revision: number) => void) => VersionedMachine;
   /** The log's number. */
@@ -98,14 +100,17 @@ export class Crossing implements SessionMachine {
 
   apply(entry: AppliedEntry): Applied {
     if (this.#isBlank) this.#begin(entry);
-    else if (this.#isShared) this.#leaveToFormerIfChange(entry);
+    else if (this.#isShared) return this.#applyShared(entry);
     return this.#former === undefined ? this.#own.machine.apply(entry) : this.#applyFormer(this.#former, entry);
   }
 
   opening(): Uint8Array | undefined {
     const common = this.#common;
     if (this.#isBlank) return reviseTo(Math.max(common, PREVIOUS_REVISION, this.#o.engines.leastRevision()));
-    return this.#former === undefined ? this.#own.machine.opening?.() : nextCommand(this.#former, common);
+    if (this.#former === undefined) return this.#own.machine.opening?.();
+    const command = nextCommand(this.#former, common);
+    if (command === undefined) this.#o.awaitsNodes?.();
+    return command;
   }
 
   mustWait(request: Uint8Array, kind: 'command' | 'query'): boolean {
@@ -194,16 +199,17 @@ export class Crossing implements SessionMachine {
     this.#isBlank = false;
   }
 
-  /** The nodes of the previous release decide a change by their own checks, so this copy must too. */
-  #leaveToFormerIfChange({ command }: AppliedEntry): void {
-    const call = readable(command, decodeCommand)?.call;
-    if (call !== RULES_CHANGE && call !== RULES_JOIN) return;
+  /** The nodes of the previous release decide a change of rules by their own checks, so this copy must too. */
+  #applyShared(entry: AppliedEntry): Applied {
+    const { machine } = this.#own;
+    const call = readable(entry.command, decodeCommand)?.call;
+    if (call !== RULES_CHANGE && call !== RULES_JOIN) return machine.apply(entry);
     this.#isShared = false;
-    if (revisionRaisedBy(command) === REVISION) return;
-    const former = this.#open(PREVIOUS_REVISION);
-    invariant(former !== undefined, 'the engine that has handed a state over can take it back');
-    former.standing = former.log.restore(this.#own.machine.snapshot());
-    this.#former = former;
+    if (revisionRaisedBy(entry.command) === REVISION) return { ...machine.apply(entry), needsCheckpoint: true };
+    this.#former = this.#open(PREVIOUS_REVISION);
+    invariant(this.#former !== undefined, 'the engine that has handed a state over can take it back');
+    this.#former.standing = this.#former.log.restore(machine.snapshot());
+    return this.#applyFormer(this.#former, entry);
   }
 
   #applyFormer(former: Former, entry: AppliedEntry): Applied {

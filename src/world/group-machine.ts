@@ -138,16 +138,18 @@ export function createVersionedMachine(
   failed: (fault: Fault) => void = () => {},
   auditLog: (line: AuditLine) => void = () => {},
 ): VersionedMachine {
-  const { engines, commonRevision } = rules;
+  const { engines, commonRevision, awaitsNodes } = rules;
   const create = (loading?: FeatureMachineOptions['loading']): VersionedMachine =>
     createOwnMachine({ rules, here, failed, auditLog, loading });
   if (engines === undefined) return create();
-  return new Crossing({ engines, commonRevision, create, log: here.number, failed, auditLog }).versioned;
+  return new Crossing({ engines, commonRevision, awaitsNodes, create, log: here.number, failed, auditLog }).versioned;
 }
 
 export interface LogRegistry extends HomeRegistry {
   /** It's absent in a world without a folder. This engine then decides all entries. */
   readonly engines?: LogEngines | undefined;
+  /** See `CrossingOptions`. */
+  readonly awaitsNodes?: () => void;
 }
 
 function createOwnMachine(options: Omit<FeatureMachineOptions, 'sessions'>): VersionedMachine {

@@ -98,11 +98,11 @@ for (const world of ['e418477-stock', 'e418477-killed']) {
   test(`during an upgrade, this engine decides the entries of ${world} as 0.4.0 did`, () => {
     let own = 0;
     for (const log of logsIn(world)) {
-      const [old, shared] = [REVISION, PREVIOUS_REVISION].map((common) => {
+      const copyAt = (common: number) => {
         const changes: number[] = [];
         return { changes, opened: log.open({ common, auditLog: (line) => changes.push(changesChecksum(line)) }) };
-      });
-      assert.ok(old && shared);
+      };
+      const [old, shared] = [copyAt(REVISION), copyAt(PREVIOUS_REVISION)];
       for (const entry of commandsOf(log)) {
         const [expected, found] = [old, shared].map(({ opened, changes }) => ({
           reply: Buffer.from(opened.machine.apply(entry).reply),

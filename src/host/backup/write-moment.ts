@@ -132,7 +132,10 @@ async function replayNodes(world: World, wanted: WantedMoment, restoring: Restor
   await writeNodes(world, restoring, ({ number }, stored) => {
     const opened = openPastLog({ topology, code: past.code }, number, stored);
     for (const { code, isAsleep } of opened.machine.featureVersions()) if (code !== '' && !isAsleep) running.add(code);
-    if (number !== homeIn(topology, erasures.name)) return [];
+    if (number !== homeIn(topology, erasures.name)) {
+      opened.machine.former()?.close();
+      return [];
+    }
     const erasing = eraseAgain(opened, world, restoring);
     const entries = [...erasing, ...signOutAgain(opened, erasing, restoring)];
     wanted.added?.(number, entries);

@@ -45,6 +45,7 @@ import { changeOf } from '../../services/changes/unfinished-changes.ts';
 import { withKeptTopologies } from '../core/logged-topology.ts';
 import { notThere } from '../core/refusals.ts';
 import { findWorld, isHere, type World } from '../core/world-folder.ts';
+import { isMarkedUpgraded } from '../core/world-format.ts';
 import { keepMovedGoods, type KeptRows } from './keep-moved-goods.ts';
 import { type EventCounts, exchangingFeatures } from './later-exchanges.ts';
 import { isFileGone, laterHistory, type Replayed } from './later-history.ts';
@@ -261,11 +262,17 @@ function playedOn(region: string, { goesOnAt }: LastRestore): Refusal {
   return { kind: 'refused', sentence, isBinding: true };
 }
 
+const NOT_UPGRADED =
+  "Nothing was restored, because the world hasn't finished its upgrade. Start every machine with this release first.";
+
 /** `markStep` changes the region's mark. A mere look needs no random one. */
 function findIn(world: World, region: string, wanted: RestoreOptions, markStep = 1): Planned {
   const { code, beyond } = wanted;
   const topology = withZoneFeatures(world.topology, code.features);
   const plan = regionIn({ topology }, region);
+  // The restored state has this release's revision, which would lock the other release's nodes out.
+  if (world.here !== undefined && !isMarkedUpgraded(world.folder))
+    return { kind: 'refused', sentence: NOT_UPGRADED, isBinding: true };
   const realm = realmOfLog(topology, plan.number);
   if (realm?.into) {
     const sentence = `Nothing was restored, because the realm ${realm.name} is ${realm.state}, and its goods go to ${realm.into}. Only \`bluemarble up --backup\` brings it back.`;

@@ -23,6 +23,10 @@ export type EngineCalls = {
 } & { readonly open: (id: number, log: LogToOpen) => Promise<void> };
 
 let lastId = 0;
+/** Tools drop a log when they have read it. Its state would stay in the engine's thread. */
+const dropped = new FinalizationRegistry<readonly [PackedEngine, number]>(([engine, id]) =>
+  engine.release('close', id),
+);
 
 /** `current` is the digest of the world's code. */
 export function formerEngines(folder: string, current: string): NonNullable<StudioCode['engines']> {
@@ -63,7 +67,7 @@ function openIn(pack: string, log: LogToOpen): FormerLog {
   const ask = <Call extends keyof FormerLog>(call: Call, ...args: Parameters<FormerLog[Call]>) =>
     engine.ask(call, id, ...args) as ReturnType<FormerLog[Call]>;
   engine.ask('open', id, log);
-  return {
+  const former: FormerLog = {
     restore: (snapshot) => ask('restore', snapshot),
     // A clone would carry the whole buffer behind the command.
     apply: (entry) => ask('apply', { ...entry, command: Uint8Array.from(entry.command) }),
@@ -71,9 +75,8 @@ function openIn(pack: string, log: LogToOpen): FormerLog {
     dueToggle: () => ask('dueToggle'),
     erase: (players) => ask('erase', players),
     handOver: (place, isCopy) => ask('handOver', place, isCopy),
-    close() {
-      ask('close');
-      engine.release();
-    },
+    close: () => void (dropped.unregister(former) && engine.release('close', id)),
   };
+  dropped.register(former, [engine, id], former);
+  return former;
 }

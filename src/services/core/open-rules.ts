@@ -11,7 +11,7 @@ import { forgetFailures } from './failed-features.ts';
 import type { NodeSetting } from './node-role.ts';
 import { Opening } from './opening.ts';
 import { worldRevision } from './releases.ts';
-import { logRules } from '../topology/log-rules.ts';
+import { logRules, type RulesListener } from '../topology/log-rules.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../topology/topology.ts';
 import { lastEntryOf, nearbyShards, openHomes, shardsOf, siteOfShard, wantsHomes } from '../topology/homes.ts';
 import type { HomeRegistry } from '../../world/homes/home-rules.ts';
@@ -71,9 +71,9 @@ export function openRules(
   return logRules(plan, setting, {
     mayChange,
     ...engineGoals(setting, plan.number),
+    ...upgradeHooks(setting),
     // A site's group only appoints primaries.
     realms: () => ('members' in plan && plan.site !== undefined ? undefined : setting.topology.realms),
-    revised: (revision) => releases?.upgrade.reach(revision),
     watch: (changed) => setting.studio?.live?.watch(opening.whileOpen(changed)),
     watchSkips: (skipped) => setting.studio?.live?.watchSkips(opening.whileOpen(skipped)),
     entropy: (count) => ports.entropy.bytes(count),
@@ -105,6 +105,10 @@ function isNewCopy({ topology, node }: NodeSetting, number: number): boolean {
   const isJoining =
     log.wanted?.includes(node) === true && !('members' in log ? log.members : log.copies).includes(node);
   return isJoining || ('isOpening' in log && log.isOpening === true) || ownerOf(topology, log)?.state === 'opening';
+}
+
+function upgradeHooks({ releases }: NodeSetting): RulesListener {
+  return { revised: (revision) => releases?.upgrade.reach(revision), awaitsNodes: () => releases?.upgrade.blocksLog() };
 }
 
 /** Nodes may agree on new code a moment before they agree on the revision that it relies on. */

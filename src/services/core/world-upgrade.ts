@@ -35,6 +35,7 @@ export class WorldUpgrade {
   readonly #announced = new Map<NodeId, number>();
   #common = 0;
   #isGathering = false;
+  #isBlocking = false;
 
   constructor(options: WorldUpgradeOptions) {
     this.#o = options;
@@ -84,6 +85,13 @@ export class WorldUpgrade {
     if (!this.#isFinished && !this.#isGathering) this.#gather();
   }
 
+  /** Notes that a log of this node answers nobody until the upgrade has finished. */
+  blocksLog(): void {
+    if (this.#isBlocking) return;
+    this.#isBlocking = true;
+    this.#report();
+  }
+
   stop(): void {
     this.#timers.stop();
   }
@@ -125,6 +133,11 @@ export class WorldUpgrade {
   }
 
   #trouble(): string | undefined {
+    if (this.#isBlocking && !this.#isFinished) {
+      const names = listed(this.#awaited().map(({ name }) => name));
+      const advice = 'Start each with this release, or go back to your copy of the world';
+      return `players wait until all nodes run this release. No word from ${names}. ${advice} (docs/upgrade/0.5.0.md)`;
+    }
     if (!this.#isInWorldGroup || this.#announced.values().every((own) => own >= REVISION)) return undefined;
     const isOld = ({ id }: NodePlan): boolean => (this.#announced.get(id) ?? REVISION) < REVISION;
     const names = listed(

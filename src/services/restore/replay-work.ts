@@ -36,26 +36,30 @@ export async function replayWork({ snapshot, entries }: StoredState, o: WorkRepl
   if (!isBaseLater && later.every(({ kind }) => kind !== 'command'))
     return collector.saw(log, { fromMs, toMs: later.at(-1)?.timeMs ?? fromMs });
   const past = openPastLog(rules, log, { snapshot, entries: [] });
-  for (let at = 0; at < first; at += SLICE_ENTRIES) {
-    const stored = { snapshot: undefined, entries: entries.slice(at, Math.min(first, at + SLICE_ENTRIES)) };
-    if (!(await o.runSlice(() => replay(past.machine, { stored, isRegion: false })))) return;
-  }
-  const keys = { former: formerSagas(rules.code), restoredMs: rules.topology.rewind?.restoredMs };
-  // Work that is open in a later base may have started in a gap.
-  const watch = new WorkWatch(past, { ...keys, report: (work) => collector.add(work) }, isBaseLater);
-  let toMs = fromMs;
+  let toMs: number | undefined;
   try {
-    for (let at = 0; at < later.length; at += SLICE_ENTRIES) {
+    for (let at = 0; at < first; at += SLICE_ENTRIES) {
+      const stored = { snapshot: undefined, entries: entries.slice(at, Math.min(first, at + SLICE_ENTRIES)) };
+      if (!(await o.runSlice(() => replay(past.machine, { stored, isRegion: false })))) return;
+    }
+    const keys = { former: formerSagas(rules.code), restoredMs: rules.topology.rewind?.restoredMs };
+    // Work that is open in a later base may have started in a gap.
+    const watch = new WorkWatch(past, { ...keys, report: (work) => collector.add(work) }, isBaseLater);
+    toMs = fromMs;
+    for (let at = 0; at < later.length;) {
       const hasRun = await o.runSlice(() => {
         for (const entry of later.slice(at, at + SLICE_ENTRIES)) {
-          watch.apply(entry);
-          toMs = entry.timeMs;
+          const isCostly = watch.apply(entry);
+          [at, toMs] = [at + 1, entry.timeMs];
+          if (isCostly) return;
         }
         watch.look();
       });
       if (!hasRun) return;
     }
+    watch.look();
   } finally {
-    collector.saw(log, { fromMs, toMs });
+    if (toMs !== undefined) collector.saw(log, { fromMs, toMs });
+    past.machine.former()?.close();
   }
 }

@@ -49,12 +49,15 @@ export class WorkWatch {
     this.#findStarts(reportsOpen);
   }
 
-  apply({ index, term, timeMs, kind, data }: Entry): void {
-    if (kind !== 'command') return;
-    this.#findAnswers(data);
+  /** Returns whether the entry was costly, because it needed a copy of a former engine's state. */
+  apply({ index, term, timeMs, kind, data }: Entry): boolean {
+    if (kind !== 'command') return false;
+    const isAnswer = this.#findAnswers(data);
     this.#log.machine.machine.apply({ index, term, timeMs, command: data });
     // Each look into a former engine copies the state. Work stays open until its answer, so a later look finds it.
-    if (this.#log.machine.former() === undefined) this.look();
+    if (this.#log.machine.former() !== undefined) return isAnswer;
+    this.look();
+    return false;
   }
 
   /** Reports the work that has started since the last look. Call it after the last entry. */
@@ -62,13 +65,13 @@ export class WorkWatch {
     this.#findStarts(true);
   }
 
-  /** An answer removes its question, so this runs before the entry. */
-  #findAnswers(command: Uint8Array): void {
+  /** An answer removes its question, so this runs before the entry. Returns whether the command is one. */
+  #findAnswers(command: Uint8Array): boolean {
     const { call = '', args } = readable(() => decodeCommand(command)) ?? {};
-    if (args === undefined || !call.endsWith(ANSWER)) return;
+    if (args === undefined || !call.endsWith(ANSWER)) return false;
     this.look();
     const part = this.#log.machine.parts().find(({ feature }) => feature.name + ANSWER === call);
-    if (part === undefined || !(hasEffects(part.feature) || isSagaFeature(part.feature))) return;
+    if (part === undefined || !(hasEffects(part.feature) || isSagaFeature(part.feature))) return true;
     for (const answer of readable(() => decodeWith(answerSteps.args, args)) ?? []) {
       const { ticket } = answer;
       const open = openEffectsOf(part);
@@ -78,6 +81,7 @@ export class WorkWatch {
       this.#asked.delete(`${part.feature.name} ${ticket}`);
       if (step !== undefined) this.#reportStep(part, step, answer);
     }
+    return true;
   }
 
   #findStarts(isReported: boolean): void {

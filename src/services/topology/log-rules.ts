@@ -22,7 +22,6 @@ import type { GroupPlan, LogFeatures, RegionPlan, Topology } from './topology.ts
 import type { Skip } from '../../wire/status/hangs.ts';
 import { homeFeatures } from '../../world/homes/home-features.ts';
 import { shardsOf } from './homes.ts';
-import type { HomeRegistry } from '../../world/homes/home-rules.ts';
 import { PREVIOUS_REVISION } from '../../world/core/revision.ts';
 import type { FormerLog } from '../../world/former-log.ts';
 import type { LogRegistry } from '../../world/group-machine.ts';
@@ -144,7 +143,8 @@ function logInsBy(digest: string, studio: StudioCode | undefined): KnownLogIns {
 
 /** Who hears how a log comes to its rules. */
 export type RulesListener = Pick<
-  HomeRegistry,
+  LogRegistry,
+  | 'awaitsNodes'
   | 'nearbyHomes'
   | 'keepers'
   | 'lastEntry'

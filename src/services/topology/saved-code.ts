@@ -5,6 +5,7 @@
 import { isOwnFeature } from '../../world/core/stock-mark.ts';
 import type { FeatureVersion } from '../../world/core/feature-versions.ts';
 import type { Feature } from '../../world/core/feature.ts';
+import { featureThatReads } from '../../world/core/former-layouts.ts';
 import { LiveFeatures } from './live-features.ts';
 import type { StudioCode } from './log-rules.ts';
 import type { LogFeatures } from './topology.ts';
@@ -46,9 +47,8 @@ export class SavedCode {
   /** For nodes that start now, with the save that is wanted. */
   begin(): StudioCode {
     this.#live = new LiveFeatures(this.featuresOf(this.#now), this.#now);
-    const former = ({ name, version, code }: FeatureVersion): Feature | undefined => {
-      return this.featuresOf(code).find((feature) => feature.name === name && feature.version === version);
-    };
+    const former = (wanted: FeatureVersion): Feature | undefined =>
+      featureThatReads(this.featuresOf(wanted.code), wanted);
     const allKept = (): readonly Feature[] => [...this.#saves.values()].toReversed().flat();
     return {
       digest: this.#now,

@@ -1,7 +1,7 @@
 // Warns of a test file that defines no test, because Node's runner counts such a file as one passed test.
 //
 // `register.ts` calls it in the process that runs the file. The file still passes: plain `assert` calls at its top
-// level are a valid test, and an empty file names no API level.
+// level are a valid test.
 import { createHook } from 'node:async_hooks';
 import { relative } from 'node:path';
 

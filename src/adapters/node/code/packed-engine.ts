@@ -56,8 +56,10 @@ export class PackedEngine {
     return answer.value;
   }
 
-  release(): void {
+  /** If others still use the thread, it first gets the last call of this user. */
+  release(lastCall?: string, ...args: readonly unknown[]): void {
     if (--this.#users === 0) this.#end();
+    else if (lastCall !== undefined && !this.#isBusy) this.ask(lastCall, ...args);
   }
 
   get #isBusy(): boolean {
