@@ -39,7 +39,7 @@ test('a run is the same on every machine, whoever lives in it', async () => {
     const lives = motion !== undefined ? 'walkers' : regions !== undefined ? 'regions' : 'groups';
     return `${lives} ${(await runPlan(plan(seed, 2_000), stockWorld)).digest}`;
   });
-  assert.deepEqual(await Promise.all(digests), ['groups 9c65595f', 'regions 2add01ba', 'walkers 459cddff']);
+  assert.deepEqual(await Promise.all(digests), ['groups b266610c', 'regions 592a2c82', 'walkers bb1bbad0']);
 });
 
 test('another seed gives another run', async () => {

@@ -15,7 +15,7 @@ const board = world({ notes }, { trade: 'gifts', newPlayers: { gold: 100 } });
 
 const camp = feature('regional', { fires: table({ id: t.id, place: t.place, wood: t.int.seen }) })
   .commands({ light: takes({ place: t.place }, ({ fires }, { place }) => fires.insert({ place, wood: 1 }).id) })
-  .queries({ count: call({ perZone: true }, ({ fires }) => [...fires].length) });
+  .queries({ count: call({ returns: t.int, perZone: true }, ({ fires }) => [...fires].length) });
 
 function failsWith(reason: ChangeError['reason'], message: RegExp): (error: unknown) => boolean {
   return (error) => {

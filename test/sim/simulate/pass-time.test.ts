@@ -118,7 +118,9 @@ const herd = feature('regional', {
       void sheep.update(id, { steps: steps + 1, turnsAt: steps < 9 ? now + 300 : null }),
     { sees: 5 },
   )
-  .queries({ steps: call({ perZone: true }, ({ sheep }) => sheep.all().map(({ steps }) => steps)) });
+  .queries({
+    steps: call({ returns: t.list(t.int, 9), perZone: true }, ({ sheep }) => sheep.all().map(({ steps }) => steps)),
+  });
 
 for (const fault of ['kill', 'cut'] as const) {
   test(`a creature goes on after a failover within one long pass: ${fault}`, () =>
