@@ -75,7 +75,7 @@ test('a world takes ten million accounts, and closes sooner if a shard without h
   const ledgers = new Map(shardsOf(topology).map(({ number }) => [number, new Ledger(2)]));
   const sizesWith = (players: number): NodeSizes => {
     const read = () => valueReply(callOf(accounts as Feature, 'count').shape.value, done({ players }), 1);
-    const role = { groups: () => [], read, partsOf: (log: number) => [{ state: ledgers.get(log) }] };
+    const role = { groupStatuses: () => [], read, featuresOf: (log: number) => [{ state: ledgers.get(log) }] };
     return nodeSizes({ topology, ports: { machine: {} } } as never, role as never);
   };
   for (const ledger of ledgers.values()) ledger.open(playerId(1));

@@ -122,7 +122,7 @@ test('a world with homes refuses a feature that no guard can watch, and one whos
   const bell = feature('linearizable', {})
     .commands({ ring() {} })
     .savedAs(1, {});
-  await assert.rejects(game.publish(world({ bell }, DEMO_OPTIONS)), /a repeated call could run twice/);
+  await assert.rejects(game.publish(world({ bell }, { stock: [] })), /a repeated call could run twice/);
 });
 
 test('a world with such a feature gets shards of the older protocol, which neither switch nor drain', async () => {
