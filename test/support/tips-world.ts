@@ -1,6 +1,6 @@
 // A studio's world file for tests on several machines: players tip each other, and a table counts the tips.
 //
-// Release 0.4.0 runs it too.
+// Release 0.4.0 runs its two variants.
 import type { OwnCalls } from '../../src/client/index.ts';
 
 export const TIPS_WORLD = `
@@ -25,6 +25,10 @@ export default world({ tips }, { newPlayers: { gold: 1000, items: ['lantern', 'c
 export function tipsWorld(options: string): string {
   return TIPS_WORLD.replace("trade: 'gifts'", `trade: 'gifts', ${options}`);
 }
+
+export const TIPS_AT_LEVEL_4: string = tipsWorld('stock: [], apiLevel: 4');
+/** Below level 4, gifts need no option, and a file without `stock` has all stock features. */
+export const TIPS_AT_LEVEL_2: string = TIPS_WORLD.replace(", trade: 'gifts'", '');
 
 export const TIPS_CALLS: OwnCalls = {
   'tips.give': { kind: 'command', promise: 'linearizable' },

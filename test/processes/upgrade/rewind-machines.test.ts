@@ -8,7 +8,7 @@ import { loopbackWorld, TODAY, whyNoLoopbackMachines } from '../../support/loopb
 import { untilNight } from '../../support/nightly.ts';
 import { valueOf } from '../../support/players.ts';
 import { until } from '../../support/real-world.ts';
-import { TIPS_CALLS, TIPS_WORLD } from '../../support/tips-world.ts';
+import { TIPS_AT_LEVEL_2, TIPS_CALLS } from '../../support/tips-world.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { backUpAllNodes } from '../../support/whole-backup.ts';
 import { isWhole, ONLY } from '../../support/world-on-machines.ts';
@@ -16,7 +16,7 @@ import { isWhole, ONLY } from '../../support/world-on-machines.ts';
 const skip = whyNoLoopbackMachines || untilNight;
 
 test('after a backup of 0.4.0 is restored on three machines, no newcomer has a lost number', { skip }, async (t) => {
-  const { operator, machines, player, start } = await loopbackWorld(t, TIPS_WORLD, packageOf(PREVIOUS));
+  const { operator, machines, player, start } = await loopbackWorld(t, TIPS_AT_LEVEL_2, packageOf(PREVIOUS));
   for (const world of machines.map(start)) await until(world, isWhole);
   const ann = await player('ann', TIPS_CALLS);
   const annsNumber = ann.player;

@@ -15,7 +15,7 @@ import { type Computer, loopbackWorld, TODAY, whyNoLoopbackMachines } from '../.
 import { untilNight } from '../../support/nightly.ts';
 import { valueOf } from '../../support/players.ts';
 import { exitOf, until, type Up } from '../../support/real-world.ts';
-import { TIPS_CALLS, TIPS_WORLD, tipsWorld } from '../../support/tips-world.ts';
+import { TIPS_AT_LEVEL_2, TIPS_AT_LEVEL_4, TIPS_CALLS, tipsWorld } from '../../support/tips-world.ts';
 import { assertNoNodeFailed, assertSameStates } from '../../support/two-releases.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { isWhole } from '../../support/world-on-machines.ts';
@@ -23,9 +23,8 @@ import { isWhole } from '../../support/world-on-machines.ts';
 const skip = whyNoLoopbackMachines || untilNight;
 const TIP_EVERY_MS = 50;
 const GOLD = 1_000;
-const AT_LEVEL_4 = tipsWorld('stock: [], apiLevel: 4');
 /** Its table has another column, so each copy converts the rows. */
-const WITH_COLUMN = AT_LEVEL_4.replace('count: t.int', 'count: t.int, last: t.player.optional').replace(
+const WITH_COLUMN = TIPS_AT_LEVEL_4.replace('count: t.int', 'count: t.int, last: t.player.optional').replace(
   'player, count }',
   'player, count, last: to }',
 );
@@ -145,7 +144,7 @@ async function leadAndSave(first: Computer): Promise<void> {
 }
 
 test('machines go back to 0.4.0 under play until the last one is upgraded', { skip }, async (t) => {
-  const world = await playedWorld(t, AT_LEVEL_4);
+  const world = await playedWorld(t, TIPS_AT_LEVEL_4);
   const { machines, former, ann, player, start, install, change, compareStates } = world;
   const [first, second, third] = machines;
 
@@ -177,14 +176,14 @@ test('machines go back to 0.4.0 under play until the last one is upgraded', { sk
 });
 
 test('halfway through an upgrade, the rules change only in ways that 0.4.0 knows', { skip }, async (t) => {
-  const world = await playedWorld(t, AT_LEVEL_4);
+  const world = await playedWorld(t, TIPS_AT_LEVEL_4);
   const { machines, former, ann, bob, start, install, change, compareStates, goOn } = world;
   const [first, second, third] = machines;
 
   await install(first, TODAY);
   writeFileSync(join(first.project, 'world.ts'), WITH_COLUMN);
   await assertRefused(first, start, /world\.ts has changed, and another machine still runs 0\.4\.0/);
-  writeFileSync(join(first.project, 'world.ts'), AT_LEVEL_4);
+  writeFileSync(join(first.project, 'world.ts'), TIPS_AT_LEVEL_4);
   await change(first, TODAY, onlyWaits);
   await change(second, TODAY, onlyWaits);
   await leadAndSave(first);
@@ -212,7 +211,7 @@ test('halfway through an upgrade, the rules change only in ways that 0.4.0 knows
 });
 
 test('a world below level 4 is refused beside 0.4.0, and is upgraded all at once', { skip }, async (t) => {
-  const world = await playedWorld(t, TIPS_WORLD);
+  const world = await playedWorld(t, TIPS_AT_LEVEL_2);
   const { machines, start, install, goOn } = world;
   const [first, second] = machines;
 
@@ -235,10 +234,10 @@ test('a world below level 4 is refused beside 0.4.0, and is upgraded all at once
 });
 
 test('a world that 0.4.0 has given level 4 and a second shard is upgraded, with a step back', { skip }, async (t) => {
-  const world = await playedWorld(t, tipsWorld('stock: []'));
+  const world = await playedWorld(t, TIPS_AT_LEVEL_2);
   const { machines, former, change, compareStates } = world;
   const [first, second, third] = machines;
-  await assertPublishes(first, AT_LEVEL_4);
+  await assertPublishes(first, tipsWorld('apiLevel: 4'));
   await waitUntil('a shard is added', async () => (await first.run('shard', 'add', 'economy-2')).code === 0);
   await change(first, TODAY, onlyWaits);
   await change(second, TODAY, onlyWaits);

@@ -22,7 +22,7 @@ import { PROGRAM } from '../../support/program.ts';
 import { exitOf, folderOf, upBy } from '../../support/real-world.ts';
 import { smallTopology } from '../../support/small-topology.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
-import { TIPS_WORLD, tipsWorld } from '../../support/tips-world.ts';
+import { TIPS_AT_LEVEL_2, TIPS_AT_LEVEL_4 } from '../../support/tips-world.ts';
 import { assertSameStates } from '../../support/two-releases.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
@@ -144,7 +144,7 @@ test(
 );
 
 test('nodes with a world file at level 4 are upgraded one by one, and can go back', { skip: untilNight }, async (t) => {
-  const fleet = await studioFleet(t, tipsWorld('stock: [], apiLevel: 4'));
+  const fleet = await studioFleet(t, TIPS_AT_LEVEL_4);
   await upgrade(t, fleet, async (players) => {
     for (const name of ['node-1', 'node-2']) await fleet.change(name, 'today');
     await compareStates(fleet, players);
@@ -161,7 +161,7 @@ test('nodes with a world file at level 4 are upgraded one by one, and can go bac
 });
 
 test('nodes with a world file below level 4 are upgraded all at once', { skip: untilNight }, async (t) => {
-  const fleet = await studioFleet(t, TIPS_WORLD);
+  const fleet = await studioFleet(t, TIPS_AT_LEVEL_2);
   await upgrade(t, fleet, async () => {
     await Promise.all(fleet.names.map((name) => fleet.stop(name)));
     for (const name of fleet.names) fleet.start(name, 'today');
