@@ -260,7 +260,7 @@ export class Run {
         pageAddress: this.#page?.operatorAddress,
         gameAddress: this.#options.gameAddress,
         machines: this.#apart?.machines,
-        isUpgraded: () => isUpgraded(watch),
+        isUpgraded: () => isUpgraded(watch.statuses),
         changeable: this.#changeable(watch),
       },
       question,
@@ -516,6 +516,7 @@ export class Run {
       get machines() {
         return apart()?.machines;
       },
+      polled: (statuses) => this.#markIfUpgraded(statuses),
     });
     this.#looks = repeat(this.#ports.clock, LOOK_EVERY_MS, async () => {
       this.#keeper.tick();
@@ -536,7 +537,7 @@ export class Run {
     for (const { kind, text } of await watch.look(recount, options)) this.#happened(kind, text);
     this.#page?.broadcaster.looked(watch);
     this.#reportChange(watch.view);
-    if (!this.#isMarked && isUpgraded(watch)) this.#isMarked = markUpgraded(this.#world.folder);
+    this.#markIfUpgraded(watch.statuses);
     this.#finishing?.goOn();
     this.#local.endIfShutOut(this.#apart?.machines);
     const world = this.#changeable(watch);
@@ -544,6 +545,10 @@ export class Run {
     steps.push(this.#skips.catchUp(this.#apart?.machines.reports));
     Promise.all(steps).catch((cause: unknown) => this.#failed(cause));
     return watch.view;
+  }
+
+  #markIfUpgraded(statuses: Watch['statuses']): void {
+    if (!this.#isMarked && isUpgraded(statuses)) this.#isMarked = markUpgraded(this.#world.folder);
   }
 
   /** Rates need a recent poll of all nodes to compare with. */
@@ -650,6 +655,6 @@ export class Run {
 }
 
 /** Whether any node has heard that all nodes run this release. */
-function isUpgraded({ statuses }: Watch): boolean {
+function isUpgraded(statuses: Watch['statuses']): boolean {
   return statuses.values().some(({ engineRevision = 0 }) => engineRevision >= REVISION);
 }

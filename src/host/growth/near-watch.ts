@@ -23,6 +23,8 @@ export interface NearWatchOptions {
   readonly machines: Pick<Machines, 'reportInTurn'> | undefined;
   /** The skips that this machine has stored. */
   readonly skips?: { readonly all: readonly Skip[] };
+  /** Gets the statuses of this machine's nodes after each poll. */
+  readonly polled: (statuses: Watch['statuses']) => void;
 }
 
 export class NearWatch {
@@ -41,6 +43,7 @@ export class NearWatch {
     if (machines === undefined || local.isDrained || this.#isRepairing()) return false;
     const own = local.now.topology.nodes.filter(({ name }) => isHere(local.now, name));
     const [statuses, report] = await Promise.all([watch.statusesOf(own), machines.reportInTurn(this.#turn++)]);
+    this.#o.polled(statuses);
     // A full poll learns of a later topology too, and reports it if the disk refuses that topology.
     const isSaved = await local.learnFromNodes(statuses).then(
       () => true,
