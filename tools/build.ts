@@ -28,7 +28,9 @@ export async function buildAll(folder: string): Promise<void> {
 function removeUnusedTypes(folder: string): void {
   const used = new Set(exported().map((name) => join(folder, `${name}.d.ts`)));
   for (const file of used) {
-    for (const [, path] of readFileSync(file, 'utf8').matchAll(RELATIVE_IMPORT))
+    // An example in a comment may import a studio's file.
+    const code = readFileSync(file, 'utf8').replaceAll(/^\s*\/?\*.*$/gm, '');
+    for (const [, path] of code.matchAll(RELATIVE_IMPORT))
       used.add(join(dirname(file), `${path}.d.ts`));
   }
   for (const name of globSync('**/*.d.ts', { cwd: folder }))

@@ -35,7 +35,7 @@ export interface WorldOptions<Listed extends ListedFeature | MadeStock = ListedF
   /** Lets players log in by e-mail, and sends their codes. A world that has it must keep it. */
   readonly email?: Mailer;
   /** @deprecated It has no effect. Leave it out. */
-  readonly apiLevel?: 4;
+  readonly apiLevel?: number;
   /**
    * Says how players may trade. With `'offers'`, the default, the recipient must accept. `'gifts'` also lets players
    * give without asking, and `false` turns `trade` off.
