@@ -10,6 +10,8 @@ import type { Topology } from '../../src/services/topology/topology.ts';
 import type { NodeStatus } from '../../src/wire/status/status.ts';
 import { waitUntil } from './wait-until.ts';
 
+const REQUEST_TIMEOUT = 408;
+
 /** By release: what Node is to run as the node with this name. */
 export type Releases<Release extends string> = Readonly<Record<Release, (name: string) => readonly string[]>>;
 
@@ -84,7 +86,8 @@ export class Fleet<Release extends string> {
   async statuses(): Promise<readonly NodeStatus[]> {
     const asked = this.topology.nodes.map(async ({ httpPort }) => {
       const answer = await fetch(`http://127.0.0.1:${httpPort}/v1/status`).catch(() => undefined);
-      return answer === undefined ? [] : [(await answer.json()) as NodeStatus];
+      // A node that has stood still during its start may answer with a time-out.
+      return answer === undefined || answer.status === REQUEST_TIMEOUT ? [] : [(await answer.json()) as NodeStatus];
     });
     return (await Promise.all(asked)).flat();
   }

@@ -27,8 +27,8 @@ export function tipsWorld(options: string): string {
 }
 
 export const TIPS_AT_LEVEL_4: string = tipsWorld('stock: [], apiLevel: 4');
-/** Below level 4, gifts need no option, and a file without `stock` has all stock features. */
-export const TIPS_AT_LEVEL_2: string = TIPS_WORLD.replace(", trade: 'gifts'", '');
+/** In 0.4.0, a file without options has all stock features, gifts and the same first goods. */
+export const TIPS_AT_LEVEL_2: string = TIPS_WORLD.replace(/world\(\{ tips \}.*/, 'world({ tips });');
 
 export const TIPS_CALLS: OwnCalls = {
   'tips.give': { kind: 'command', promise: 'linearizable' },

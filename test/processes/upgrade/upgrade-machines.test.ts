@@ -15,7 +15,7 @@ import { type Computer, loopbackWorld, TODAY, whyNoLoopbackMachines } from '../.
 import { untilNight } from '../../support/nightly.ts';
 import { valueOf } from '../../support/players.ts';
 import { exitOf, until, type Up } from '../../support/real-world.ts';
-import { TIPS_AT_LEVEL_2, TIPS_AT_LEVEL_4, TIPS_CALLS, tipsWorld } from '../../support/tips-world.ts';
+import { TIPS_AT_LEVEL_2, TIPS_AT_LEVEL_4, TIPS_CALLS } from '../../support/tips-world.ts';
 import { assertNoNodeFailed, assertSameStates } from '../../support/two-releases.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { isWhole } from '../../support/world-on-machines.ts';
@@ -237,7 +237,7 @@ test('a world that 0.4.0 has given level 4 and a second shard is upgraded, with 
   const world = await playedWorld(t, TIPS_AT_LEVEL_2);
   const { machines, former, change, compareStates } = world;
   const [first, second, third] = machines;
-  await assertPublishes(first, tipsWorld('apiLevel: 4'));
+  await assertPublishes(first, TIPS_AT_LEVEL_2.replace('{ tips }', '{ tips }, { apiLevel: 4 }'));
   await waitUntil('a shard is added', async () => (await first.run('shard', 'add', 'economy-2')).code === 0);
   await change(first, TODAY, onlyWaits);
   await change(second, TODAY, onlyWaits);
