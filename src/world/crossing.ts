@@ -235,7 +235,7 @@ export class Crossing implements SessionMachine {
   #cross({ log }: Former, entry: AppliedEntry, raised: number): Applied {
     const { state, ...reports } = log.handOver(this.#last, false);
     this.#report(reports);
-    // The thread of an engine ends with its last log.
+    // The thread of an engine ends after its last log.
     log.close();
     this.#former = this.#open(raised);
     if (this.#former !== undefined) {

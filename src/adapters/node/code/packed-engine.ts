@@ -1,8 +1,9 @@
 // Runs a packed engine in a thread, and waits for each of its answers.
 //
 // `host/core/former-engines.ts` calls it. A log applies an entry in one step, so these calls block.
-// The thread starts with its first user, and ends with its last.
+// The thread starts with its first user, and ends soon after its last.
 import { extname } from 'node:path';
+import { clearTimeout, setTimeout } from 'node:timers';
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import { ForeignDataError } from '../../../base/errors.ts';
 import { errorOfKind } from './engine-errors.ts';
@@ -11,6 +12,8 @@ import { OURS } from './import-trace.ts';
 
 /** A thread that has run out of memory can't say so. Converting the largest state takes far less time. */
 const SILENT_MS_MAX: number = 10 * 60_000;
+/** A node's logs use the thread in turn, and each start of it blocks the node for about 0.4 s. */
+const IDLE_MS_MAX = 5_000;
 
 const running = new Map<string, PackedEngine>();
 
@@ -21,6 +24,7 @@ export class PackedEngine {
   readonly #answered = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   #asked = 0;
   #users = 0;
+  #idleTimer: NodeJS.Timeout | undefined;
 
   private constructor(pack: string) {
     const { port1, port2 } = new MessageChannel();
@@ -39,6 +43,7 @@ export class PackedEngine {
     const engine = running.get(pack) ?? new PackedEngine(pack);
     running.set(pack, engine);
     engine.#users += 1;
+    clearTimeout(engine.#idleTimer);
     return engine;
   }
 
@@ -56,10 +61,12 @@ export class PackedEngine {
     return answer.value;
   }
 
-  /** If others still use the thread, it first gets the last call of this user. */
+  /** The thread first gets the last call of this user, unless it hangs. */
   release(lastCall?: string, ...args: readonly unknown[]): void {
-    if (--this.#users === 0) this.#end();
-    else if (lastCall !== undefined && !this.#isBusy) this.ask(lastCall, ...args);
+    if (lastCall !== undefined && !this.#isBusy) this.ask(lastCall, ...args);
+    if (--this.#users > 0) return;
+    if (this.#isBusy) this.#end();
+    else this.#idleTimer = setTimeout(() => this.#end(), IDLE_MS_MAX).unref();
   }
 
   get #isBusy(): boolean {
