@@ -127,14 +127,12 @@ for (const apart of [['isle'], ['cellar', 'isle']]) {
       await ann.mine.wall().orThrow();
       await ann.mine.peek().orThrow();
       assert.deepEqual(game.findings(), []);
-      await ann.mine.dig().orThrow();
-      assert.match(game.findings().join(), /mine\.dig uses .* together: /, 'a warning comes before the split');
+      await assert.rejects(async () => ann.mine.dig(), /mine\.dig uses .* together: /, 'it fails before the split');
       const ids: number[] = [];
       for (const map of apart) await game.split('eu', { map });
       for (const map of ['isle', 'cellar'] as const) ids.push(await ann.mine.kindle({ map }).orThrow());
       assert.equal(await ann.mine.peek().orThrow(), false);
-      assert.partialDeepStrictEqual(await ann.mine.climb(), { reason: 'across-zones' });
-      assert.partialDeepStrictEqual(await ann.mine.dig(), { reason: 'across-zones' });
+      for (const call of ['climb', 'dig'] as const) await assert.rejects(async () => ann.mine[call](), /together: /);
       await game.publish(mineWorld(JOINED));
       const outcomes = await Promise.all([ann.mine.count({ ids }), ann.mine.climb(), ann.mine.dig()]);
       assert.partialDeepStrictEqual(outcomes, [{ value: 2 }, { reason: 'no-way' }, { value: ['lava', 'lava'] }]);
