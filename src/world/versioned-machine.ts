@@ -1,4 +1,4 @@
-// What nodes and tools see of one log's state machine: its entries' way in, and its features and states.
+// Describes one log's state machine for nodes and tools: how it takes entries, and which features and states it has.
 //
 // `group-machine.ts` makes it, and `crossing.ts` wraps it.
 import type { SessionMachine } from '../protocols/sessions.ts';

@@ -298,7 +298,7 @@ export interface NodeRole extends RoleStatus {
   become?(): void;
 }
 
-/** What a role reports for `/v1/status`, the metrics and the dashboard. */
+/** A role reports these for `/v1/status`, the metrics and the dashboard. */
 export interface RoleStatus {
   /** Returns whether the role can serve: it has loaded its logs, and reaches those that it needs. */
   isReady(): boolean;
