@@ -29,7 +29,8 @@ const calls = feature('regional', {
 })
   .commands({
     /** Sets the player's look. Omitted fields get their defaults. */
-    look: call({ takes: look, ack: 'one' }, ({ avatars, player }, looks) => {
+    // The rule never refuses. Clients may still name the reason, so its type keeps it.
+    look: call({ takes: look, refuses: ['region-full'], ack: 'one' }, ({ avatars, player }, looks) => {
       avatars.put({ player, ...looks });
     }),
   })
