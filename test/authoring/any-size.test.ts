@@ -109,7 +109,7 @@ test("rules that name an item's owner only in `spends` or `bring` still find the
     ['smithy.hone', 1],
     ['smithy.dull', 0],
   ] as const) {
-    homes.play(0, call, { player: 1, item }, homes.hub);
+    homes.hub.serve(call, { player: 1, item });
     homes.pass(1_000);
     assert.equal(homes.goodsOf(1).items[0].props.bonus, bonus);
   }

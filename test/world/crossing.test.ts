@@ -64,7 +64,9 @@ test('a command from before the crossing gets its first answer when it is repeat
     const lastBySession = new Map();
     for (const entry of commandsOf(log)) {
       const [{ session, player }, reply] = [decodeCommand(entry.command), opened.machine.apply(entry).reply];
-      if (session > 0 && player > 0 && decodeReply(reply).order === entry.index)
+      const { kind, order } = decodeReply(reply);
+      lastBySession.delete(session);
+      if (session > 0 && player > 0 && kind === 'done' && order === entry.index)
         lastBySession.set(session, { entry, reply });
     }
     let { index, timeMs } = cross(opened, [], endOf(log));

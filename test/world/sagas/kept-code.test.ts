@@ -15,6 +15,7 @@ import { type FeatureVersion, versionOfFeature } from '../../../src/world/core/f
 import type { Feature } from '../../../src/world/core/feature.ts';
 import { createVersionedMachine } from '../../../src/world/group-machine.ts';
 import { type SagaFeature, sagaFeature } from '../../../src/world/sagas/feature.ts';
+import { SagaStates } from '../../../src/world/sagas/saga-states.ts';
 import { saga } from '../../../src/world/sagas/saga.ts';
 import { NOWHERE } from '../../support/entry-context.ts';
 import { world } from '../../../src/authoring/world.ts';
@@ -105,7 +106,7 @@ for (const codes of [
   ['plain', 'unique'],
   ['unique', 'plain'],
 ]) {
-  test(`the code that began a saga decides whether its key has its start, also across a publish from ${codes.join(' to ')}`, () => {
+  test(`before revision 3, the code that began a saga decides its key, also across a publish from ${codes.join(' to ')}`, () => {
     const built = new Map<string, readonly unknown[]>([
       ['plain', [shop('shop', 'thanks')]],
       ['unique', world({}, {}, shop('shop', 'thanks'))],
@@ -120,6 +121,7 @@ for (const codes of [
     };
     const keysOfNewLeader = (): readonly string[] => {
       const [keys, clock] = [[] as string[], new VirtualClock()];
+      for (const { state } of parts()) if (state instanceof SagaStates) state.crossedAtMs = 1_000;
       const read = (request: Uint8Array) => machine.query(request, 3, 1_000);
       const outbox = new SagaOutbox(
         { number: 1, parts, read, leadership: () => ({ term: 1, committed: 3 }), propose: () => assert.fail() },
