@@ -30,8 +30,7 @@ function removeUnusedTypes(folder: string): void {
   for (const file of used) {
     // An example in a comment may import a studio's file.
     const code = readFileSync(file, 'utf8').replaceAll(/^\s*\/?\*.*$/gm, '');
-    for (const [, path] of code.matchAll(RELATIVE_IMPORT))
-      used.add(join(dirname(file), `${path}.d.ts`));
+    for (const [, path] of code.matchAll(RELATIVE_IMPORT)) used.add(join(dirname(file), `${path}.d.ts`));
   }
   for (const name of globSync('**/*.d.ts', { cwd: folder }))
     if (!used.has(join(folder, name))) rmSync(join(folder, name));

@@ -7,19 +7,28 @@ import { mail } from 'bluemarble/stock';
 import { formOf } from '../../src/wire/schema.ts';
 import { AuthoredGroup } from '../support/authored-group.ts';
 
-const notes = feature('linearizable', { notes: table({ note: t.id, owner: t.player.index, text: t.text(40), secret: t.int }) })
+const notes = feature('linearizable', {
+  notes: table({ note: t.id, owner: t.player.index, text: t.text(40), secret: t.int }),
+})
   .commands({
-    write: call({ takes: { text: t.text(40) }, returns: { note: t.int }, refuses: ['empty'] }, ({ notes, player }, { text }) => {
-      if (text === '') return reject('empty');
-      return notes.insert({ owner: player, text, secret: 7 });
-    }),
+    write: call(
+      { takes: { text: t.text(40) }, returns: { note: t.int }, refuses: ['empty'] },
+      ({ notes, player }, { text }) => {
+        if (text === '') return reject('empty');
+        return notes.insert({ owner: player, text, secret: 7 });
+      },
+    ),
     clear: call({}, ({ notes, player }) => {
       for (const { note } of notes.by('owner', player)) notes.delete(note);
     }),
     // Node runs this file without its types.
     spoil: call({ returns: { note: t.int } }, () => ({ note: 'no number' }) as never),
   })
-  .queries({ mine: call({ returns: t.list(t.text(40), 9) }, ({ notes, player }) => notes.by('owner', player).map(({ text }) => text)) });
+  .queries({
+    mine: call({ returns: t.list(t.text(40), 9) }, ({ notes, player }) =>
+      notes.by('owner', player).map(({ text }) => text),
+    ),
+  });
 const described = world({ notes });
 const withMail = world({ notes }, { stock: [mail] });
 
@@ -33,7 +42,9 @@ test('callers get what is described, and the list of refusals is there without t
   assert.deepEqual(ask('notes.mine'), []);
   const [{ commands }] = described as unknown as [(typeof group.features)[number]];
   assert.deepEqual(commands['write']?.refusals, ['empty']);
-  assert.deepEqual(Object.keys((formOf(commands['write']?.value ?? assert.fail()) as { fields: object }).fields), ['note']);
+  assert.deepEqual(Object.keys((formOf(commands['write']?.value ?? assert.fail()) as { fields: object }).fields), [
+    'note',
+  ]);
 });
 
 test('an answer that is none of those fails the call, and nothing has happened', () => {

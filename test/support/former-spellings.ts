@@ -1,7 +1,8 @@
 // The 67 commands that stood at the top level up to 0.3.0. The program no longer knows them.
 const MOVED: Readonly<Record<string, string>> = {
   feature: 'describe types maps call close open skip sagas locks',
-  player: 'who ban unban mute unmute hold release sign-out sanctions reports appeals gift unlink export erase erasures ' +
+  player:
+    'who ban unban mute unmute hold release sign-out sanctions reports appeals gift unlink export erase erasures ' +
     'remove-guests',
   access: 'staff keys confirm decline end-sessions replace-key',
   world: 'dashboard deploy topology certs invite engines site members move-log audit undo archive load players',
@@ -13,7 +14,9 @@ const MOVED: Readonly<Record<string, string>> = {
 
 /** Maps each former word to today's spelling. */
 export const FORMER_SPELLINGS: ReadonlyMap<string, string> = new Map([
-  ...Object.entries(MOVED).flatMap(([noun, names]) => names.split(' ').map((name) => [name, `${noun} ${name}`] as const)),
+  ...Object.entries(MOVED).flatMap(([noun, names]) =>
+    names.split(' ').map((name) => [name, `${noun} ${name}`] as const),
+  ),
   ['key', 'access service-key'],
   ['reset', 'player reset-password'],
   ['shards', 'shard list'],

@@ -211,9 +211,7 @@ export function spreadBy(places: Topology, topology: Topology): Topology {
 
 /** The own topology as that of a new world. Throws `StartError` for one that only a history explains. */
 export function asNew({ file, topology }: OwnTopology): Topology {
-  const changed = topology.groups.find(
-    ({ members, founders = members }) => !isDeepStrictEqual(founders, members),
-  );
+  const changed = topology.groups.find(({ members, founders = members }) => !isDeepStrictEqual(founders, members));
   const [fault] = addressFaults(topology);
   if (fault !== undefined) throw new StartError(`${file} doesn't describe a world that can run: ${fault}`);
   if (changed === undefined) return topology;

@@ -98,10 +98,7 @@ interface TestOptions {
 }
 
 /** Checks the types of the project that has this file, and then runs its tests. */
-export async function testProject(
-  file: string,
-  { begins }: TestOptions = {},
-): Promise<TestsOfProject> {
+export async function testProject(file: string, { begins }: TestOptions = {}): Promise<TestsOfProject> {
   const manifest = findUpwards(dirname(file), MANIFEST);
   const script = manifest && testScriptIn(manifest);
   if (manifest === undefined || script === undefined) return { kind: 'none', why: 'your project has no `test` script' };
