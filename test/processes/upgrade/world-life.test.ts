@@ -28,10 +28,14 @@ const isWell = (view: WorldView): boolean => isWhole(view) && view.troubles.leng
 const onlyWaits = (view: WorldView): boolean =>
   isWhole(view) && view.troubles.every(({ text }) => text.includes('upgrade in progress'));
 
-/** Runs a command that must succeed. */
+/** Runs a command that must succeed. A new copy that still replays its log holds up changes of the topology. */
 async function done(computer: Computer, ...words: string[]): Promise<void> {
-  const { code, out, err } = await computer.run(...words);
-  assert.equal(code, 0, `${words.join(' ')}: ${out}${err}`);
+  await waitUntil(`all copies have their rules for ${words.join(' ')}`, async () => {
+    const { code, out, err } = await computer.run(...words);
+    if (/Nothing was changed, because an upgrade or a publish/.test(out + err)) return false;
+    assert.equal(code, 0, `${words.join(' ')}: ${out}${err}`);
+    return true;
+  });
 }
 
 /** Players keep the released client. */
