@@ -25,7 +25,7 @@ import { Incarnations } from '../services/topology/incarnations.ts';
 import { withAllFeatures } from '../presets/world-topology.ts';
 import { SavedCode } from '../services/topology/saved-code.ts';
 import { logFeaturesOf, type NodePlan, type Topology } from '../services/topology/topology.ts';
-import { worldFeatures } from '../presets/registry.ts';
+import { findOtherVersion, worldFeatures } from '../presets/registry.ts';
 import type { Fault } from '../world/core/entry-work.ts';
 import { contentOf, type DevFolder, devTopology, type Save } from './dev-folder.ts';
 
@@ -59,7 +59,7 @@ export class DevWorld {
     this.#o = options;
     this.#links = new ProcessLinks(options.clock);
     this.#issuers = openIssuers(options);
-    this.#code = new SavedCode((digest) => worldFeatures(options.folder.featuresOf(digest)));
+    this.#code = new SavedCode(findOtherVersion, (digest) => worldFeatures(options.folder.featuresOf(digest)));
   }
 
   /** As it is by now; nodes of the first one stay. */

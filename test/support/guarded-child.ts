@@ -9,7 +9,7 @@ import { AuthoredGroup } from './authored-group.ts';
 const { features } = await readWorldFile(join(import.meta.dirname, 'studio/clock-world.ts'));
 const group = new AuthoredGroup(features);
 const failed = ({ cause }: { readonly cause: unknown }) => void group.faults.push(String(cause));
-group.machine = createVersionedMachine({ ...onlyThese(group.features), foundingRevision: 1 }, ALONE, failed).machine;
+group.machine = createVersionedMachine(onlyThese(group.features), ALONE, failed).machine;
 const ask = group.player(1);
 const answers = ['clock', 'date', 'chance', 'timer', 'age', 'fair'].map((call) => {
   const answer = ask(`odd.${call}`);

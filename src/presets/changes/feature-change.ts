@@ -23,7 +23,7 @@ import type { Feature } from '../../world/core/feature.ts';
 import { PLOTS } from '../../world/terrain/terrain.ts';
 import { type ListedFeature, setupOf } from '../../world/core/world-setup.ts';
 import { retiredLine } from './retired-stock.ts';
-import { welcomeLosses } from './welcome-change.ts';
+import { giftLines, welcomeLosses } from './welcome-change.ts';
 import { StockChange } from './stock-change.ts';
 import { type FormerWorld, type NamedFeatures, remembered } from './former-world.ts';
 import { realmFaults } from '../../services/topology/realm-faults.ts';
@@ -119,13 +119,15 @@ class Change {
   codeLines(): readonly string[] {
     const { own } = this.#world;
     // A world's first file may have nothing but options.
-    if (own === undefined && setupOf(this.#file?.features ?? []) !== undefined) return ["the file's options apply"];
+    if (own === undefined && setupOf(this.#file?.features ?? []) !== undefined)
+      return ["the file's options apply", ...giftLines(this.#world, this.#file)];
     const isSame = own === undefined || this.#file === undefined || this.#file.digest === own.digest;
     if (isSame) return [];
     const kept = (this.#file && remembered(this.#file).effects) ?? [];
     const removed = (own.effects ?? []).filter((name) => !kept.includes(name));
     return [
       ...removed.map((name) => `the effect ${name} is removed. Its open work gets no outcome until you add it back`),
+      ...giftLines(this.#world, this.#file),
       'your features run their changed code',
     ];
   }

@@ -12,12 +12,23 @@ export function welcomeLosses(world: FormerWorld, file: NamedFeatures | undefine
   if (!givesFirstGoods(world)) return [];
   const { gold, items } = FIRST_GOODS;
   const line = `newPlayers: { gold: ${gold}, items: [${items.map((kind) => `'${kind}'`).join(', ')}] }`;
-  const closesGifts = !hasSetup(world) && setup.trade?.allows !== 'gifts';
   return [
     `The world in ${world.folder} gives new players gold and items, and ${file.file} does not.\n` +
       `To keep that, write \`${line}\` in the options of world(). To give nothing, write \`newPlayers: {}\`.` +
-      (closesGifts ? "\nIts players may also give goods without asking. To keep that, write `trade: 'gifts'`." : ''),
+      (closesGifts(world, file)
+        ? "\nIts players may also give goods without asking. To keep that, write `trade: 'gifts'`."
+        : ''),
   ];
+}
+
+/** Returns a line for the operator if the file ends the gifts that a world without options allows. */
+export function giftLines(world: FormerWorld, file: NamedFeatures | undefined): readonly string[] {
+  return closesGifts(world, file) ? ["players can no longer give goods. To keep that, write `trade: 'gifts'`"] : [];
+}
+
+function closesGifts(world: FormerWorld, file: NamedFeatures | undefined): boolean {
+  const setup = setupOf(file?.features ?? []);
+  return setup !== undefined && !hasSetup(world) && setup.trade?.allows !== 'gifts';
 }
 
 function givesFirstGoods(world: FormerWorld): boolean {

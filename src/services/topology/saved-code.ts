@@ -10,15 +10,20 @@ import { LiveFeatures } from './live-features.ts';
 import type { StudioCode } from './log-rules.ts';
 import type { LogFeatures } from './topology.ts';
 
+/** Returns a version of a stock feature that the current save lacks. */
+type FindStock = (name: string, version: number) => Feature | undefined;
+
 export class SavedCode {
   /** All features of the world by each save: entries of a log are replayed by the code of their time. */
   readonly #saves = new Map<string, readonly Feature[]>();
   readonly #earlier: (save: string) => readonly Feature[];
+  readonly #findStock: FindStock;
   #now = '';
   #live: LiveFeatures | undefined;
 
   /** `earlier`: those of a save that was never kept here. */
-  constructor(earlier: (save: string) => readonly Feature[] = () => []) {
+  constructor(findStock: FindStock = () => undefined, earlier: (save: string) => readonly Feature[] = () => []) {
+    this.#findStock = findStock;
     this.#earlier = earlier;
   }
 
@@ -48,7 +53,9 @@ export class SavedCode {
   begin(): StudioCode {
     this.#live = new LiveFeatures(this.featuresOf(this.#now), this.#now);
     const former = (wanted: FeatureVersion): Feature | undefined =>
-      featureThatReads(this.featuresOf(wanted.code), wanted);
+      wanted.code === ''
+        ? this.#findStock(wanted.name, wanted.version)
+        : featureThatReads(this.featuresOf(wanted.code), wanted);
     const allKept = (): readonly Feature[] => [...this.#saves.values()].toReversed().flat();
     return {
       digest: this.#now,

@@ -29,7 +29,7 @@ import {
 } from '../../services/topology/topology.ts';
 import { parseMove } from '../../wire/space/moves.ts';
 import { VISITS } from '../../wire/accounts/visit-calls.ts';
-import { worldFeatures } from '../../presets/registry.ts';
+import { findOtherVersion, worldFeatures } from '../../presets/registry.ts';
 import { refuseUnsound } from '../../presets/sound-features.ts';
 import { firstTopology, withAllFeatures } from '../../presets/world-topology.ts';
 import type { Fault } from '../../world/core/entry-work.ts';
@@ -142,7 +142,7 @@ export class SimulatedGame implements Growth {
   readonly #growth: GameGrowth;
   readonly #options: GameOptions;
   readonly #twin: GameTwin | undefined;
-  readonly #code = new SavedCode();
+  readonly #code = new SavedCode(findOtherVersion);
   readonly #random: Random;
   readonly #hasRegions: boolean;
   readonly #isWalking: boolean;

@@ -4,7 +4,7 @@
 import { silently } from './this-process.ts';
 import { planFeatureChange } from '../../presets/changes/feature-change.ts';
 import { type NamedFeatures, remembered, todaysStock } from '../../presets/changes/former-world.ts';
-import { worldFeatures } from '../../presets/registry.ts';
+import { findOtherVersion, worldFeatures } from '../../presets/registry.ts';
 import { type LogPlan, logsOf } from '../../services/changes/unfinished-changes.ts';
 import { logRules, type WorldCode } from '../../services/topology/log-rules.ts';
 import { SavedCode } from '../../services/topology/saved-code.ts';
@@ -36,7 +36,7 @@ export function planPublish(cluster: Cluster, { former, next, saved }: Publish):
   if (typeof change === 'string') return new ChangeError('refused', `Nothing was published. ${change}`);
   const { topology } = change;
   const features = worldFeatures(next.features);
-  const tried = new SavedCode((digest) => saved.featuresOf(digest));
+  const tried = new SavedCode(findOtherVersion, (digest) => saved.featuresOf(digest));
   tried.keep(next.digest, features);
   tried.want(next.digest);
   const code = { features, studio: tried.begin() };

@@ -110,10 +110,11 @@ test('each stock feature can leave a world and return to its log', () => {
   assert.equal(back.topology.removed, undefined);
 });
 
-test('a world without options that lists all its stock features loses and gains none', () => {
+test('a world without options that lists all its stock features loses and gains none, and hears that gifts end', () => {
   assert.deepEqual(planChange(founded(), fileOf(ALL)).lines, [
     'the rules of "wilds" change',
     "the file's options apply",
+    "players can no longer give goods. To keep that, write `trade: 'gifts'`",
   ]);
 });
 

@@ -16,6 +16,8 @@ import { type PlayedCode, rehearse } from '../../../src/sim/simulate/rehearse.ts
 import type { Victim } from '../../../src/sim/simulate/places.ts';
 import { drawnCalls } from '../../../src/world/test-players/drawn-calls.ts';
 import type { Feature } from '../../../src/world/core/feature.ts';
+import { isSetup } from '../../../src/world/core/world-setup.ts';
+import { DEMO_OPTIONS } from '../../support/demo-options.ts';
 import { valueOf } from '../../support/players.ts';
 import first from '../../chaos/worlds/market/1.ts';
 import second from '../../chaos/worlds/market/2.ts';
@@ -147,4 +149,17 @@ test('an overrun is the same fault under a lowered budget, so publish recognises
   const copy = { topology, states: new Map(), wallMs: 0, digest: before.digest, earlier: new Map() };
   const { faults } = await rehearse({ seed: 1, copy, before, victims: ['leader of economy'], alive() {} });
   assert.match([...faults.keys()].join('\n'), /^mine\.spin: .*took more than # steps.*$/);
+});
+
+test('a killed node replays a listed stock feature, after a step back to former code without options', async () => {
+  const notes = feature('linearizable', {}).commands({ ping: () => 1 });
+  const listed = world({ notes }, DEMO_OPTIONS);
+  const game = new SimulatedGame(listed, { seed: 1, regions: true });
+  await game.start();
+  const former = listed.filter((each) => !isSetup(each));
+  await game.become(former, 'former', logFeaturesOf(withAllFeatures(seedTopology({ world: 'former' }), former)));
+  game.kill('primary of eu');
+  await game.heal();
+  assert.doesNotThrow(() => game.check());
+  game.end();
 });
