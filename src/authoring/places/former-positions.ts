@@ -13,8 +13,14 @@ const DECLARING_LEVEL = 3;
 export function withFormerPositions(features: Features, options: unknown): Features {
   if (!isLoadingFormerCode() || Object(options).apiLevel >= DECLARING_LEVEL) return features;
   const all = Object.entries(features).map(([name, feature]) => {
-    const plan = feature['~plan'];
-    return [name, mentionsPositions(plan) ? { ...feature, '~plan': { ...plan, needsPositions: true } } : feature];
+    // `world()` says later what is wrong with a value that is no feature.
+    const plan: FeaturePlan | undefined = feature?.['~plan'];
+    return [
+      name,
+      plan !== undefined && mentionsPositions(plan)
+        ? { ...feature, '~plan': { ...plan, needsPositions: true } }
+        : feature,
+    ];
   });
   return Object.fromEntries(all) as Features;
 }

@@ -377,7 +377,9 @@ function isCodeOfFirstRelease(file: WorldFile | undefined, { own, stock }: World
 /** Throws `StartError` if the code that a log began with is missing. Every start needs that code. */
 function refuseMissingCode({ folder, topology }: World, file: WorldFile | undefined): void {
   const began = [...topology.groups, ...topology.regions].flatMap((log) => log.began ?? []);
-  const missing = began.find(({ code }) => code !== '' && code !== file?.digest && !isCodeKept(folder, code));
+  const lost = began.filter(({ code }) => code !== '' && code !== file?.digest && !isCodeKept(folder, code));
+  // The studio doesn't know the features that `world()` adds.
+  const missing = lost.find(({ name }) => !name.startsWith('$')) ?? lost[0];
   if (missing === undefined) return;
   throw new StartError(
     `The world in ${folder} began with other code of "${missing.name}", which was kept in ${codeFolder(folder)} and is ` +

@@ -130,7 +130,7 @@ test('a world whose kept code is gone says what to put back, and keeps it again 
   await assert.rejects(tried(folder, better), /other code of "sign", .* is gone: put that folder back/);
 });
 
-test('a world of the first release, which kept no code, takes what the stock world has got since', async (t) => {
+test('a world of the first release, which kept no code, takes a file that lists its stock features and a new one', async (t) => {
   const { world: folder, write } = await homeOf(t);
   const { own, basePort } = JSON.parse(readFileSync(join(folder, 'world.json'), 'utf8')) as Record<string, unknown>;
   const topology = withOwnFeatures(
@@ -140,16 +140,20 @@ test('a world of the first release, which kept no code, takes what the stock wor
   writeFileSync(join(folder, 'world.json'), JSON.stringify({ format: 1, basePort, own, topology }));
   writeFileSync(join(folder, 'topology.json'), JSON.stringify(topology));
   rmSync(join(folder, 'code'), { recursive: true });
+  const listing = (source: string): string =>
+    `import { world } from 'bluemarble'; import { chat, crafting, locks } from 'bluemarble/stock';` +
+    source.replace('[sign]', 'world({}, { stock: [chat, crafting, locks], newPlayers: {} }, sign)');
+  await assert.rejects(tried(folder, write('plain.ts', FORMER)), /write `stock: \[chat, crafting\]`/);
   for (const [name, source] of [
-    ['same.ts', FORMER],
-    ['changed.ts', FORMER.replace('harbour', 'lighthouse')],
+    ['same.ts', listing(FORMER)],
+    ['changed.ts', listing(FORMER.replace('harbour', 'lighthouse'))],
   ] as const) {
     const { code, out, err } = await tried(folder, write(name, source));
     assert.equal(code, 0, err);
     assert.match(out, /"locks" comes in/);
   }
   await assert.rejects(
-    tried(folder, write('later.ts', sign('version: 2', 'migrate: { 1: (former) => former }'))),
+    tried(folder, write('later.ts', listing(sign('version: 2', 'migrate: { 1: (former) => former }')))),
     /is not kept there/,
   );
 });
@@ -163,6 +167,7 @@ test('a file takes a world back only if it was in force before, and says so firs
   const server = await serveControl({ folder, inUse: '' }, async () => ({
     kind: 'status',
     apiLevel: 4,
+    isUpgraded: true,
     view: { nodes: [], groups: [], regions: [], troubles: [] },
   }));
   t.after(() => server.close());
