@@ -76,8 +76,12 @@ for (const [who, flag] of [
 
 test('the digest of compiled code depends on no folder, line end or release', async (t) => {
   const windows = Object.entries(GAME).map(([name, text]) => [name, `\ufeff${text.replaceAll('\n', '\r\n')}`]);
-  for (const files of [GAME, Object.fromEntries(windows)])
-    assert.equal((await load(t, files)).digest.slice(0, 16), '6bbac02513785eff');
+  for (const files of [GAME, Object.fromEntries(windows)]) {
+    const { digest, digests } = await load(t, files);
+    assert.equal(digest.slice(0, 16), '25528c2d60394424');
+    // A world of 0.4.0 knows the files by this one.
+    assert.equal(digests.byLevel[1]?.slice(0, 16), '6bbac02513785eff');
+  }
 });
 
 test('the digest changes if two aliases swap their files', async (t) => {
