@@ -1,6 +1,5 @@
 // every-form.ts: columns of every kind, and calls that return and refuse in every way.
 import { feature, push, reject, t, table, takes, world } from 'bluemarble';
-import { DEMO_OPTIONS } from '../demo-options.ts';
 
 const columns = {
   name: t.visibleText(20).unique,
@@ -55,4 +54,4 @@ export const trees = feature('linearizable', {
     anything: ({ trees }): { readonly known: unknown } => ({ known: trees.count }),
   });
 
-export default world({ trees }, DEMO_OPTIONS);
+export default world({ trees });

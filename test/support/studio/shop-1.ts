@@ -1,6 +1,5 @@
 // shop.ts: lots that players open and bid on.
 import { feature, reject, t, table, takes, world } from 'bluemarble';
-import { DEMO_OPTIONS } from '../demo-options.ts';
 
 const shop = feature('linearizable', {
   lots: table({ lot: t.id, title: t.text(40), gold: t.int, seller: t.player }),
@@ -20,4 +19,4 @@ const shop = feature('linearizable', {
     all: ({ lots }) => lots.all(),
   });
 
-export default world({ shop }, DEMO_OPTIONS);
+export default world({ shop });

@@ -1,6 +1,5 @@
 // shop.ts: lots that players open and bid on, each with a least bid, and found by their sellers.
 import { feature, reject, t, table, takes, world } from 'bluemarble';
-import { DEMO_OPTIONS } from '../demo-options.ts';
 
 const shop = feature('linearizable', {
   lots: table({
@@ -27,4 +26,4 @@ const shop = feature('linearizable', {
     mine: ({ lots, player }) => lots.by('seller', player),
   });
 
-export default world({ shop }, DEMO_OPTIONS);
+export default world({ shop });
