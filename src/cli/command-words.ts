@@ -20,7 +20,7 @@ export function wordsToParse(program: Command, typed: readonly string[]): readon
   const [first, ...others] = typed;
   // Without a command, `up` runs, also when its options follow.
   if (first === undefined || first.startsWith('-'))
-    return PROGRAM_OPTIONS.includes(first ?? '') ? typed : ['up', ...typed];
+    return PROGRAM_OPTIONS.includes(first ?? '') ? typed : wordsToParse(program, ['up', ...typed]);
   const isHelp = first === 'help';
   const words = isHelp ? others : typed;
   const { command, rest } = commandAt(program, words);
@@ -30,6 +30,7 @@ export function wordsToParse(program: Command, typed: readonly string[]): readon
   refuseMistyped(program, command, rest[0], command === program ? meantByPair(program, words) : []);
   // `node` also runs a node, so the parser would ask for its options.
   if (!isHelp && command !== program && isGroup(command) && rest.length === 0) command.help({ error: true });
+  if (first === 'up') refuseFormerOptions(command, rest);
   if (!isHelp) return words;
   // The parser's `help` takes only one word. `test` would pass `--help` on, so the top level keeps that command.
   return named.length > 1 ? [...named, '--help'] : ['help', ...named];
@@ -50,6 +51,18 @@ function refuseMistyped(program: Command, command: Command, word: string | undef
   const unknown = `${spellingOf(command)} ${word}`.trimStart();
   const hint = nearest.length === 0 ? '' : `\n${hintFor(nearest)}`;
   command.error(`error: unknown command '${unknown}'${hint}`, { code: 'commander.unknownCommand' });
+}
+
+/** 0.4.0 accepted these options of `up`. The parser finds no spelling near them. */
+function refuseFormerOptions(up: Command, words: readonly string[]): void {
+  const refuse = (former: string, today: string): never =>
+    up.error(`error: unknown option '${former}'\n${hintFor([today])}`, { code: 'commander.unknownOption' });
+  for (const [at, word] of words.entries()) {
+    if (word === '--allow-plaintext') refuse(word, '--open-links');
+    // Without a value, `--service` is still an option. The value may have a password, so the message omits it.
+    if (word.startsWith('--service=') || (word === '--service' && /^[^-].*=/.test(words[at + 1] ?? '')))
+      refuse('--service SLOT=ADDRESS', '--engine SLOT=ADDRESS');
+  }
 }
 
 function hintFor(spellings: readonly string[]): string {

@@ -34,6 +34,18 @@ test("each spelling of 0.3.0 is refused, and gets today's", async () => {
   }
 });
 
+test("each removed option of up is refused, and gets today's", async () => {
+  for (const [typed, today] of [
+    ['up --allow-plaintext', '--open-links'],
+    ['--allow-plaintext', '--open-links'],
+    ['up --service economy=etcd://a', '--engine SLOT=ADDRESS'],
+    ['up --service=economy=etcd://a', '--engine SLOT=ADDRESS'],
+  ] as const)
+    assert.equal(/\(Did you mean (.*)\?\)/.exec(await refusalOf(...typed.split(' ')))?.[1], today);
+  const service = ['up', '--service', '--engine=economy=etcd://a'];
+  assert.deepEqual(wordsToParse(makeProgram(''), service), service);
+});
+
 test('each way to ask for help gives the help of the command', () => {
   for (const words of ['region zone split -h', 'help region zone split', 'region help zone split'])
     assert.match(helpFor(...words.split(' ')), /^Usage: bluemarble region zone split /, words);
