@@ -177,6 +177,7 @@ async function start(options: UpOptions, script: string): Promise<void> {
     regionHistoryBytes: options.regionHistory,
     engines: enginesOf(options.engine),
     isService: options.service,
+    isFromBackup: backup !== undefined,
   };
   const ports = { terminal: openTerminal(), clock, entropy, script };
   // A node would say so, and again at each start.

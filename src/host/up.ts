@@ -16,7 +16,7 @@ import type { Feature } from '../world/core/feature.ts';
 import { EXIT_USAGE } from './core/commands.ts';
 import { onceBooted, requireHosts } from './machines/booting.ts';
 import { type ChangeTrial, logLines, lossLines } from './publish/change-trial.ts';
-import { planTrial, type StartTrial, tryStart } from './publish/start-trial.ts';
+import { planTrial, type StartTrial, type TriedStart, tryStart } from './publish/start-trial.ts';
 import { sweepPreviews } from './staff/rows/saved-preview.ts';
 import { claimWorld } from './claim.ts';
 import {
@@ -205,9 +205,14 @@ function reportOf({ world, former, changes, untried }: PlannedWorld, { logs, ref
   };
 }
 
-function linesOf({ world, former, changes, untried }: PlannedWorld, { logs }: ChangeTrial): readonly string[] {
+function linesOf({ world, former, changes, untried }: PlannedWorld, trial: TriedStart): readonly string[] {
+  const { logs, upgradeLines, error } = trial;
   if (former === undefined) return [`There is no world in ${world.folder} yet. The next start creates one.`];
-  if (changes.length === 0) return ['The next start changes nothing.'];
+  if (changes.length === 0) {
+    if (error !== undefined) return ['The next start fails.'];
+    if (upgradeLines.length === 0) return ['The next start changes nothing.'];
+    return ['The next start upgrades this world to this release.', ...lossLines(logs)];
+  }
   return [
     'The next start changes this world:',
     ...changes.map((line) => `  ${line}`),
@@ -242,6 +247,8 @@ export interface UpPlanOptions extends DefaultWorldOptions {
   readonly regionHistoryBytes?: number | undefined;
   /** A world that exists keeps the code that it last ran. The world file only creates a new one. */
   readonly isService?: boolean | undefined;
+  /** Whether the command names a backup that fills the folder. */
+  readonly isFromBackup?: boolean | undefined;
   /** What `--join` has found out. */
   readonly joined?: Joined | undefined;
 }
@@ -295,9 +302,10 @@ export async function planUp(wanted: UpPlanOptions, entropy: Entropy, askOthers:
     : withFormerCode(reported, { own: file && remembered(file), stock: todaysStock(file?.features) });
   const world = planWorld({ ...options, here, former, own: given, file, entropy });
   const ported = given && movedBy(given.topology, here === undefined ? world.basePort - given.basePort : 0);
+  const origin = options.isFromBackup === true ? 'comes from the backup' : 'exists';
   const notes = [
     ...(former && options.topologyName
-      ? ['This world exists, so it keeps its nodes. `bluemarble node` changes them.']
+      ? [`This world ${origin}, so it keeps its nodes. \`bluemarble node\` changes them.`]
       : []),
     ...otherCodeNotes(reported, file),
     ...(given && ported ? contradictionsOf(given.file, ported, world.topology) : []),
