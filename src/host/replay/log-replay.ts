@@ -3,12 +3,14 @@
 // Earlier entries always run with the code that decided them. Corrected code only gets the call itself.
 import { StartError } from '../../adapters/node/start-error.ts';
 import { isEqual } from '../../base/bytes.ts';
+import type { RuleCall } from '../../base/rule-call.ts';
 import { applyFirstCommands, openPastLog } from '../../services/restore/past-log.ts';
 import { endOfState } from '../../runtime/stored-log.ts';
 import { logRules, type WorldCode } from '../../services/topology/log-rules.ts';
 import { surroundingsOf } from '../../services/topology/surroundings.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../../services/topology/topology.ts';
 import { decodeCommand, decodeQuery } from '../../wire/calls/command.ts';
+import { decodeWith } from '../../wire/schema.ts';
 import type { Move } from '../../wire/staff/audit-log.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../world/group-machine.ts';
 import { readable } from '../../world/core/replies.ts';
@@ -52,6 +54,8 @@ export function logReplay(
   before.machine.restore(state);
   return {
     asked: unlogged === undefined ? readable(request, decodeCommand) : readable(request, decodeQuery),
+    // This engine answers a query from a converted copy of the state.
+    former: former && unlogged === undefined ? { call: callIn(request, before) } : undefined,
     timeMs,
     prepare(failed) {
       let moves: readonly Move[] = [];
@@ -66,6 +70,18 @@ export function logReplay(
       };
     },
   };
+}
+
+/** Returns the entry's command, unless it's one of the engine's own calls. */
+function callIn(request: Uint8Array, machine: VersionedMachine): RuleCall | undefined {
+  const asked = readable(request, decodeCommand);
+  if (asked === undefined) return undefined;
+  const { call: at, player } = asked;
+  const feature = machine.features().find(({ name }) => !name.startsWith('$') && at.startsWith(`${name}.`));
+  const command = feature?.commands[at.slice(feature.name.length + 1)];
+  if (command === undefined || command.by === 'gateway' || (command.by === 'service' && player === 0)) return undefined;
+  const args = readable(asked.args, (bytes) => decodeWith(command.args, bytes));
+  return { serial: 0, at, player, args, shape: command.args };
 }
 
 function changedTables(before: VersionedMachine, after: VersionedMachine): readonly [Tables, Tables] {

@@ -37,6 +37,10 @@ const ANSWER_MS_MAX = 60_000;
 const CHANGES_SHOWN_MAX = 100;
 /** A stack should lead to the studio's own file, and not to the copy that the world keeps. */
 const KEPT_COPY = /file:\S*?\/[0-9a-f]{64}\/at(?=\/)/g;
+/** A former engine's frames have this folder. */
+const PACKED = '/packed-engine/';
+const FORMER_NOTE =
+  "An earlier release's engine ran this entry, so other rules and printed lines may be missing. --world FILE shows them.";
 
 export interface ReplayOptions extends AskOptions {
   /** A world file with corrected code. */
@@ -53,8 +57,12 @@ export async function replayCall(name: CallName, options: ReplayOptions, termina
     if (!(cause instanceof CorruptionError || cause instanceof ForeignDataError)) throw cause;
     throw new StartError(`The state before ${callNameText(name)} can't be read: ${cause.message}`, { cause });
   });
-  const { report, thrown } = runReplay(replay);
   const entry = callNameText(name);
+  if (debuggerPort !== undefined && replay.former !== undefined)
+    throw new StartError(
+      `An earlier release's engine runs ${entry}, and a debugger can't stop there. Add --world FILE.`,
+    );
+  const { report, thrown } = runReplay(replay);
   // The entry itself has that player's arguments.
   const gone = erased.find(
     (each) => each === replay.asked?.player || report.rules.some(({ player }) => player === each),
@@ -130,11 +138,12 @@ async function correctedCode(world: World, path: string): Promise<CorrectedCode>
   };
 }
 
-function linesOf({ call, answer, rules, droppedLines, rows, moves }: ReplayReport): readonly string[] {
+function linesOf({ call, answer, rules, isFormer, droppedLines, rows, moves }: ReplayReport): readonly string[] {
   const changes = [...rows.map(rowLine), ...moves.map(describeMove)];
   const more = changes.length - CHANGES_SHOWN_MAX;
   return [
-    ...(rules.length === 0 ? ['No rule of the game ran.'] : rules.flatMap(ruleLines)),
+    ...(isFormer ? [FORMER_NOTE] : []),
+    ...(rules.length === 0 && !isFormer ? ['No rule of the game ran.'] : rules.flatMap(ruleLines)),
     ...(droppedLines > 0 ? [`The rules printed ${count(droppedLines, 'more line')}.`] : []),
     // An entry for timers has a command that no feature knows.
     ...(call?.includes('.') === true && !answer.endsWith('unknown-call') ? [`Answer to ${call}: ${answer}`] : []),
@@ -155,7 +164,9 @@ function ruleLines(rule: RuleReport): readonly string[] {
 /** Leaves out the engine's frames below the studio's rule. */
 function readableStack(stack: string): string {
   const lines = withoutLoadSuffix(stack).split('\n');
-  const last = lines.findLastIndex((line) => /^ +at .*file:/.test(line) && !line.includes(OURS));
+  const last = lines.findLastIndex(
+    (line) => /^ +at .*file:/.test(line) && !line.includes(OURS) && !line.includes(PACKED),
+  );
   return lines
     .slice(0, last < 0 ? undefined : last + 1)
     .join('\n')

@@ -5,6 +5,7 @@ import type { Decision } from '../../base/errors.ts';
 import { failedCall, noted, type RuleCall, watchCalls } from '../../base/rule-call.ts';
 import { addOutput, collectOutput, type OutputLine, takeOutput } from '../../base/rule-output.ts';
 import { decodeReply } from '../../wire/calls/command.ts';
+import { LATER } from '../../wire/economy/journeys.ts';
 import { decodeWith } from '../../wire/schema.ts';
 import type { Move } from '../../wire/staff/audit-log.ts';
 import { showValue, withoutTexts } from '../../wire/status/hidden-values.ts';
@@ -21,6 +22,8 @@ export type Tables = ReadonlyMap<string, ReadonlyMap<unknown, object>>;
 export interface Replay {
   /** It's `undefined` for an entry without a command. */
   readonly asked: { readonly call: string; readonly player: number } | undefined;
+  /** It's set if a former engine decides the entry. That engine's thread reports only the reply and the exceptions. */
+  readonly former?: { readonly call: RuleCall | undefined } | undefined;
   readonly timeMs: number;
   /** Makes a new copy of the state. The result runs the call on it. */
   prepare(failed: (fault: Fault) => void): () => CallResult;
@@ -56,6 +59,8 @@ export interface ReplayReport {
   readonly timeMs: number;
   readonly answer: string;
   readonly rules: readonly RuleReport[];
+  /** A former engine ran the entry. `rules` then has only the entry's own call and the rules that threw. */
+  readonly isFormer?: true;
   readonly droppedLines: number;
   readonly rows: readonly ChangedRow[];
   readonly moves: readonly Move[];
@@ -98,13 +103,17 @@ export function runReplay(
   try {
     const result = run();
     const { lines = [], dropped = 0 } = takeOutput() ?? {};
-    const hidden = lines.flatMap(({ call, text }) => (text === undefined ? argumentsOf(call, 'secrets').hidden : []));
+    const { former } = replay;
+    const calls = [former?.call, ...lines.flatMap(({ call, text }) => (text === undefined ? [call] : []))];
+    const hidden = calls.flatMap((call) => argumentsOf(call, 'secrets').hidden);
     const masked = (text: string): string => withoutTexts(text, hidden, TEXT_MAX);
-    const report = {
+    const answer = masked(answerText(replay.asked?.call ?? '', result));
+    const report: ReplayReport = {
       call: replay.asked?.call,
       timeMs: replay.timeMs,
-      answer: masked(answerText(replay.asked?.call ?? '', result)),
-      rules: rulesOf(lines, trace, masked),
+      answer,
+      rules: former ? formerRules(former.call, answer, trace.strayFaults) : rulesOf(lines, trace, masked),
+      ...(former && { isFormer: true }),
       droppedLines: dropped,
       rows: [...changedRows(...result.tables(), masked)],
       moves: result.moves,
@@ -133,6 +142,17 @@ function rulesOf(lines: readonly OutputLine[], trace: Trace, masked: (text: stri
     isUndone: false,
   }));
   return [...rules, ...stray];
+}
+
+/** The entry itself says who has called, and with which arguments. */
+function formerRules(call: RuleCall | undefined, answer: string, faults: readonly Fault[]): readonly RuleReport[] {
+  const quiet = { output: [], isUndone: false };
+  const stackOf = (fault: Fault): string => reportOf({ ...fault, call }, 'secrets').stack;
+  const own = faults.findLast(({ at }) => at === call?.at);
+  const others = faults.flatMap((fault) => (fault === own ? [] : { ...quiet, rule: fault.at, stack: stackOf(fault) }));
+  if (call === undefined) return others;
+  const isUndone = answer.startsWith(`rejected: ${LATER}`);
+  return [...others, { ...headOf(call), ...quiet, isUndone, ...(own ? { stack: stackOf(own) } : { answer }) }];
 }
 
 function headOf(call: RuleCall): Pick<RuleReport, 'rule' | 'player' | 'args'> {
