@@ -206,7 +206,7 @@ const broken: readonly (readonly [name: string, source: string, sentence: RegExp
     /has "auction" in its list and in retired/,
   ],
   ['awaits', `${IMPORT}await Promise.resolve();\nexport default [auction];`, /awaits something on its top level/],
-  ['stock', `${IMPORT}export default [{ ...auction, name: 'trade' }];`, /"trade" is a feature of the stock/],
+  ['stock', `${IMPORT}export default [{ ...auction, name: 'trade' }];`, /every world has the feature "trade"/],
 ];
 
 test('a file that is no list of features is refused with what to change', async (t) => {
@@ -248,7 +248,8 @@ test('a node of a world with a studio’s features is not started without them',
   assert.match(bare.err, /has the feature "auction": name the file that has it with --world/);
   const fewer = bluemarble('node', ...words, '--world', join(home, 'my-world.ts'));
   assert.match(fewer.err, /has the feature "waves", and .*my-world\.ts does not: put it back/);
-  writeFileSync(join(home, 'my.json'), bluemarble('world', 'topology').out);
+  writeFileSync(join(home, 'empty.ts'), "import { world } from 'bluemarble'; export default world({}, {});");
+  writeFileSync(join(home, 'my.json'), bluemarble('world', 'topology', '--world', join(home, 'empty.ts')).out);
   const more = bluemarble('node', ...words, '--world', join(home, 'my-world.ts'));
   assert.match(more.err, /Feature "auction" is in no group: add it to one/);
 });
