@@ -29,7 +29,7 @@ const shop = feature('linearizable', {
   }),
 });
 
-export default world({ shop }, { newPlayers: { gold: 1000, items: ['lantern', 'compass', 'rope'] }, trade: 'gifts' });
+export default world({ shop });
 `;
 
 /** Tries a changed shop for a world that has the former one. */
