@@ -177,11 +177,13 @@ function featuresIn(
   if (!Array.isArray(given)) {
     throw new StartError(`${file} must export a list of features by default (${GUIDE})`);
   }
-  const features = exportedFeatures(given, formerLevel !== undefined);
-  if (mayBeNone && given.length === 0) return features;
-  orRefuse(
-    () => refuseUnsound(given.length === 0 ? given : features),
+  return orRefuse(
+    () => {
+      const features = exportedFeatures(given, formerLevel !== undefined);
+      if (given.length > 0) refuseUnsound(features);
+      else if (!mayBeNone) refuseUnsound(given);
+      return features;
+    },
     (why) => `${file} can't be run: ${why} (${GUIDE})`,
   );
-  return features;
 }
