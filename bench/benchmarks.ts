@@ -21,6 +21,7 @@ import { benchInstances } from './instances.ts';
 import { benchItems } from './items.ts';
 import { benchLayers } from './layers.ts';
 import { benchLogIns } from './log-ins.ts';
+import { benchLogTail } from './log-tail.ts';
 import { benchLogs } from './logs.ts';
 import { benchLongPlay } from './long-play.ts';
 import { benchLongTurns } from './long-turns.ts';
@@ -178,6 +179,12 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
       run: asNode(benchItems),
     },
     'log-ins': { measures: 'many log-ins at once', rounds: 1, words: 'numbers of players', run: benchLogIns },
+    'log-tail': {
+      measures: 'the start of a killed world whose log has 8 MB and no checkpoint',
+      rounds: 3,
+      words: 'folders of other checkouts',
+      run: benchLogTail,
+    },
     logs: { measures: 'the embedded log, beside etcd', rounds: 5, run: benchLogs },
     'long-play': {
       measures: 'memory and disk while twelve bots play the example game, with a publish every five minutes',
