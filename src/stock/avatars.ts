@@ -29,8 +29,7 @@ const calls = feature('regional', {
 })
   .commands({
     /** Sets the player's look. Omitted fields get their defaults. */
-    // The rule never refuses. Clients may still name the reason, so its type keeps it.
-    look: call({ takes: look, refuses: ['region-full'], ack: 'one' }, ({ avatars, player }, looks) => {
+    look: call({ takes: look, ack: 'one' }, ({ avatars, player }, looks) => {
       avatars.put({ player, ...looks });
     }),
   })

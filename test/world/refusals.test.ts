@@ -30,8 +30,6 @@ import { refuseInSpace } from '../support/space-refusals.ts';
 
 const stake = (gold: number, ...items: readonly number[]): object => ({ gold, items });
 const offer = (to: number, give: object, want: object = stake(0)): object => ({ to, give, want });
-/** Typed clients may compare with this reason, so it stays declared. The test fails if the call ever answers it. */
-const NEVER_ANSWERED = 'avatars.look region-full';
 const ada = { name: 'ada', credential: new Uint8Array(0), nonce: 'one' };
 
 test('every call answers each of its declared refusals, and no other', () => {
@@ -69,8 +67,7 @@ test('every call answers each of its declared refusals, and no other', () => {
     }
     for (const [call, { refusals }] of calls) {
       const reasons = [...(seen.reasons.get(`${name}.${call}`) ?? [])];
-      const answered = refusals.filter((reason) => `${name}.${call} ${reason}` !== NEVER_ANSWERED);
-      assert.deepEqual(new Set(reasons), new Set(['done', ...answered]), `${name}.${call}`);
+      assert.deepEqual(new Set(reasons), new Set(['done', ...refusals]), `${name}.${call}`);
     }
   }
 });

@@ -18,6 +18,7 @@ import { makeFolder, namesIn, publishJson, readJson, setAside } from '../../adap
 import { StartError } from '../../adapters/node/start-error.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Entropy } from '../../runtime/ports.ts';
+import { isGeneratedFeature } from '../../presets/changes/feature-change.ts';
 import { firstTopology, withAllFeatures } from '../../presets/world-topology.ts';
 import { type NodePlan, parseTopology, type Topology } from '../../services/topology/topology.ts';
 import { shardsForbidden } from '../../world/findings/findings.ts';
@@ -379,7 +380,7 @@ function refuseMissingCode({ folder, topology }: World, file: WorldFile | undefi
   const began = [...topology.groups, ...topology.regions].flatMap((log) => log.began ?? []);
   const lost = began.filter(({ code }) => code !== '' && code !== file?.digest && !isCodeKept(folder, code));
   // The studio doesn't know the features that `world()` adds.
-  const missing = lost.find(({ name }) => !name.startsWith('$')) ?? lost[0];
+  const missing = lost.find(({ name }) => !isGeneratedFeature(name)) ?? lost[0];
   if (missing === undefined) return;
   throw new StartError(
     `The world in ${folder} began with other code of "${missing.name}", which was kept in ${codeFolder(folder)} and is ` +

@@ -370,7 +370,7 @@ function takesRowsOver(feature: Feature, from: number): boolean {
 }
 
 /** Whether `world()` added this feature, for example to notify other features about players. No author names it. */
-function isGeneratedFeature(name: string): boolean {
+export function isGeneratedFeature(name: string): boolean {
   return name.startsWith('$');
 }
 
