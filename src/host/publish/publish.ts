@@ -26,6 +26,7 @@ import { StockChange } from '../../presets/changes/stock-change.ts';
 import { waitFor } from '../core/waits.ts';
 import { proveKept, unkeptNotes, type WorldFile } from '../core/world-file.ts';
 import { findWorld, type World } from '../core/world-folder.ts';
+import { isMarkedUpgraded } from '../core/world-format.ts';
 import { needsEmptyTables, zonedChangeFault } from './zoned-change.ts';
 import { shardsOf } from '../../services/topology/shards.ts';
 import type { LogTrial, Rollback } from '../code/log-trial.ts';
@@ -73,7 +74,9 @@ export async function publishFile(options: PublishOptions, ports: CommandPorts):
   }
   refuseWhileHanging(world, status.view);
   const read = await readAsInWorld(world, file);
-  if (status.isUpgraded !== true && read.digest !== world.own?.digest) throw new StartError(NOT_UPGRADED);
+  // Busy nodes may all miss a poll, so the folder's mark counts too.
+  const isUpgraded = status.isUpgraded === true || isMarkedUpgraded(folder);
+  if (!isUpgraded && read.digest !== world.own?.digest) throw new StartError(NOT_UPGRADED);
   const { lines: loading, ...load } = forecastLoad(world.topology, await timedProof(world, read));
   const notes = [...unkeptNotes(read), ...retiredNotes(world, read), ...bagWarnings(read.features)];
   for (const line of notes) terminal.note(`${line}\n`);

@@ -12,6 +12,7 @@ import { publishFile } from '../../../src/host/publish/publish.ts';
 import { dryRun } from '../../../src/host/up.ts';
 import { readWorldFile } from '../../../src/host/core/world-file.ts';
 import { openWorld, saveWorld } from '../../../src/host/core/world-folder.ts';
+import { markUpgraded } from '../../../src/host/core/world-format.ts';
 import { withOwnFeatures } from '../../../src/services/topology/own-features.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
@@ -167,7 +168,8 @@ test('a file takes a world back only if it was in force before, and says so firs
   const server = await serveControl({ folder, inUse: '' }, async () => ({
     kind: 'status',
     apiLevel: 4,
-    isUpgraded: true,
+    // No node has answered the last poll.
+    isUpgraded: false,
     view: { nodes: [], groups: [], regions: [], troubles: [] },
   }));
   t.after(() => server.close());
@@ -179,6 +181,8 @@ test('a file takes a world back only if it was in force before, and says so firs
       ),
     );
   };
+  await assert.rejects(published(neverInForce), /hasn't finished its upgrade/);
+  markUpgraded(folder);
   await assert.rejects(published(neverInForce), /has the feature "flag", and .*never\.ts does not: put it back/);
   const { code, err } = await published(join(folder, '..', 'former.ts'));
   assert.equal(code, 0);
