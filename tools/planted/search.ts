@@ -1,6 +1,7 @@
 // The proof that the net holds: every planted fault through the simulator, and a table of what found it.
 //
 // `bluemarble fault sim --planted` runs it, in a clone only: it changes the sources as they are written.
+import { availableParallelism } from 'node:os';
 import type { Terminal } from '../../src/adapters/node/terminal.ts';
 import { StartError } from '../../src/adapters/node/start-error.ts';
 import { plantedFaults } from './all.ts';
@@ -12,6 +13,8 @@ import { onAllCores } from '../../src/cli/all-cores.ts';
 import type { PlantedTask, Sought, SoughtOrTrouble } from './worker.ts';
 
 const EXIT_MISSED = 1;
+/** Each fault loads the sources again, and a thread never frees a module. About 80 faults fill its heap. */
+const FAULTS_PER_THREAD_MAX = 20;
 
 export interface Found extends Sought {
   readonly fault: SoughtFault;
@@ -59,22 +62,24 @@ export async function seekPlanted(
     );
   }
   const found: Found[] = [];
-  let next = 0;
-  await onAllCores<PlantedTask, SoughtOrTrouble>(
-    new URL('worker.ts', import.meta.url),
-    () => {
-      const fault = faults[next++];
-      if (fault === undefined) return undefined;
-      return { fault, seedsMax: o.seedsMax, recorded: o.recorded.get(fault.name) };
-    },
-    (task, result) => {
-      if (result.kind === 'trouble') throw new StartError(result.sentence);
-      const { fault, recorded } = task;
-      const one = { ...result, fault, isStale: recorded !== undefined && result.by?.seed !== recorded };
-      found.push(one);
-      report(one);
-    },
-  );
+  const waiting = [...faults];
+  while (waiting.length > 0) {
+    const batch = waiting.splice(0, FAULTS_PER_THREAD_MAX * availableParallelism());
+    await onAllCores<PlantedTask, SoughtOrTrouble>(
+      new URL('worker.ts', import.meta.url),
+      () => {
+        const fault = batch.shift();
+        return fault && { fault, seedsMax: o.seedsMax, recorded: o.recorded.get(fault.name) };
+      },
+      (task, result) => {
+        if (result.kind === 'trouble') throw new StartError(result.sentence);
+        const { fault, recorded } = task;
+        const one = { ...result, fault, isStale: recorded !== undefined && result.by?.seed !== recorded };
+        found.push(one);
+        report(one);
+      },
+    );
+  }
   return found;
 }
 
