@@ -5,7 +5,7 @@ export const inOrders: readonly PlantedFault[] = [
   {
     name: 'refused-rule-paid',
     what: 'a region still sends the payment for a rule that has rejected',
-    changes: [{ file: 'authoring/region-goods/costs.ts', from: `    takeBack();\n`, to: '' }],
+    changes: [{ file: 'authoring/region-goods/costs.ts', from: `isPaid: false }`, to: `isPaid: true }` }],
   },
   {
     name: 'bag-copy-stale',
