@@ -74,9 +74,7 @@ export async function publishFile(options: PublishOptions, ports: CommandPorts):
   }
   refuseWhileHanging(world, status.view);
   const read = await readAsInWorld(world, file);
-  // Busy nodes may all miss a poll, so the folder's mark counts too.
-  const isUpgraded = status.isUpgraded === true || isMarkedUpgraded(folder);
-  if (!isUpgraded && read.digest !== world.own?.digest) throw new StartError(NOT_UPGRADED);
+  if (read.digest !== world.own?.digest) refuseUnlessUpgraded(folder, status.isUpgraded === true);
   const { lines: loading, ...load } = forecastLoad(world.topology, await timedProof(world, read));
   const notes = [...unkeptNotes(read), ...retiredNotes(world, read), ...bagWarnings(read.features)];
   for (const line of notes) terminal.note(`${line}\n`);
@@ -122,6 +120,11 @@ export async function publishFile(options: PublishOptions, ports: CommandPorts):
   const remedy = kind === 'refused' ? await restorePrevious({ world, read, refusal: text }, options, ports) : [];
   notify({ kind, text: [text, ...remedy].join('\n') });
   return kind === 'in-force' ? 0 : EXIT_NOT_DONE;
+}
+
+/** Busy nodes may all miss a poll, so the folder's mark counts too. */
+function refuseUnlessUpgraded(folder: string, isReported: boolean): void {
+  if (!isReported && !isMarkedUpgraded(folder)) throw new StartError(NOT_UPGRADED);
 }
 
 async function giveCode(read: WorldFile, { folder, send }: PublishOptions): Promise<void> {
