@@ -7,6 +7,7 @@ import { bucketAddress } from '../adapters/buckets/address.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import { PING_MS_MAX, pingOf } from '../base/ping.ts';
+import { indentFurtherLines } from '../base/plain-text.ts';
 import type { News } from '../dev/development.ts';
 import type { PastTime } from '../host/core/past-time.ts';
 import { EXIT_HELP, folder, pastTime, PORT, wholeNumber } from './options.ts';
@@ -167,10 +168,11 @@ function sentenceOf(news: News): string {
       return `${here(news.file)} changed nothing, and the world goes on as it was: ${news.why}`;
     case 'threw':
       return (
-        `${news.call} threw ${news.error}${news.place === undefined ? '' : ` (${here(news.place)})`}` +
+        `${news.call} threw ${indentFurtherLines(news.error)}${news.place === undefined ? '' : ` (${here(news.place)})`}` +
         (news.advice === undefined ? '' : `\n  ${news.advice}`)
       );
     case 'printed':
+      return indentFurtherLines(news.text);
     case 'not-kept':
     case 'warning':
     case 'type-error':

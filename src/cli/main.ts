@@ -3,6 +3,7 @@
 // Exit codes: 0 done, 1 not done, 2 wrong usage or something must be changed first, 70 an error of BlueMarble itself.
 import { CommanderError } from 'commander';
 import { StartError } from '../adapters/node/start-error.ts';
+import { escapeControls } from '../base/plain-text.ts';
 import { wordsToParse } from './command-words.ts';
 import { makeNodeProgram, makeProgram } from './commands.ts';
 
@@ -20,13 +21,13 @@ try {
   if (cause instanceof CommanderError) {
     process.exitCode = cause.exitCode === 0 ? 0 : EXIT_USAGE;
   } else if (cause instanceof StartError) {
-    process.stderr.write(`${cause.message}\n`);
+    process.stderr.write(`${escapeControls(cause.message)}\n`);
     process.exitCode = EXIT_USAGE;
     // Whatever was still open when it could not go on keeps it no longer than this.
     setTimeout(() => process.exit(), LEFT_OPEN_MS_MAX).unref();
   } else {
     // Never 1, which says of many commands that a promise was broken.
-    process.stderr.write(`${cause instanceof Error ? cause.stack : String(cause)}\n`);
+    process.stderr.write(`${escapeControls(String(cause instanceof Error ? cause.stack : cause))}\n`);
     process.exit(EXIT_FAULT);
   }
 }

@@ -34,7 +34,7 @@ export class SimProgress {
     const perSecond = (this.#done / passedMs) * 1_000;
     const failed = this.#failed === 0 ? '' : `, ${this.#failed} FAILED`;
     const line = `${this.#done} of ${this.#seeds} seeds, ${perSecond.toFixed(1)} a second${failed}`;
-    this.#terminal.note(isLive ? `\r${line}   ` : `${line}\n`);
+    this.#terminal.note(isLive ? `\r${line}   ` : `${line}\n`, 'raw');
   }
 
   /** Ends the line that was redrawn. */

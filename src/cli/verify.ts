@@ -95,7 +95,7 @@ function progressOn(terminal: Terminal): Progress {
   return (text, isNow = false) => {
     if (!terminal.isLive || (!isNow && performance.now() < nextMs)) return;
     nextMs = performance.now() + PROGRESS_EVERY_MS;
-    if (length > 0) terminal.note(`\r${' '.repeat(length)}\r`);
+    if (length > 0) terminal.note(`\r${' '.repeat(length)}\r`, 'raw');
     terminal.note(text);
     length = text.length;
   };

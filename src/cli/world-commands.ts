@@ -299,7 +299,9 @@ export function statusCommand(program: Command): void {
   withJson(withData(program.command('status')), 'print one line of JSON')
     .option('--realm <name>', 'among many realms, show the logs of this one')
     .summary('show whether all is well')
-    .description('Shows the state of the running world. The first line says whether all is well.')
+    .description(
+      'Shows the state of the running world. The first line says whether all is well. Exits with 1 if it reports a problem, also with --json.',
+    )
     .addHelpText('after', `\nExamples:\n  bluemarble status\n  bluemarble status --json\n${EXIT_HELP}`)
     .action((options: AskOptions & { readonly realm?: string }) =>
       askWorld({ kind: 'status', realm: options.realm }, options),

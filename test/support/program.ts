@@ -1,6 +1,7 @@
 // The command line as `npm start` runs it: built out of the sources, which halves what a process costs to start.
 //
 // `tools/test.ts` has it built. Its processes find the package as users have it, so a studio's files share its classes.
+import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
@@ -32,4 +33,11 @@ export async function runCommand(words: readonly string[], env: NodeJS.ProcessEn
   });
   const [out, err] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'exit')]);
   return { code: child.exitCode, out: out.trim(), err: err.trim() };
+}
+
+/** Returns what `status` prints for a world that may have a problem. It must exit with 1 exactly if it reports one. */
+export async function statusOf(folder: string): Promise<string> {
+  const { code, out, err } = await runCommand(['status', '--data', folder]);
+  assert.equal(code, /^\d+ PROBLEM/.test(out) ? 1 : 0, `${out}${err}`);
+  return out;
 }

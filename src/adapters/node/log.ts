@@ -11,6 +11,7 @@ import sonicBoom from 'sonic-boom';
 import type { Logger, LogLevel } from '../../runtime/ports.ts';
 import { StartError } from './start-error.ts';
 import { performance } from 'node:perf_hooks';
+import { escapeControls } from '../../base/plain-text.ts';
 
 const SILENT_MS = 10_000;
 /** More different causes than this share one silence: the map must not grow with bad input. */
@@ -78,7 +79,7 @@ export function openLogger(options: LogOptions): OwnedLogger {
       if (LEVELS.indexOf(level) < least) return;
       const line = { level, time: new Date().toISOString(), name, event };
       const whole = facts === undefined ? line : { ...line, facts: bounded(facts, DEPTH_MAX) };
-      const text = `${JSON.stringify(whole)}\n`;
+      const text = `${escapeControls(JSON.stringify(whole))}\n`;
       if (file !== undefined && bytes > fileBytesMax) setAside(file);
       bytes += Buffer.byteLength(text);
       sink.write(text);

@@ -2,9 +2,12 @@
 //
 // The CLI opens it and hands it to `host/`. Colours only where a terminal shows them and NO_COLOR does
 // not forbid them (`styleText` of Node decides, per stream).
+// Any output may quote a player. So control characters are escaped here, unless they come from `paint` or the text is raw.
+import { randomUUID } from 'node:crypto';
 import { fstatSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { styleText } from 'node:util';
+import { escapeControls } from '../../base/plain-text.ts';
 
 export type Tone = 'plain' | 'strong' | 'faint' | 'good' | 'warning' | 'bad';
 
@@ -22,10 +25,11 @@ export interface Terminal {
   readonly isLive: boolean;
   readonly columns: number;
   readonly rows: number;
-  /** The results: standard output. */
-  print(text: string): void;
+  /** The results: standard output. `raw` keeps control characters, for a screen or a line that is redrawn. */
+  print(text: string, form?: 'raw'): void;
   /** Progress and complaints: standard error. */
-  note(text: string): void;
+  note(text: string, form?: 'raw'): void;
+  /** Only `print` and `note` can show the result. */
   paint(tone: Tone, text: string): string;
   /**
    * Calls `stop` at every Ctrl-C, SIGTERM and SIGHUP from now on, and once when the launcher that started
@@ -41,6 +45,9 @@ const EXIT_NOT_DONE = 1;
 const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 /** A launcher that was killed passes nothing on: it is missed within so long. */
 const LAUNCHER_LOOK_MS = 500;
+const ESCAPE = '\x1b';
+/** Stands for `ESCAPE` in painted text until it's written. No player can guess it. */
+const OWN_ESCAPE: string = randomUUID();
 
 export function openTerminal(): Terminal {
   // A closed pipe (`| head`) or a terminal that went away is no reason to leave a world unattended.
@@ -55,13 +62,15 @@ export function openTerminal(): Terminal {
     get rows() {
       return process.stdout.rows || ROWS_WHEN_UNKNOWN;
     },
-    print: (text) => {
-      if (isFile) printToFile(text);
-      else process.stdout.write(text);
+    print: (text, form) => {
+      if (isFile) printToFile(writable(text, form));
+      else process.stdout.write(writable(text, form));
     },
-    note: (text) => void process.stderr.write(text),
+    note: (text, form) => void process.stderr.write(writable(text, form)),
     paint: (tone, text) =>
-      tone === 'plain' || text === '' ? text : styleText(STYLES[tone], text, { stream: process.stdout }),
+      tone === 'plain' || text === ''
+        ? text
+        : styleText(STYLES[tone], escapeControls(text), { stream: process.stdout }).replaceAll(ESCAPE, OWN_ESCAPE),
     onStop: (stop) => {
       for (const signal of STOP_SIGNALS) process.on(signal, stop);
       const unwatch = watchLauncher(stop);
@@ -71,6 +80,10 @@ export function openTerminal(): Terminal {
       };
     },
   };
+}
+
+function writable(text: string, form: 'raw' | undefined): string {
+  return (form === 'raw' ? text : escapeControls(text)).replaceAll(OWN_ESCAPE, ESCAPE);
 }
 
 /** On a full disk Node's stream would leave the end of it away and say nothing. */

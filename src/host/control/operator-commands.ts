@@ -1,13 +1,14 @@
 // The operator's commands: ask the supervisor of the world in a folder, show what it answers.
 //
 // `bluemarble status`, `fault kill`, `fault partition` and their like are `askAndShow` with one question each. The exit
-// code is 0 when it was done, 1 when it was not or no world runs there, 2 when what was asked makes no sense in that
-// world.
+// code is 0 when it was done, and 2 when the question makes no sense in that world. It's 1 when it wasn't done, no world
+// runs there, or `status` reports a problem.
 import { systemClock } from '../../adapters/node/clock.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import { type SagaAction, SAGAS_TOLD_MAX } from '../../wire/calls/saga-calls.ts';
 import { type LockedName, NAMES_SHOWN_MAX } from '../../stock/locks.ts';
-import { paintLine, printResult } from '../core/lines.ts';
+import { problemsOf } from '../../wire/status/troubles.ts';
+import { paintLine, plainText, printResult } from '../core/lines.ts';
 import type { Answer, Question } from '../supervisor/questions.ts';
 import { askPatiently } from '../core/patience.ts';
 import { idOf, type NamedSaga, type ShardView } from '../status/audits.ts';
@@ -68,6 +69,7 @@ function shownOf(answer: Answer, question: Question, { columns, paint }: Termina
       return {
         json: view,
         lines: renderScreen(view, [], { columns, rows: Infinity }, realm).map((line) => paintLine(line, paint)),
+        isDone: problemsOf(view).length === 0,
       };
     }
     case 'realms':
@@ -85,7 +87,10 @@ function shownOf(answer: Answer, question: Question, { columns, paint }: Termina
     case 'locks': {
       const name = question.kind === 'locks' ? question.name : null;
       const none = name === null ? 'Nobody has a lock.' : `Nobody holds the lock ${name}.`;
-      return { json: answer.locks, lines: answer.locks.length === 0 ? [none] : answer.locks.map(lockLine) };
+      return {
+        json: answer.locks,
+        lines: answer.locks.length === 0 ? [none] : answer.locks.map(lockLine).map(plainText),
+      };
     }
     case 'shards': {
       const none = 'The economy of this world is one log, or does not answer.';
@@ -129,7 +134,12 @@ export async function showSagas(saga: string | undefined, options: AskOptions, t
     return EXIT_NOT_DONE;
   }
   const lines = sagas.flatMap((each) => [sagaLine(each), ...(saga === undefined ? [] : storyLines(each))]);
-  printResult(terminal, options.isJson, sagas, sagas.length === 0 ? ['No saga has run recently.'] : lines);
+  printResult(
+    terminal,
+    options.isJson,
+    sagas,
+    sagas.length === 0 ? ['No saga has run recently.'] : lines.map(plainText),
+  );
   const isLong =
     saga === undefined &&
     Map.groupBy(sagas, ({ feature }) => feature)

@@ -4,8 +4,9 @@
 // without `Intl`, so that output is the same everywhere.
 import type { Terminal, Tone } from '../../adapters/node/terminal.ts';
 import { grouped } from '../../base/grouped.ts';
+import { plainText } from '../../base/plain-text.ts';
 
-export { grouped };
+export { grouped, plainText };
 
 const NAME_MAX = 32;
 /** Fewer tell nothing: beyond it the line is cut at its end. */
@@ -37,19 +38,14 @@ export function fit(line: Line, columns: number): Line {
   return isCut ? [...kept, piece('…')] : kept;
 }
 
-/** The line as text, each piece painted by `paint`. */
+/** The line as text, each piece painted by `paint`. A piece may quote a player, so it can't break the line. */
 export function paintLine(line: Line, paint: (tone: Tone, text: string) => string): string {
-  return line.map(({ tone, text }) => paint(tone, text)).join('');
+  return line.map(({ tone, text }) => paint(tone, plainText(text))).join('');
 }
 
 /** The result of a command: one line of JSON for programs, or lines for people. */
 export function printResult(terminal: Terminal, isJson: boolean, json: unknown, lines: readonly string[]): void {
   terminal.print((isJson ? [JSON.stringify(json)] : lines).map((line) => `${line}\n`).join(''));
-}
-
-/** What people wrote, as a terminal may show it: a control character could move the cursor or turn the line around. */
-export function plainText(text: string): string {
-  return text.replaceAll(/[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu, '\ufffd');
 }
 
 /** The end of a ban or its like, `null` for none: `until 2026-12-24 10:00 UTC`, `for good`. */

@@ -461,7 +461,7 @@ function wasSent(why: unknown): boolean {
 function previewText(call: string, preview: Preview): string {
   const { outcome } = preview;
   if (outcome.kind === 'rejected')
-    return `${call} would be refused: ${outcome.reason}${outcome.detail === undefined ? '' : ` (${outcome.detail})`}.\n`;
+    return `${call} would be refused: ${outcome.reason}${outcome.detail === undefined ? '' : ` (${plainText(outcome.detail)})`}.\n`;
   return [
     `${call} would return ${JSON.stringify(outcome.value)}. Nothing is done yet.`,
     ...changesIn(preview).map(plainText),
@@ -503,7 +503,7 @@ export function sentenceOf(call: string, id: string, outcome: Exclude<StaffAnswe
     case 'waiting':
       return `${call} waits for a second person. Nothing is done before somebody else runs \`bluemarble access confirm ${outcome.staffCall}\`.`;
     case 'rejected':
-      return refusedWith(call, id, outcome);
+      return plainText(refusedWith(call, id, outcome));
     case 'unavailable':
       return `${call} has not happened in this try: no node of the world could decide it. An earlier try may have succeeded. \`bluemarble status\` says what is wrong.${gatewayHint()}`;
     case 'uncertain':

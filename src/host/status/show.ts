@@ -4,8 +4,9 @@
 // event, and one every second, or every five in a long run. With `--json`, all of that goes to standard error, and
 // standard output has only the report.
 import type { Terminal } from '../../adapters/node/terminal.ts';
+import { indentFurtherLines } from '../../base/plain-text.ts';
 import { formatDuration } from '../core/duration.ts';
-import { fit, paintLine, piece, printResult } from '../core/lines.ts';
+import { fit, paintLine, piece, plainText, printResult } from '../core/lines.ts';
 import { toType } from '../core/refusals.ts';
 import { describeReport, type Report } from './report.ts';
 import { renderPlain, renderScreen } from './screen.ts';
@@ -71,7 +72,7 @@ export class Show {
   event(text: string): void {
     this.#events.push(text);
     if (this.#events.length > EVENTS_KEPT_MAX) this.#events.shift();
-    if (!this.#isOnScreen) this.#line(text);
+    if (!this.#isOnScreen) this.#line(indentFurtherLines(text));
   }
 
   /**
@@ -89,7 +90,7 @@ export class Show {
     } else if (this.isLineDue(view.upMs)) {
       // Polls come a little early or late. Half an interval of tolerance keeps the lines regular.
       this.#lineAtMs = view.upMs + this.#lineEveryMs - LINE_EVERY_MS / 2;
-      this.#line(renderPlain(view));
+      this.#line(plainText(renderPlain(view)));
     }
   }
 
@@ -115,7 +116,7 @@ export class Show {
   leaveScreen(): void {
     if (!this.#isOnScreen) return;
     this.#isOnScreen = false;
-    this.#terminal.print(LEAVE_SCREEN);
+    this.#terminal.print(LEAVE_SCREEN, 'raw');
   }
 
   report(report: Report): void {
@@ -144,7 +145,7 @@ export class Show {
     const enter = this.#isOnScreen ? '' : ENTER_SCREEN;
     this.#isOnScreen = true;
     // Overwrite the whole screen in one write, so that it doesn't flicker.
-    this.#terminal.print(`${enter}${HOME}${lines}${CLEAR_BELOW}`);
+    this.#terminal.print(`${enter}${HOME}${lines}${CLEAR_BELOW}`, 'raw');
   }
 
   #line(text: string): void {

@@ -10,7 +10,7 @@ import { gatewaysOf, run, untilBackedUp, worldFile } from '../../support/backed-
 import { freeBasePort } from '../../support/free-base-port.ts';
 import { speaker } from '../../support/hanging-world.ts';
 import { untilNight } from '../../support/nightly.ts';
-import { runCommand } from '../../support/program.ts';
+import { runCommand, statusOf } from '../../support/program.ts';
 import { end, folderOf, until, up, type Up } from '../../support/real-world.ts';
 import { S3_ENV, startS3, withS3 } from '../../support/s3-server.ts';
 import { waitUntil } from '../../support/wait-until.ts';
@@ -25,7 +25,7 @@ async function start(t: TestContext): Promise<Up> {
 
 async function untilStatusSays(world: Up, text: string): Promise<void> {
   await until(world, (view) => troublesOf(view).some((each) => each.includes(text)));
-  const { out } = await runCommand(['status', '--data', world.folder]);
+  const out = await statusOf(world.folder);
   assert.ok(out.replace(/\s+/g, ' ').includes(text), out);
 }
 

@@ -12,7 +12,7 @@ import { freeBasePort } from '../../support/free-base-port.ts';
 import { CORRECTED, hangingWorld, speaker } from '../../support/hanging-world.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { urlOf } from '../../support/players.ts';
-import { PROGRAM, runCommand } from '../../support/program.ts';
+import { PROGRAM, runCommand, statusOf } from '../../support/program.ts';
 import { allUp, end, folderOf, until, up } from '../../support/real-world.ts';
 import { S3_ENV, startS3, withS3 } from '../../support/s3-server.ts';
 import { waitUntil } from '../../support/wait-until.ts';
@@ -43,7 +43,7 @@ test('a world returns from S3 with its published code, its new key and its audit
     const { state, isChanged } = JSON.parse(await run(folder, 'backup', '--to', to, '--keep', '2d', '--json'));
     assert.deepEqual([state, isChanged], ['on', isFirst]);
   }
-  assert.match(await run(folder, 'status'), /BACKUP +[\d.]+ s old, keeps 2d in s3:/);
+  assert.match(await statusOf(folder), /BACKUP +[\d.]+ s old, keeps 2d in s3:/);
 
   await run(folder, 'feature', 'call', 'proofs.letGuestsGive', '{"may":false}', '--why', 'during the backup');
   writeFileSync(file, hangingWorld(CORRECTED).replace('count: 1 }', 'count: 7 }'));
@@ -92,7 +92,7 @@ test(
       await run(restored.folder, 'feature', 'call', 'moderation.list', '{"player":1}'),
       /signed-out.*"restore"/,
     );
-    assert.match(await run(restored.folder, 'status'), /keeps 2d.*\n.*may lose 12s/);
+    assert.match(await statusOf(restored.folder), /keeps 2d.*\n.*may lose 12s/);
     assert.equal(await end(restored, 'SIGTERM'), 0);
   },
 );

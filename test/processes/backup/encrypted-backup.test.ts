@@ -9,7 +9,7 @@ import { run, untilBackedUp } from '../../support/backed-world.ts';
 import { freeBasePort } from '../../support/free-base-port.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { player } from '../../support/players.ts';
-import { runCommand } from '../../support/program.ts';
+import { runCommand, statusOf } from '../../support/program.ts';
 import { allUp, end, folderOf, until, up, type Up } from '../../support/real-world.ts';
 import { S3_ENV, startS3, withS3 } from '../../support/s3-server.ts';
 
@@ -35,7 +35,7 @@ async function assertRestores(t: TestContext, keys: string, address: string): Pr
   const world = await start(t, keys, folderOf(t), '--backup', address);
   assert.match(await run(world.folder, 'player', 'who', NAME), new RegExp(NAME));
   await untilBackedUp(world);
-  assert.match(await run(world.folder, 'status'), /BACKUP +encrypted/);
+  assert.match(await statusOf(world.folder), /BACKUP +encrypted/);
   await end(world, 'SIGTERM');
 }
 
@@ -92,7 +92,7 @@ test('a world encrypts its plain backup, plays on without the key, and changes i
   assert.match(await run(folder, 'backup', '--to', plain), /isn't encrypted/);
   await restart(OLD.key);
   await untilBackedUp(world);
-  assert.match(await run(folder, 'status'), /not encrypted/);
+  assert.match(await statusOf(folder), /not encrypted/);
   assert.match(await run(folder, 'backup', '--to', first), /It's encrypted/);
 
   for (const keys of ['', NEW.key]) {

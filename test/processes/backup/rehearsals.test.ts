@@ -10,6 +10,7 @@ import { CORRECTED, hangingWorld, speaker } from '../../support/hanging-world.ts
 import { untilNight } from '../../support/nightly.ts';
 import { end, folderOf, until, up, type Up } from '../../support/real-world.ts';
 import { waitUntil } from '../../support/wait-until.ts';
+import { statusOf } from '../../support/program.ts';
 
 const say = async (t: TestContext, world: Up): Promise<unknown> =>
   (await speaker(t, await gatewaysOf(world)))('shared.say');
@@ -55,7 +56,7 @@ test('a service restores its world, and neither staging nor the old disk harms i
   const line = ['--service', '--topology', 'small', '--world', file, '--port', String(port)];
   const first = up(t, old, ...line, '--players-port', String(port + 80));
   await gatewaysOf(first);
-  assert.match(await run(old, 'status'), /BACKUP +this public world has no continuous backup/);
+  assert.match(await statusOf(old), /BACKUP +this public world has no continuous backup/);
   await run(old, 'backup', '--to', bucket);
   await end(first, 'SIGKILL');
 

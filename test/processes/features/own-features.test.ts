@@ -19,6 +19,7 @@ import { playerCalls } from '../../../src/world/core/named-calls.ts';
 import { freeBasePort } from '../../support/free-base-port.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { player, valueOf } from '../../support/players.ts';
+import { troublesOf } from '../../../src/wire/status/troubles.ts';
 import { PROGRAM } from '../../support/program.ts';
 import { allUp, ask, end, folderOf, until, up, type Up } from '../../support/real-world.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
@@ -148,7 +149,7 @@ test(
     await ask(first, { kind: 'restart', nodes: ['global-5'] });
     renameSync(file, moved);
     await ask(first, { kind: 'restart', nodes: ['global-4'] });
-    await until(first, allUp);
+    await until(first, (view) => allUp(view) && troublesOf(view).length === 0);
     assert.equal(bluemarble('status', '--data', first.folder).code, 0);
     await end(first, 'SIGTERM');
     await refused(up(t, first.folder), /market\.ts does not exist: the world in .* put it back, or name it/);

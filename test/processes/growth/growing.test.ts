@@ -6,7 +6,7 @@ import test from 'node:test';
 
 import type { WorldView } from '../../../src/host/status/view.ts';
 import { untilNight } from '../../support/nightly.ts';
-import { runCommand } from '../../support/program.ts';
+import { runCommand, statusOf } from '../../support/program.ts';
 import { allUp, end, order, reportOf, traded, until, up, type Up, upSharded } from '../../support/real-world.ts';
 
 /** Runs a command that must succeed, and returns what it prints. */
@@ -73,7 +73,7 @@ test('a world grows and shrinks under players, and starts again by its first fil
   await order(world, { kind: 'kill', nodes: ['north'] });
   await done(world, 'world members west west,east,north --no-wait');
   await refused(world, 'members west west,east,spare,north', /west is adding north and removing spare/);
-  assert.match(await done(world, 'status'), /CHANGE +west is adding north/);
+  assert.match(await statusOf(world.folder), /CHANGE +west is adding north/);
   await done(world, 'node restart north');
   await done(world, 'world members west west,east,north');
   await done(world, 'shard add economy-2');

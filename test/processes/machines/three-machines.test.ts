@@ -43,7 +43,7 @@ test('three machines survive the loss of one, report their risks, and replace on
   await does(`fault kill ${machines[2]?.nodes.join(' ')}`);
   await third.stop();
   await does('world players --players 4 --for 2s');
-  assert.match(await does('status'), /RISK +Losing 127.0.0.1 would stop auth/);
+  assert.match((await first.run('status')).out, /RISK +Losing 127.0.0.1 would stop auth/);
   third.up();
   await until(first.world, (view) => allUp(view) && view.troubles.length === 0);
 
@@ -51,7 +51,8 @@ test('three machines survive the loss of one, report their risks, and replace on
   assert.doesNotMatch(await does('world members all --spread'), /Losing/);
 
   await does('fault kill eu');
-  await does('status');
+  await until(first.world, (view) => !allUp(view));
+  assert.equal((await first.run('status')).code, 1);
   await does('node restart eu', second);
   const refused = await first.run('node', 'replace', 'eu');
   assert.match(refused.err, /^eu is (up|starting)/);

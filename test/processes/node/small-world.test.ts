@@ -21,7 +21,7 @@ import {
 } from '../../support/hanging-world.ts';
 import { loopbackWorld, TODAY, whyNoLoopbackMachines } from '../../support/loopback-machines.ts';
 import { untilNight } from '../../support/nightly.ts';
-import { PROGRAM, runCommand } from '../../support/program.ts';
+import { PROGRAM, runCommand, statusOf } from '../../support/program.ts';
 import { allUp, end, folderOf, order, pidsOf, until, up, type Up } from '../../support/real-world.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 import { waitUntil } from '../../support/wait-until.ts';
@@ -53,7 +53,7 @@ async function run({ folder }: Up, ...words: string[]): Promise<string> {
 test('a small world survives the loss of any one node, and status says so', async (t) => {
   const source = hangingWorld("{ if (word !== 'a') throw new Error('Ann is ill'); }");
   const { world, ann } = await begin(t, source);
-  assert.match(await run(world, 'status'), /SURVIVES +the loss of any one node, but not of its only machine/);
+  assert.match(await statusOf(world.folder), /SURVIVES +the loss of any one node, but not of its only machine/);
   assert.equal(await ann('shared.say'), 1);
   for (const [at, node] of NODES.entries()) {
     await order(world, { kind: 'kill', nodes: [node] });

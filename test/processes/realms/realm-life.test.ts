@@ -9,7 +9,7 @@ import { gatewaysOf, run, untilBackedUp } from '../../support/backed-world.ts';
 import { openBrowser, openWindow, withoutBrowser } from '../../support/browser.ts';
 import { freeBasePort } from '../../support/free-base-port.ts';
 import { untilNight } from '../../support/nightly.ts';
-import { runCommand } from '../../support/program.ts';
+import { runCommand, statusOf } from '../../support/program.ts';
 import { allUp, end, folderOf, order, until, up, type Up } from '../../support/real-world.ts';
 import type settled from '../../support/settled-realms.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
@@ -62,7 +62,7 @@ test('a real world gains a realm, and lives through a kill, a backup, a merge an
   await order(world, { kind: 'kill', nodes: ['asia-1'] });
   await bao.camp.store({ id, gold: 30 }).orThrow();
   await until(world, ({ realms }) => realms?.[1]?.players === 1 && realms[1].silentLogs.length === 0);
-  assert.match(await run(folder, 'status'), /^asia +\w+ +\d +9 +\d+% +0 +2\/3/m);
+  assert.match(await statusOf(folder), /^asia +\w+ +\d +9 +\d+% +0 +2\/3/m);
   await order(world, { kind: 'restart', nodes: ['asia-1'] });
   await gatewaysOf(world);
   await run(folder, 'backup', copy);

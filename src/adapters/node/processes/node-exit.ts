@@ -7,6 +7,7 @@ import { CorruptionError, ForeignDataError } from '../../../base/errors.ts';
 import { whereOf } from '../../../base/where-of.ts';
 import { openParentLink, type ParentLink } from './children.ts';
 import { catchStrayFaults } from './stray-faults.ts';
+import { escapeControls } from '../../../base/plain-text.ts';
 
 /** In order, within so long, or not at all: whoever waits for this process kills it after five. */
 const STOP_MS_MAX = 3_000;
@@ -74,7 +75,7 @@ function endForGood(
 export function endBroken(logger: OwnedLogger, cause: unknown): never {
   logger.log('error', 'broken', { cause });
   void logger.close();
-  process.stderr.write(`${cause instanceof Error ? String(cause.stack) : String(cause)}\n`);
+  process.stderr.write(`${escapeControls(String(cause instanceof Error ? cause.stack : cause))}\n`);
   // Where the disk is full, nothing is left of the lines above.
   openParentLink()?.report({ kind: 'failed', sentence: String(cause) });
   process.exit(EXIT_BROKEN);
