@@ -15,7 +15,7 @@ const bazaar = feature('linearizable', {
       if (orders.get(player)) return reject('one-at-a-time');
       return unless(goods.hold(player, { gold })) ?? orders.insert({ player, gold });
     }),
-    die: ({ goods, player }) => unless(goods.take(player, 'all', { endOffers: 'all' })),
+    die: ({ goods, player }) => unless(goods.take(player, 'all')),
   })
   .trading(({ blocks }, { from, to }) => (blocks.get(to)?.others.includes(from) ? reject('blocked') : undefined))
   .endOffers(({ goods, orders, player }) => {

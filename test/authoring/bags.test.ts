@@ -67,10 +67,10 @@ for (const shards of [1, 3]) {
     const [sold, unsold] = [5, 7].map((n) => play(1, 'auctions.open', { stacks: stone(n), gold: 1, forMs: 60_000 }));
     play(3, 'auctions.bid', { lot: sold.lot, gold: 2 });
     assert.equal(play(1, 'bank.die', { isAll: false }), 'dropped');
-    assert.partialDeepStrictEqual(look(2), { gold: 80, items: [{ id: 1, slot: null }], stacks: { stone: 38 } });
-    assert.equal(play(2, 'trade.accept', { offer }), 'no-such-offer');
+    assert.partialDeepStrictEqual(look(2), { gold: 70, items: [{ id: 1, slot: null }], stacks: { stone: 38 } });
     assert.equal(play(1, 'bank.die', { isAll: true }), 'dropped');
-    assert.deepEqual(look(3), { gold: 20, items: [], stacks: { stone: 12 } });
+    assert.equal(play(2, 'trade.accept', { offer }), 'no-such-offer');
+    assert.deepEqual(look(3), { gold: 30, items: [], stacks: { stone: 12 } });
     assert.equal(play(2, 'mail.take', { letter }), 'no-such-letter');
     assert.equal(play(3, 'auctions.bid', { lot: unsold.lot, gold: 2 }), 'no-such-lot');
     const kept = { gold: 0, goldLocked: 0, items: [{ kind: 'medal' }], stacks: [] };
@@ -87,7 +87,7 @@ for (const shards of [1, 3]) {
       return play(2, 'trade.offer', { to, give: { ...NONE, gold: 1 }, want: NONE });
     });
     homes.pushes = [];
-    play(2, 'bank.die', { isAll: false });
+    play(2, 'bank.die', { isAll: true });
     const ended = new Set(homes.pushes.flatMap(({ value }: Loose) => value?.offer ?? []));
     assert.deepEqual(
       [...ended],

@@ -33,7 +33,7 @@ const crypt = feature('regional', {
       if (!place) return reject('no-room');
       goods.earn(treasures.insert({ place }).bag, 7);
       const corpse = corpses.insert({ place, owner: victim });
-      goods.move(victim, corpse.bag, 'all', { endOffers: 'all' }).alone().reportTo('died', { victim });
+      goods.move(victim, corpse.bag, 'all').alone().reportTo('died', { victim });
       return corpse.id;
     }),
   })

@@ -39,7 +39,7 @@ export const bank = feature('linearizable', {
     }),
     die: takes({ isAll: t.flag }, ({ goods, vaults, player }, { isAll }) => {
       const { bag } = vaults.insert({ builder: player });
-      return goods.try.move(player, bag, 'all', { endOffers: isAll ? 'all' : true }) ?? 'dropped';
+      return goods.try.move(player, bag, 'all', isAll ? {} : { endOffers: false }) ?? 'dropped';
     }),
   })
   .queries({

@@ -291,7 +291,7 @@ export interface Feature<
       : 'trade runs in the economy: make the feature linearizable',
   ): Feature<K, P, C, Q, O>;
   /**
-   * Adds a rule that runs just before `endOffers: 'all'` takes the goods of `player`. Free what this feature holds for
+   * Adds a rule that runs just before the stake `'all'` takes the goods of `player`. Free what this feature holds for
    * them, and delete those rows. A refused move undoes this rule, and a rejection here rejects the rule that moves.
    */
   endOffers(

@@ -109,7 +109,7 @@ export interface PendingOrders {
   send(result: unknown, options: RuleOptions): Decision<never> | undefined;
 }
 
-const ASK_FIRST = '. To go on without the goods, ask fits(player, kind, { count }) before you give';
+const ASK_FIRST = '. To go on without the goods, ask fits(player, { stacks }) for all of them before you give';
 
 /** Runs `work` with the rule's context. If the result is a refusal, nothing has changed. */
 export function runRule(

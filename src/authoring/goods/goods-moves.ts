@@ -10,6 +10,8 @@ import type { BagRefusal, GiveRefusal, ItemLedger } from '../../world/ledger/ite
 import type { Holder, Stake } from '../../world/ledger/ledger.ts';
 import { stillLocked } from '../../world/ledger/locks.ts';
 import type { Lock } from '../../world/goods/stake.ts';
+import type { Surroundings } from '../../world/core/feature.ts';
+import { isRevised } from '../../world/core/revision.ts';
 import { runningFeaturesOf } from '../../world/core/log-features.ts';
 import { nestedContextOf } from '../../world/core/nested-context.ts';
 import { traitsOf } from '../../world/core/stock-mark.ts';
@@ -26,8 +28,8 @@ export type MoveRefusal = 'not-open' | 'untradeable' | Restriction | GiveRefusal
 /** The options of `goods.move` and `goods.take`. */
 export interface MoveOptions {
   /**
-   * First withdraws the trade offers that the giving player has made, so that those goods count too. `'all'` also
-   * returns their unclaimed letters with goods, ends their lots and bids, and runs your `.endOffers` rules.
+   * The stake `'all'` first ends a player's trade offers, unclaimed letters, lots and bids, and runs your `.endOffers`
+   * rules. `false` leaves them open. With another stake, `'all'` ends them too, and `true` ends only trade offers.
    */
   readonly endOffers?: boolean | 'all';
 }
@@ -41,11 +43,12 @@ interface Taking extends MoveOptions {
   readonly from: Owner;
   /** It's `null` if the goods are destroyed. */
   readonly to: Owner | null;
-  readonly stake: Stake | 'all';
+  readonly stake: object | 'all';
 }
 
 interface AskedMove extends Taking {
   readonly to: Owner;
+  readonly stake: Stake | 'all';
 }
 
 /** A feature has this method if it holds goods that no rule can free yet. If they come back, it sends them to `to`. */
@@ -120,10 +123,18 @@ function leavingRefusal({ ledger, call }: Tools, asked: AskedMove, stake: Stake)
   return restrictions.find((each) => each !== undefined) ?? ledger.tradeRefusal(stake);
 }
 
-/** Ends the offers that the options name. Returns the function that opens them again. */
+/** Returns which offers a move ends. A player must not save goods from `'all'` by setting them aside. */
+export function offersEndedBy(taking: Omit<Taking, 'to'>, here: Surroundings): boolean | 'all' {
+  const { from, stake, endOffers: asked } = taking;
+  const takesAll = stake === 'all' && asked !== false && !isBag(from) && isRevised(here, 'all-goods-count');
+  return takesAll ? 'all' : (asked ?? false);
+}
+
+/** Ends the offers that a move reaches. Returns the function that opens them again. */
 export function endOffers(tools: Tools, taking: Taking): (() => void) | undefined {
-  const [player, isAll] = [taking.from, taking.endOffers === 'all'];
-  if (isBag(player) || !(isAll || taking.endOffers === true)) return undefined;
+  const ended = offersEndedBy(taking, tools.call.here);
+  const [player, isAll] = [taking.from, ended === 'all'];
+  if (isBag(player) || !(isAll || ended === true)) return undefined;
   mustHaveHomes(tools);
   const { ledger, call } = tools;
   const [holder, takeBack] = [ledger.holder(player) as Holder, nestedContextOf(call.entry).mark()];

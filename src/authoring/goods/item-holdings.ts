@@ -26,7 +26,8 @@ import {
   type Owner,
   restrictedAs,
 } from './goods-moves.ts';
-import { countIn, mustBeStake } from './goods-arguments.ts';
+import { askedToFit, countIn, mustBeStake, type Products, productsIn } from './goods-arguments.ts';
+import { isRevised } from '../../world/core/revision.ts';
 
 /** Names gold, items and stacks. A method handles all of them or none. */
 export interface ItemStake extends Stake {
@@ -86,8 +87,8 @@ export interface ItemHoldings<P = Props, Slot extends string = string, Kept exte
   /** Has the methods that can refuse. If one of these refuses, the rule may go on. */
   readonly try: Pick<ItemHoldings<P, Slot, Kept>, (typeof REFUSING)[number]>;
   /**
-   * Moves goods between players and bags: all of them, or none. `'all'` includes equipment, and leaves a player the goods
-   * that are set aside or untradeable.
+   * Moves goods between players and bags: all of them, or none. `'all'` includes equipment and the goods in a player's
+   * offers. It leaves them their untradeable goods.
    */
   move<const S extends ItemStake | 'all'>(
     from: Owner,
@@ -115,6 +116,8 @@ export interface ItemHoldings<P = Props, Slot extends string = string, Kept exte
   ): 'not-open' | 'unknown-kind' | 'bag-full' | 'too-many-items' | undefined;
   /** Returns whether `give` would succeed. Ask it first if the rule must go on without the goods, as with loot. */
   fits(player: Owner, kind: string, options?: { readonly count?: number }): boolean;
+  /** Returns whether all these goods fit together, such as `{ stacks: { ingot: 1, slag: 1 } }`. */
+  fits(player: Owner, products: Products): boolean;
   /** Creates one numbered item and returns its ID. Throws if `give` would refuse, so call `room` first. */
   make(player: Owner, kind: string, props?: Partial<P>): number;
   /** Takes goods from a player or a bag, and removes them from the world. It takes equipped items too. */
@@ -138,12 +141,11 @@ export interface ItemHoldings<P = Props, Slot extends string = string, Kept exte
     stake: S,
   ): 'no-such-player' | Full<S> | If<S, 'items' | 'stacks', Kept> | undefined;
   /** Returns why a player can't take this much more, or `undefined` if they can. `items` is a count. */
-  room(player: Owner, more: MoreGoods): 'not-open' | BagRefusal | undefined;
+  room(player: Owner, more: Products): 'not-open' | BagRefusal | undefined;
   /** No rule needs it: shards find a rule's goods by themselves. It returns `false`, unless they have no homes yet. */
   bring(player: number, stake: ItemStake, event: string, value: object): boolean;
 }
 
-type MoreGoods = Pick<ItemStake, 'gold' | 'stacks'> & { readonly items?: number };
 type Reading = Pick<ItemHoldings, 'of' | 'has' | 'kindsOf' | 'kind' | 'item' | 'equipped'>;
 
 /** Returns the methods that only read. */
@@ -241,9 +243,9 @@ function reading({ ledger, absent }: Tools): Reading {
 
 function creating(tools: Tools) {
   const { ledger, call, absent } = tools;
-  const room: ItemHoldings['room'] = (player, more) => {
+  const room: ItemHoldings['room'] = (player, { gold = 0, items = 0, stacks }) => {
     const holder = holderIn(tools, player);
-    return holder === undefined ? 'not-open' : ledger.bagRefusal(holder, { ...more, stacks: stackList(more.stacks) });
+    return holder === undefined ? 'not-open' : ledger.bagRefusal(holder, { gold, items, stacks: stackList(stacks) });
   };
   const make: ItemHoldings['make'] = (player, kind, props) => {
     const [holder, refusal] = [ledger.owner(player), room(player, { items: 1 })];
@@ -256,9 +258,13 @@ function creating(tools: Tools) {
     return room(player, ledger.catalogue.isStack(kind) ? { stacks } : { items: count });
   };
   return {
-    room,
+    room: (player: Owner, more: Products) =>
+      room(player, isRevised(call.here, 'all-goods-count') ? productsIn(more, call.author, ledger.catalogue) : more),
     make,
-    fits: (player: Owner, kind: string, options = {}) => giveRefusal(player, kind, countIn(options)) === undefined,
+    fits(player: Owner, ...asked: Parameters<typeof askedToFit>[0]) {
+      const products = askedToFit(asked, call.author, ledger.catalogue);
+      return products !== undefined && room(player, products) === undefined;
+    },
     give(player: Owner, kind: string, options: Parameters<ItemHoldings['give']>[2] = {}) {
       const [count, { props }] = [countIn(options), options];
       const refusal = giveRefusal(player, kind, count);

@@ -1,4 +1,4 @@
-// Lets `endOffers: 'all'` reach the goods that a studio's own features have set aside.
+// Lets a player's `'all'` reach the goods that a studio's own features have set aside.
 //
 // `goods-moves.ts` calls it. Only a feature knows which of its rows name those goods, so its own rule frees them.
 // A feature without such a rule keeps them. A real world reports that and goes on, because a refused death would let
@@ -21,7 +21,7 @@ export interface EndsOffers<State = unknown> {
   '~endOffers'?(state: State, player: number, outer: CallUnderWay): void;
 }
 
-export const ALL_OFFERS = "endOffers: 'all'";
+export const ALL_OFFERS = "the offers that 'all' ends unless it has { endOffers: false }";
 
 type Holder = Feature & EndsOffers;
 
@@ -61,7 +61,7 @@ function lockedGoods({ rows, stacks }: ItemLedger, player: number): readonly num
 function reportKept({ name }: Holder, { here }: CallUnderWay): void {
   if (FAILS_EARLY in here) {
     throw new InvalidInputError(
-      `${ruleUnderWay()} passes endOffers: 'all', but the player would keep the goods that "${name}" holds. ` +
+      `${ruleUnderWay()} ends all offers of a player, who would keep the goods that "${name}" holds. ` +
         `Give "${name}" a rule that frees them: .endOffers(({ goods, player }) => …). An empty rule lets them stay`,
     );
   }

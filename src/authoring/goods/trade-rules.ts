@@ -57,7 +57,7 @@ function ending(o: Described, rules: readonly Run[]): EndsOffers<FeatureState> {
   return {
     '~endOffers'({ call }, player, outer) {
       if (outer.author?.rule === options.at)
-        throw new InvalidInputError(`${options.at} passes endOffers: 'all', which would run it again: call free()`);
+        throw new InvalidInputError(`${options.at} ends all offers of a player, which would run it again: call free()`);
       for (const rule of rules) runInnerRule(outer as Call, { call, player }, options, rule);
     },
   };

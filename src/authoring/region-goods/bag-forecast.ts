@@ -6,6 +6,7 @@
 import { GOLD_MAX } from '../../wire/calls/calls.ts';
 import { STACK_MAX, type StackCounts, type Stacks, summedStacks } from '../../wire/economy/goods.ts';
 import type { CatalogueIndex, Props } from '../../wire/economy/item-catalogue.ts';
+import type { BagRefusal } from '../../world/ledger/item-ledger.ts';
 import type { Copy, Expected } from './orders-state.ts';
 
 /** An ordered item has this ID until the economy has made it. */
@@ -74,7 +75,7 @@ export class BagForecast {
   }
 
   /** Returns why a bag of this size may have no room for these goods, in the ledger's words. */
-  roomRefusal(goods: BagGoods, size: number, index: CatalogueIndex): string | undefined {
+  roomRefusal(goods: BagGoods, size: number, index: CatalogueIndex): BagRefusal | undefined {
     if (this.most === undefined) return 'bag-full';
     const after = sumOf(this.most, goods);
     const placesOf = ({ items, stacks }: BagGoods): number =>

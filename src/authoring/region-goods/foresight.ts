@@ -9,6 +9,8 @@ import type { ItemStake } from '../goods/item-holdings.ts';
 import { type BagChange, BagForecast, type BagGoods, NO_GOODS, UNNUMBERED } from './bag-forecast.ts';
 import type { OrderedWork } from './order-types.ts';
 import type { OrdersState } from './orders-state.ts';
+import type { CountedProducts } from '../goods/goods-arguments.ts';
+import type { BagRefusal } from '../../world/ledger/item-ledger.ts';
 import { isGift } from '../goods/goods-moves.ts';
 
 type Leaving = Extract<OrderedWork, { readonly kind: 'move' | 'take' }>;
@@ -38,10 +40,11 @@ export class Foresight {
     return this.#forecasts.get(number);
   }
 
-  fits(to: Bag, given: string, count: number): boolean {
-    const [forecast, goods] = [this.of(to), this.#made({ kind: 'give', to, given, options: { count } })];
-    if (forecast === undefined || !this.#index.has(given)) return false;
-    return forecast.roomRefusal(goods, bagSize(to), this.#index) === undefined;
+  room(to: Bag, { gold, items: count, stacks }: CountedProducts): BagRefusal | 'no-such-bag' | undefined {
+    const [forecast, size] = [this.of(to), bagSize(to)];
+    if (forecast === undefined) return 'no-such-bag';
+    const items = Array.from({ length: Math.min(count, size + 1) }, () => ({ id: UNNUMBERED, kind: '' }));
+    return forecast.roomRefusal({ gold, items, stacks }, size, this.#index);
   }
 
   /** Later orders count on this one if it's joined with them. A refused order counts too, so that a rule's loop ends. */

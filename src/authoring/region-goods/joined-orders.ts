@@ -109,7 +109,7 @@ function refuse({ state, call, options, by }: EndedRule, reason: string, detail:
   state.alerts.count(call.here, { rule: by.call, reason }, options.hasCaller === true);
   if (options.hasCaller === true) return rejected(reason, detail);
   throw new InvalidInputError(
-    `the orders of ${options.at} end with "${reason}", because ${detail}: ask of(bag) and fits(bag, kind) first, or add .reportTo(name)`,
+    `the orders of ${options.at} end with "${reason}", because ${detail}: ask of(bag) first, and fits(bag, { stacks }) for all products together, or add .reportTo(name)`,
   );
 }
 

@@ -5,6 +5,8 @@ import type { Props } from '../../wire/economy/item-catalogue.ts';
 import type { Restriction } from '../../wire/economy/restriction-calls.ts';
 import type { MoveOptions, MoveRefusal, Owner } from '../goods/goods-moves.ts';
 import type { ItemHoldings, ItemStake, OwnedItem } from '../goods/item-holdings.ts';
+import type { Products } from '../goods/goods-arguments.ts';
+import type { BagRefusal } from '../../world/ledger/item-ledger.ts';
 import type { CostRefusal } from './cost-types.ts';
 
 /** The reasons for which an order can be refused. `no-such-bag` means that no row of this region has the bag. */
@@ -38,6 +40,10 @@ export interface RegionGoods<P = Props, Slot extends string = string> extends Pi
   isEmpty(bag: Bag): boolean;
   /** Returns whether a bag has room for these goods, whatever becomes of its open orders. */
   fits(bag: Bag, kind: string, options?: { readonly count?: number }): boolean;
+  /** Returns whether all these goods fit together, such as `{ stacks: { ingot: 1, slag: 1 } }`. */
+  fits(bag: Bag, products: Products): boolean;
+  /** Returns why these goods may not fit into a bag together, or `undefined` if they do. */
+  room(bag: Bag, more: Products): BagRefusal | 'no-such-bag' | undefined;
   /** Orders new gold for a player or a bag. */
   earn(owner: Owner, gold: number): Order<'not-open' | 'too-much-gold' | 'no-such-bag'>;
   /** Orders a move between players and bags. The economy moves all of these goods, or none. */

@@ -18,11 +18,14 @@ import { checkedStake, RuleOrders } from './rule-orders.ts';
 import { UNNUMBERED } from './bag-forecast.ts';
 import { Foresight } from './foresight.ts';
 import type { BagChange } from './bag-forecast.ts';
-import { countIn, mustBeStake } from '../goods/goods-arguments.ts';
+import { askedToFit, type CountedProducts, countIn, mustBeStake, productsIn } from '../goods/goods-arguments.ts';
+import { type MoveOptions, offersEndedBy, type Owner } from '../goods/goods-moves.ts';
 import type { SomeParts } from '../core/some-part.ts';
 import { isTable } from '../core/table.ts';
 
 type Reading = Pick<RegionGoods, 'of' | 'item' | 'kind' | 'isEmpty'>;
+
+const NO_PRODUCTS: CountedProducts = { gold: 0, items: 0, stacks: [] };
 
 export function regionPart(
   catalogue: Catalogue,
@@ -77,7 +80,7 @@ function refusePlayer(): never {
 }
 
 function refuseFits(): never {
-  throw new InvalidInputError("a query can't ask fits(): ask it in the rule that gives the goods");
+  throw new InvalidInputError("a query can't ask fits() or room(): ask in the rule that gives the goods");
 }
 
 function checkedBag(bag: unknown): Bag {
@@ -90,6 +93,7 @@ const ONLY_LOOKS = {
   take: refuseChange,
   earn: refuseChange,
   fits: refuseFits,
+  room: refuseFits,
   has: refusePlayer,
   kindsOf: refusePlayer,
   equipped: refusePlayer,
@@ -131,11 +135,18 @@ function ordering(orders: RuleOrders, call: Call, index: CatalogueIndex): Omit<R
     mustBeStake(stake, call.author, index);
     return checkedStake(stake);
   };
+  const leaving = (from: Owner, stake: ItemStake | 'all', options?: MoveOptions) => ({
+    stake: checked(stake),
+    endOffers: offersEndedBy({ ...options, from, stake }, call.here),
+  });
+  const room = (bag: Bag, products: CountedProducts) => {
+    addReadSteps(STEPS_OF.read);
+    return orders.foresight().room(checkedBag(bag), products);
+  };
   return {
-    move: (from, to, stake, { endOffers = false } = {}) =>
-      orders.place({ kind: 'move', from, to, stake: checked(stake), endOffers }) as never,
-    take: (from, stake, { endOffers = false } = {}) =>
-      orders.place({ kind: 'take', from, stake: checked(stake), endOffers }) as never,
+    move: (from, to, stake, options) =>
+      orders.place({ kind: 'move', from, to, ...leaving(from, stake, options) }) as never,
+    take: (from, stake, options) => orders.place({ kind: 'take', from, ...leaving(from, stake, options) }) as never,
     give(to, given, options = {}) {
       const [count, { props }] = [countIn(options), options];
       stackList([{ kind: given, count }]);
@@ -148,10 +159,11 @@ function ordering(orders: RuleOrders, call: Call, index: CatalogueIndex): Omit<R
     earn(to, gold) {
       return orders.place({ kind: 'earn', to, gold: checkedStake({ gold: gold ?? NaN }).gold }) as never;
     },
-    fits(bag, kind, options = {}) {
-      addReadSteps(STEPS_OF.read);
-      return orders.foresight().fits(checkedBag(bag), kind, countIn(options));
+    fits(bag: Bag, ...asked: Parameters<typeof askedToFit>[0]) {
+      const products = askedToFit(asked, call.author, index);
+      return room(bag, products ?? NO_PRODUCTS) === undefined && products !== undefined;
     },
+    room: (bag, more) => room(bag, productsIn(more, call.author, index)),
   };
 }
 

@@ -30,6 +30,10 @@ export const FIRST_REVISIONS = {
   'unmarked-changes': 3,
   /** A hub keeps an event once, also if its handler throws and needs too many slots. */
   'events-kept-once': 3,
+  /** A player's `'all'` ends all their offers by default, and `room` overlooks none of its goods. */
+  'all-goods-count': 3,
+  /** Only senders have limits on letters, offers, invitations and reports. */
+  'sender-shares': 3,
 } as const;
 
 export type RevisedBehaviour = keyof typeof FIRST_REVISIONS;
