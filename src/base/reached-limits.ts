@@ -53,7 +53,6 @@ export type Limit =
   | 'effect-tries'
   | 'appointments'
   | 'staff-calls'
-  | 'case-reports'
   | 'undo-drafts'
   | 'undo-refunds'
   | 'renewed-keys'

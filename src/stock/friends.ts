@@ -21,10 +21,8 @@ import { mapOf, type ORMap } from '../protocols/crdt/or-map.ts';
 import { LWWRegister } from '../protocols/crdt/registers.ts';
 import { isGone } from '../world/core/player-status.ts';
 
-/** A player can have this many friends and sent requests together. */
+/** A player can have this many friends and sent requests together. Received ones have no limit for strangers to fill. */
 export const FRIENDS_MAX = 1_000;
-/** A player can have this many friends and received requests together. */
-export const WANTED_MAX = 2_000;
 export const BLOCKS_MAX = 1_000;
 /** A player can keep this many notes about others. */
 export const NOTES_MAX = 2_000;
@@ -62,7 +60,7 @@ const calls = circle
       {
         takes: other,
         returns: { isFriend: t.flag },
-        refuses: ['oneself', 'blocked', 'too-many-friends', 'too-many-requests'],
+        refuses: ['oneself', 'blocked', 'too-many-friends'],
       },
       add,
     ),
@@ -119,9 +117,7 @@ function add(state: Circle, { player: asked }: Other) {
   if (isGone(state, asked)) return reject('blocked', 'this player is deleted or erased');
   // Don't write a request twice. The new write would override a concurrent removal.
   if (mine.at('wants').has(asked)) return { isFriend: areFriends(all, player, asked) };
-  if (!makeRoom(state, player, 'wants', FRIENDS_MAX)) return reject('too-many-friends');
-  const isAnswer = mine.at('wantedBy').has(asked);
-  if (!isAnswer && !makeRoom(state, asked, 'wantedBy', WANTED_MAX)) return reject('too-many-requests');
+  if (!makeRoom(state)) return reject('too-many-friends');
   mine.at('wants').at(asked).set(replica, now, now);
   theirs.at('wantedBy').at(player).set(replica, now, now);
   const isFriend = areFriends(all, player, asked);
@@ -129,11 +125,11 @@ function add(state: Circle, { player: asked }: Other) {
   return { isFriend };
 }
 
-/** Returns whether a list has room. A full one first loses a deleted character, whom its owner can't see. */
-function makeRoom(state: Circle, player: number, name: ListName, max: number): boolean {
-  const { all, replica } = state;
-  const list = all.at(player).at(name);
-  if (list.size < max) return true;
+/** Returns whether the player's list has room. A full one first loses a deleted character, whom its owner can't see. */
+function makeRoom(state: Circle): boolean {
+  const { all, replica, player } = state;
+  const list = all.at(player).at('wants');
+  if (list.size < FRIENDS_MAX) return true;
   const gone = list.keys().find((each) => isGone(state, each));
   if (gone !== undefined) removeRequests({ all, replica, player }, { player: gone });
   return gone !== undefined;

@@ -32,6 +32,8 @@ import { GONE, guildRanks, memberChanged, type Membership } from './roster-event
 import { type AnsweredGold, collectGold, goldCollected, goldPaid, payGold } from '../system/events/treasury-events.ts';
 import { guildTraits } from './guild-traits.ts';
 import { isActive, isGone } from '../world/core/player-status.ts';
+import { isRevised } from '../world/core/revision.ts';
+import { fairlyListed } from '../world/core/sender-shares.ts';
 import { hasForfeited, heirOf } from './guild-heirs.ts';
 import { noteLimit } from '../base/reached-limits.ts';
 import { noTradeRefusal } from '../world/ledger/trade-limits.ts';
@@ -62,8 +64,10 @@ export const GUILD_MEMBERS_MAX = 1_000;
 export const MEMBERS_PER_PAGE = 100;
 /** A guild can have this many open invitations. */
 export const GUILD_INVITATIONS_MAX = 100;
-/** A player can have this many open invitations. Further guilds must wait. */
-export const RECEIVED_INVITATIONS_MAX = 32;
+/** One answer lists this many of a player's invitations. They can accept the others too. */
+export const LISTED_INVITATIONS_MAX = 256;
+/** Before the gate `sender-shares`, a player can have only this many. */
+const RECEIVED_INVITATIONS_MAX = 32;
 export const GUILD_BANS_MAX = 200;
 export const INVITATION_OPEN_MS: number = 7 * 86_400_000;
 /** Invitations expire on whole minutes, so a batch of them needs one log entry instead of one each. */
@@ -195,7 +199,7 @@ export const rules = {
       if (invitationOf(state, guild, player)) return reject('already-invited');
       const isFull =
         invitations.countBy('guild', guild) >= GUILD_INVITATIONS_MAX ||
-        invitations.countBy('player', player) >= RECEIVED_INVITATIONS_MAX;
+        (!isRevised(state.here, 'sender-shares') && invitations.countBy('player', player) >= RECEIVED_INVITATIONS_MAX);
       if (isFull) return reject('too-many-invitations');
       const expiresAtMs = Math.ceil((now + INVITATION_OPEN_MS) / MINUTE_MS) * MINUTE_MS;
       const sent = invitationShown(state, invitations.insert({ guild, player, by, expiresAtMs }));
@@ -341,7 +345,7 @@ const calls = guildsDefinition
       },
     ),
     /** Lists the invitations to the player, oldest first. */
-    invitations: call({ returns: t.list(t.object(invitation), RECEIVED_INVITATIONS_MAX) }, (state) =>
+    invitations: call({ returns: t.list(t.object(invitation), LISTED_INVITATIONS_MAX) }, (state) =>
       open(state, 'player', state.player),
     ),
     /** Lists the invitations from the player's guild, oldest first. */
@@ -485,7 +489,8 @@ export function invitationOf(
   guild: number,
   player: number,
 ): Row<'invitations'> | undefined {
-  return invitations.by('player', player).find((each) => each.guild === guild && each.expiresAtMs > now);
+  // A guild's invitations are bounded, and a player's aren't.
+  return invitations.by('guild', guild).find((each) => each.player === player && each.expiresAtMs > now);
 }
 
 function uninvite(state: Guilds, guild: number, player: number): Rejection<'not-invited'> | undefined {
@@ -541,8 +546,6 @@ function invitationShown(state: Seen, { guild, player, by, expiresAtMs }: Row<'i
 }
 
 function open(state: Seen & Pick<Guilds, 'now'>, column: 'guild' | 'player', value: number): GuildInvitation[] {
-  return state.invitations
-    .by(column, value)
-    .filter(({ expiresAtMs }) => expiresAtMs > state.now)
-    .map((each) => invitationShown(state, each));
+  const all = state.invitations.by(column, value).filter(({ expiresAtMs }) => expiresAtMs > state.now);
+  return fairlyListed(all, LISTED_INVITATIONS_MAX, ({ by }) => by).map((each) => invitationShown(state, each));
 }

@@ -9,6 +9,7 @@ import { mintGoods } from '../system/new-goods.ts';
 import { GOLD_MAX, TRADE_ITEMS_MAX } from '../wire/calls/calls.ts';
 import { describedVersion } from '../world/core/feature-versions.ts';
 import type { Catalogue } from '../wire/economy/item-catalogue.ts';
+import { isRevised } from '../world/core/revision.ts';
 import { KIND_MAX } from '../world/ledger/ledger.ts';
 import { LETTER_MS, LETTERS_MAX, mailParts, TEXT_MAX, withKinds } from './mail.ts';
 
@@ -30,8 +31,11 @@ function callsOf(goods: CarriedGoods) {
         refuses: ['not-open', 'letterbox-full', 'too-much-gold', 'too-many-items', ...goods.mintRefusals],
         spends: ({ player }) => ({ player }),
       },
-      ({ holdings, letters, now, tell }, { player, text, ...wanted }) => {
-        if (letters.countBy('to', player) >= LETTERS_MAX) return reject('letterbox-full');
+      ({ holdings, letters, now, tell, here }, { player, text, ...wanted }) => {
+        const waiting = isRevised(here, 'sender-shares')
+          ? letters.by('from', player).filter(({ to }) => to === player).length
+          : letters.countBy('to', player);
+        if (waiting >= LETTERS_MAX) return reject('letterbox-full');
         const made = mintGoods(goods, holdings, player, wanted);
         if ('reason' in made) return made;
         holdings.hold(player, made);

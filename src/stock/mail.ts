@@ -30,12 +30,20 @@ import type { Lock } from '../world/goods/stake.ts';
 import { PLAYER_MARK, TEXT_MARK } from '../world/hooks/personal-rules.ts';
 import { goodsInRows } from './held-goods.ts';
 import { isGone } from '../world/core/player-status.ts';
-import { type DealMoment, dealRefusal, hasUsedShare, tradeLimitsOf } from '../world/ledger/trade-limits.ts';
+import { isRevised } from '../world/core/revision.ts';
+import { fairlyListed } from '../world/core/sender-shares.ts';
+import {
+  type DealMoment,
+  dealRefusal,
+  hadUsedShare,
+  hasUsedShare,
+  tradeLimitsOf,
+} from '../world/ledger/trade-limits.ts';
 
 export const TEXT_MAX = 400;
-/** A letterbox holds this many letters, and a player can have as many sent letters waiting. */
+/** A player can have this many sent letters waiting, and as many from the studio. A letterbox has no limit. */
 export const LETTERS_MAX = 100;
-/** Players can't fill these last places, so the studio's letters still arrive. */
+/** Before the gate `sender-shares`, these last places of a letterbox are the studio's. */
 const STUDIO_PLACES = 10;
 /** A page has at most 50 KB, so that a phone loads it in a second or two. */
 const LETTERS_PER_PAGE = 20;
@@ -109,8 +117,7 @@ function callsOf(goods: CarriedGoods) {
           if (!holdings.has(player)) return reject('not-open');
           if (to === player) return reject('same-player');
           if (!holdings.has(to) || isGone(here, to)) return reject('no-such-player');
-          if (letters.by('from', player).length >= LETTERS_MAX || isFullFor(player, letters.by('to', to), here))
-            return reject('letterbox-full');
+          if (mayNotSend({ letters, here }, player, to)) return reject('letterbox-full');
           const refused = holdings.hold(player, { gold, items, stacks });
           if (refused) return reject(refused);
           if (goods.hasCatalogue && !holdings.isTradeable({ items, stacks })) return reject('untradeable');
@@ -154,18 +161,24 @@ function callsOf(goods: CarriedGoods) {
       ),
     })
     .queries({
-      /** Lists the player's received letters, then their sent letters that still wait, each oldest first. */
-      mine: call({ returns: t.list(t.object(letter), 2 * LETTERS_MAX) }, ({ player, ...state }) =>
-        lettersOf(state, player),
-      ),
-      /** Lists the same letters by number, in pages. `more` says whether others follow. */
+      /**
+       * Lists the player's received letters, then their sent letters that still wait, each oldest first. Of more than 200,
+       * it prefers the studio's, those with goods, and those of senders who have written few.
+       */
+      mine: call({ returns: t.list(t.object(letter), 2 * LETTERS_MAX) }, ({ holdings, letters, player }) => {
+        const sent = sentBy(letters, player);
+        const received = fairlyListed(letters.by('to', player), 2 * LETTERS_MAX - sent.length, senderOf, rankOf);
+        return [...received, ...sent].map((each) => withKinds(holdings, each));
+      }),
+      /** Lists all those letters by number, in pages. `more` says whether others follow. */
       list: call(
         { takes: { after: t.int }, returns: { letters: t.list(t.object(letter), LETTERS_PER_PAGE), more: t.flag } },
-        ({ player, ...state }, { after }) => {
-          const left = lettersOf(state, player)
+        ({ holdings, letters, player }, { after }) => {
+          const left = [...letters.by('to', player), ...sentBy(letters, player)]
             .filter((sent) => sent.letter > after)
             .sort((a, b) => a.letter - b.letter);
-          return { letters: left.slice(0, LETTERS_PER_PAGE), more: left.length > LETTERS_PER_PAGE };
+          const page = left.slice(0, LETTERS_PER_PAGE).map((each) => withKinds(holdings, each));
+          return { letters: page, more: left.length > LETTERS_PER_PAGE };
         },
       ),
     })
@@ -206,9 +219,12 @@ function mailOf(goods: CarriedGoods): StockFeature<Calls> {
   };
 }
 
-function isFullFor(sender: number, waiting: readonly Sent[], here: Office['here']): boolean {
+function mayNotSend({ letters, here }: Pick<Office, 'letters' | 'here'>, sender: number, to: number): boolean {
+  if (isRevised(here, 'sender-shares')) return hasUsedShare(sentBy(letters, sender), { to, max: LETTERS_MAX }, here);
+  if (letters.by('from', sender).length >= LETTERS_MAX) return true;
+  const waiting = letters.by('to', to);
   if (tradeLimitsOf(here) === null) return waiting.length >= LETTERS_MAX;
-  return waiting.length >= LETTERS_MAX - STUDIO_PLACES || hasUsedShare(sender, waiting, LETTERS_MAX);
+  return waiting.length >= LETTERS_MAX - STUDIO_PLACES || hadUsedShare(sender, waiting, LETTERS_MAX);
 }
 
 /** A letter without goods is no trade, and neither is one from the studio. */
@@ -231,11 +247,18 @@ function returnLetter({ holdings, letters, tell, here }: Office, sent: Sent): vo
   tell(sent.from, 'returned', sent);
 }
 
-/** Returns the player's received letters, then their sent letters, each oldest first. */
-function lettersOf({ holdings, letters }: Looked, player: number): Letter[] {
-  // A letter from the studio has the player as both sender and recipient.
-  const sent = letters.by('from', player).filter(({ to }) => to !== player);
-  return [...letters.by('to', player), ...sent].map((each) => withKinds(holdings, each));
+/** A letter from the studio has the player as both sender and recipient. */
+function sentBy(letters: Looked['letters'], player: number): readonly Sent[] {
+  return letters.by('from', player).filter(({ to }) => to !== player);
+}
+
+function senderOf({ from }: Sent): number {
+  return from;
+}
+
+function rankOf(sent: Sent): number {
+  if (sent.from === sent.to) return 0;
+  return hasGoods(sent) ? 1 : 2;
 }
 
 /** Adds the items' kinds and properties from the ledger. A letter stores only their IDs. */

@@ -19,11 +19,11 @@ import { partyDeeds } from './party-deeds.ts';
 import {
   type Invitations,
   isOpen,
+  LISTED_MAX,
   memberCommands,
   noteAbsence,
   noteReturn,
   noteTravel,
-  RECEIVED_MAX,
   SENT_MAX,
 } from './party-members.ts';
 import { type PartyOptions, type PartySizes, readPartyOptions } from './party-options.ts';
@@ -38,6 +38,7 @@ import {
   removeMember,
 } from './party-tables.ts';
 import { removed } from '../authoring/core/table.ts';
+import { fairlyListed } from '../world/core/sender-shares.ts';
 import { reach } from '../world/findings/rule-reach.ts';
 import { OTHER_REALM } from '../world/findings/realm-bounds.ts';
 
@@ -75,7 +76,7 @@ const PER_REALM = { perRealm: true };
 const mine = {
   leader: t.player,
   members: playerList,
-  invitations: t.list(t.object({ from: t.player, expiresAt: t.int }), RECEIVED_MAX),
+  invitations: t.list(t.object({ from: t.player, expiresAt: t.int }), LISTED_MAX),
   invited: t.list(t.object({ player: t.player, expiresAt: t.int }), SENT_MAX),
   ticket: t.object({ queue: queueName, since: t.int }).optional,
 };
@@ -153,10 +154,11 @@ function viewOf(state: Viewed, invitations: Invitations) {
   // A traveller leaves their party a moment after their realm.
   const members = partyOf(state, player).filter((member) => reach.realm?.residents.has(member) !== false);
   const [leader = player] = members;
+  const received = invitations.by('player', player).filter((each) => isOpen(state, each));
   return {
     leader,
     members,
-    invitations: invitations.by('player', player).filter((each) => isOpen(state, each)),
+    invitations: fairlyListed(received, LISTED_MAX, ({ from }) => from),
     invited: invitations.by('from', leader).filter((each) => isOpen(state, each)),
     ticket: tickets.get(leader) ?? null,
   };

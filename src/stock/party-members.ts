@@ -4,11 +4,14 @@
 import { call, reject, t } from '../authoring/index.ts';
 import { PARTY_MEMBERS_MAX, type PartySizes } from './party-options.ts';
 import { formParty, leaderOf, type PartyContext, partyOf, removeMember, reviewLeader } from './party-tables.ts';
+import { isRevised } from '../world/core/revision.ts';
 import { isActive } from '../world/core/player-status.ts';
 
 const INVITATION_OPEN_MS = 60_000;
-/** A player sees at most this many invitations. Declining one makes room. */
-export const RECEIVED_MAX = 8;
+/** A player sees at most this many invitations. They can accept the others too. */
+export const LISTED_MAX = 256;
+/** Before the gate `sender-shares`, a player can have only this many. */
+const RECEIVED_MAX = 8;
 /** A leader can invite the largest party at once, and then waits for answers. */
 export const SENT_MAX: number = PARTY_MEMBERS_MAX;
 /** A reload keeps the party. A player who never returns doesn't hold a place in it for ever. */
@@ -42,8 +45,10 @@ export function memberCommands({ max }: PartySizes, ofRealms: readonly 'other-re
         if (members.get(player)) return reject('in-party');
         const sent = invitations.by('from', from);
         if (sent.some((each) => each.player === player)) return reject('already-invited');
-        const received = invitations.by('player', player).filter(({ isDeclined }) => !isDeclined);
-        if (sent.length >= SENT_MAX || received.length >= RECEIVED_MAX) return reject('too-many-invitations');
+        const isFull =
+          !isRevised(state.here, 'sender-shares') &&
+          invitations.by('player', player).filter(({ isDeclined }) => !isDeclined).length >= RECEIVED_MAX;
+        if (sent.length >= SENT_MAX || isFull) return reject('too-many-invitations');
         invitations.insert({ from, player, expiresAt: now + INVITATION_OPEN_MS, isDeclined: false });
       },
     ),

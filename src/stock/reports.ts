@@ -15,29 +15,28 @@ import {
   table,
 } from '../authoring/index.ts';
 import type { Capability } from '../authoring/core/capability.ts';
-import { CHAT_TEXT_MAX, type ChatMessage } from '../wire/calls/regional-calls.ts';
+import type { ChatMessage } from '../wire/calls/regional-calls.ts';
 import { playerReported, reasons, REPORT_TEXT_MAX } from '../system/cases.ts';
+import { isRevised } from '../world/core/revision.ts';
 import { type Chat, messagesIn } from './chat.ts';
+import {
+  AROUND_MAX,
+  EVIDENCE_MAX,
+  EVIDENCE_MS,
+  evidenceMessage,
+  evidenceOf,
+  evidenceTable,
+  isFlooded,
+  keepEvidence,
+  PLAYER_ROWS_MAX,
+} from './report-evidence.ts';
 
 const DAY_MS = 86_400_000;
-/** The evidence holds this many messages, including the reported one. */
-export const AROUND_MAX = 21;
 /** One player can send this many reports in a day. */
 export const REPORTS_A_DAY_MAX = 20;
-/** Evidence is kept for as long as an appeal can arrive. */
-export const EVIDENCE_MS: number = 90 * DAY_MS;
-/** Typical evidence takes 2 KB. At this limit, the oldest is deleted. */
-const EVIDENCE_MAX = 10_000;
+/** While a region is flooded with reports, it keeps evidence only for each player's first few of a day. */
+const EVIDENCE_A_DAY_IN_FLOOD = 3;
 
-const message = {
-  channel: t.text(32),
-  region: t.text(32),
-  number: t.int,
-  player: t.player,
-  text: t.text(CHAT_TEXT_MAX).personal,
-  timeMs: t.int,
-};
-const said = t.list(t.object(message), AROUND_MAX);
 const why = { why: t.word(...reasons), text: t.visibleText(REPORT_TEXT_MAX).optional };
 const refusals = ['same-player', 'already-reported', 'too-many-reports', 'too-busy'] as const;
 /** This rate limit covers all of a player's devices together. */
@@ -54,7 +53,7 @@ const chat: Capability<{ readonly of: () => readonly (readonly ChatMessage[])[] 
 
 const desk = feature('regional', {
   chat,
-  evidence: table({ subject: t.text(64).key, said, endsAtMs: t.time }),
+  evidence: evidenceTable,
   /** Holds the reports of the last day. */
   reported: table({ by: t.player.withheld.key.index, subject: t.text(64).key, endsAtMs: t.time }),
   sent: eventTo(playerReported),
@@ -102,8 +101,8 @@ const calls = desk
   .queriesBy('operator', {
     /** Returns the messages that were saved with a report, oldest first. `subject` comes from the case. */
     evidence: call(
-      { takes: { subject: t.text(64) }, returns: said },
-      ({ evidence }, { subject }) => evidence.get(subject)?.said ?? [],
+      { takes: { subject: t.text(64) }, returns: t.list(evidenceMessage, PLAYER_ROWS_MAX * AROUND_MAX) },
+      ({ evidence }, { subject }) => evidenceOf(evidence, subject),
     ),
   })
   .at('evidence.endsAtMs', ({ evidence }, { subject }) => void evidence.delete(subject))
@@ -129,13 +128,11 @@ function report(
   if (reported.get({ by, subject }) !== undefined) return reject('already-reported');
   if (reported.countBy('by', by) >= REPORTS_A_DAY_MAX) return reject('too-many-reports');
   reported.insert({ by, subject, endsAtMs: now + DAY_MS });
-  const [oldest] = evidence.count >= EVIDENCE_MAX ? evidence.oldest(1) : [];
-  if (oldest !== undefined) {
-    noteLimit('evidence');
-    evidence.delete(oldest.subject);
-  }
-  // Keep the evidence from a message's first report, which is closest to the message in time.
-  if (about.number === 0 || evidence.get(subject) === undefined)
-    evidence.put({ subject, said: messages, endsAtMs: now + EVIDENCE_MS });
+  if (!isRevised(here, 'sender-shares')) {
+    for (const oldest of evidence.count >= EVIDENCE_MAX ? evidence.oldest(1) : []) evidence.delete(oldest.subject);
+    if (about.number === 0 || evidence.get(subject) === undefined)
+      evidence.put({ subject, said: messages, endsAtMs: now + EVIDENCE_MS });
+  } else if (isFlooded(evidence, now) && reported.countBy('by', by) > EVIDENCE_A_DAY_IN_FLOOD) noteLimit('evidence');
+  else keepEvidence(evidence, subject, messages, now);
   send('sent', { ...about, text: about.text ?? '', by, subject, seenIn: here.name });
 }

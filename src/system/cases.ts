@@ -24,6 +24,8 @@ import { CHAT_TEXT_MAX } from '../wire/calls/regional-calls.ts';
 import { decodeWith, encodeWith } from '../wire/schema.ts';
 import { staffName } from '../wire/staff/staff-calls.ts';
 import { PLAYER_MARK } from '../world/hooks/personal-rules.ts';
+import { isRevised } from '../world/core/revision.ts';
+import { fairlyListed } from '../world/core/sender-shares.ts';
 import { rewinds } from './rewinds.ts';
 
 const DAY_MS = 86_400_000;
@@ -35,10 +37,14 @@ type Reason = keyof typeof weights;
 export const reasons = Object.keys(weights) as [Reason, ...Reason[]];
 /** A case is deleted after this time, reviewed or not. */
 export const CASE_MS: number = 365 * DAY_MS;
-/** At this limit, the oldest case is deleted. */
+/** At this limit, a new case replaces the oldest closed one. No report displaces another player's open case. */
 export const CASES_MAX = 100_000;
-/** Further reports only add to the case's count and urgency. */
+/** If all cases are open, each reporter can keep this many more that only they have reported. */
+export const OWN_CASES_MAX = 20;
+/** Staff see this many reports of a case: first those with a text, and of these the oldest and the newest. */
 export const REPORTS_OF_CASE_MAX = 100;
+/** So many reporters get a push when their case is closed. The others see it in `mine`. */
+const TOLD_MAX = 1_000;
 const SHOWN_MAX = 50;
 const NOTE_MAX = 400;
 
@@ -143,7 +149,7 @@ const calls = feature('linearizable', {
         if (found?.player !== player) return reject('no-such-case');
         if (!found.isOpen) return reject('already-closed');
         cases.update(closed, { isOpen: false, urgency: 0, isActedOn, note, closedBy, closedAtMs });
-        for (const { by } of reports.by('case', closed)) tell(by, 'lookedAt', found);
+        for (const { by } of reports.by('case', closed, { max: TOLD_MAX })) tell(by, 'lookedAt', found);
       },
     ),
   })
@@ -161,7 +167,12 @@ const calls = feature('linearizable', {
       if (known === undefined) return reject('no-such-case');
       return {
         case: known,
-        reports: reports.by('case', asked),
+        reports: fairlyListed(
+          reports.by('case', asked),
+          REPORTS_OF_CASE_MAX,
+          ({ by }) => by,
+          ({ text }) => Number(text === ''),
+        ),
         earlier: othersAbout(cases.by('player', known.player), asked),
       };
     }),
@@ -187,15 +198,16 @@ const calls = feature('linearizable', {
   })
   .onEvent(
     playerReported,
-    ({ known: players, rewinds, cases, reports, now: atMs, tell }, { by, why, text, ...rest }) => {
+    ({ known: players, rewinds, cases, reports, now: atMs, tell, here }, { by, why, text, ...rest }) => {
       if (!players.has(rest.player)) return;
       const last = cases.by('subject', rest.subject).at(-1);
       // A message never changes, so its case stays closed. A player may have done something new since.
       if (last !== undefined && !last.isOpen && rest.number > 0) return tell(by, 'lookedAt', rest);
-      const [oldest] = cases.count >= CASES_MAX ? cases.oldest(1) : [];
-      if (oldest !== undefined) {
+      const hasShares = isRevised(here, 'sender-shares');
+      if (cases.count >= CASES_MAX && !(hasShares && last?.isOpen === true)) {
         noteLimit('cases');
-        forget({ cases, reports }, oldest.case);
+        const replaced = hasShares ? replacedBy({ cases, reports }, by) : cases.oldest(1)[0];
+        if (replaced !== undefined) forget({ cases, reports }, replaced.case);
       }
       const opened = {
         reports: 0,
@@ -210,10 +222,9 @@ const calls = feature('linearizable', {
       };
       rewinds.skipUsedIds(cases);
       const found = last?.isOpen === true ? last : cases.insert({ ...rest, why, ...opened });
-      const earlier = reports.by('case', found.case);
-      if (earlier.some((each) => each.by === by)) return;
-      if (earlier.length < REPORTS_OF_CASE_MAX) reports.insert({ case: found.case, by, why, text, atMs });
-      else noteLimit('case-reports');
+      if (reports.by('by', by).some((each) => each.case === found.case)) return;
+      if (hasShares || reports.countBy('case', found.case) < REPORTS_OF_CASE_MAX)
+        reports.insert({ case: found.case, by, why, text, atMs });
       cases.update(found.case, { reports: found.reports + 1, urgency: found.urgency + weights[why] });
     },
   )
@@ -227,6 +238,25 @@ interface Forgetting {
     by(column: 'case', number: number): readonly { readonly report: number }[];
     delete(report: number): boolean;
   };
+}
+
+interface Reported {
+  readonly cases: {
+    get(number: number): ShownCase | undefined;
+    by(column: 'isOpen', isOpen: boolean, part: { readonly max: number }): readonly ShownCase[];
+  };
+  readonly reports: { by(column: 'by', player: number): readonly { readonly case: number }[] };
+}
+
+/** Returns the case that makes room for a new one of this reporter: a closed one, or their own beyond their share. */
+function replacedBy({ cases: all, reports }: Reported, by: number): ShownCase | undefined {
+  const [closed] = all.by('isOpen', false, { max: 1 });
+  if (closed !== undefined) return closed;
+  const own = reports
+    .by('by', by)
+    .flatMap((report) => all.get(report.case) ?? [])
+    .filter((each) => each.reports === 1);
+  return own.length >= OWN_CASES_MAX ? own[0] : undefined;
 }
 
 function forget({ cases: all, reports }: Forgetting, ended: number): void {

@@ -49,7 +49,9 @@ import type { Lock } from '../world/goods/stake.ts';
 import { forgetOffer, isHere, offerSlots } from './offer-slots.ts';
 import type { Guests, Withdrawal } from '../world/hooks/stock-traits.ts';
 import { isGone } from '../world/core/player-status.ts';
-import { dealRefusal, hasUsedShare, tradeLimitsOf } from '../world/ledger/trade-limits.ts';
+import { isRevised } from '../world/core/revision.ts';
+import { fairlyListed } from '../world/core/sender-shares.ts';
+import { dealRefusal, hadUsedShare, hasUsedShare, tradeLimitsOf } from '../world/ledger/trade-limits.ts';
 
 /** An offer stays open this long, by the log's time. */
 export const OFFER_OPEN_MS = 60_000;
@@ -162,9 +164,13 @@ export const applyOffer: Rule<typeof makeOffer> = ({ ledger, offers, terms }, { 
   const { giver, taker } = partners;
   const refusal = terms.stakeRefusal(giver, stake);
   if (refusal !== undefined) return rejected(refusal);
-  const isFull = offers.count('to', to) >= OPEN_OFFERS_MAX;
-  const isShut = tradeLimitsOf(here) === null ? isFull : hasUsedShare(player, offers.by('to', to), OPEN_OFFERS_MAX);
-  if (isShut || offers.count('from', player) >= OPEN_OFFERS_MAX) return rejected('too-many-offers');
+  const hasShares = isRevised(here, 'sender-shares');
+  const isFull = !hasShares && offers.count('to', to) >= OPEN_OFFERS_MAX;
+  const isShut = hasShares
+    ? hasUsedShare(offers.by('from', player), { to, max: OPEN_OFFERS_MAX }, here)
+    : offers.count('from', player) >= OPEN_OFFERS_MAX ||
+      (tradeLimitsOf(here) === null ? isFull : hadUsedShare(player, offers.by('to', to), OPEN_OFFERS_MAX));
+  if (isShut) return rejected('too-many-offers');
   const offer: KeptOffer = { offer: order, from: player, to, give: stake, want, expiresAtMs: nowMs + OFFER_OPEN_MS };
   const closed = dealRefusal('trade.offer', offer, { player, order, now: nowMs, here });
   if (closed !== undefined) return closed;
@@ -218,7 +224,10 @@ export function listOffers(
   _none: null,
   { player, nowMs }: QueryContext,
 ): Decision<readonly Offer[], never> {
-  return done(offersOf(state, player).filter((offer) => offer.expiresAtMs > nowMs));
+  const open = offersOf(state, player).filter((offer) => offer.expiresAtMs > nowMs);
+  const [made, received] = [open.filter(({ from }) => from === player), open.filter(({ from }) => from !== player)];
+  const listed = fairlyListed(received, 2 * OPEN_OFFERS_MAX - made.length, ({ from }) => from);
+  return done(shownOffers(state, [...made, ...listed]));
 }
 
 export const trade: Feature<Trade> = vouched<Feature<Trade>>({
@@ -314,7 +323,7 @@ function expire(state: Trade, offer: KeptOffer, tell: Tell, here: Surroundings |
     if (isHere(state.ledger, player)) tellSettled(tell, player, { offer: offer.offer, result: 'expired' });
 }
 
-/** Ends the oldest offer of those senders who have the most waiting for a player. So a flood displaces itself first. */
+/** Before the gate `sender-shares`, a new offer ends the oldest of those senders who have the most waiting. */
 function makeRoom(state: Trade, player: number, { tell, here }: CommandContext): void {
   const waiting = state.offers.by('to', player);
   const countOf = (offer: KeptOffer): number => waiting.filter(({ from }) => from === offer.from).length;
@@ -416,13 +425,20 @@ function mustHaveHolders(ledger: Ledger, { offer, from, to }: Offer): void {
   }
 }
 
-function offersOf({ ledger, offers, terms }: Trade, player: number): readonly Offer[] {
-  const kept = ['from', 'to'].flatMap((side) =>
+function offersOf({ ledger, offers }: Trade, player: number): readonly KeptOffer[] {
+  return ['from', 'to'].flatMap((side) =>
     offers.by(side, ledger.touched(player)).toSorted((a, b) => a.expiresAtMs - b.expiresAtMs),
   );
+}
+
+function shownOffers({ terms }: Trade, kept: readonly KeptOffer[]): readonly Offer[] {
   return terms.showOffer === undefined ? kept : kept.map(terms.showOffer);
 }
 
 function offerRowsOf(player: number, state: Trade): readonly PersonalRow[] {
-  return offersOf(state, player).map((each) => ({ of: 'offers', key: each.offer, row: { ...each } }));
+  return shownOffers(state, offersOf(state, player)).map((each) => ({
+    of: 'offers',
+    key: each.offer,
+    row: { ...each },
+  }));
 }

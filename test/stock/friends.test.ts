@@ -8,7 +8,6 @@ import {
   FRIENDS_MAX,
   FRIENDS_PER_PAGE,
   NOTES_MAX,
-  WANTED_MAX,
 } from '../../src/stock/friends.ts';
 import { answersOf, AskedCopies } from '../support/asked-copies.ts';
 import { reasonOf } from '../support/asked-group.ts';
@@ -118,8 +117,9 @@ test('each limit is refused with its reason, and nothing is changed', () => {
   for (let place = 0; place < FRIENDS_MAX; place++) refused(ADA, 'friends.add', { player: 10_000 + place });
   assert.equal(refused(ADA, 'friends.add', { player: BOB }), 'too-many-friends');
   assert.equal(refused(ADA, 'friends.add', { player: 10_000 }), 'done');
-  for (let place = 0; place < WANTED_MAX; place++) refused(20_000 + place, 'friends.add', { player: EVE });
-  assert.equal(refused(BOB, 'friends.add', { player: EVE }), 'too-many-requests');
+  for (let place = 0; place < 2_100; place++) refused(20_000 + place, 'friends.add', { player: EVE });
+  // No number of strangers shuts the next one out.
+  assert.equal(refused(30_000, 'friends.add', { player: EVE }), 'done');
   for (let place = 0; place < BLOCKS_MAX; place++) refused(EVE, 'friends.block', { player: 20_000 + place });
   assert.equal(refused(EVE, 'friends.block', { player: BOB }), 'too-many-blocks');
   assert.equal(refused(EVE, 'friends.add', { player: 20_000 }), 'blocked');

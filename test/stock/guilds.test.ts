@@ -10,7 +10,7 @@ import {
   guilds,
   INVITATION_OPEN_MS,
   MEMBERS_PER_PAGE,
-  RECEIVED_INVITATIONS_MAX,
+  LISTED_INVITATIONS_MAX,
 } from '../../src/stock/guilds.ts';
 import { names } from '../../src/system/names.ts';
 import { type Answer, AskedGroup, reasonOf } from '../support/asked-group.ts';
@@ -171,19 +171,22 @@ test('an invitation lasts a week by the log’s time, and is open no longer thou
   assert.equal(group.machine.dueMs?.(group.timeMs), undefined);
 });
 
-test('invitations are bounded for the guild and for the player, and can be declined or taken back', () => {
+test('invitations are bounded for the guild but not for the player, and can be declined or taken back', () => {
   const { group, guild } = staffed();
   for (let player = 11; player < 11 + GUILD_INVITATIONS_MAX; player++) act(group, 1, 'invite', player);
   assert.equal(act(group, 1, 'invite', 5), 'too-many-invitations');
   assert.equal(reasonOf(group.ask(11, 'guilds.decline', { guild })), 'done');
   assert.equal(act(group, 1, 'uninvite', 12), 'done');
   assert.equal(valueOf<readonly GuildInvitation[]>(group.query(3, 'guilds.invited')).length, GUILD_INVITATIONS_MAX - 2);
-  for (let other = 0; other < RECEIVED_INVITATIONS_MAX; other++) {
+  for (let other = 0; other < LISTED_INVITATIONS_MAX; other++) {
     const leader = 1_000 + other;
     group.ask(leader, 'guilds.found', { name: `Guild ${other}` });
     assert.equal(act(group, leader, 'invite', 5), 'done');
   }
-  assert.equal(act(group, 1, 'invite', 5), 'too-many-invitations');
+  assert.equal(act(group, 1, 'invite', 5), 'done');
+  const listed = valueOf<readonly GuildInvitation[]>(group.query(5, 'guilds.invitations'));
+  assert.deepEqual([listed.length, listed[0]?.by.player, listed.at(-1)?.guild], [LISTED_INVITATIONS_MAX, 1_000, guild]);
+  assert.equal(reasonOf(group.ask(5, 'guilds.accept', { guild })), 'done');
 });
 
 test('a guild never has more members than its limit, however many were invited before', () => {

@@ -84,28 +84,32 @@ test("a pair and a lone player are matched once, in the leader's region, though 
   game.check();
 });
 
-test('invitations are limited, a declined one cannot be repeated, and all expire', { skip: untilNight }, async () => {
-  const game = await simulate(dungeons);
-  const ann = await game.player('ann');
-  const player = ann.session.player;
-  const others = [];
-  for (let count = 0; count < 9; count++) others.push(await game.player(`other${count}`));
-  const answers = [];
-  for (const other of others) answers.push(reasonOf(await other.parties.invite({ player })));
-  assert.deepEqual(answers, [...Array.from({ length: 8 }, () => 'done'), 'too-many-invitations']);
-  const [first, last] = [others[0], others[8]];
-  assert.ok(first && last);
-  await ann.parties.decline({ from: first.session.player }).orThrow();
-  assert.equal(reasonOf(await first.parties.invite({ player })), 'already-invited');
-  assert.equal(reasonOf(await ann.parties.accept({ from: first.session.player })), 'no-invitation');
-  await last.parties.invite({ player }).orThrow();
-  for (let count = 0; count < 40; count++) await ann.parties.invite({ player: 100 + count }).orThrow();
-  assert.equal(reasonOf(await ann.parties.invite({ player: 99 })), 'too-many-invitations');
-  await game.pass('61 s');
-  const { invitations, invited } = await ann.parties.mine().orThrow();
-  assert.deepEqual([invitations, invited], [[], []]);
-  await first.parties.invite({ player }).orThrow();
-});
+test(
+  'only senders have a limit on invitations, a declined one cannot be repeated, and all expire',
+  { skip: untilNight },
+  async () => {
+    const game = await simulate(dungeons);
+    const ann = await game.player('ann');
+    const player = ann.session.player;
+    const others = [];
+    for (let count = 0; count < 9; count++) others.push(await game.player(`other${count}`));
+    const answers = [];
+    for (const other of others) answers.push(reasonOf(await other.parties.invite({ player })));
+    assert.deepEqual(answers, Array(9).fill('done'));
+    assert.equal((await ann.parties.mine().orThrow()).invitations.length, 9);
+    const [first] = others;
+    assert.ok(first);
+    await ann.parties.decline({ from: first.session.player }).orThrow();
+    assert.equal(reasonOf(await first.parties.invite({ player })), 'already-invited');
+    assert.equal(reasonOf(await ann.parties.accept({ from: first.session.player })), 'no-invitation');
+    for (let count = 0; count < 40; count++) await ann.parties.invite({ player: 100 + count }).orThrow();
+    assert.equal(reasonOf(await ann.parties.invite({ player: 99 })), 'too-many-invitations');
+    await game.pass('61 s');
+    const { invitations, invited } = await ann.parties.mine().orThrow();
+    assert.deepEqual([invitations, invited], [[], []]);
+    await first.parties.invite({ player }).orThrow();
+  },
+);
 
 for (const how of ['logs out', 'is banned'] as const) {
   test(`a leader who ${how} loses the ticket, and later the party`, { skip: untilNight }, async () => {

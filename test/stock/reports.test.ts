@@ -4,7 +4,8 @@ import test from 'node:test';
 import type { Feature } from '../../src/world/core/feature.ts';
 import { CASE_MS } from '../../src/system/cases.ts';
 import { chat } from '../../src/stock/chat.ts';
-import { AROUND_MAX, EVIDENCE_MS, reports, REPORTS_A_DAY_MAX } from '../../src/stock/reports.ts';
+import { AROUND_MAX, EVIDENCE_MS } from '../../src/stock/report-evidence.ts';
+import { reports, REPORTS_A_DAY_MAX } from '../../src/stock/reports.ts';
 import { answersOf } from '../support/asked-copies.ts';
 import { AskedGroup, reasonOf } from '../support/asked-group.ts';
 import { NOWHERE } from '../support/entry-context.ts';
@@ -105,6 +106,16 @@ test('a region that can not send a report says so, and keeps nothing of it', () 
       assert.equal(reasonOf(region.ask(ANN, `reports.${call}`, { ...args, ...insult })), 'too-busy');
   }
   assert.deepEqual(valueOf(region.query(0, 'reports.evidence', { subject: 'eu/1' })), []);
+});
+
+test('a later report about a player adds their new messages, and replaces none', () => {
+  const world = open();
+  const { eu } = world;
+  world.say(eu, BEN, 'you fool');
+  eu.ask(ANN, 'reports.player', { player: BEN, ...insult });
+  for (let count = 0; count < AROUND_MAX; count++) world.say(eu, BEN, 'nice day');
+  for (const by of [CAT, 4]) eu.ask(by, 'reports.player', { player: BEN, ...insult });
+  assert.deepEqual(world.evidence(eu, `player/${BEN}`), ['you fool', ...Array(AROUND_MAX).fill('nice day')]);
 });
 
 test('cases and what was said are forgotten after their time', () => {

@@ -1,11 +1,9 @@
 // The cases that staff look at: what is urgent, who hears of it, and what is known of a player.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { takeReachedLimits } from '../../src/base/reached-limits.ts';
 import { cases, REPORTS_OF_CASE_MAX } from '../../src/system/cases.ts';
 import { answersOf } from '../support/asked-copies.ts';
 import { type AskedGroup, reasonOf } from '../support/asked-group.ts';
-import { timesReached } from '../support/reached-limits.ts';
 import { ANN, BEN, CAT, insult, ReportedWorld, type ShownCase, valueOf } from '../support/reported-world.ts';
 import { OF_ALL_TABLES } from '../support/seen-refusals.ts';
 
@@ -65,19 +63,16 @@ test('players who report hear that it was looked at, and nothing else', () => {
   assert.equal(valueOf<readonly ShownCase[]>(auth.query(0, 'cases.about', { player: BEN })).length, 2);
 });
 
-test('a case that many report keeps some of the reports, and the count of all', () => {
+test('a case that many report counts all reports, and shows a late one with a text', () => {
   const world = open();
   const { auth, eu } = world;
-  takeReachedLimits();
   for (let by = 10; by < 10 + 2 * REPORTS_OF_CASE_MAX; by++) eu.ask(by, 'reports.player', { player: BEN, ...insult });
+  eu.ask(ANN, 'reports.player', { player: BEN, why: 'threat', text: 'He follows me.' });
   world.settle();
-  assert.equal(timesReached('case-reports'), REPORTS_OF_CASE_MAX);
   const [found] = world.listed().cases;
-  assert.equal(found?.reports, 2 * REPORTS_OF_CASE_MAX);
-  assert.equal(
-    valueOf<{ reports: readonly object[] }>(auth.query(0, 'cases.get', { case: found.case })).reports.length,
-    REPORTS_OF_CASE_MAX,
-  );
+  assert.equal(found?.reports, 2 * REPORTS_OF_CASE_MAX + 1);
+  const { reports } = valueOf<{ reports: { text: string }[] }>(auth.query(0, 'cases.get', { case: found.case }));
+  assert.deepEqual([reports.length, reports.at(-1)?.text], [REPORTS_OF_CASE_MAX, 'He follows me.']);
 });
 
 test('each refusal that is declared was answered above, and no other', () => {

@@ -179,15 +179,15 @@ test('a crowd of offers that are due is settled over several commands, and none 
   assert.equal(state.ledger.audit().goldLocked, 0);
 });
 
-test('offers made and offers received are bounded, each on its own', () => {
+test('offers made are bounded, and shut no other sender out', () => {
   const group = economy();
   const made = Array.from({ length: OPEN_OFFERS_MAX }, () => offer(group, [1, 2], stake(1), stake(0)));
   const asked = (to: number): object => ({ to, give: stake(1), want: stake(0) });
   assert.equal(reasonOf(group.ask(1, 'trade.offer', asked(3))), 'too-many-offers');
-  assert.equal(reasonOf(group.ask(3, 'trade.offer', asked(2))), 'too-many-offers');
+  assert.equal(reasonOf(group.ask(3, 'trade.offer', asked(2))), 'done');
   assert.equal(reasonOf(group.ask(2, 'trade.offer', asked(1))), 'done');
   assert.equal(reasonOf(group.ask(3, 'trade.offer', asked(1))), 'done');
-  assert.deepEqual(offersOf(group, 2).length, OPEN_OFFERS_MAX + 1);
+  assert.deepEqual(offersOf(group, 2).length, OPEN_OFFERS_MAX + 2);
   group.ask(2, 'trade.withdraw', { offer: made[5] });
   assert.equal(reasonOf(group.ask(1, 'trade.offer', asked(2))), 'done');
 });

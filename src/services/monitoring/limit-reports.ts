@@ -40,7 +40,7 @@ const SENTENCES: Readonly<Record<Limit, string>> = {
     'A relay got over 4 MiB of pushes in a second, so players who have just connected may miss some. Send less',
   'edge-players': 'Over 20,000 players stood just beyond the edges of a region or zone, so it shows no further ones',
   'unended-holds':
-    "endOffers: 'all' left a player the goods that this feature holds. Give the feature an .endOffers rule, and publish it",
+    "A move of 'all' left a player the goods that this feature holds. Give the feature an .endOffers rule, and publish it",
   'shown-gold':
     'Gold from other shards took a player above the most gold, so answers show only the most. Nothing is lost',
   'unfilled-stacks':
@@ -84,8 +84,6 @@ const SENTENCES: Readonly<Record<Limit, string>> = {
   'ended-sagas': 'A feature keeps its last 1,000 ended sagas, and now forgets older ones. Store results that you need',
   appointments: "A region keeps its last 8 changes of primary, and now forgets older ones. The nodes' logs have them",
   'staff-calls': 'The world keeps 300,000 staff calls, and now forgets older ones. The audit log has them',
-  'case-reports':
-    'A case has 100 reports, so a further one was counted without its text. See `bluemarble player reports`',
   'undo-refunds':
     'An undo moved only a part of a refund, because the player had spent it or holds the most of its kind. See `bluemarble world audit player`',
   'undo-drafts':
@@ -94,9 +92,9 @@ const SENTENCES: Readonly<Record<Limit, string>> = {
   'earlier-names': 'A ninth rename made the world forget the oldest name. To go back to that name, use .was',
   devices: "A player's 17th device replaced the least recently used one, which must log in again",
   cases:
-    'The world has 100,000 cases, so a new report deleted the oldest. Look for false reports with `bluemarble player reports`',
+    "The world has 100,000 cases, so new ones replace closed cases, or their own reporter's. Look for false reports with `bluemarble player reports`",
   evidence:
-    'A region has chat evidence for 10,000 reports, so a new report deleted the oldest. Decide open cases soon: see `bluemarble player reports`',
+    'A region has chat evidence for 10,000 reports, so it deletes those over 14 days old, or keeps three a day for each reporter. Decide open cases soon: see `bluemarble player reports`',
   'staff-looks':
     "Staff have looked at players' data 100,000 times, so the oldest record was deleted early. Check which key reads so much",
 };

@@ -43,7 +43,7 @@ export interface DealMoment extends RuleMoment {
 
 type Sides = Pick<Deal, 'from' | 'to'> & Partial<Record<'give' | 'want', Partial<Stake>>>;
 
-/** One sender may fill one part in so many of a player's offers or letters. */
+/** A sender may have one part in so many of their offers or letters waiting for one player. */
 const SENDER_SHARES = 8;
 
 /** Every trade asks, and a log's list of features changes only as a whole. */
@@ -92,11 +92,18 @@ export function guardRefusal(call: DealCall, sides: Sides, moment: DealMoment): 
   return refusal;
 }
 
-/**
- * Returns whether a sender may add no more to the offers or letters that wait for a player. Once half of the `max`
- * places are taken, the rest are for new senders. So a few accounts can't shut the others out.
- */
-export function hasUsedShare(sender: number, waiting: readonly { readonly from: number }[], max: number): boolean {
+/** Returns whether a sender's `waiting` offers or letters leave them none for the player `to`. They may have `max` in all. */
+export function hasUsedShare(
+  waiting: readonly { readonly to: number }[],
+  { to, max }: { readonly to: number; readonly max: number },
+  here: Surroundings,
+): boolean {
+  const share = tradeLimitsOf(here) === null ? max : Math.floor(max / SENDER_SHARES);
+  return waiting.length >= max || waiting.filter((each) => each.to === to).length >= share;
+}
+
+/** Before the gate `sender-shares`, a recipient has `max` places. Once half are taken, the rest are for new senders. */
+export function hadUsedShare(sender: number, waiting: readonly { readonly from: number }[], max: number): boolean {
   const share = waiting.length < max / 2 ? Math.floor(max / SENDER_SHARES) : 1;
   return waiting.filter(({ from }) => from === sender).length >= share;
 }

@@ -128,38 +128,31 @@ test('shards without homes let no trade pass a guard', async () => {
   });
 });
 
-test('a few senders fill neither the offers nor the letterbox of a player, and staff always get through', () => {
-  const { homes, play } = opened(world({}, { ...options, stock: [mail] }), 1, 50);
-  const flood = (call: string, args: object): number[] =>
-    Array.from({ length: 49 }, (_, at) => {
-      let count = 0;
-      while (count < 20 && play(at + 2, call, args).kind === 'done') count++;
-      return count;
-    }).filter((count) => count > 0);
-  assert.deepEqual(flood('trade.offer', offerTo(1)), [4, 4, 4, 4, ...Array(45).fill(1)]);
-  assert.deepEqual(flood('mail.send', { to: 1, text: 'hi', ...coins(1) }), [12, 12, 12, 12, 2, ...Array(40).fill(1)]);
-  assert.equal(homes.goodsOf(1).gold, 100);
-  assert.equal(play(1, 'trade.offer', offerTo(2)).kind, 'done');
-  assert.equal(homes.hub.serve('mail.post', { player: 1, text: 'sorry', ...coins(0) }).kind, 'done');
-});
-
 for (const shards of [1, 3]) {
-  test(`a new sender's offer displaces one of a flood, whose gold returns, in ${shards} logs`, () => {
-    const { homes, play } = opened(world({ plain }, options), shards, 24);
-    const { offer } = play(2, 'trade.offer', offerTo(1)).value;
-    for (let sender = 3; sender <= 22; sender++) while (play(sender, 'trade.offer', offerTo(1)).kind === 'done');
-    homes.pushes = [];
-    for (const sender of [23, 24]) assert.equal(play(sender, 'trade.offer', offerTo(1)).kind, 'done');
-    const ended = homes.pushes.filter(({ value }) => value.result === 'expired').map(({ player }) => player);
-    assert.deepEqual(ended.toSorted(), [1, 1, 3, 4]);
-    assert.deepEqual(
-      [3, 4, 5].map((sender) => homes.goodsOf(sender).goldLocked),
-      [3, 3, 4],
-    );
-    assert.equal(play(1, 'trade.accept', { offer, stacks: [] }).kind, 'done');
-    homes.wait(60_000);
-    homes.pass(1_000);
-    for (let sender = 3; sender <= 24; sender++) assert.equal(homes.goodsOf(sender).gold, 100);
+  test(`strangers neither fill nor displace a player's offers and letters, in ${shards} logs`, () => {
+    const { homes, play } = opened(world({}, { ...options, stock: [mail] }), shards, 22);
+    const flood = (call: string, args: object): Set<number> => {
+      const counts = new Set<number>();
+      for (let sender = 4, count = 0; sender <= 22; sender++, counts.add(count), count = 0)
+        while (count < 20 && play(sender, call, args).kind === 'done') count++;
+      return counts;
+    };
+    const letter = (gold: number) => ({ to: 1, text: 'hi', ...coins(gold) });
+    const early = play(2, 'trade.offer', offerTo(1)).value.offer;
+    assert.deepEqual(flood('trade.offer', offerTo(1)), new Set([4]));
+    assert.deepEqual(flood('mail.send', letter(0)), new Set([12]));
+    const late = [1, 2].map(() => play(3, 'trade.offer', offerTo(1)).value.offer);
+    for (let count = 0; count < 12; count++) assert.equal(play(3, 'mail.send', letter(1)).kind, 'done');
+    for (const offer of [early, ...late]) assert.equal(play(1, 'trade.accept', { offer, stacks: [] }).kind, 'done');
+    if (shards > 1) return;
+    assert.equal(homes.hub.serve('mail.post', { player: 1, text: 'sorry', ...coins(0) }).kind, 'done');
+    const read = (call: string, args: object | null = null): Loose => (homes.hub.query(1, call, args) as Loose).value;
+    const senders: number[] = read('mail.mine').map(({ from }: Loose) => from);
+    assert.deepEqual([senders.length, senders.slice(-13)], [200, [...Array(12).fill(3), 1]]);
+    assert.equal(read('trade.offers').length, 64);
+    let [paged, page] = [0, { letters: [{ letter: 0 }], more: true }];
+    for (; page.more; paged += page.letters.length) page = read('mail.list', { after: page.letters.at(-1)?.letter });
+    assert.equal(paged, 20 * 12 + 1);
   });
 }
 
@@ -297,7 +290,7 @@ const pawn = feature('linearizable', { goods, pledges: table({ player: t.player.
     pledge: takes(pledged, ({ goods, pledges, player }, stake) =>
       unless(goods.hold(player, goodsOf(pledges.insert({ player, ...stake })))),
     ),
-    die: ({ goods, player }) => unless(goods.take(player, 'all', { endOffers: 'all' })),
+    die: ({ goods, player }) => unless(goods.take(player, 'all')),
     fine: ({ goods, player }) => goods.try.take(player, { gold: 999 }, { endOffers: 'all' }),
   })
   .queries({ has: ({ pledges, player }) => pledges.get(player) !== undefined });
@@ -315,11 +308,11 @@ const life = feature('regional', {
   .commands({
     dig: ({ graves, player }) => void graves.insert({ player }),
     bury({ goods, player }) {
-      goods.take(player, 'all', { endOffers: 'all' });
+      goods.take(player, 'all');
       return goods.take(player, { gold: 1 });
     },
     die: takes({ into: t.word('urn', 'bag') }, ({ goods, graves, player }, { into }) =>
-      goods.move(player, (graves.get(player) ?? assert.fail())[into], 'all', { endOffers: 'all' }),
+      goods.move(player, (graves.get(player) ?? assert.fail())[into], 'all'),
     ),
   })
   .queries({ look: ({ goods, graves, player }) => goods.of((graves.get(player) ?? assert.fail()).bag) });
@@ -385,9 +378,9 @@ test('a test fails for a missing or endless rule, and a rejection undoes the who
   simulate(world({ pawn, life }, options), {}, async (game) => {
     const ann = await game.player('ann');
     await ann.pawn.pledge({ gold: 60, items: [], ore: 0 }).orThrow();
-    await assert.rejects(ann.pawn.die(), /pawn.die passes endOffers.*Give "pawn" a rule/);
+    await assert.rejects(ann.pawn.die(), /pawn.die ends all offers.*Give "pawn" a rule/);
     const publish = (next: typeof pawn) => game.publish(world({ pawn: next, life }, options));
-    await publish(pawn.endOffers((it) => void it.goods.take(it.player, 'all', { endOffers: 'all' })));
+    await publish(pawn.endOffers((it) => void it.goods.take(it.player, 'all')));
     await assert.rejects(ann.pawn.die(), /would run it again/);
     await publish(ending.endOffers(() => reject('insured')));
     assert.equal(reasonOf(await ann.pawn.die()), 'insured');
