@@ -116,7 +116,7 @@ export class MapStay {
     if (this.map !== undefined && this.map.news.hasDashes !== true)
       throw new InvalidInputError('this world has no dashes: write dashes: true in the options of tilemaps()');
     const frame = this.#frame(0, nowMs);
-    if (frame === undefined || (x === 0 && y === 0)) return false;
+    if (frame === undefined || frame.map.news.speed === 0 || (x === 0 && y === 0)) return false;
     const { map, from } = frame;
     const units = (metres * unitsPerMetre(map.news)) / Math.hypot(x, y);
     const wanted = { lat: from.lat - Math.trunc(y * units), lon: from.lon + Math.trunc(x * units) };
@@ -135,8 +135,8 @@ export class MapStay {
 
   boost(times: number, nowMs: number): void {
     if (!(times >= 0)) throw new InvalidInputError(`a boost needs a factor such as 1.5, but got ${times}`);
-    const news = this.map?.news;
-    const speed = Math.min(PREDICTED_METRES_PER_SECOND_MAX, (news?.baseSpeed ?? news?.speed ?? 0) * times);
+    const { speed: now = 0, baseSpeed: base = now } = this.map?.news ?? {};
+    const speed = Math.min(PREDICTED_METRES_PER_SECOND_MAX, boosted(base, now, times));
     this.#boost = this.map && { speed, untilMs: nowMs + BOOST_WAIT_MS };
   }
 
@@ -150,6 +150,7 @@ export class MapStay {
     const map = isSameMap && former.map.news.hasLayers === news.hasLayers ? former.map : this.#newMap(news, grid);
     const shownAt = this.glide(nowMs);
     if (news.speed !== former?.map.news.speed) this.#boost = undefined;
+    if (news.speed === 0 && this.#glide?.isDash === true) this.#glide = undefined;
     map.news = news;
     map.forgetDoors();
     this.#current = { map, grid };
@@ -308,6 +309,13 @@ export class MapStay {
     this.#cancelWait = undefined;
     for (const then of this.#waiting.splice(0)) then(hasMap);
   }
+}
+
+/** Guesses as for boosts without a name: the stronger of two hastes or slows counts, and a haste and a slow multiply. */
+function boosted(base: number, now: number, times: number): number {
+  if (times === 1) return base;
+  if (times > 1) return now < base ? now * times : Math.max(now, base * times);
+  return now > base ? now * times : Math.min(now, base * times);
 }
 
 function ifValid<Value>(read: () => Value): Value | undefined {

@@ -123,7 +123,9 @@ type Reader =
   | 'stacks'
   | 'at'
   | 'object'
-  | 'distance';
+  | 'distance'
+  | 'speedOf'
+  | 'boostsOf';
 type Read<P> =
   P extends Table<infer Row, infer Key, unknown, infer Found, unknown>
     ? ToRead<Row, Key, Found>

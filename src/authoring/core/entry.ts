@@ -350,6 +350,10 @@ export class Call implements CallUnderWay {
     return this.#runningRule().heedsOwners;
   }
 
+  get hasCaller(): boolean {
+    return this.#runningRule().hasCaller === true;
+  }
+
   get order(): number {
     return this.#runningEntry().order;
   }

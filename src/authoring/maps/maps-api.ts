@@ -63,7 +63,7 @@ export interface Ray {
   hits(place: Spot | null | undefined, radius: number): number | undefined;
 }
 
-/** Rules use the maps of `tilemaps` through these methods. Queries have `get`, `at`, `of`, `object` and `distance`. */
+/** Rules use the maps of `tilemaps` through these methods. Queries have those that only read, apart from paths and rays. */
 export interface Maps<Name extends string = string, Instanced extends string = string> {
   /** Returns the map with this name. Throws for an unknown name, and for a map that is instanced. */
   get(name: Name | (string & Record<never, never>)): GameMap<Name>;
@@ -102,13 +102,18 @@ export interface Maps<Name extends string = string, Instanced extends string = s
   /** Sets a player's top speed, from 0 to 15 metres per second. It lasts until you set another. */
   setSpeed(player: number, metresPerSecond: number): void;
   /**
-   * Multiplies a player's speed for up to an hour, but not beyond 15 metres per second. A `times` below 1 slows them. It
-   * replaces their last boost.
+   * Multiplies a player's speed for up to an hour, but not beyond 15 metres per second. A `times` below 1 slows them, and
+   * 0 stuns them. Among boosts of one `name`, the strongest slow and the strongest haste count. Different names multiply.
+   * A `times` of 1 ends the boosts of its name.
    */
-  boost(player: number, options: { readonly times: number; readonly forMs: number }): void;
+  boost(player: number, options: { readonly times: number; readonly forMs: number; readonly name?: string }): void;
+  /** Returns a player's top speed with all their boosts, in metres per second. It's 0 while they can't move. */
+  speedOf(player: number): number;
+  /** Lists a player's boosts, apart from those that a stronger and longer one covers. A missing name is `''`. */
+  boostsOf(player: number): readonly { readonly name: string; readonly times: number; readonly endsAt: number }[];
   /**
    * Lets a player go up to 20 metres farther than they can walk, within the next two seconds. Their client does that with
-   * `position.dash`. It needs `dashes: true` in the options of `tilemaps`.
+   * `position.dash`. It needs `dashes: true` in the options of `tilemaps`. A player without speed gets no dash.
    */
   allowDash(player: number, options: { readonly metres: number }): void;
   /**

@@ -13,7 +13,8 @@ import { isIdle, vouched } from '../../world/core/idle-promise.ts';
 import { describeLayer } from '../../world/layers/region-layers.ts';
 import { runningFeaturesOf } from '../../world/core/log-features.ts';
 import { seatingOf } from '../../world/maps/channel-choice.ts';
-import { IMPULSES } from '../../world/maps/impulses.ts';
+import { DEPARTURES, departureTakers } from '../../world/maps/departures.ts';
+import { BOOSTS, IMPULSES } from '../../world/maps/impulses.ts';
 import type { LaidMap } from '../../world/maps/laid-map.ts';
 import type { PlotsFeature } from '../../world/maps/maps-change.ts';
 import { PlotZoning } from '../../world/maps/plot-zoning.ts';
@@ -48,8 +49,9 @@ export interface OpenedRules {
 }
 
 export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): Feature<Plots> {
-  const impulses = { [IMPULSES]: { areDeleted: true as const } };
-  const seats = maps.atlas.channels && { [SEATS]: { areDeleted: true as const } };
+  const deleted = { areDeleted: true as const };
+  const impulses = { [IMPULSES]: deleted, [BOOSTS]: deleted, [DEPARTURES]: deleted };
+  const seats = maps.atlas.channels && { [SEATS]: deleted };
   const ofRealms = maps.atlas.hasRealms === true ? layoutCalls : undefined;
   return vouched<PlotsFeature<Plots>>({
     ...savedPlots((needed) => new Plots(maps, needed.get(REGION_VISITS) as Visitors, new ZonedRules(PLOTS))),
@@ -60,7 +62,7 @@ export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): 
     version: 1,
     needs: [REGION_VISITS],
     zoning: new PlotZoning(),
-    stockTraits: { personal: { tables: { [STAYS]: { areDeleted: true }, ...impulses, ...seats } } },
+    stockTraits: { personal: { tables: { [STAYS]: deleted, ...impulses, ...seats } } },
     commands: {
       save: command('service', saveStays, ({ stays }: Plots, saved, context) => {
         for (const each of saved.filter(({ player }) => player > 0)) {
@@ -74,6 +76,7 @@ export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): 
       ...ofRealms?.commands,
     },
     queries: { ...ofRealms?.queries },
+    ...(ofRealms && { events: departureTakers }),
     tables: ({ tables }) => tables,
     // oxlint-disable-next-line eslint/max-params -- logs hand the context to those that name it
     advance(plots, nowMs, _tell, _here, context) {

@@ -1,11 +1,15 @@
-// Implements `maps.boost`, `maps.allowDash` and `maps.shove`. Wrong use throws a sentence for the author.
+// Implements `maps.setSpeed`, `boost`, `allowDash` and `shove`. Wrong use throws a sentence for the author.
 //
 // `rule-maps.ts` adds them to `maps`. A shove is a `move` that the client shows as a glide, so no client can ignore it.
-import { InvalidInputError } from '../../base/errors.ts';
+import { InvalidInputError, rejected } from '../../base/errors.ts';
 import { addSteps, STEPS_OF } from '../../base/step-budget.ts';
+import { BOOST_NAME_MAX, BOOSTS_MAX } from '../../wire/space/boosts.ts';
 import { DASH_METRES_MAX, GLIDE_MS_MAX } from '../../wire/space/map-calls.ts';
 import { movesOf } from '../../world/core/entry-moves.ts';
+import { isRevised } from '../../world/core/revision.ts';
+import { NEUTRAL_PERMILLE } from '../../world/maps/boost-stack.ts';
 import type { Plots } from '../../world/maps/plots.ts';
+import { PLAYER_SPEED_MAX } from '../../world/terrain/atlas.ts';
 import type { Call } from '../core/entry.ts';
 import { placeIn, type Sight } from '../core/sight.ts';
 import type { Maps } from './maps-api.ts';
@@ -24,22 +28,40 @@ export function impulseMethods(
   plots: Plots,
   call: Call,
   { begin, ray, move }: MapMethods,
-): Pick<Maps, 'boost' | 'allowDash' | 'shove'> {
-  const { impulses, stays } = plots;
+): Pick<Maps, 'setSpeed' | 'boost' | 'allowDash' | 'shove'> {
+  const { impulses, stays, departures } = plots;
+  const stacks = (): boolean => isRevised(call.here, 'stacked-boosts');
+  const passOn = (player: number): void => {
+    if (!departures.passOn(player, call.entry)) call.isOutboxFull = true;
+  };
   return {
+    setSpeed(player, metresPerSecond) {
+      begin('maps.setSpeed', player);
+      if (typeof metresPerSecond !== 'number' || !(metresPerSecond >= 0 && metresPerSecond <= PLAYER_SPEED_MAX))
+        throw new InvalidInputError(`${metresPerSecond} is no speed: pass 0 to ${PLAYER_SPEED_MAX} metres per second`);
+      stays.setSpeed(player, metresPerSecond);
+      if (metresPerSecond === 0 && stacks()) impulses.endDash(player);
+      passOn(player);
+    },
     boost(player, options) {
       begin('maps.boost', player);
       const times = within(options?.times, BOOST_TIMES_MAX, 'times of maps.boost()');
       const forMs = within(options?.forMs, BOOST_MS_MAX, 'forMs of maps.boost()');
+      const [permille, untilMs] = [Math.round(times * 1_000), call.nowMs + Math.ceil(forMs)];
       addSteps(STEPS_OF.write);
-      impulses.boost(player, times, call.nowMs + Math.ceil(forMs));
+      if (!stacks()) return impulses.setBoosts(player, [{ name: '', permille, untilMs }]);
+      const boost = { name: nameOf(options.name), permille: forMs === 0 ? NEUTRAL_PERMILLE : permille, untilMs };
+      if (!impulses.boost(player, boost))
+        throw new InvalidInputError(`player ${player} has ${BOOSTS_MAX} boosts already: give them fewer names`);
+      passOn(player);
     },
     allowDash(player, options) {
       begin('maps.allowDash', player);
       if (!plots.hasDashes)
         throw new InvalidInputError('maps.allowDash() needs a strict check of speed: write dashes: true in tilemaps()');
       addSteps(STEPS_OF.write);
-      impulses.allowDash(player, within(options?.metres, DASH_METRES_MAX, 'metres of maps.allowDash()'), call.nowMs);
+      const metres = within(options?.metres, DASH_METRES_MAX, 'metres of maps.allowDash()');
+      if (plots.stayOf(player).speed > 0 || !stacks()) impulses.allowDash(player, metres, call.nowMs);
     },
     shove(player, direction, options) {
       begin('maps.shove', player);
@@ -58,6 +80,18 @@ export function impulseMethods(
       return way;
     },
   };
+}
+
+/** Refuses a command that moves its own stunned player, unless it also ends the stun. Call it before each move. */
+export function holdIfStunned({ impulses }: Plots, call: Call, player: number): void {
+  const isOwnMove = call.hasCaller && call.entry.player === player;
+  if (isOwnMove && impulses.isStunned(player) && isRevised(call.here, 'stacked-boosts'))
+    call.checkAtEnd(() => (impulses.isStunned(player) ? rejected('stunned') : undefined));
+}
+
+function nameOf(name: unknown = ''): string {
+  if (typeof name === 'string' && name.length <= BOOST_NAME_MAX) return name;
+  throw new InvalidInputError(`name of maps.boost() is ${String(name)}: pass up to ${BOOST_NAME_MAX} characters`);
 }
 
 function within(value: unknown, max: number, what: string): number {

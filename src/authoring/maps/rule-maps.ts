@@ -4,7 +4,7 @@ import type { Place } from '../../wire/calls/calls.ts';
 import type { NearPlayer } from '../../wire/space/turns.ts';
 import { placeAt, type Spot, spot } from '../../wire/spot.ts';
 import { reach } from '../../world/findings/rule-reach.ts';
-import { OBJECT_IDS, PLAYER_SPEED_MAX } from '../../world/terrain/atlas.ts';
+import { OBJECT_IDS } from '../../world/terrain/atlas.ts';
 import { isLargePlot, plotAt } from '../../world/terrain/plot-grid.ts';
 import { holdsMaps, type Plots } from '../../world/maps/plots.ts';
 import { seatingOf } from '../../world/maps/channel-choice.ts';
@@ -19,14 +19,14 @@ import { gameMapOf, objectsOf } from './game-map.ts';
 import type { Maps } from './maps-api.ts';
 import { mustBeOnChannel } from './original-places.ts';
 import { castRay } from './rays.ts';
-import { impulseMethods } from './rule-impulses.ts';
+import { holdIfStunned, impulseMethods } from './rule-impulses.ts';
 import { groundsOf, isDoorInWay } from './rule-doors.ts';
 import { plotsJoinedWith } from '../../world/maps/joined-maps.ts';
 
 /** About thirty years. */
 const LASTS_MS_MAX = 1_000_000_000_000;
 
-type ReadMaps = Pick<Maps, 'get' | 'at' | 'of' | 'object' | 'distance'>;
+type ReadMaps = Pick<Maps, 'get' | 'at' | 'of' | 'object' | 'distance' | 'speedOf' | 'boostsOf'>;
 
 /** Returns the methods that only read. `placeNow` says where a thing is that may be walking. */
 export function readMaps(plots: Plots, placeNow: (place: Spot) => Place = standing): ReadMaps {
@@ -47,6 +47,11 @@ export function readMaps(plots: Plots, placeNow: (place: Spot) => Place = standi
       );
     },
     of: (player) => gameMapOf(plots.stayOf(playerOf(plots, player, 'maps.of')).map),
+    speedOf: (player) => plots.stayOf(playerOf(plots, player, 'maps.speedOf')).speed,
+    boostsOf: (player) =>
+      plots.impulses
+        .boostsOf(playerOf(plots, player, 'maps.boostsOf'))
+        .map(({ name, permille, untilMs }) => ({ name, times: permille / 1_000, endsAt: untilMs })),
     object(id) {
       const map = register.withId(Math.floor(id / OBJECT_IDS));
       return map && objectsOf(map).get(id);
@@ -106,12 +111,6 @@ export function mapsApi(plots: Plots, call: Call): Maps {
       instances.closeAt(instance.id, call.nowMs + inMs, call.nowMs);
       plots.copies.tell({ kind: 'closes', id: instance.id, atMs: call.nowMs + inMs });
     },
-    setSpeed(player, metresPerSecond) {
-      beginChange(plots, call, 'maps.setSpeed');
-      if (typeof metresPerSecond !== 'number' || !(metresPerSecond >= 0 && metresPerSecond <= PLAYER_SPEED_MAX))
-        throw new InvalidInputError(`${metresPerSecond} is no speed: pass 0 to ${PLAYER_SPEED_MAX} metres per second`);
-      stays.setSpeed(playerOf(plots, player, 'maps.setSpeed'), metresPerSecond);
-    },
   };
 }
 
@@ -119,7 +118,7 @@ function actionMethods(
   plots: Plots,
   call: Call,
   needDoors: (from: Spot, to: Spot) => void,
-): Pick<Maps, 'ray' | 'boost' | 'allowDash' | 'shove'> {
+): Pick<Maps, 'ray' | 'setSpeed' | 'boost' | 'allowDash' | 'shove'> {
   const ray: Maps['ray'] = (from, direction, options) => {
     if (!from) return undefined;
     const start = placeAt(spot.parse(from, 'the start of maps.ray()'), call.nowMs);
@@ -177,6 +176,7 @@ export function moveOnMaps(plots: Plots, call: Call): (player: number, to: Spot)
       );
     const left = stays.of(playerOf(plots, player, 'move')).map;
     if (left === map || plotsJoinedWith(plots, map.plot).includes(left.plot)) mustBeUncovered(map, place);
+    holdIfStunned(plots, call, player);
     stays.move(player, { map, place }, call.placeBeforeMove(player));
     call.noteMove(player, place, true);
     if (left === map) return;

@@ -34,6 +34,8 @@ export const FIRST_REVISIONS = {
   'all-goods-count': 3,
   /** Only senders have limits on letters, offers, invitations and reports. */
   'sender-shares': 3,
+  /** Boosts stack and follow a traveller, and a stun stops dashes and a player's own moves. */
+  'stacked-boosts': 3,
 } as const;
 
 export type RevisedBehaviour = keyof typeof FIRST_REVISIONS;

@@ -1,11 +1,13 @@
-// Tells features and gateways of each move between realms, and says where players live.
+// Tells features, regions and gateways of each move between realms, and says where players live.
 //
 // `loans.ts` calls it for every move. So a travel, a merge and an operator's move have the same effects.
 import { playerId } from '../../base/id.ts';
 import { DEPART, TRAVELLED, TRAVELLED_PUSH, travellerSchema } from '../../wire/accounts/travel.ts';
 import type { Work } from '../../wire/economy/home-letters.ts';
 import { encodeWith } from '../../wire/schema.ts';
+import { RELOCATED } from '../../wire/space/boosts.ts';
 import { realmWithLog } from '../../wire/topology/realms.ts';
+import { isRevised } from '../core/revision.ts';
 import { realmsIn } from '../realms/realms-feature.ts';
 import { firstIn } from './home-state.ts';
 import { newJob, park } from './lines.ts';
@@ -15,11 +17,14 @@ import { markTraveller } from './online-marks.ts';
 /** The hub calls it while it has the player's slot. It keeps the slot until the rules of `.travelled` have run. */
 export function announceMove(shard: Shard, player: number, homes: readonly [from: number, to: number]): void {
   const { here, means, rules, step, parts } = shard;
-  const [from, to] = homes.map((log) => realmWithLog(realmsIn(here), log)?.name);
+  const [from, to] = homes.map((log) => realmWithLog(realmsIn(here), log));
   // A new player gets their first home by a move too.
   if (from === undefined || to === undefined || from === to || !shard.shards.hasHoldings(player)) return;
   markTraveller(shard, player);
-  const traveller = { player, from, to };
+  if (isRevised(here, 'stacked-boosts'))
+    for (const { region } of [to, from].filter(({ state }) => state !== 'merged'))
+      means.context().emit(RELOCATED, { player, region: to.region }, { to: region, keep: 'always' });
+  const traveller = { player, from: from.name, to: to.name };
   means.tell(playerId(player), TRAVELLED_PUSH, traveller);
   for (const { feature } of parts.filter((part) => Object.hasOwn(part.feature.commands, TRAVELLED))) {
     const rule = `${feature.name}.${TRAVELLED}`;

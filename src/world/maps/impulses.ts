@@ -1,17 +1,20 @@
-// Keeps each player's current boost, dash and shove, and ends them on time.
+// Keeps each player's current boosts, dash and shove, and ends them on time.
 //
 // `plots.ts` adds them to a player's stay, which the primary follows. They are rows, so they survive a failover and
 // travel with their player to another zone. Only the log's own time ends them, so the primary needs no clock for that.
 import { integer } from '../../wire/schema.ts';
+import { boostList, BOOSTS_MAX, type StoredBoost } from '../../wire/space/boosts.ts';
 import { createTable } from '../tables/of-tables.ts';
 import type { Plan, RowOf } from '../tables/plan.ts';
 import type { Table } from '../tables/table.ts';
 import type { UndoLog } from '../tables/undo-log.ts';
 import { PLAYER_SPEED_MAX } from '../terrain/atlas.ts';
 import { PLOTS, type Stay } from '../terrain/terrain.ts';
+import { permilleOf, stacked } from './boost-stack.ts';
 import type { PlotRegister } from './plot-register.ts';
 
 export const IMPULSES: string = `${PLOTS}.impulses`;
+export const BOOSTS: string = `${PLOTS}.boosts`;
 /** A player has this long to use a dash, and to hear of a shove. */
 export const LASTS_MS = 2_000;
 /** Dashes and shoves end at multiples of this time, so that those of many players share an entry. */
@@ -25,6 +28,7 @@ const count = integer(0, Number.MAX_SAFE_INTEGER);
 /** Each `UntilMs` is 0 while the player has no such impulse. */
 const columns = {
   player: count,
+  /** The factor of all boosts together, until the first of them ends. */
   boostPermille: count,
   boostUntilMs: count,
   /** Adds up all dashes since `dashSinceMs`, so that a primary can't miss one. */
@@ -50,12 +54,25 @@ export const impulsesPlan: Plan<typeof columns, 'player'> = {
   isFrozen: false,
 };
 
+const boostColumns = { player: count, boosts: boostList };
+
+/** A player with a single boost without a name has no row here. Their row of impulses says it all. */
+export const boostsPlan: Plan<typeof boostColumns, 'player'> = {
+  name: BOOSTS,
+  columns: boostColumns,
+  key: 'player',
+  personal: { player: { kind: 'player' } },
+  told: [],
+  isFrozen: false,
+};
+
 const NO_BOOST = { boostPermille: 0, boostUntilMs: 0 };
 const NO_DASH = { dashMm: 0, lastDashMm: 0, dashSinceMs: 0, dashUntilMs: 0 };
 const NO_SHOVE = { shoveMoves: 0, shoveMs: 0, shoveUntilMs: 0 };
 
 export class Impulses {
   readonly rows: Table<Row, number>;
+  readonly stacks: Table<RowOf<typeof boostColumns>, number>;
   /** Lists the players whose rows were written last. It's no part of the state, and the primary empties it. */
   readonly changed: number[] = [];
   /** It stays `false` in a game without impulses, which then pays nothing for them. */
@@ -65,6 +82,7 @@ export class Impulses {
   constructor(plots: PlotRegister, undoLog: UndoLog) {
     this.#plots = plots;
     this.rows = createTable(impulsesPlan, undoLog);
+    this.stacks = createTable(boostsPlan, undoLog);
   }
 
   get isInUse(): boolean {
@@ -77,9 +95,36 @@ export class Impulses {
     this.mayHaveRows = true;
   }
 
-  /** It takes the place of the player's last boost. */
-  boost(player: number, times: number, untilMs: number): void {
-    this.#write(player, { boostPermille: Math.round(times * 1_000), boostUntilMs: untilMs });
+  boostsOf(player: number): readonly StoredBoost[] {
+    const { boostPermille: permille, boostUntilMs: untilMs } = this.rows.get(player) ?? NO_BOOST;
+    return untilMs === 0 ? [] : (this.stacks.get(player)?.boosts ?? [{ name: '', permille, untilMs }]);
+  }
+
+  isStunned(player: number): boolean {
+    const row = this.rows.get(player);
+    return row !== undefined && row.boostUntilMs > 0 && row.boostPermille === 0;
+  }
+
+  /** Returns `false`, and changes nothing, if the player would have too many boosts. */
+  boost(player: number, added: StoredBoost): boolean {
+    const boosts = stacked(this.boostsOf(player), added);
+    if (boosts.length > BOOSTS_MAX) return false;
+    this.setBoosts(player, boosts);
+    if (added.permille === 0) this.endDash(player);
+    return true;
+  }
+
+  setBoosts(player: number, boosts: readonly StoredBoost[]): void {
+    if (boosts.length > 1 || boosts.some(({ name }) => name !== '')) {
+      if (!this.#plots.isMarked('boosts')) this.#plots.mark('boosts');
+      this.stacks.put({ player, boosts });
+    } else this.stacks.delete(player);
+    const boostUntilMs = Math.min(...boosts.map(({ untilMs }) => untilMs));
+    this.#write(player, boosts.length === 0 ? NO_BOOST : { boostPermille: permilleOf(boosts), boostUntilMs });
+  }
+
+  endDash(player: number): void {
+    if (this.rows.has(player)) this.#write(player, NO_DASH);
   }
 
   allowDash(player: number, metres: number, nowMs: number): void {
@@ -116,8 +161,9 @@ export class Impulses {
     for (let room = ENDED_MAX; room > 0; room--) {
       const row = this.rows.first('dueAtMs');
       if (row === undefined || row.dueAtMs > nowMs) return;
+      const lasting = this.boostsOf(row.player).filter(({ untilMs }) => untilMs > nowMs);
+      this.setBoosts(row.player, lasting);
       this.#write(row.player, {
-        ...(row.boostUntilMs <= nowMs && NO_BOOST),
         ...(row.dashUntilMs <= nowMs && NO_DASH),
         ...(row.shoveUntilMs <= nowMs && NO_SHOVE),
       });

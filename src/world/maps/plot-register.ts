@@ -64,7 +64,7 @@ const NO_TOTALS: Totals = { key: 0, code: '', lastId: 0, lastPlot: PLOT_COUNT - 
  * Maps count in row 0 of the totals, and zones in row 1. Each further row is a mark. `sweep` says that channels have
  * work to do, and the others say that the saved state has that table.
  */
-const MARKS = { floors: 2, impulses: 3, seats: 4, sweep: 5 };
+const MARKS = { floors: 2, impulses: 3, seats: 4, sweep: 5, boosts: 6, departures: 7 };
 type Mark = keyof typeof MARKS;
 
 /** What one version of a world's code says about maps. */

@@ -5,7 +5,8 @@
 import { decodeCarried } from '../partitions/carried-values.ts';
 import { playerTable, TableZoning } from '../partitions/table-zoning.ts';
 import type { CarriedRow, Copying, Partition } from '../partitions/zoning.ts';
-import { IMPULSES, impulsesPlan } from './impulses.ts';
+import { DEPARTURES, departuresPlan } from './departures.ts';
+import { BOOSTS, boostsPlan, IMPULSES, impulsesPlan } from './impulses.ts';
 import { type PlotNews, ZONED_IDS } from './plot-copies.ts';
 import { isPlotIn } from '../terrain/plot-grid.ts';
 import type { PlotRow } from './plot-register.ts';
@@ -47,7 +48,13 @@ export class PlotZoning extends TableZoning<Plots> {
 
   constructor() {
     // A seat arrives before its stay, which then checks it.
-    super([playerTable(SEATS, seatsPlan), playerTable(STAYS, staysPlan), playerTable(IMPULSES, impulsesPlan)]);
+    super([
+      playerTable(SEATS, seatsPlan),
+      playerTable(STAYS, staysPlan),
+      playerTable(IMPULSES, impulsesPlan),
+      playerTable(BOOSTS, boostsPlan),
+      playerTable(DEPARTURES, departuresPlan),
+    ]);
   }
 
   override take(plots: Plots, partition: Partition): readonly CarriedRow[] {
@@ -63,6 +70,10 @@ export class PlotZoning extends TableZoning<Plots> {
       return super.put(plots, carried);
     }
     const { register } = plots;
+    if (carried.table === BOOSTS || carried.table === DEPARTURES) {
+      register.mark(carried.table === BOOSTS ? 'boosts' : 'departures');
+      return super.put(plots, carried);
+    }
     if (carried.table === SEATS) {
       register.mark('seats');
       // A publish counts a visitor whose other rows are still under way.

@@ -14,6 +14,7 @@ import { UndoLog } from '../tables/undo-log.ts';
 import type { ZoneGuard } from '../partitions/zoning.ts';
 import { seatingOf } from './channel-choice.ts';
 import { Channels } from './channels.ts';
+import { Departures } from './departures.ts';
 import { Floors } from './floors.ts';
 import { Impulses } from './impulses.ts';
 import { Instances } from './instances.ts';
@@ -45,6 +46,7 @@ export class Plots implements Terrain {
   readonly copies: PlotCopies;
   readonly floors: Floors;
   readonly impulses: Impulses;
+  readonly departures: Departures;
   readonly hasDashes: boolean;
   /** The log sets it, and `.opened` writes to it. */
   resets?: ResetRows;
@@ -60,6 +62,7 @@ export class Plots implements Terrain {
     this.floors = new Floors(this.register, this.undoLog);
     this.impulses = new Impulses(this.register, this.undoLog);
     this.seats = new Seats(this.register, this.undoLog);
+    this.departures = new Departures(this, this.undoLog);
     this.hasDashes = maps.atlas.hasDashes === true;
     this.instances = new Instances(this.register, this.stays, visitors, this);
     this.channels = this.register.hasChannels ? new Channels(this, visitors) : undefined;
@@ -71,6 +74,8 @@ export class Plots implements Terrain {
       this.floors.rows,
       this.impulses.rows,
       this.seats.rows,
+      this.impulses.stacks,
+      this.departures.rows,
     ];
     this.tables = tables as readonly unknown[] as readonly Table[];
   }

@@ -1,6 +1,6 @@
 // Saves and loads the tables of `$plots`.
 //
-// A region leaves out the reservations of zones, floors, impulses and seats until it has any. The first table says so.
+// A region leaves out most tables, such as floors and impulses, until it has such a row. The first table says so.
 import type { Feature, NeededStates } from '../core/feature.ts';
 import { ofTables, type TablesState } from '../tables/of-tables.ts';
 import type { Plots } from './plots.ts';
@@ -28,8 +28,10 @@ function tablesInUse(plots: Plots): TablesState {
   return { undoLog: plots.undoLog, tables: plots.tables.filter((table) => isInUse(plots, table)) };
 }
 
-function isInUse({ register, copies, floors, impulses, seats }: Plots, table: unknown): boolean {
+function isInUse({ register, copies, floors, impulses, seats, departures }: Plots, table: unknown): boolean {
   if (table === impulses.rows) return impulses.isInUse;
+  if (table === impulses.stacks) return register.isMarked('boosts');
+  if (table === departures.rows) return register.isMarked('departures');
   if (table === seats.rows) return register.isMarked('seats');
   return table === copies.reserved ? copies.isInUse : table !== floors.rows || register.isMarked('floors');
 }

@@ -94,6 +94,9 @@ namespace BlueMarble
             bool isSameMap = Current?.Lines.Grid == grid && Current.Id == news["id"].AsLong && Current.Lines.Origin == origin &&
                 Current.HasLayers == news["hasLayers"].AsBool;
             if (!isSameMap) Current = new PlayerMap(news, new TileLines(grid, origin, news["unitsPerTile"].AsLong), _things, _chunks);
+            bool isStopped = news["speed"].AsDouble == 0 && _glide?.IsDash == true;
+            if (isStopped) GlideOn(_session.NowMs);
+            if (isStopped) _glide = null;
             Current.Heard(news);
             if (!news["place"].IsNull)
             {

@@ -162,8 +162,16 @@ namespace BlueMarble
 
         internal void Boost(double times, double nowMs)
         {
-            _boostedSpeed = _baseSpeed == 0 ? 0 : Math.Min(Track.MetresPerSecondMax, _baseSpeed * times);
+            _boostedSpeed = _baseSpeed == 0 ? 0 : Math.Min(Track.MetresPerSecondMax, Boosted(MetresPerSecond, times));
             _boostedUntilMs = nowMs + BoostWaitMs;
+        }
+
+        // Guesses as for boosts without a name: the stronger of two hastes or slows counts, and a haste and a slow multiply.
+        private double Boosted(double now, double times)
+        {
+            if (times == 1) return _baseSpeed;
+            if (times > 1) return now < _baseSpeed ? now * times : Math.Max(now, _baseSpeed * times);
+            return now > _baseSpeed ? now * times : Math.Min(now, _baseSpeed * times);
         }
 
         internal double MetresPerSecondAt(double nowMs) => nowMs < _boostedUntilMs ? _boostedSpeed : MetresPerSecond;

@@ -94,7 +94,7 @@ namespace BlueMarble
             lock (_main.Gate)
             {
                 if (_stay.Map?.HasDashes == false) throw new InvalidOperationException("This world has no dashes: write dashes: true in the options of tilemaps().");
-                if (MapToMoveOn() == null || !_lane.IsInRegion || direction.Length == 0) return false;
+                if (MapToMoveOn() == null || !_lane.IsInRegion || _stay.Map.MetresPerSecond == 0 || direction.Length == 0) return false;
                 _stay.Dash(direction, metres, overMs);
                 return true;
             }
