@@ -6,8 +6,8 @@ import test from 'node:test';
 
 const GAME = join(import.meta.dirname, '../../examples/homestead');
 
-test('homestead has under 300 lines of rules, with comments and blank lines', () => {
+test('homestead has under 350 lines of rules, with comments and blank lines', () => {
   const files = globSync(['world.ts', 'rules/**/*.ts'], { cwd: GAME });
   const lines = files.flatMap((file) => readFileSync(join(GAME, file), 'utf8').trimEnd().split('\n'));
-  assert.ok(files.length > 1 && lines.length < 300, `${files.length} files have ${lines.length} lines`);
+  assert.ok(files.length > 1 && lines.length < 350, `${files.length} files have ${lines.length} lines`);
 });

@@ -50,6 +50,7 @@ export const sentenceInLine = (place: number): string => `You are number ${place
 export function sentenceFor(outcome: Exclude<Outcome<unknown>, { kind: 'done' }>): string {
   if (outcome.kind === 'rejected' && outcome.reason === 'bad-arguments')
     return `The game can't use what you typed: ${outcome.detail ?? 'try something else'}.`;
+  if (outcome.kind === 'rejected' && outcome.detail === 'wounded') return 'Rest until you are healed, and then travel.';
   if (outcome.kind === 'rejected') return REFUSALS[outcome.reason] ?? `That didn't work (${outcome.reason}).`;
   if (outcome.kind === 'unavailable') return "The world can't be reached, so nothing happened. Try again.";
   return 'The answer was lost. Check whether it worked before you try again.';
