@@ -158,3 +158,41 @@ test('wrong use gets a sentence, because Node checks no types', () => {
   assert.throws(() => dataTable([], { price: 5 } as never), /"price" is no column/);
   assert.throws(() => dataTable([], COLUMNS, { decimal: ',' } as never), /has one option/);
 });
+
+test('a field that stands beside a column in any row is no misspelling of it', () => {
+  const columns = { kind: t.text(32).key, maxHP: t.int.default(1) };
+  const [wolf, wisp] = [
+    { kind: 'wolf', maxHP: 30, maxAP: 4 },
+    { kind: 'wisp', maxAP: 9 },
+  ];
+  assert.deepEqual(dataTable([wisp, wolf], columns).all()[0], { kind: 'wisp', maxHP: 1 });
+  assert.throws(() => dataTable([wisp, { kind: 'rat', maxHP: 2 }], columns), /has "maxAP", but no "maxHP"/);
+});
+
+test('JSON may have flags as 1 and 0 at any depth, but no other number', () => {
+  const columns = { on: t.flag.optional, days: t.list(t.flag, 3), traits: t.object({ flies: t.flag, legs: t.int }) };
+  const row = { on: 0, days: [1, 0], traits: { flies: 1, legs: 1 } };
+  assert.deepEqual(dataTable([row], columns).all(), [
+    { on: false, days: [true, false], traits: { flies: true, legs: 1 } },
+  ]);
+  assert.throws(() => dataTable([{ ...row, on: 2 }], columns), /on is 2/);
+});
+
+test('commas separate the numbers of a list, unless the cell has two readings', () => {
+  const [whole, broken] = [t.list(t.int, 8), t.list(decimal(), 8)];
+  assert.deepEqual(valueOf('9,14,7,0', whole), [9, 14, 7, 0]);
+  assert.deepEqual(valueOf('1,5', whole), [1, 5]);
+  assert.deepEqual(valueOf('1200,300', whole), [1200, 300]);
+  assert.deepEqual(valueOf('0.5,1,2.25', broken), [0.5, 1, 2.25]);
+  for (const cell of ['1,200', '100,200,300', '1,200, 3,400', '1200,00', '5,1,000'])
+    assert.throws(() => valueOf(cell, whole), /can be part of a number/, cell);
+  for (const cell of ['0,5', '0,5, 1,5', '1,200.5', '1.200,5'])
+    assert.throws(() => valueOf(cell, broken), /can be part of a number/, cell);
+});
+
+test('a sheet of tiny cells is refused at its limit, before all of it is split', () => {
+  const limit = { bytesMax: 1_000, refusal: 'too large' };
+  assert.equal(tablesIn('1,2\n'.repeat(30) + ',\n'.repeat(500), limit)[0]?.rows.length, 30);
+  for (const text of ['1,2\n'.repeat(40), '1,'.repeat(300), '1,2;3\n'.repeat(20), '\n'.repeat(2 ** 21)])
+    assert.throws(() => tablesIn(text, limit), /too large/);
+});

@@ -1,6 +1,7 @@
 // Turns one cell of designers' data into a value of its column.
 //
-// `data-table.ts` calls it. A text is read as a spreadsheet wrote it, and any other JSON value must fit as it is.
+// `data-table.ts` calls it. A text is read as a spreadsheet wrote it, and any other JSON value must fit as it is,
+// apart from flags as 1 and 0.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { ColumnFacts } from '../../wire/columns.ts';
 import { type Form, formOf } from '../../wire/schema.ts';
@@ -16,6 +17,10 @@ const FORMULA_ERROR = /^(?:#(?:[NН]\/[ABDД]|NV|[¡¿]?[A-ZÀ-ÞА-Я][A-ZÀ-Þ
 const DAMAGED = /(?![\t\n\r])[\p{Cc}\ufffd]/u;
 /** The first of them that a cell has separates its list. */
 const LIST_SEPARATORS = ['|', '\n', ';', ','];
+/** These texts are also one number, such as 1,200,000 or 12,00,000. For a decimal, 0,5 and 1,200.5 are too. */
+const WHOLE_WITH_COMMAS = /^[-+\u2212]?(?:[1-9]\d{0,2}(?:,\d{3})+|[1-9]\d?(?:,\d\d)+,\d{3})(?:\.0+)?$/;
+const ONE_DECIMAL_WITH_COMMAS =
+  /^[-+\u2212]?(?:\d+,\d+|[1-9]\d{0,2}(?:\.\d{3})+,\d+|[1-9]\d{0,2}(?:,\d{3})+(?:\.\d+)?)$/;
 
 /** Throws `InvalidInputError` with a sentence about "it". */
 export function valueOfCell(cell: unknown, facts: ColumnFacts, notation: Notation): unknown {
@@ -31,7 +36,7 @@ export function valueOfCell(cell: unknown, facts: ColumnFacts, notation: Notatio
     throw new InvalidInputError('it has a damaged or invisible character. Retype it, and save the file as UTF-8');
   // Converters write a spreadsheet's count of days as a JSON number.
   if (typeof cell === 'number' && traits.includes('time')) return checked.parse(timeIn(String(cell)), 'it');
-  if (typeof cell !== 'string') return checked.parse(cell, 'it');
+  if (typeof cell !== 'string') return checked.parse(withFlags(cell, form), 'it');
   if (FORMULA_ERROR.test(cell))
     throw new InvalidInputError("it is a formula's error. Fix the formula, and export again");
   return checked.parse(traits.includes('time') ? timeIn(cell) : valueIn(cell, form, notation), 'it');
@@ -100,12 +105,12 @@ function valueIn(cell: string, form: Form, notation: Notation): unknown {
     }
     case 'list':
       return cell.startsWith('[')
-        ? jsonIn(cell)
+        ? withFlags(jsonIn(cell), form)
         : partsOf(cell, form.of).map((part) => valueIn(part, form.of, notation));
     case 'nothing':
     case 'object':
     case 'any':
-      return jsonIn(cell);
+      return withFlags(jsonIn(cell), form);
     default:
       return form satisfies never;
   }
@@ -113,7 +118,7 @@ function valueIn(cell: string, form: Form, notation: Notation): unknown {
 
 function partsOf(cell: string, of: Form): readonly string[] {
   const separator = LIST_SEPARATORS.find((each) => cell.includes(each)) ?? '|';
-  if (separator === ',' && isNumber(of) && /\d,\d/.test(cell)) {
+  if (separator === ',' && isNumber(of) && mayJoinDigits(cell, of)) {
     throw new InvalidInputError('its comma can be part of a number. Write | between the numbers of a list');
   }
   if (!cell.includes(separator) && isNumber(of) && /\d \d/.test(cell)) {
@@ -125,6 +130,28 @@ function partsOf(cell: string, of: Form): readonly string[] {
     throw new InvalidInputError(`its list has an empty value. Fill it in, or delete the extra ${separator}`);
   }
   return parts.filter((part) => part !== '');
+}
+
+/** Whether a comma between two digits may be a decimal mark, or may group thousands. */
+function mayJoinDigits(cell: string, of: Form): boolean {
+  const runs = cell.split(/,\s+/).filter((run) => /\d,\d/.test(run));
+  // A whole number may be written 1200,00. No designer parts numbers and their digits by the same bare comma.
+  const pattern = of.kind === 'integer' ? WHOLE_WITH_COMMAS : ONE_DECIMAL_WITH_COMMAS;
+  return runs.some((run) => pattern.test(run.trim()) || /,0\d/.test(run));
+}
+
+/** Many JSON files have flags as 1 and 0, at any depth. */
+function withFlags(value: unknown, form: Form): unknown {
+  if (form.kind === 'flag') return value === 1 || (value === 0 ? false : value);
+  if (form.kind === 'optional') return withFlags(value, form.of);
+  if (form.kind === 'list' && Array.isArray(value)) return value.map((each) => withFlags(each, form.of));
+  if (form.kind !== 'object' || typeof value !== 'object' || value === null || Array.isArray(value)) return value;
+  const inner = new Map(Object.entries(form.fields));
+  const flagged = ([name, each]: [string, unknown]): [string, unknown] => {
+    const field = inner.get(name);
+    return [name, field === undefined ? each : withFlags(each, field)];
+  };
+  return Object.fromEntries(Object.entries(value).map(flagged));
 }
 
 function jsonIn(cell: string): unknown {

@@ -65,7 +65,8 @@ export class DataImports {
 
   #csvModule(path: string, file: string): DataModule {
     if (statSync(path).size > DATA_BYTES_MAX) throw new InvalidInputError(tooLarge(file));
-    const cells: CsvCells = { kind: 'csv', file, readings: tablesIn(dataTextOf(readFileSync(path), file)) };
+    const limit = { bytesMax: DATA_BYTES_MAX - this.#bytes, refusal: tooLarge(file) };
+    const cells: CsvCells = { kind: 'csv', file, readings: tablesIn(dataTextOf(readFileSync(path), file), limit) };
     const source = `export default ${JSON.stringify(cells)};\n`;
     const text = Buffer.from(source);
     this.#countParsed(text.length, file);
