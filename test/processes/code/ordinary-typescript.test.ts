@@ -133,3 +133,25 @@ test("a game's page gets compiled modules, also by imports without an ending", a
   const script = await (await fetch(`${page.address}shared/dice.js`)).text();
   assert.equal((await import(`data:text/javascript,${encodeURIComponent(script)}`)).Shape.Cube, 6);
 });
+
+for (const [compilerOptions, damage] of [
+  [{ target: 'es2020' }, 7],
+  [{ target: 'esnext', useDefineForClassFields: false }, 7],
+  [{ target: 'es2020', useDefineForClassFields: true }, undefined],
+  [{ target: 'es2022' }, undefined],
+] as const) {
+  test(`a field without a value follows ${JSON.stringify(compilerOptions)}, also in a file without an enum`, async (t) => {
+    const sword = `class Weapon { constructor(stats: object) { Object.assign(this, stats); } }
+class Sword extends Weapon { damage!: number; }
+export default [new Sword({ damage: 7 }).damage];`;
+    const { exports } = await load(t, { 'tsconfig.json': JSON.stringify({ compilerOptions }), 'world.ts': sword });
+    assert.deepEqual(exports['default'], [damage]);
+  });
+}
+
+for (const base of ['./gone.json', '@tsconfig/gone/tsconfig.json', ['./base.json', './gone']]) {
+  test(`a tsconfig.json that extends the missing ${String(base)} is refused`, async (t) => {
+    const files = { ...GAME, 'tsconfig.json': JSON.stringify({ extends: base }) };
+    await assert.rejects(load(t, files), /extends ".*gone.*", which is missing/);
+  });
+}

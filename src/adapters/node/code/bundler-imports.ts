@@ -6,6 +6,8 @@ import { createRequire, type ResolveHookSync } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type * as Resolver from 'oxc-resolver';
 import { InvalidInputError } from '../../../base/errors.ts';
+import { refuseNewCode } from '../../../base/former-code.ts';
+import { missingBase } from './tsconfig-bases.ts';
 
 const ENDINGS = ['.ts', '.mts', '.js', '.mjs', '.json'];
 const WRITTEN_ENDINGS = { '.js': ['.js', '.ts'], '.mjs': ['.mjs', '.mts'], '.cjs': ['.cjs', '.cts'] };
@@ -59,11 +61,18 @@ export class BundlerImports {
 
   /** Returns the compiler's options for a file. Throws `InvalidInputError` if its tsconfig.json is damaged. */
   optionsFor(path: string): Resolver.TsconfigCompilerOptions {
+    const { tsconfigFilePaths: files = [], tsconfig } = this.#settingsFor(path) ?? {};
+    for (const file of files) this.#found(file);
+    const missing = missingBase(files);
+    if (missing !== undefined)
+      refuseNewCode(`${missing.file} extends "${missing.base}", which is missing. Install it, or correct "extends".`);
+    return tsconfig?.compilerOptions ?? {};
+  }
+
+  #settingsFor(path: string): ReturnType<Resolver.ResolverFactory['findTsconfigSync']> {
     const resolver = this.#resolver;
     try {
-      const settings = resolver.findTsconfigSync(path);
-      for (const file of settings?.tsconfigFilePaths ?? []) this.#found(file);
-      return settings?.tsconfig.compilerOptions ?? {};
+      return resolver.findTsconfigSync(path);
     } catch (cause) {
       throw new InvalidInputError(`The tsconfig.json of ${path} can't be read. Correct it: ${Object(cause).message}`);
     }

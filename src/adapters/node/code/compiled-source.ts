@@ -9,6 +9,7 @@ import { fileURLToPath } from 'node:url';
 import type { TsconfigCompilerOptions } from 'oxc-resolver';
 import type * as Transformer from 'oxc-transform';
 import { InvalidInputError } from '../../../base/errors.ts';
+import { isLoadingFormerCode } from '../../../base/former-code.ts';
 import type { BundlerImports } from './bundler-imports.ts';
 import { plainText } from './code-digest.ts';
 import { importsIn, treeOf } from './syntax-tree.ts';
@@ -19,6 +20,7 @@ import { originComment } from './written-source.ts';
 const QUOTED_IMPORT = /(?<=\b(?:from|import)\s*['"])[^'"\n]+/g;
 /** For these targets, tsc assigns a class's fields in its constructor. */
 const OLD_TARGET = /^es(?:\d|201\d|202[01])$/i;
+const CLASS = /\bclass\b/;
 let library: typeof Transformer | undefined;
 
 /** Returns an ES module, or `undefined` if Node.js runs the file itself. Throws `InvalidInputError`. */
@@ -27,7 +29,7 @@ export function compiledSource(url: string, imports: BundlerImports): string | u
   const path = fileURLToPath(url);
   if (!existsSync(path)) return undefined;
   const written = textOf(path);
-  if (!needsCompiler(written, url)) return undefined;
+  if (!needsCompiler(written, url) && !hasAssignedFields(path, written, imports)) return undefined;
   const { code, mappings } = compile(path, written, imports.optionsFor(path));
   // The digest must change if tsconfig.json leads an import to another file.
   const targets = bundlersImports(code, url)
@@ -54,10 +56,19 @@ function needsCompiler(written: string, url: string): boolean {
   }
 }
 
+/** Node.js always defines a class's fields. A stored world that ran so keeps its digest. */
+function hasAssignedFields(path: string, written: string, imports: BundlerImports): boolean {
+  const hasClass = path.endsWith('ts') && CLASS.test(written);
+  return hasClass && !isLoadingFormerCode() && assignsFieldsWith(imports.optionsFor(path));
+}
+
+function assignsFieldsWith({ useDefineForClassFields, target = '' }: TsconfigCompilerOptions): boolean {
+  return !(useDefineForClassFields ?? !OLD_TARGET.test(target));
+}
+
 function compile(path: string, written: string, options: TsconfigCompilerOptions): { code: string; mappings: string } {
   library ??= createRequire(import.meta.url)('oxc-transform') as typeof Transformer;
-  const assignsFields =
-    path.endsWith('ts') && !(options.useDefineForClassFields ?? !OLD_TARGET.test(options.target ?? ''));
+  const assignsFields = path.endsWith('ts') && assignsFieldsWith(options);
   const { code, map, errors, helpersUsed } = library.transformSync(path, written, {
     sourceType: 'module',
     sourcemap: true,
