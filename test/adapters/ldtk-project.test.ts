@@ -12,6 +12,7 @@ import { objectsOn, openTiledMap } from '../../src/adapters/tiled/tiled-map.ts';
 import { checkedBlocks } from '../../src/base/blocks-option.ts';
 import { InvalidInputError } from '../../src/base/errors.ts';
 import { Random } from '../../src/base/random.ts';
+import { tilemaps } from '../../src/index.ts';
 import { mutatedJson } from '../fuzz/mutated-text.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 
@@ -206,4 +207,33 @@ export default Array.from(blueprints, ([name, { grid }]) => name + grid.tiles.jo
   keepModule(join(folder, 'code'), first.digest, first);
   for (const name of ['a.ldtk', 'Town.ldtkl']) rmSync(join(folder, name));
   assert.deepEqual(loadKept(join(folder, 'code'), first.digest)['default'], ['Cave2000', 'Town0200']);
+});
+
+for (const [what, layers, row] of [
+  ['a painted back wall', [values('Terrain', '0001'), values('Background', '0111')], '...#'],
+  ['a back wall in a level without other walls', [values('Terrain', '0000'), values('BG', '0110')], '....'],
+  ['a second IntGrid of water', [values('Land', '2000'), values('Decor', '0020')], '~...'],
+  ['two IntGrids that may both block', [values('Land', '1000'), values('Hills', '0010')], '#.#.'],
+] as const) {
+  test(`${what} leaves doubt, and the advice ends it`, () => {
+    const map = open(project(level(...layers)));
+    const advised = /as in blocks: (.*)\.$/.exec(obstaclesOn(map, undefined).doubt ?? '')?.[1] ?? '';
+    const chosen = obstaclesOn(map, checkedBlocks(JSON.parse(advised.replaceAll(/(\w+):/g, '"$1":'))));
+    assert.deepEqual([chosen.rows, chosen.doubt], [[row], undefined]);
+  });
+}
+
+test('a second IntGrid without painted walls leaves no doubt', () => {
+  const map = open(project(level(values('Land', '0100'), values('Background', '0003'))));
+  assert.equal(obstaclesOn(map, undefined).doubt, undefined);
+});
+
+test('a door in water or in a wall, and a level without ground, load with at most a warning', () => {
+  const doors = [0, 8].map((x) => ({ ...chest(`door ${x}`), __identifier: 'Door', px: [x, 0] }));
+  const map = open(project(level(layer('Things', 'Entities', { entityInstances: doors }), values('Land', '2122'))));
+  const { rows, warnings } = obstaclesOn(map, undefined);
+  assert.equal(warnings.filter((each) => each.includes('nobody can pass this door')).length, 2);
+  const inn = { rows: ['.'], objects: [{ type: 'spawn', x: 0.5, y: 0.5 }] };
+  const maps = tilemaps({ inn, sea: { kind: 'map', file: 'sea', rows, objects: objectsOn(map) } }, { start: 'inn' });
+  assert.deepEqual([...maps['~atlas'].blueprints.keys()], ['inn', 'sea']);
 });

@@ -56,7 +56,7 @@ export function openLevel(file: string, name: string, read: ReadPart): TiledMap 
   );
   const opened = openTiledMap(place, () => map);
   const drawn = opened.layers.map((layer) => ({ ...layer, isArt: layer.part.fields['isArt'] === true }));
-  return { ...opened, layers: drawn, doubt: tiles.doubt };
+  return { ...opened, layers: drawn, doubt: tiles.doubt, areGroupsApart: true };
 }
 
 function projectIn(file: string, read: ReadPart): TiledPart {

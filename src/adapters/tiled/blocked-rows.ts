@@ -51,7 +51,8 @@ export function giving(picks: readonly MapPick[], gives: number): readonly Value
 
 export function picksOn<Pick extends MapPick>({ path, isArt }: DrawnLayer, picks: readonly Pick[]): readonly Pick[] {
   const possible = isArt === true ? picks.filter(({ property }) => property !== undefined) : picks;
-  return possible.filter(({ layer }) => path.some((name) => isNamed(name, layer)));
+  const namesFor = (layer = ''): readonly string[] => (layer.includes('/') ? [...path, path.join('/')] : path);
+  return possible.filter(({ layer }) => namesFor(layer).some((name) => isNamed(name, layer)));
 }
 
 export function pickedValue(picks: readonly ValuedPick[], traits: () => Traits): number {

@@ -3,7 +3,7 @@
 // Imports and the command `feature maps` call it, so both show the same walls, refusals and warnings.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Blocks, EdgeBlocks, MapPick, Obstacles, ReadReport } from '../../base/map-blocks.ts';
-import { WALL, WATER } from '../../base/tile-grid.ts';
+import { objectLabel, WALL, WATER } from '../../base/tile-grid.ts';
 import { fits, paint, paintBlocks, type Painting, picksOn } from './blocked-rows.ts';
 import { runsBetweenTiles } from './covered-tiles.ts';
 import { isPicked, lineEdges } from './line-edges.ts';
@@ -20,7 +20,7 @@ export interface ReadObstacles extends Obstacles, ReadReport, Pick<UsualRows, 'i
 export function obstaclesOn(map: TiledMap, blocks: Blocks | undefined): ReadObstacles {
   const spared = blocks?.edges === undefined ? map : withSpared(map, blocks.edges);
   const whole = blocks === undefined || blocks.edges?.isAlone === true ? byNames(spared) : byPicks(spared, blocks);
-  const warnings = [...whole.warnings, ...partialBlocks(map, blocks?.edges)];
+  const warnings = [...whole.warnings, ...partialBlocks(map, blocks?.edges), ...blockedDoors(map, whole.rows)];
   if (blocks?.edges === undefined) return { ...whole, warnings };
   const { rows, edges } = withOneWayTiles(map, whole.rows, { ...blocks, edges: blocks.edges });
   const misfits = { ...whole.misfits };
@@ -37,6 +37,16 @@ export function obstaclesOn(map: TiledMap, blocks: Blocks | undefined): ReadObst
       misfits[name] = `Nothing on any map fits ${asCode(picks[0])} under oneWay. Correct ${name}, or leave it out.`;
   }
   return { ...whole, rows, edges: [...whole.edges, ...lines, ...edges], misfits, warnings };
+}
+
+/** Such a door may be art, or a sluice for boats. */
+function blockedDoors(map: TiledMap, rows: readonly string[]): readonly string[] {
+  return map.layers
+    .flatMap(({ objects }) => objects.map(({ data }) => data))
+    .filter(({ type, x, y }) => type === 'door' && rows[Math.floor(y)]?.[Math.floor(x)] !== '.')
+    .map(
+      (door) => `${map.file}, ${objectLabel(door)}: nobody can pass this door. If players should, move it onto ground.`,
+    );
 }
 
 function byNames(map: TiledMap): ReadObstacles {

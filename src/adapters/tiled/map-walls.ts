@@ -7,6 +7,7 @@ import type { MapPick } from '../../base/map-blocks.ts';
 import { WALL, WATER } from '../../base/tile-grid.ts';
 import { fits, giving, paint, paintBlocks, type Traits, traitsOf, UNPICKED } from './blocked-rows.ts';
 import { isPicked } from './line-edges.ts';
+import { doubtAboutGroups } from './rival-groups.ts';
 import { forEachTile } from './tile-layers.ts';
 import type { DrawnLayer, TiledMap } from './tiled-map.ts';
 import { shown } from './tiled-part.ts';
@@ -24,7 +25,7 @@ export interface UsualRows {
   readonly doubt: string | undefined;
   /** No layer has a name that blocks. */
   readonly isUnnamed?: boolean;
-  /** A layer of collisions gives other walls. */
+  /** A layer of collisions, or another group, gives other walls. */
   readonly isContradicted?: boolean;
 }
 
@@ -40,7 +41,10 @@ export function usualRows(map: TiledMap): UsualRows {
   const mixed = whyMixed(map);
   if (mixed !== undefined) return { rows: [], doubt: doubted(mixed) };
   const rival = rivalOf(map, rows);
-  if (rival === undefined) return { rows, doubt: undefined };
+  if (rival === undefined) {
+    const doubt = doubtAboutGroups(map, valueByName);
+    return { rows, doubt: doubt && `${map.file}: ${doubt}`, isContradicted: doubt !== undefined };
+  }
   return {
     rows: map.layers.some(valueByName) ? rows : [],
     doubt: doubted(`it's unclear what blocks, because ${asCode(rival)} gives other walls than the names of its layers`),

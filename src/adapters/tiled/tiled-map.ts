@@ -44,6 +44,8 @@ export interface TiledMap extends TileOwner {
   readonly projection: Projection;
   /** Says why the names of the layers can't decide what blocks, and what to write. Only a converted level has it. */
   readonly doubt?: string | undefined;
+  /** Each group at the top has its own meaning, as the IntGrids of LDtk do. */
+  readonly areGroupsApart?: boolean;
 }
 
 /** `read` returns the map, its tilesets and its templates. Throws `InvalidInputError`. */

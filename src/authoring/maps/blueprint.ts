@@ -76,7 +76,6 @@ export function checkObjects({ file, objects }: MapData, grid: TileGrid, use: Ma
     const subject = `${file}, ${objectLabel(object)}`;
     if (object.id >= OBJECT_IDS)
       throw new InvalidInputError(`${subject}: its ID is too high. Give it one below ${OBJECT_IDS}.`);
-    if (object.type === 'door') mustBeGround(object, grid, subject);
     if (object.type !== 'spawn' || use.spawns !== undefined) continue;
     // An area may be one for monsters, with a rock in its middle.
     if (Math.max(object.width, object.height) <= 1)
@@ -113,7 +112,7 @@ export function spawnOf({ file, objects }: MapData, grid: TileGrid, use: MapUse)
       `${file} has no spawn point, but "${use.name}" is ${role}: ${byObject}give it a tile under spawns in the options of tilemaps()`,
     );
   }
-  const first = isBlank(grid) ? 0 : tiles.indexOf(GROUND);
-  if (first < 0) throw new InvalidInputError(`${file} has no ground on which a player could stand: remove some walls`);
+  // Nobody gets onto a map without ground, such as a level of open sea.
+  const first = isBlank(grid) ? 0 : Math.max(0, tiles.indexOf(GROUND));
   return { x: (first % width) + 0.5, y: Math.floor(first / width) + 0.5 };
 }

@@ -74,7 +74,7 @@ export function readMaps(plots: Plots, placeNow: (place: Spot) => Place = standi
 
 /** Returns the methods for the rules that `call` runs. */
 export function mapsApi(plots: Plots, call: Call): Maps {
-  const { register, instances, stays } = plots;
+  const { register, instances } = plots;
   // Doors and edited tiles are rows, which only the zone of their map has.
   const needDoors = (from: Spot | null | undefined, to: Spot | null | undefined): void => {
     if (!from || !to) return;

@@ -86,7 +86,8 @@ export class Stays {
         return stayOn(map, place, speed, map.id === row.map ? moves : moves + 1);
     }
     const map = plots.open(row.map);
-    if (map !== undefined)
+    // A publish may have left the map without any ground.
+    if (map !== undefined && (map.isGround(row) || map.isGround(map.spawn)))
       return stayOn(map, { lat: row.lat, lon: row.lon }, speed, Math.max(moves, plots.changeOf(map.id)));
     return stayOn(plots.start, plots.start.spawn, speed, Math.max(moves, plots.settledStamp));
   }

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { feature, t, table, takes, tilemaps, world } from 'bluemarble';
+import type { Position } from 'bluemarble/client';
 import { simulate } from 'bluemarble/test';
 
 const DASH = { metres: 4, overMs: 250 };
@@ -113,7 +114,7 @@ for (const way of ['stun', 'root'] as const) {
     await bob.duel.dash().orThrow();
     await (way === 'stun' ? boost(0, 20) : ann.duel.root({ foe }).orThrow());
     await game.pass('1 s');
-    assert.equal(bob.position.dash(RIGHT, DASH), false);
+    assert.equal((bob.position as unknown as Position).dash(RIGHT, DASH), false);
     await bob.duel.dash().orThrow();
     for (let frame = 0; frame < 30; frame++) {
       if (frame < 15) bob.position.moveTo({ x: 4.5, y: 0.5 });

@@ -428,8 +428,8 @@ test('a region without the maps opens none, and refuses their commands', () => {
 });
 
 test('a map that nobody could play on is refused with its file and object', () => {
-  const door = { id: 7, name: 'gate', type: 'door', x: 2.5, y: 1.5, width: 0, height: 0, properties: {} };
-  const file = { kind: 'map', file: 'maps/town.tmj', rows: TOWN.rows, objects: [door] } as const;
+  const spawn = { id: 7, name: 'gate', type: 'spawn', x: 2.5, y: 1.5, width: 0, height: 0, properties: {} };
+  const file = { kind: 'map', file: 'maps/town.tmj', rows: TOWN.rows, objects: [spawn] } as const;
   assert.throws(() => tilemaps({ town: file }, { start: 'town' }), /maps\/town\.tmj, .*gate.*: it lies in a wall/);
   assert.throws(() => tilemaps({ cave: CAVE }, { start: 'cave' }), /"cave" has no spawn point/);
   assert.throws(() => tilemaps(MAPS, { start: 'town', instanced: ['cave'] }), /"cave" is instanced: add an object/);
