@@ -253,6 +253,7 @@ export class PlayerSession implements Viewer {
     if (frame.call === RESUME || accounts.ways.has(frame.call)) return this.#account(frame);
     const own = accounts.own.calls.get(frame.call);
     if (own !== undefined) return this.#ownAccount(frame, own);
+    if (this.#isTimeToRenew(frame)) return this.close('departed');
     switch (frame.call) {
       case 'position.appear':
       case 'position.enter':
@@ -281,6 +282,15 @@ export class PlayerSession implements Viewer {
         else this.#ask(frame, call);
       }
     }
+  }
+
+  /**
+   * A client learns at its next heartbeat or query that its session has ended, and logs in again. Otherwise it would
+   * learn that from a later command, perhaps while its realm is cut off from the accounts.
+   */
+  #isTimeToRenew({ commandId }: PlayerFrame): boolean {
+    if (this.#identity === undefined || commandId !== undefined || this.#outstanding > 1) return false;
+    return this.#identity.expiresAtMs <= this.#gateway.parts.clock.wallMs();
   }
 
   #ask(frame: PlayerFrame, call: GroupCall, decided?: (outcome: Outcome<unknown>) => void): void {
