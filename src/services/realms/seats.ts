@@ -7,7 +7,7 @@
 import { NO_PLACE, SEATED } from '../../wire/peers/seat-requests.ts';
 
 /** A seat outlives the last news of its player by this long. */
-const SEAT_KEPT_MS = 60_000;
+export const SEAT_KEPT_MS = 60_000;
 /** A seat waits this long for a traveller, or for a player of the queue. */
 const OFFERED_MS = 20_000;
 /** Browsers slow the timers of a hidden tab to one a minute, which must not cost the place. */

@@ -5,6 +5,8 @@
 // span, they get fewer turns. Timers, events and sagas stay exact even then.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { StateMachine } from '../../protocols/state-machine.ts';
+import { KEEP_EVERY_MS } from '../../services/realms/realm-seats.ts';
+import { SEAT_KEPT_MS } from '../../services/realms/seats.ts';
 import { COMPARE_MS } from '../../services/space/arrivals.ts';
 import { serviceQuery, serviceValue } from '../../wire/calls/command.ts';
 import { pendingEvents } from '../../wire/events/events.ts';
@@ -28,6 +30,8 @@ const WHOLE_MS = 1_000;
 /** A leader does due work with its next heartbeat. One that can't, such as a group without a majority, is not waited for. */
 const DO_MS_MAX = 1_000;
 const LOOK_MS = 5;
+/** By then a realm has freed the seat of a player who has left, and the first in its queue has taken it. */
+const SEAT_PASSES_MS: number = SEAT_KEPT_MS + KEEP_EVERY_MS;
 /** Heartbeats and the looks of creatures repeat within this time. A jump by a multiple of it leaves them in step. */
 const BEAT_MS = 200;
 /** The same for meetings: a primary looks once a second for players who have come near a row. */
@@ -119,6 +123,9 @@ class Passage {
     // A log without a leader reports no due work, and a jump of the wall clocks doesn't speed up its failover.
     if (time.failoverMs > 0 && lastMs > this.#beganMs)
       await this.#runUntil(Math.min(lastMs, this.#nowMs + time.failoverMs));
+    // Realms count their seats by clocks that don't jump.
+    const seatMs = cluster.world.topology.realms === undefined ? 0 : SEAT_PASSES_MS - time.sinceLogOutMs;
+    if (seatMs > 0 && lastMs > this.#nowMs) await this.#runUntil(Math.min(lastMs, this.#nowMs + seatMs));
     const budget = new TurnBudget(this.#beganMs, this.#endMs);
     let thinning: Thinning | undefined;
     while (this.#nowMs < lastMs) {

@@ -87,6 +87,7 @@ export class TestPlayer implements Carrier {
       pushed: (push, value) => this.#pushed(push, value),
       changed: (state) => {
         if (state === 'ready') this.onReady();
+        else if (state !== 'connecting') time.noteLogOut();
         this.#watchState(state);
       },
       moved: (from, to) => story.happens(name, `loses the link to node ${from}, and has one to node ${to}`),

@@ -37,6 +37,7 @@ export class VirtualTime {
   readonly #waiting = new Set<Ended>();
   #lingersUntilUs = 0;
   #failsOverUntilUs = 0;
+  #loggedOutAtUs = -Infinity;
   #isTurning = false;
   #isNews = false;
   #holds = 0;
@@ -106,6 +107,15 @@ export class VirtualTime {
   /** Returns how long the failover after the last fault may still take. */
   get failoverMs(): number {
     return Math.max(0, Math.ceil((this.#failsOverUntilUs - this.#judged.queue.nowUs) / 1_000));
+  }
+
+  noteLogOut(): void {
+    this.#loggedOutAtUs = this.#judged.queue.nowUs;
+  }
+
+  /** Returns how long the nodes have run since a player last logged out. Jumps of the clocks don't count. */
+  get sinceLogOutMs(): number {
+    return Math.floor((this.#judged.queue.nowUs - this.#loggedOutAtUs) / 1_000);
   }
 
   /** Counts a listener until the test calls the result, which also calls `stop`. */
