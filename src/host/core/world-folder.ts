@@ -40,6 +40,7 @@ import {
   withKeptNames,
 } from './kept-code.ts';
 import { orRefuse } from './refusals.ts';
+import { refuseRenamedLogIns } from './renamed-log-ins.ts';
 import { planChange, type OwnFeatures } from './world-change.ts';
 import type { WorldFile } from './world-file.ts';
 import { formatOf, NEWEST_FORMAT, WORLD_FILE } from './world-format.ts';
@@ -358,6 +359,7 @@ function withWorldFile(world: World, file: WorldFile | undefined): World {
   const { lines, topology } = planChange(withKeptNames(former), file);
   const { own } = former;
   refuseMissingCode(world, file);
+  refuseRenamedLogIns(former, file);
   // The logs need their old code to change their rules. If the file is unchanged, saving the world keeps its code.
   const hasOldCode = own === undefined || own.digest === file?.digest || isCodeKept(folder, own.digest);
   if (lines.length === 0 || hasOldCode) return { ...former, topology };

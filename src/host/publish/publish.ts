@@ -13,6 +13,7 @@ import { ask, refuse } from '../control/ask-supervisor.ts';
 import { type ChangeToTry, logLines, lossLines, refusalOf, tryChange, withAllShards } from './change-trial.ts';
 import { isSameFiles, readAsInWorld } from '../code/known-files.ts';
 import { hiddenValueLines } from '../code/hidden-values.ts';
+import { refuseRenamedLogIns } from '../core/renamed-log-ins.ts';
 import { keepCode, keptFile, remembered } from '../core/kept-code.ts';
 import { printResult } from '../core/lines.ts';
 import { catalogueChanges, catalogueLines } from '../code/catalogue-change.ts';
@@ -73,7 +74,7 @@ export async function publishFile(options: PublishOptions, ports: CommandPorts):
     );
   }
   refuseWhileHanging(world, status.view);
-  const read = await readAsInWorld(world, file);
+  const read = await readToPublish(world, file);
   if (read.digest !== world.own?.digest) refuseUnlessUpgraded(folder, status.isUpgraded === true);
   const { lines: loading, ...load } = forecastLoad(world.topology, await timedProof(world, read));
   const notes = [...unkeptNotes(read), ...retiredNotes(world, read), ...bagWarnings(read.features)];
@@ -120,6 +121,13 @@ export async function publishFile(options: PublishOptions, ports: CommandPorts):
   const remedy = kind === 'refused' ? await restorePrevious({ world, read, refusal: text }, options, ports) : [];
   notify({ kind, text: [text, ...remedy].join('\n') });
   return kind === 'in-force' ? 0 : EXIT_NOT_DONE;
+}
+
+async function readToPublish(world: World, file: string): Promise<WorldFile> {
+  const read = await readAsInWorld(world, file);
+  const isKnown = world.inForce?.some((digest) => isSameFiles(world.folder, read, digest)) === true;
+  if (!isKnown) refuseRenamedLogIns(world, read);
+  return read;
 }
 
 /** Busy nodes may all miss a poll, so the folder's mark counts too. */
