@@ -8,6 +8,7 @@
 // 3. A world has many addresses, and they change. So addresses only say which key to try first.
 // 4. A stored key only changes in the store. If it went on in memory, the stored copy would soon look stolen.
 import type { DeviceStore } from './device-store.ts';
+import { GuestCookie } from './guest-cookie.ts';
 import { readPlayers, type Remembered, writePlayers } from './remembered-players.ts';
 import { isOnThisMachine, storedAddress } from './world-addresses.ts';
 import type { DeviceProof, LoggedIn, NewDevice } from '../wire/calls/calls.ts';
@@ -27,11 +28,26 @@ const unsaved = new WeakMap<DeviceStore, readonly Remembered[]>();
 export class DeviceKeys {
   readonly #store: DeviceStore;
   readonly #addresses: readonly string[];
+  readonly #cookie: GuestCookie | undefined;
+  /** Resolves once the page's cookie has the latest change, or can't take it. */
+  kept: Promise<void> | undefined;
 
   /** `urls`: the gateways of the world that the game enters. */
   constructor(store: DeviceStore, urls: readonly string[]) {
     this.#store = store;
     this.#addresses = urls.map(storedAddress);
+    this.#cookie = GuestCookie.of(store, urls);
+  }
+
+  /** Brings back a guest whose key the browser has deleted. Returns `undefined` if the page can have no cookie. */
+  recall(): Promise<void> | undefined {
+    return this.#cookie?.recall();
+  }
+
+  /** Returns this world's guest. A guest who has signed up also has a newer record. */
+  #findGuest(): Remembered | undefined {
+    const all = this.players().filter((each) => this.isOfHere(each));
+    return all.find(({ player }) => all.every((each) => each.player !== player || each.isGuest));
   }
 
   /** Returns the players whom this world may know, the likeliest first. */
@@ -178,6 +194,7 @@ export class DeviceKeys {
         this.#store,
         players.filter((each) => !inMemory.includes(each)),
       );
+      this.kept = this.#cookie?.keep(() => this.#findGuest());
       return true;
     } catch {
       return false;

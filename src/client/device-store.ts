@@ -30,6 +30,11 @@ export function deviceStore(given: DeviceStore | string | undefined): DeviceStor
   return given ?? browserStore() ?? memoryStore();
 }
 
+/** Whether this is a browser's `localStorage`. */
+export function isPageStore(store: DeviceStore): boolean {
+  return store === browserStore();
+}
+
 export function memoryStore(): DeviceStore {
   const texts = new Map<string, string>();
   return { getItem: (name) => texts.get(name) ?? null, setItem: (name, text) => void texts.set(name, text) };

@@ -28,7 +28,11 @@ export interface Remembered {
 
 /** Returns the latest player first. It skips any text that is nobody's key. */
 export function readPlayers(store: DeviceStore): readonly Remembered[] {
-  const stored = parsed(store.getItem(NAME) ?? '');
+  return playersIn(store.getItem(NAME) ?? '');
+}
+
+export function playersIn(text: string): readonly Remembered[] {
+  const stored = parsed(text);
   const others: unknown = stored?.others;
   return [stored, ...(Array.isArray(others) ? others : [])].flatMap((each) => playerIn(each ?? {}));
 }

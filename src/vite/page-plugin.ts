@@ -52,7 +52,7 @@ export function pagePlugin({ words, data, address: option }: PageOptions): { rea
         rewrite: (path: string) => path.slice(PREFIX.length - 1),
         configure: (_server: unknown, options: ProxyOptions) => void (proxy = options),
       };
-      return { server: { ...hidden, proxy: { [`^${PREFIX}v1/ws(?:\\?|$)`]: toWorld } } };
+      return { server: { ...hidden, proxy: { [`^${PREFIX}v1/(?:ws(?:\\?|$)|log-in/_guest/)`]: toWorld } } };
     },
     configResolved: (config: ResolvedConfig): void => checkHidden(config, data),
     configureServer(server: DevServer): void {

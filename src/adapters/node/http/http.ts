@@ -13,6 +13,7 @@ import { EXPOSITION_TYPE } from '../../../wire/status/exposition.ts';
 import { challengeFor } from './bearer.ts';
 import { isSameToken } from '../keys/world-key.ts';
 import { trackConnections } from '../open-connections.ts';
+import { answerGuestCookie, isGuestCookiePath } from './guest-cookie.ts';
 import { http, listen } from './listen.ts';
 import { tlsFrontOf, type PlayersCertificate } from '../keys/players-certificate.ts';
 import { type BrowserHandler, answerLogIn, isLogInPath } from './log-in-pages.ts';
@@ -163,6 +164,8 @@ function answerer(
     const [path = '', query = ''] = (request.url ?? '').split('?', 2);
     if (outside !== undefined && isCallPath(path))
       return void answerCall({ request, response, logger: rare, proxies }, outside);
+    if (hasPlayers && isGuestCookiePath(path))
+      return answerGuestCookie({ request, response, logger: rare, proxies }, path);
     if (logInPages !== undefined && isLogInPath(path))
       return void answerLogIn({ request, response, logger: rare, proxies }, logInPages);
     const failed = (cause: unknown): void => {

@@ -53,7 +53,7 @@ function show(response: ServerResponse, status: number, text: string): void {
 }
 
 /** How the browser reaches this server; `undefined` where others could read along, or a proxy in front keeps it to itself. */
-function originOf({ request, proxies }: HttpExchange): string | undefined {
+export function originOf({ request, proxies }: HttpExchange): string | undefined {
   const { socket, headers } = request;
   const { host = '' } = headers;
   if (!HOST.test(host) || !isPrivate(request, proxies)) return undefined;
