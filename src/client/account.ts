@@ -56,14 +56,14 @@ export interface Account<World, Played = unknown> {
   link(by: LogIn | ByService<World>): Pending<null, LinkRefusal>;
   /**
    * Adds an e-mail address with its code from `sendCode`, in place of an earlier address. A player who has a password must
-   * pass it, and any other player sets it. All other devices are signed out.
+   * pass it, and any other player sets it. All other devices are signed out, and the earlier address gets a mail.
    */
   linkEmail(by: EmailCode): Pending<null, EmailRefusal | 'wrong-credentials' | 'too-many-identities'>;
   /** Removes a linked service, named by its `issuer` in `proofs`. The player's last way to log in can't be removed. */
   unlink(identity: { readonly issuer: string }): Pending<null, 'not-linked' | 'last-proof'>;
   /** Removes the player's e-mail address. It needs their password, and `unlink` refuses to do it. */
   unlinkEmail(by: { readonly password: string }): Pending<null, 'wrong-credentials' | 'not-linked' | 'last-proof'>;
-  /** Changes the password, and signs all other devices out. */
+  /** Changes the password. It signs all other devices out, ends all reset codes, and unlinks all services. */
   changePassword(change: { readonly old: string; readonly password: string }): Pending<null, 'wrong-credentials'>;
   /** Returns the player's log-in name, linked services and devices. */
   proofs(): Pending<OwnProofs, never>;

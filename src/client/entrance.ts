@@ -33,7 +33,7 @@ import type { Realm } from './realms.ts';
  * The reasons for which `enter`, `logIn`, `signUp` or `resume` is rejected.
  *
  * - `wrong-credentials`: this name has another password. For `logIn`, the name may also be unknown.
- * - `bad-arguments`: the name or the password has an invalid form. `detail` says which.
+ * - `bad-arguments`: the name or the password has an invalid form. `field` says which, and `detail` says why.
  * - `world-full`: the world has no room for another player.
  * - `signed-out`: the player, staff, or a second copy of the key has signed this device out. Show your log-in form.
  * - `unknown-device`: the world has lost or removed this device. With this reason and with `signed-out`, `detail` names
@@ -42,6 +42,7 @@ import type { Realm } from './realms.ts';
  * - `unknown-service`: the world file's `logIns` has no such service.
  * - `ticket-refused`: the service doesn't accept the ticket.
  * - `identity-banned`: this account at another service belonged to a player who is still banned.
+ * - `link-ended`: a new password has unlinked this service. Log in with the password, and link the service again.
  * - `wrong-code`: the code is mistyped, already used, or older than an hour.
  * - `name-taken`: another player has this name.
  * - `name-missing`: a guest who enters with a code must choose a name.
@@ -58,6 +59,7 @@ export type EnterRefusal =
   | 'unknown-service'
   | 'ticket-refused'
   | 'identity-banned'
+  | 'link-ended'
   | 'wrong-code'
   | 'name-taken'
   | 'name-missing'
@@ -258,10 +260,12 @@ export class Entrance<World> {
     const enter = async (): Promise<Outcome<Player<World>, EnterRefusal>> => {
       let place = 0;
       const stop = client.onPlace((told) => (place = told));
+      const recalled = keys.recall();
+      if (recalled !== undefined) await recalled;
       const outcome = await proven(client);
       stop();
       if (outcome.kind === 'done') {
-        await openHoldings(client);
+        await Promise.all([openHoldings(client), keys.kept]);
         const me: Player<World> = playerOf<World>(client, calls, { keys, play: (player) => this.#play(me, player) });
         const store = this.#store();
         if (client.isGuest) lastGuests.set(store, (lastGuests.get(store) ?? new Map()).set(this.#urls.join(), me));
@@ -433,6 +437,7 @@ const refusals: ReadonlyMap<string, string> = new Map<EnterRefusal | EmailRefusa
   ['unknown-service', 'the world file has no such service in logIns'],
   ['ticket-refused', 'the service does not know this ticket'],
   ['identity-banned', 'this account belonged to a player who is still banned. Ask support'],
+  ['link-ended', 'a new password has unlinked this service. Log in with the password, and link the service again'],
   ['wrong-code', 'this code was used, is older than an hour, or has a typing mistake'],
   ['name-taken', 'another player has this name'],
   ['name-missing', 'a guest has to choose a name'],
@@ -440,8 +445,8 @@ const refusals: ReadonlyMap<string, string> = new Map<EnterRefusal | EmailRefusa
 ]);
 
 function explain(outcome: Exclude<Outcome<unknown>, { readonly kind: 'done' }>, error: CallError): void {
+  error.becauseOf(outcome);
   if (outcome.kind === 'rejected') error.because(outcome.reason, refusal(outcome));
-  else error.becauseOf(outcome);
 }
 
 function refusal({ reason, detail }: { readonly reason: string; readonly detail?: string }): string {

@@ -8,6 +8,8 @@
 // 3. A code's first digits select its row, and wrong guesses count only there. A new code ends no earlier one. So a
 //    stranger can't use up the codes in somebody's mailbox.
 // 4. Mails are counted alike for known and unknown addresses.
+// 5. A former address can still reset the password (`former-proofs.ts`). Its codes have no owner, so a thief's new
+//    password doesn't end them.
 // Source: `docs/internals/gateways.md`.
 import type { Capability } from '../authoring/core/capability.ts';
 import type { Call } from '../authoring/core/entry.ts';
@@ -33,12 +35,23 @@ import { vouched } from '../world/core/idle-promise.ts';
 import { refusalUnlessAccount } from './account-characters.ts';
 import { accountBook } from './accounts.ts';
 import { erasureList } from './erasures.ts';
+import {
+  claimAddress,
+  endCodes,
+  endCodesInSession,
+  endsFormerProofs,
+  formerOwnerOf,
+  hasOpenCodes,
+  noteFormerAddress,
+  openCodes,
+} from './former-proofs.ts';
 import { bannedOwnerOf, type Identity, unbar } from './identity-bans.ts';
 import { sessionEnder } from './moderation.ts';
 import {
   credential,
   type Desk as Proofs,
   digest,
+  endServices,
   IDENTITIES_MAX,
   opened,
   removeIdentities,
@@ -71,6 +84,7 @@ const ADDRESS_REFUSALS = [...CODE_REFUSALS, 'email-taken', 'identity-banned'] as
 
 /** Gateways call with these shapes. */
 export const findAddress = shape(schemaOf(email), schemaOf(known), ['no-such-account']);
+export const findFormerAddress = shape(schemaOf(email), schemaOf({ isFormer: t.flag }), []);
 export const issueCode = shape(schemaOf(issued), nothing, ['too-many-mails']);
 export const registerAddress = shape(schemaOf(used), schemaOf(maybe), [...ADDRESS_REFUSALS, 'world-full']);
 export const resetByAddress = shape(schemaOf(used), schemaOf(maybe), CODE_REFUSALS);
@@ -86,6 +100,8 @@ interface LentProofs {
   desk(): Proofs;
   /** Returns the player who has this address. */
   of(address: string): number | undefined;
+  /** Whether the address has left a player, and can still reset their password. */
+  has(formerAddress: string, nowMs: number): boolean;
 }
 
 const lentProofs: Capability<LentProofs, 'linearizable'> = {
@@ -105,8 +121,12 @@ const lentProofs: Capability<LentProofs, 'linearizable'> = {
   look: (state) => ownersIn((state as FeatureState).reading),
 };
 
-function ownersIn(tables: FeatureState['parts']): Pick<LentProofs, 'of'> {
-  return { of: (address) => (tables['identities'] as Proofs['identities']).get(identityOf(address))?.player };
+function ownersIn(tables: FeatureState['parts']): Omit<LentProofs, 'desk'> {
+  const { identities, barred } = tables as unknown as Proofs;
+  return {
+    of: (address) => identities.get(identityOf(address))?.player,
+    has: (address, now) => formerOwnerOf({ barred, now }, identityOf(address)) !== undefined,
+  };
 }
 
 const desk = feature('linearizable', {
@@ -130,7 +150,8 @@ type Used = ObjectOf<typeof used>;
 
 interface Seen {
   readonly accounts: Pick<Desk['accounts'], 'of'>;
-  readonly proofs: Pick<LentProofs, 'of'>;
+  readonly proofs: Omit<LentProofs, 'desk'>;
+  readonly now: number;
 }
 
 const calls = desk
@@ -146,6 +167,7 @@ const calls = desk
         if (codes.count >= CODES_MAX || counted.some(([of, pace]) => earlyMs(pace, paidAtMs(of), now) > 0))
           return reject('too-many-mails');
         for (const [of, pace] of counted) paces.put({ of, paidAtMs: paidAfter(pace, paidAtMs(of), now) });
+        if (code.owner !== 0 && endsFormerProofs(state)) renewCodes(state, code.owner);
         codes.put({ ...code, guesses: 0, usedBy: '', endsAtMs: now + MAILED_CODE_MS });
       },
     ),
@@ -157,9 +179,9 @@ const calls = desk
         if (refused !== undefined) return refused;
         const player = state.accounts.open()?.player;
         if (player === undefined) return reject('world-full');
-        const proofs = giveAddress(state, player, asked);
+        giveAddress(state, player, asked);
         state.accounts.change(player, { name: `#${player}`, credential: asked.credential });
-        return { session: opened(proofs, player, asked.device) };
+        return { session: opened(state.proofs.desk(), player, asked.device) };
       },
     ),
     /** Replaces the player's address, and signs all other devices out. The gateway has checked any existing password. */
@@ -172,29 +194,30 @@ const calls = desk
       if (state.proofs.of(email) !== player) {
         const refused = refusalOfCode(state, asked, 0) ?? refusalOfAddress(state, email, player);
         if (refused !== undefined) return refused;
-        const proofs = state.proofs.desk();
-        const all = proofs.identities.by('player', player);
-        const former = all.filter(({ issuer }) => issuer === EMAIL_ISSUER);
-        if (all.length - former.length >= IDENTITIES_MAX) return reject('too-many-identities');
-        removeIdentities(proofs, player, former);
+        const all = state.proofs.desk().identities.by('player', player);
+        if (all.filter(({ issuer }) => issuer !== EMAIL_ISSUER).length >= IDENTITIES_MAX)
+          return reject('too-many-identities');
         giveAddress(state, player, asked);
       }
+      if (endsFormerProofs(state)) endCodesInSession(state.proofs.desk(), player);
       return setPassword(state, player, asked);
     }),
     /** Sets a new password, and ends all other ways in: sessions, devices, codes and services. Sanctions stay. */
     reset: call(
       { takes: used, returns: maybe, refuses: resetByAddress.refusals, fromGateway: true },
       (state, asked) => {
-        const player = state.proofs.of(asked.email);
+        const [proofs, present] = [state.proofs.desk(), state.proofs.of(asked.email)];
+        const player = present ?? formerOwnerOf(proofs, identityOf(asked.email));
         if (player === undefined || state.erasures.has(player)) return reject('wrong-code');
-        const refused = refusalOfCode(state, asked, player);
+        const refused = refusalOfCode(state, asked, present ?? 0);
         if (refused !== undefined) return refused;
+        if (present === undefined) giveAddress(state, player, asked);
+        else if (endsFormerProofs(state) && !hasOpenCodes(proofs, player)) return reject('wrong-code');
         for (const { selector } of state.codes.by('owner', player))
           if (selector !== asked.selector) state.codes.delete(selector);
-        state.codes.update(asked.selector, { usedBy: asked.attempt });
-        const proofs = state.proofs.desk();
-        const services = proofs.identities.by('player', player).filter(({ issuer }) => issuer !== EMAIL_ISSUER);
-        removeIdentities(proofs, player, services);
+        state.codes.update(asked.selector, { owner: player, usedBy: asked.attempt });
+        if (endsFormerProofs(state)) endCodes(proofs, player);
+        endServices(proofs, player);
         return setPassword(state, player, asked);
       },
     ),
@@ -204,9 +227,19 @@ const calls = desk
       const player = state.proofs.of(asked.email);
       return (player === undefined ? undefined : state.accounts.of(player)) ?? reject('no-such-account');
     }),
+    findFormer: call({ takes: email, returns: { isFormer: t.flag } }, ({ proofs, now }: Seen, asked) => ({
+      isFormer: proofs.has(asked.email, now),
+    })),
   })
   .at('codes.endsAtMs', ({ codes }, { selector }) => void codes.delete(selector))
   .at('paces.paidAtMs', ({ paces }, { of }) => void paces.delete(of));
+
+/** Lets a new reset code work. The codes that have ended since the last one must not work again. */
+function renewCodes({ codes, proofs, now }: Desk, player: number): void {
+  if (!hasOpenCodes(proofs.desk(), player))
+    for (const { selector, usedBy } of codes.by('owner', player)) if (usedBy === '') codes.delete(selector);
+  openCodes(proofs.desk(), player, now + MAILED_CODE_MS);
+}
 
 /** Returns the answer for a code that doesn't work, and counts a wrong guess. */
 function refusalOfCode({ codes, now }: Desk, { selector, code, attempt }: Used, owner: number) {
@@ -228,13 +261,16 @@ function refusalOfAddress({ proofs }: Desk, address: string, player: number) {
   return banned === undefined || banned === player ? undefined : reject('identity-banned');
 }
 
-/** Also uses up the code. */
-function giveAddress(state: Desk, player: number, { email, selector, attempt }: Used): Proofs {
-  const proofs = state.proofs.desk();
+/** Replaces the player's address, if they have one, and uses up the code. */
+function giveAddress(state: Desk, player: number, { email, selector, attempt }: Used): void {
+  const [proofs, address] = [state.proofs.desk(), identityOf(email)];
+  const replaced = proofs.identities.by('player', player).filter(({ issuer }) => issuer === EMAIL_ISSUER);
+  removeIdentities(proofs, player, replaced);
+  const isBack = claimAddress(proofs, player, address);
+  if (!isBack && endsFormerProofs(state)) for (const each of replaced) noteFormerAddress(proofs, player, each);
   state.codes.update(selector, { usedBy: attempt });
-  unbar(proofs, identityOf(email));
-  proofs.identities.put({ ...identityOf(email), player, linkedAtMs: state.now });
-  return proofs;
+  unbar(proofs, address);
+  proofs.identities.put({ ...address, player, linkedAtMs: state.now });
 }
 
 function setPassword({ proofs }: Desk, player: number, { credential, device }: Used): ObjectOf<typeof maybe> {
@@ -254,5 +290,5 @@ export const emails: StockFeature<typeof calls> = vouched<StockFeature<typeof ca
   ...made,
   shownTables: {},
   facts: () => [],
-  queries: Object.fromEntries(Object.entries(made.queries).filter(([name]) => name === 'find')),
+  queries: Object.fromEntries(Object.entries(made.queries).filter(([name]) => name.startsWith('find'))),
 });

@@ -20,7 +20,7 @@ export const barParts = {
   barred: table({ hash: t.text(22, 22).key, player: t.player.index, checkAtMs: t.time }),
 };
 type Parts = ContextOf<ReturnType<typeof feature<'linearizable', typeof barParts>>>;
-type Bars = Pick<Parts, 'bans' | 'barred' | 'now'>;
+export type Bars = Pick<Parts, 'bans' | 'barred' | 'now'>;
 
 export interface Identity {
   readonly issuer: string;
@@ -49,7 +49,8 @@ export function checkBar({ bans, barred, now }: Bars, row: { readonly hash: stri
   else barred.delete(row.hash);
 }
 
-function hashOf({ issuer, subject }: Identity): string {
+/** Returns 22 characters of base64url. */
+export function hashOf({ issuer, subject }: Identity): string {
   const message = new ByteWriter().text(issuer).text(subject).finish();
   const hash = new ByteWriter();
   for (const key of KEYS) {

@@ -12,8 +12,8 @@
 //    because each starts with some and costs nothing. Their sessions are marked (`BOUND_SESSIONS`), and every log
 //    checks that mark.
 // 4. An ended session changes nothing here, even if its gateway doesn't know yet that it ended.
-// 5. An identity that leaves a banned player stays banned (`identity-bans.ts`). A reset code removes all identities,
-//    because one may be a thief's.
+// 5. An identity that leaves a banned player stays banned (`identity-bans.ts`).
+// 6. A new password ends the earlier ways in (`former-proofs.ts`). A code from staff also removes the address.
 import { isEqual } from '../base/bytes.ts';
 import { firstWithin, noteLimit } from '../base/reached-limits.ts';
 import {
@@ -37,6 +37,17 @@ import { shape } from '../wire/calls/call-shape.ts';
 import { BOUND_SESSIONS } from '../wire/calls/command.ts';
 import { nothing, octets } from '../wire/schema.ts';
 import { accountOf, refusalUnlessAccount } from './account-characters.ts';
+import { forgetNotes, isNote } from './account-notes.ts';
+import {
+  endCodes,
+  endCodesInSession,
+  endsFormerProofs,
+  forgetEndedLink,
+  forgetFormerAddresses,
+  isEndedLink,
+  noteEndedLink,
+  noteFormerAddress,
+} from './former-proofs.ts';
 import { type Account, accountBook, SESSION_OPEN_MS } from './accounts.ts';
 import { staffName } from '../wire/staff/staff-calls.ts';
 import { bannedOwnerOf, barIfBanned, barParts, checkBar, type Identity, unbar } from './identity-bans.ts';
@@ -129,6 +140,7 @@ type NewDevice = ObjectOf<typeof newDevice>;
 export const identify = shape(schemaOf({ ...identity, ...withDevice }), schemaOf(session), [
   'world-full',
   'identity-banned',
+  'link-ended',
 ]);
 export const linkIdentity = shape(schemaOf({ ...inSession, ...identity }), nothing, [
   'session-ended',
@@ -190,6 +202,7 @@ const calls = desk
         const known = identities.get({ issuer, subject })?.player;
         if (known === undefined && bannedOwnerOf(state, { issuer, subject }) !== undefined)
           return reject('identity-banned');
+        if (known === undefined && isEndedLink(state, { issuer, subject })) return reject('link-ended');
         const player = known ?? accounts.open()?.player;
         if (player === undefined) return reject('world-full');
         if (known === undefined) unbar(state, { issuer, subject });
@@ -210,6 +223,7 @@ const calls = desk
           return reject('too-many-identities');
         if ((bannedOwnerOf(state, { issuer, subject }) ?? player) !== player) return reject('identity-banned');
         unbar(state, { issuer, subject });
+        forgetEndedLink(state, { issuer, subject });
         identities.put({ issuer, subject, player, linkedAtMs });
         sessions.renewCharacters(player);
       },
@@ -225,12 +239,14 @@ const calls = desk
         // A device isn't enough: it can be lost, and doesn't help on another device.
         if (gone.length === all.length && !hasName(accounts.of(player))) return reject('last-proof');
         removeIdentities(state, player, gone);
+        if (endsFormerProofs(state)) for (const each of gone) noteFormerAddress(state, player, each);
       },
     ),
     /** An erasure calls it before it deletes the player's rows. */
-    forgetIdentities: call({ takes: player }, (state, { player }) =>
-      removeIdentities(state, player, state.identities.by('player', player)),
-    ),
+    forgetIdentities: call({ takes: player }, (state, { player }) => {
+      removeIdentities(state, player, state.identities.by('player', player));
+      forgetNotes(state, player);
+    }),
     /** Opens a session without a check. */
     open: call(
       { takes: { ...player, ...withDevice }, returns: session, refuses: openWithDevice.refusals, fromGateway: true },
@@ -319,12 +335,17 @@ const calls = desk
         if (!state.sessions.hasEnded(player, session)) state.sessions.endSession(player, session);
       },
     ),
-    /** Signs all other devices out. */
+    /** Signs all other devices out. A player's first password leaves their services linked. */
     setPassword: call(
       { takes: { ...newPassword, ...inSession }, returns: session, refuses: setPassword.refusals, fromGateway: true },
       (state, { player, session, ...asked }) => {
         if (state.sessions.hasEnded(player, session)) return reject('session-ended');
-        return refusalUnlessAccount(state, player) ?? setPasswordAndSignOut(state, player, asked);
+        const former = state.accounts.of(player)?.credential ?? new Uint8Array(0);
+        const made = refusalUnlessAccount(state, player) ?? setPasswordAndSignOut(state, player, asked);
+        if (!('session' in made) || !endsFormerProofs(state)) return made;
+        endCodesInSession(state, player);
+        if (former.length > 0 && !isEqual(former, asked.credential)) endServices(state, player);
+        return made;
       },
     ),
     useCode: call(
@@ -333,9 +354,11 @@ const calls = desk
         const { codes, cautions, now: nowMs } = state;
         const known = codes.get(player);
         if (known?.code !== code || known.endsAtMs <= nowMs) return reject('wrong-code');
-        codes.delete(player);
+        endCodes(state, player);
         if (known.isOfStaff) cautions.put({ player, endsAtMs: nowMs + RESET_RESTRICTION_MS });
+        if (endsFormerProofs(state)) endServices(state, player);
         removeIdentities(state, player, state.identities.by('player', player));
+        forgetFormerAddresses(state, player);
         return setPasswordAndSignOut(state, player, asked);
       },
     ),
@@ -417,13 +440,20 @@ const calls = desk
   .at('devices.endsAtMs', ({ devices }, { number }) => void devices.delete(number))
   .at('codes.endsAtMs', ({ codes }, { player }) => void codes.delete(player))
   .at('cautions.endsAtMs', ({ cautions }, { player }) => void cautions.delete(player))
-  .at('barred.checkAtMs', checkBar);
+  .at('barred.checkAtMs', (state, row) => (isNote(row) ? void state.barred.delete(row.hash) : checkBar(state, row)));
 
 export function removeIdentities(state: Desk, player: number, gone: readonly Identity[]): void {
   for (const { issuer, subject } of gone) {
     state.identities.delete({ issuer, subject });
     barIfBanned(state, player, { issuer, subject });
   }
+}
+
+/** Unlinks all identities but the address. */
+export function endServices(state: Desk, player: number): void {
+  const services = state.identities.by('player', player).filter(({ issuer }) => issuer !== EMAIL_ISSUER);
+  removeIdentities(state, player, services);
+  if (endsFormerProofs(state)) for (const each of services) noteEndedLink(state, player, each);
 }
 
 interface SeenDevices {

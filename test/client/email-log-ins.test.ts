@@ -1,70 +1,14 @@
 // Log-ins by e-mail: the client, a gateway and the log of accounts as shipped, in one process.
 import assert from 'node:assert/strict';
-import { randomBytes } from 'node:crypto';
 import test from 'node:test';
-import { openEffectHost } from '../../src/adapters/node/processes/effect-host.ts';
-import type { Outcome } from '../../src/base/errors.ts';
 import { memoryStore } from '../../src/client/device-store.ts';
-import { type CodeRequest, connect, type Player } from '../../src/client/index.ts';
-import { type Mail, type Mailer, world } from '../../src/index.ts';
+import { connect } from '../../src/client/index.ts';
 import { rewindToBackup } from '../../src/services/topology/rewind.ts';
-import { quickSecrets } from '../../src/sim/machine/quick-secrets.ts';
 import { GUESSES_MAX, MAILS_FROM_NETWORK, MAILS_TO_ADDRESS } from '../../src/system/emails.ts';
 import { MAILED_CODE_MS } from '../../src/wire/accounts/email.ts';
+import { ANN, email, MailingWorld, NEW, reasonOf, resultOf } from '../support/mailing-world.ts';
 import { socketTo } from '../support/tiny-socket.ts';
 import { TinyWorld } from '../support/tiny-world.ts';
-
-const email = 'ann@example.com';
-const ANN = { email, password: 'correct horse' };
-const NEW = { email, password: 'another horse' };
-
-class MailingWorld {
-  readonly mails: Mail[] = [];
-  readonly tiny: TinyWorld;
-  /** The next check of a password waits for it. */
-  pause: Promise<void> | undefined;
-
-  constructor(send: Mailer['send'] = (mail) => this.mails.push(mail)) {
-    const own = world({}, { stock: [], email: { send } });
-    const verifyPassword: typeof quickSecrets.verifyPassword = async (...words) => {
-      const { pause } = this;
-      this.pause = undefined;
-      await pause;
-      return quickSecrets.verifyPassword(...words);
-    };
-    const ports = { entropy: { bytes: (count: number) => randomBytes(count) }, effects: openEffectHost() };
-    this.tiny = new TinyWorld({ ...quickSecrets, verifyPassword }, own, { steam: ({ ticket }) => ticket }, ports);
-  }
-
-  at(device = memoryStore(), lost?: (text: string) => boolean) {
-    return connect<unknown>('ws://127.0.0.1:7408', { WebSocket: socketTo(this.tiny, lost), device });
-  }
-
-  async ask(purpose: CodeRequest['purpose'], to = email): Promise<string> {
-    const outcome = await this.at().sendCode({ email: to, purpose });
-    await this.tiny.clock.live(5);
-    return outcome.kind === 'rejected' ? outcome.reason : outcome.kind;
-  }
-
-  async code(purpose: CodeRequest['purpose'], to = email): Promise<string> {
-    assert.equal(await this.ask(purpose, to), 'done');
-    return this.mails.at(-1)?.code ?? assert.fail('no code came');
-  }
-
-  async signUp(device = memoryStore()): Promise<Player<unknown>> {
-    return this.at(device).signUp({ ...ANN, code: await this.code('verify') }, { remember: true });
-  }
-}
-
-/** Returns the player's number, or the reason of the refusal. */
-async function resultOf(entering: { outcome(): Promise<Outcome<Player<unknown>>> }): Promise<number | string> {
-  const outcome = await entering.outcome();
-  if (outcome.kind !== 'done') return outcome.kind === 'rejected' ? outcome.reason : outcome.kind;
-  outcome.value.session.close();
-  return outcome.value.session.player;
-}
-
-const reasonOf = (outcome: Outcome<unknown>): string => (outcome.kind === 'rejected' ? outcome.reason : outcome.kind);
 
 test('an address logs in only after its code has come back, and the code works once', async () => {
   const w = new MailingWorld();
@@ -122,7 +66,7 @@ test('a reset ends the old password, all sessions, devices and services, and the
   assert.equal(await resultOf(w.at().resetPassword({ ...NEW, code })), 1);
   assert.equal(await resultOf(w.at().resume(stored)), 'session-over');
   assert.equal(await resultOf(w.at(device).enter()), 'signed-out');
-  assert.equal(await resultOf(w.at().enter({ steam: 'of the thief' })), 2);
+  assert.equal(await resultOf(w.at().enter({ steam: 'of the thief' })), 'link-ended');
   assert.equal(await resultOf(w.at().logIn(ANN)), 'wrong-credentials');
   for (const used of [earlier, code])
     assert.equal(await resultOf(w.at().resetPassword({ ...ANN, code: used })), 'wrong-code');
@@ -240,6 +184,49 @@ test('one connection and one network get only so many mails', async () => {
   while ((await ask(link('192.0.2.1'))) === 'done');
   assert.equal(w.mails.length, MAILS_FROM_NETWORK.burst);
   assert.equal(await ask(link('192.0.2.2')), 'done');
+});
+
+test('aliases of one mailbox share its mails, and never use up those of the plain address', async () => {
+  const w = new MailingWorld();
+  const askAll = async (...all: readonly string[]): Promise<readonly string[]> => {
+    const answers = [];
+    for (const to of all) answers.push(await w.ask('verify', to));
+    return answers;
+  };
+  const limited = ['done', 'done', 'done', 'too-many-mails'];
+  assert.deepEqual(await askAll(...[1, 2, 3, '4+5'].map((tag) => `ann+${tag}@example.com`)), limited);
+  assert.deepEqual(
+    await askAll('bob@gmail.com', 'b.ob@gmail.com', 'bo.b+x@googlemail.com', 'b.o.b@gmail.com'),
+    limited,
+  );
+  assert.deepEqual(await askAll('e.ve@example.com', 'ev.e@example.com', 'e.v.e@example.com', 'eve@example.com'), [
+    ...limited.slice(0, 3),
+    'done',
+  ]);
+  (await w.signUp()).session.close();
+  for (let tag = 0; tag < 5; tag++) await w.ask('reset', `ann+${tag}@example.com`);
+  assert.equal(await resultOf(w.at().resetPassword({ ...NEW, code: await w.code('reset') })), 1);
+});
+
+test('each call of the entrance names the field that breaks a limit, and the code still works', async () => {
+  const w = new MailingWorld();
+  const [code, password] = [await w.code('verify'), 'cat'];
+  const calls = [
+    w.at().signUp({ email, code, password }),
+    w.at().signUp({ name: 'ann', password }),
+    w.at().logIn({ email, password }),
+    w.at().logIn({ name: 'ann', password }),
+    w.at().enter({ name: 'ann', password }),
+    w.at().enter({ code, password }),
+    w.at().resetPassword({ email, code, password }),
+  ];
+  const refusal = { reason: 'bad-arguments', field: 'password', detail: 'password must be text, 8 to 128 characters' };
+  for (const outcome of await Promise.all(calls.map((call) => call.outcome())))
+    assert.deepEqual(outcome, { kind: 'rejected', ...refusal });
+  await assert.rejects(w.at().signUp({ name: 'Ann!', password: ANN.password }), { field: 'name' });
+  const long = await w.at().sendCode({ email: 'a'.repeat(2_000), purpose: 'verify' });
+  assert.equal(long.kind === 'rejected' && long.field, 'email');
+  assert.equal(await resultOf(w.at().signUp({ ...ANN, code })), 1);
 });
 
 test('a text that is not one plain address gets no mail', async () => {

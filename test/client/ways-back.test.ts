@@ -75,14 +75,14 @@ test('the same ID under another name of the service is another player', async ()
   );
 });
 
-test('a code signs other devices out, and the account that it unlinks becomes a new player', async () => {
+test('a code signs other devices out, and the account that it unlinks makes no new player', async () => {
   const { on, addCode } = game();
   const phone = memoryStore();
   visit(await on(phone).enter({ steam: 'ann 1' }, { remember: true }));
   addCode();
   assert.equal(visit(await on().enter({ ...RESET, name: 'ann' })), 1);
   await assert.rejects(on(phone).enter(), { reason: 'signed-out' });
-  assert.equal(visit(await on().enter({ steam: 'ann 2' })), 2);
+  await assert.rejects(on().enter({ steam: 'ann 2' }), { reason: 'link-ended' });
 });
 
 test('a repeat of a code enters after a sign-out, until a new code changes the password', async () => {

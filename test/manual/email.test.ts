@@ -52,6 +52,17 @@ test('a test reads mails, a code survives a failover, and a reset lifts no ban',
   game.check();
 });
 
+test('a refusal of game.email is an outcome, as at the entrance', async () => {
+  const game = await simulate(myWorld);
+  const short = { email, code: '', password: 'cat' };
+  for (const call of [game.email.signUp, game.email.logIn, game.email.resetPassword]) {
+    const outcome = await call(short).outcome();
+    assert.equal(outcome.kind === 'rejected' && outcome.field, 'password');
+    await assert.rejects(call(short).orThrow(), { reason: 'bad-arguments', field: 'password' });
+  }
+  assert.equal((await game.email.sendCode({ email: 'a'.repeat(2_000), purpose: 'reset' })).kind, 'rejected');
+});
+
 test('an erasure removes the address and the password, and only a ban keeps the address from a new player', async () => {
   const game = await simulate(myWorld);
   const codeFor = async (to: string, purpose: 'verify' | 'reset'): Promise<string> => {

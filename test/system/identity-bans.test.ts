@@ -1,6 +1,7 @@
 // A ban stays with its identities, staff remove a thief's identity, and no sanction shortens another.
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { ENDED_LINK_MS } from '../../src/system/former-proofs.ts';
 import { BOUND_SESSIONS, serviceQuery, serviceValue } from '../../src/wire/calls/command.ts';
 import { foundingVersions } from '../../src/system/frozen/released-features.ts';
 import type { Feature } from '../../src/world/core/feature.ts';
@@ -93,10 +94,11 @@ for (const [who, remove] of Object.entries(WAYS_OUT)) {
     assert.equal(desk.enter(steam), 3);
   });
 
-  test(`an identity that ${who} without a ban is free, and leaves nothing behind`, () => {
+  test(`an identity that ${who} without a ban is free after a year at most, and leaves nothing behind`, () => {
     const desk = new Desk();
     desk.must('moderation.mute');
     remove(desk);
+    if (who === 'a reset code removes') desk.pass(ENDED_LINK_MS);
     assert.deepEqual(desk.bars(), []);
     assert.equal(desk.enter(steam), 2);
   });
@@ -146,6 +148,8 @@ test('a reset code removes all identities when it is used, and none if it is ref
   assert.equal(reasonOf(desk.try('proofs.useCode', { code: code.toUpperCase(), ...password })), 'wrong-code');
   assert.equal(desk.enter(steam), player);
   desk.reset();
+  assert.deepEqual([desk.enter(steam), desk.enter(google)], ['link-ended', 'link-ended']);
+  desk.pass(ENDED_LINK_MS);
   assert.deepEqual([desk.enter(steam), desk.enter(google)], [2, 3]);
   desk.must('proofs.addCode', { player: 2, code });
   assert.equal(reasonOf(desk.try('proofs.useCode', { player: 2, code, ...password })), 'name-taken');

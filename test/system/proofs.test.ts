@@ -139,6 +139,16 @@ test('an identity that leaves a banned player is refused, and only a linked one 
   assert.equal(desk.reason('link', { player: other.player, ...steam }), 'identity-banned');
 });
 
+test('a first password keeps an identity, and a second one ends its link', () => {
+  const desk = new Desk();
+  let { player, session } = desk.session('identify', { ...steam, device: null });
+  for (const [byte, reason] of ['done', 'link-ended'].entries()) {
+    const password = { name: 'ann', credential: Uint8Array.of(byte), device: null };
+    ({ player, session } = desk.session('setPassword', { player, session, ...password }));
+    assert.equal(desk.reason('identify', { ...steam, device: null }), reason);
+  }
+});
+
 test('a guest comes back by the key of the device, which is another one each time', () => {
   const desk = new Desk();
   const guest = desk.session('enterAsGuest', device('phone'));

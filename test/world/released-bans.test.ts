@@ -27,8 +27,13 @@ test('random bans, links and reset codes come to the same replies and bytes as i
       forMs: random.pick([60_000, 600_000, null]),
       report: null,
     };
-    const identity = { issuer: random.pick(['steam', 'epic']), subject: random.pick(['a', 'b']) };
-    const password = { name: `name${player}`, credential: Uint8Array.of(1), code: ''.padEnd(43, '-'), device: null };
+    const identity = { issuer: random.pick(['steam', 'epic', 'mailto:']), subject: random.pick(['a', 'b']) };
+    const password = {
+      name: `name${player}`,
+      credential: Uint8Array.of(step % 3),
+      code: ''.padEnd(43, '-'),
+      device: null,
+    };
     logs.serve(
       call,
       logs.today.argsOf(call, { player, session: BOUND_SESSIONS - 1, ...sanction, ...identity, ...password }),

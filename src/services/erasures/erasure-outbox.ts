@@ -193,11 +193,12 @@ export class ErasureOutbox implements LogOutbox<Erasing, Through> {
     return command === undefined || (await ask('command', command)) !== undefined;
   }
 
-  /** A ban must stay with the identities, which a deleted row wouldn't do. */
+  /** A ban must stay with the identities, which a deleted row wouldn't do. The notes about former ones go too. */
   async #forgetIdentities(player: number, ask: AskLog): Promise<boolean> {
     const known = await ask('query', serviceQuery(PROOFS, { player }));
     if (known === undefined) return false;
-    if ((serviceValue(PROOFS, known)?.identities ?? []).length === 0) return true;
+    const ways = serviceValue(PROOFS, known);
+    if (ways === undefined || (ways.identities.length === 0 && !ways.hasPassword)) return true;
     const reply = await ask('command', serviceCommand(FORGET, { player }));
     return reply !== undefined && decodeReply(reply).kind === 'done';
   }

@@ -577,7 +577,12 @@ export class PlayerSession implements Viewer {
   ): Promise<Outcome<Value>> | undefined {
     const { commandId: nonce = '', device, slip = this.#slip } = frame;
     try {
-      return begin({ nonce, device, address: this.#link.address, caller: { isThere: () => !this.#isEnded, slip } });
+      return begin({
+        nonce,
+        device,
+        address: this.#link.address,
+        caller: { address: this.#link.address, isThere: () => !this.#isEnded, slip },
+      });
     } catch (cause) {
       if (!(cause instanceof InvalidInputError)) throw cause;
       this.#answer(frame.id, playerArgsRefusal(cause));

@@ -8,6 +8,7 @@ import { type Outcome, rejected } from '../../base/errors.ts';
 import type { Pace } from '../../base/pace.ts';
 import type { Cache, Identity } from '../../runtime/ports.ts';
 import { readCode } from '../../wire/accounts/access-code.ts';
+import { parseCallerArgs } from '../../wire/broken-limits.ts';
 import {
   type DeviceProof,
   type LoggedIn,
@@ -38,15 +39,15 @@ import { callOf } from '../../world/core/named-calls.ts';
 import { AccountLog, type AccountLogOptions, type Credential, type ProvesIdentities } from './account-log.ts';
 import { Characters } from './characters.ts';
 import { EmailLogIns, type EmailLogInsOptions } from './email-log-ins.ts';
+import { PasswordGuesses } from './password-guesses.ts';
 import { type Caller, LogInLine, type Turn } from './log-in-line.ts';
-import { Newcomers } from './newcomers.ts';
+import { alwaysCounting, earlyAt } from './networks.ts';
+import { Newcomers, type Share } from './newcomers.ts';
 import { OwnAccount } from './own-account.ts';
 import { ProvenTickets } from './proven-tickets.ts';
 import type { RewindGuard } from './rewind-guard.ts';
 import { toBase64Url, withHome } from './token.ts';
 
-/** Passwords for one name, at whichever gateway: who guesses them does not get far by many links. */
-const GUESSES: Pace = { everyMs: 2_000, burst: 30 };
 /** New guests of a whole world, from all addresses together. A launch brings fewer. */
 const GUESTS: Pace = { everyMs: 10, burst: 20_000 };
 /** Log-ins without a slow hash wait for the log of the accounts alone, which takes many at a time. */
@@ -57,6 +58,7 @@ const LONG_LINE = 100;
 const ATTEMPT = 4;
 /** Who repeats a registration with its nonce is taken for the one who began it: it can't be short. */
 const NONCE_LENGTH_MIN = 16;
+const SIGN_UP: readonly Share[] = ['sign-ups', 'newcomers'];
 
 /** Returns the players whom any issuer calls so. */
 const FIND = callOf<{ readonly subject: string }, readonly number[]>(proofs as Feature, 'find');
@@ -97,22 +99,26 @@ export class Accounts {
   readonly #line: LogInLine;
   readonly #quick: LogInLine;
   readonly #newcomers: Newcomers;
+  readonly #guesses: PasswordGuesses;
   readonly #emails: EmailLogIns;
   #decoy: Promise<Uint8Array> | undefined;
 
-  constructor(options: AccountsOptions) {
-    const { clock, secrets } = options;
+  constructor(given: AccountsOptions) {
+    const { clock, secrets } = given;
+    const options = { ...given, cache: alwaysCounting(given.cache, clock) };
     this.#o = options;
     this.#tickets = new ProvenTickets(options);
     this.#log = new AccountLog(options);
     this.#line = new LogInLine(clock, secrets);
     this.#quick = new LogInLine(clock, secrets, QUICK_TURNS);
     this.#newcomers = new Newcomers(options);
+    this.#guesses = new PasswordGuesses(options);
     const characters = new Characters({ ...options, log: this.#log, newcomers: this.#newcomers });
     const emails = this.#openEmails();
     this.#emails = emails;
     const tickets = this.#tickets;
-    this.own = new OwnAccount({ ...options, log: this.#log, line: this.#line, tickets, characters, emails });
+    const shared = { log: this.#log, line: this.#line, guesses: this.#guesses, newcomers: this.#newcomers };
+    this.own = new OwnAccount({ ...options, ...shared, tickets, characters, emails });
     const play = way({ args: playArgs }, (asked, { caller }) =>
       this.#quickly(`${asked.player} ${asked.token}`, caller, () => characters.play(asked)),
     );
@@ -137,17 +143,18 @@ export class Accounts {
     return new EmailLogIns({
       ...this.#o,
       log: this.#log,
+      newcomers: this.#newcomers,
       passwords: {
         inTurn: (who, caller, work) => this.#inTurn('register', { who, caller }, work),
         logIn: (who, asker, find) => this.#logIn(who, asker, find),
-        refusalOfNew: (network) => this.#refusalOfNew(network),
+        refusalOfNew: (network) => this.#refusalOfNew(network, SIGN_UP),
       },
     });
   }
 
   /** Mails a code. It needs no log-in. Throws `InvalidInputError` for what the call doesn't take. */
   sendCode(args: unknown, { address }: Entrant): Promise<Outcome<null>> {
-    return this.#emails.sendCode(emailCalls.sendCode.args.parse(args, 'args'), address);
+    return this.#emails.sendCode(parseCallerArgs(emailCalls.sendCode.args, args), address);
   }
 
   get guard(): RewindGuard {
@@ -189,7 +196,8 @@ export class Accounts {
       if (known.kind !== 'done' && known.kind !== 'rejected') return known;
       // An earlier attempt that has made the hash was counted already.
       const isNew = known.kind === 'rejected';
-      const refusal = isNew ? await this.#refusalOfNew(turn.credential === undefined ? address : undefined) : undefined;
+      const counted = turn.credential === undefined ? address : undefined;
+      const refusal = isNew ? await this.#refusalOfNew(counted, SIGN_UP) : undefined;
       if (refusal !== undefined) return refusal;
       // Of a name that is taken it is either its own repeat or `name-taken`: no hash would be stored, so none is made.
       const credential =
@@ -223,6 +231,7 @@ export class Accounts {
       if (turn.credential === undefined || !isEqual(turn.credential, credential)) {
         if (!(await this.#o.secrets.verifyPassword(password, credential))) return rejected('wrong-credentials');
         turn.credential = credential;
+        this.#guesses.passed(`log-in/${who.name}`, caller.address);
       }
       return this.#log.openByPassword(known.value, device);
     });
@@ -239,9 +248,8 @@ export class Accounts {
         if (known.kind !== 'done') return known;
         if (!known.value.isKnown) return refusal;
       }
-      const early = await this.#o.cache.charge('guests', GUESTS);
-      // Without an answer of the cache the gateway's line is the limit.
-      if (early.kind === 'done' && early.value > 0) return { kind: 'unavailable', retryAfterMs: early.value };
+      const retryAfterMs = await earlyAt(this.#o.cache, 'guests', GUESTS);
+      if (retryAfterMs > 0) return { kind: 'unavailable', retryAfterMs };
       return this.#log.withToken(await this.#log.ask('proofs.enterAsGuest', enterAsGuest, hashed), true);
     });
   }
@@ -284,8 +292,8 @@ export class Accounts {
   }
 
   /** Counts a new account for this address. Returns why it can't be made now, or `undefined`. */
-  async #refusalOfNew(address: string | undefined): Promise<Outcome<never> | undefined> {
-    return this.#isFull ? rejected('world-full') : this.#newcomers.charge(address);
+  async #refusalOfNew(address: string | undefined, shares?: readonly Share[]): Promise<Outcome<never> | undefined> {
+    return this.#isFull ? rejected('world-full') : this.#newcomers.charge(address, shares);
   }
 
   get #isFull(): boolean {
@@ -300,9 +308,10 @@ export class Accounts {
     if (!this.#log.hasProofs) return this.#log.withoutProofs;
     if (code === undefined) return rejected('wrong-code');
     const { player } = code;
+    // Nobody can guess 80 bits. So guesses count for the code, and a stranger's don't make its player wait.
     return this.#inTurn(
       'log-in',
-      { who: { name: `#${player}`, password: code.code + password }, caller },
+      { who: { name: this.#o.secrets.digest(code.code), password }, caller },
       async (turn) => {
         const known = await this.#log.ask('proofs.account', readAccount, { player });
         if (known.kind !== 'done') return known.kind === 'rejected' ? rejected('wrong-code') : known;
@@ -342,12 +351,8 @@ export class Accounts {
   ): Promise<Outcome<LoggedIn>> {
     const attempt = new ByteWriter().u8(ATTEMPT).text(name).text(password).finish();
     const key = toBase64Url(this.#o.secrets.sign(attempt));
-    if (!this.#line.knows(key)) {
-      const early = await this.#o.cache.charge(`${call}/${name}`, GUESSES);
-      // Without an answer of the cache every link has its own limit.
-      if (early.kind === 'done' && early.value > 0) return { kind: 'unavailable', retryAfterMs: early.value };
-    }
-    return this.#line.serve({ key, name, caller }, work);
+    const early = this.#line.knows(key) ? undefined : await this.#guesses.charge(`${call}/${name}`, caller.address);
+    return early ?? this.#line.serve({ key, name, caller }, work);
   }
 
   /** A hash that no password fits, made once: checking against it takes as long as the real thing. */
@@ -377,5 +382,5 @@ function way<Args>(
   run: (args: Args, entrant: Known) => Promise<Outcome<LoggedIn>>,
 ): Way {
   return (given, entrant) =>
-    run(args.parse(given, 'args'), { ...entrant, device: mayBeDevice.parse(entrant.device, 'device') });
+    run(parseCallerArgs(args, given), { ...entrant, device: mayBeDevice.parse(entrant.device, 'device') });
 }

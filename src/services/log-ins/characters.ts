@@ -48,7 +48,7 @@ export class Characters {
     const { newcomers, room } = this.#o;
     return (
       (await this.#refusal(session)) ??
-      (await newcomers.charge(session.address)) ??
+      (await newcomers.charge(session.address, ['characters', 'newcomers'])) ??
       this.#ask('create', createCharacter, { ...askerOf(session), nonce, isFull: room?.isClosed === true })
     );
   }

@@ -9,20 +9,32 @@ import { done, type Outcome, rejected } from '../../base/errors.ts';
 import type { Cache, Entropy, Secrets } from '../../runtime/ports.ts';
 import {
   findAddress,
+  findFormerAddress,
   issueCode,
   linkAddress,
   MAILS_FROM_NETWORK,
+  MAILS_TO_ADDRESS,
   registerAddress,
   resetByAddress,
 } from '../../system/emails.ts';
-import { readAccount } from '../../system/proofs.ts';
+import { proofsOf, readAccount } from '../../system/proofs.ts';
 import { CODE_BYTES, formatDigits, readDigits } from '../../wire/accounts/access-code.ts';
-import { type CodeRequest, type EmailCode, type EmailLogIn, EMAILS, readAddress } from '../../wire/accounts/email.ts';
+import {
+  type CodeRequest,
+  type EmailCode,
+  EMAIL_ISSUER,
+  type EmailLogIn,
+  EMAILS,
+  mailboxOf,
+  readAddress,
+} from '../../wire/accounts/email.ts';
 import type { Shape } from '../../wire/calls/call-shape.ts';
 import type { LoggedIn, LogIn, NewDevice, OpenedSession } from '../../wire/calls/calls.ts';
 import type { AccountLog, Credential, Opened } from './account-log.ts';
 import type { Caller, Turn } from './log-in-line.ts';
 import type { MailSender } from './mail-sender.ts';
+import { earlyAt, earlyIn, siteOf } from './networks.ts';
+import type { Newcomers } from './newcomers.ts';
 import { signingAfter, toBase64Url } from './token.ts';
 
 /** Beside the first bytes of tokens and slips, which are signed with the same key. */
@@ -32,6 +44,7 @@ const SELECTOR_LENGTH = 4;
 const NO_EMAIL = rejected('no-email', 'the world file lacks the option email');
 const BAD_EMAIL = rejected('bad-email');
 const WRONG_CODE = rejected('wrong-code');
+const TOO_MANY_MAILS = rejected('too-many-mails');
 const NOT_NOW: Outcome<never> = { kind: 'unavailable', retryAfterMs: 1_000 };
 
 type Purpose = CodeRequest['purpose'];
@@ -60,6 +73,7 @@ export interface EmailLogInsOptions {
   readonly secrets: Secrets;
   readonly cache: Cache;
   readonly passwords: PasswordWork;
+  readonly newcomers: Pick<Newcomers, 'charge'>;
   readonly mailing: { readonly entropy: Entropy; readonly sender: MailSender };
 }
 
@@ -72,17 +86,19 @@ export class EmailLogIns {
 
   sendCode({ email, purpose }: CodeRequest, from: string | undefined): Promise<Outcome<null>> {
     return this.#withAddress(email, async (to) => {
-      const { mailing, cache } = this.#o;
+      const { mailing } = this.#o;
       if (mailing.sender.isBusy) return NOT_NOW;
       const network = from === undefined ? null : this.#digest('network', from);
       // The log has the real count. This one spares it the entries of a flood.
-      const early = network === null ? undefined : await cache.charge(`mails/${network}`, MAILS_FROM_NETWORK);
-      if (early?.kind === 'done' && early.value > 0) return rejected('too-many-mails');
+      if (await this.#isFlood(from)) return TOO_MANY_MAILS;
+      const address = await this.#countedAs(purpose, to);
+      if (address === undefined) return TOO_MANY_MAILS;
+      const isFormer = purpose === 'reset' && (await this.#isFormer(to));
+      if (typeof isFormer === 'object') return isFormer;
       const known = await this.#find(to);
       if (known.kind !== 'done' && known.kind !== 'rejected') return known;
       const owner = known.kind === 'done' ? known.value.player : 0;
       const code = formatDigits(mailing.entropy.bytes(CODE_BYTES));
-      const address = this.#digest('address', purpose, to);
       const issued = await this.#ask('issue', issueCode, {
         ...this.#coded(purpose, to, code),
         owner,
@@ -90,11 +106,53 @@ export class EmailLogIns {
         network,
       });
       if (issued.kind !== 'done') return issued.kind === 'rejected' ? rejected(issued.reason) : issued;
-      const isUseful = (purpose === 'reset') === (owner !== 0);
+      const isUseful = isFormer || (purpose === 'reset') === (owner !== 0);
       if (isUseful) mailing.sender.send({ to, purpose, code });
       else if (purpose === 'verify') mailing.sender.send({ to, purpose: 'taken', code: null });
       return done(null);
     });
+  }
+
+  async #isFlood(from: string | undefined): Promise<boolean> {
+    return from !== undefined && (await earlyIn(this.#o, siteOf(from), { name: 'mails', ...MAILS_FROM_NETWORK })) > 0;
+  }
+
+  /**
+   * Returns the key under which the log counts this mail, or `undefined` if its mailbox has had enough. A code works
+   * only for its own address, so aliases never use up the plain address's share. Resets reach only verified addresses.
+   */
+  async #countedAs(purpose: Purpose, to: string): Promise<string | undefined> {
+    const own = this.#digest('address', purpose, to);
+    if (purpose === 'reset') return own;
+    const mailbox = this.#digest('mailbox', mailboxOf(to));
+    const early = await earlyAt(this.#o.cache, `mailbox/${mailbox}`, MAILS_TO_ADDRESS);
+    if (mailboxOf(to) === to) return own;
+    return early > 0 ? undefined : mailbox;
+  }
+
+  /** Returns whether the address can still reset its former player's password, or why the log gave no answer. */
+  async #isFormer(email: string): Promise<boolean | Outcome<never>> {
+    const found = await this.#o.log.ask(`${EMAILS}.findFormer`, findFormerAddress, { email });
+    // A leader of the previous release doesn't know the query.
+    return found.kind === 'done' ? found.value.isFormer : found.kind !== 'rejected' && found;
+  }
+
+  /** Runs a change that gives the player the address `next`, or none. Their former address then gets a mail. */
+  async notifyingFormer<Value>(
+    player: number,
+    next: string | null,
+    change: () => Promise<Outcome<Value>>,
+    hasChanged: (value: Value) => boolean = () => true,
+  ): Promise<Outcome<Value>> {
+    const ways = await this.#o.log.ask('proofs.of', proofsOf, { player });
+    if (ways.kind !== 'done') return ways;
+    const to = ways.value.identities.find(({ issuer }) => issuer === EMAIL_ISSUER)?.subject;
+    const outcome = await change();
+    // After a lost answer, the repeat would no longer find the former address.
+    const mayHaveChanged = outcome.kind === 'uncertain' || (outcome.kind === 'done' && hasChanged(outcome.value));
+    if (mayHaveChanged && to !== undefined && to !== next)
+      this.#o.mailing.sender.send({ to, purpose: 'removed', code: null });
+    return outcome;
   }
 
   logIn({ email, password }: EmailLogIn, asker: Asker): Entering {
@@ -129,8 +187,11 @@ export class EmailLogIns {
       const hasPassword = known.value.credential.length > 0;
       if (hasPassword && !(await secrets.verifyPassword(given.password, known.value.credential)))
         return rejected('wrong-credentials');
+      const refusal = hasPassword ? undefined : await this.#o.newcomers.charge(asker.address, ['sign-ups']);
+      if (refusal !== undefined) return refusal;
       const credential = hasPassword ? known.value.credential : await secrets.hashPassword(given.password);
-      return this.#ask('link', linkAddress, { ...asked, credential, player, session });
+      const link = () => this.#ask('link', linkAddress, { ...asked, credential, player, session });
+      return this.notifyingFormer(player, asked.email, link, (made) => made.session !== null);
     }).then((outcome) => log.tellEconomy(outcome));
   }
 

@@ -5,11 +5,14 @@
 // link. All others get their place and when to ask again, so that no password waits here for long.
 // L1. Work begins only for a player whose link stands, the longest-waiting first.
 // L2. A player who asks again, on whatever link, has the place of the first time, and no work is done twice.
-// L3. What waits is bounded by the links of the gateway, and places without a link by `AWAY_MAX`.
+// L3. An address that sends more than its share lets the others go first. Nobody is refused for that.
+// L4. What waits is bounded by the links of the gateway, and places without a link by `AWAY_MAX`.
 import { noteLimit } from '../../base/reached-limits.ts';
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import type { Outcome } from '../../base/errors.ts';
+import { earlyMs, type Pace, paidAfter } from '../../base/pace.ts';
 import type { Clock, Secrets } from '../../runtime/ports.ts';
+import { siteOf, widened } from './networks.ts';
 import { seal, unseal } from './token.ts';
 
 /** Enough that hashing never waits for the log of the accounts, even if that is led from another continent. */
@@ -26,8 +29,12 @@ const AWAY_MAX = 100_000;
 const TIDY_EVERY_MS = 1_000;
 /** Two cores, before anything was measured. */
 const TURN_MS_AT_FIRST = 25;
+/** An address's share of the turns, while others wait. */
+export const TURNS_OF_ADDRESS: Pace = { everyMs: 250, burst: 20 };
 
 export interface Caller {
+  /** As `PlayerLink` has it. */
+  readonly address?: string | undefined;
   /** Whether an answer would still arrive. */
   isThere(): boolean;
   /** From an earlier answer, perhaps of another gateway. */
@@ -70,6 +77,8 @@ export class LogInLine {
   /** What the wall clock is ahead by: it may jump, and places must not. */
   readonly #wallMs: number;
   readonly #places = new Map<string, QueuedLogIn>();
+  /** Counts the turns of each address and site. */
+  readonly #paidAtMs = new Map<string, number>();
   /** Those who wait, the longest-waiting first. */
   #line: QueuedLogIn[] = [];
   #numbers = 0;
@@ -130,9 +139,10 @@ export class LogInLine {
     const known = this.#places.get(key);
     if (known !== undefined) return known;
     const nowMs = this.#worldMs();
+    const slipMs = readSlip(this.#secrets, { slip: caller.slip, name, nowMs });
     const place: QueuedLogIn = {
       name,
-      sinceMs: Math.min(readSlip(this.#secrets, { slip: caller.slip, name, nowMs }) ?? nowMs, nowMs),
+      sinceMs: Math.min(slipMs ?? nowMs, nowMs) + this.#charge(caller.address, nowMs),
       number: ++this.#numbers,
       stage: 'away',
       isDecided: false,
@@ -143,6 +153,19 @@ export class LogInLine {
     };
     this.#places.set(key, place);
     return place;
+  }
+
+  /** Counts a new place. Returns by how many milliseconds it stands behind the players who come now. */
+  #charge(address: string | undefined, nowMs: number): number {
+    if (address === undefined) return 0;
+    for (const [width, network] of siteOf(address).entries()) {
+      const pace = widened(TURNS_OF_ADDRESS, width);
+      const paidAtMs = this.#paidAtMs.get(network) ?? 0;
+      this.#paidAtMs.set(network, Math.min(paidAfter(pace, paidAtMs, nowMs), nowMs + KEPT_MS));
+      const early = earlyMs(pace, paidAtMs, nowMs);
+      if (early > 0) return early;
+    }
+    return 0;
   }
 
   /** False when the turn does not come while the call can be kept waiting. */
@@ -236,6 +259,7 @@ export class LogInLine {
       this.#places.delete(key);
       tooMany -= 1;
     }
+    for (const [network, paidAtMs] of this.#paidAtMs) if (paidAtMs <= this.#worldMs()) this.#paidAtMs.delete(network);
     this.#measure(nowMs);
   }
 

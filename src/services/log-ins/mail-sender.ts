@@ -20,6 +20,11 @@ const WORDS: Readonly<Record<Mail['purpose'], readonly [subject: string, first: 
   verify: ['Confirm your e-mail address', 'Enter this code in the game to confirm your address:'],
   reset: ['Reset your password', 'Enter this code in the game to set a new password:'],
   taken: ['You already have an account', 'This address already has an account. Log in, or reset your password.'],
+  removed: [
+    'Your address was removed from your account',
+    "Somebody who knows your password has replaced or removed this address. If that wasn't you, reset your password " +
+      'in the game with this address, within seven days. That gives you the account back.',
+  ],
 };
 
 export interface MailSenderOptions {
@@ -48,7 +53,9 @@ export class MailSender {
 
   send({ to, purpose, code }: Pick<Mail, 'to' | 'purpose' | 'code'>): void {
     const [subject, first] = WORDS[purpose];
-    const text = [first, ...(code === null ? [] : [code, ONCE]), NOT_YOU].join('\n\n');
+    const text = [first, ...(code === null ? [] : [code, ONCE]), ...(purpose === 'removed' ? [] : [NOT_YOU])].join(
+      '\n\n',
+    );
     const mail = { to, purpose, code, subject, text };
     const { clock, showMail } = this.#o;
     if (showMail !== undefined) return showMail(mail);

@@ -1,13 +1,19 @@
 // Limits how fast one address makes accounts, so that no single program fills the world.
 //
 // `accounts.ts` asks before it makes an account. Players who have one are never limited here. Gateways that share a cache
-// share the count. Others count by themselves.
+// share the count. Others count by themselves. Guests can't give their starting goods away, and all other players can.
+// So sign-ups and characters have a smaller share.
 import type { Outcome } from '../../base/errors.ts';
 import type { Pace } from '../../base/pace.ts';
 import type { Cache, Clock, Secrets } from '../../runtime/ports.ts';
+import { earlyIn, siteOf } from './networks.ts';
 
 /** A large school gets in at once. A program then makes 8,640 accounts a day, and needs 15 months to fill a world. */
 export const NEWCOMERS: Pace = { everyMs: 10_000, burst: 2_000 };
+/** It's for passwords that make or free a player, and again for characters. Further pupils can play as guests. */
+export const SIGN_UPS: Pace = { everyMs: 60_000, burst: 120 };
+const PACES = { newcomers: NEWCOMERS, 'sign-ups': SIGN_UPS, characters: SIGN_UPS } as const;
+export type Share = keyof typeof PACES;
 /** `status` reports a refusal for this long. */
 export const REPORTED_MS = 600_000;
 
@@ -25,15 +31,19 @@ export class Newcomers {
     this.#o = options;
   }
 
-  /** Counts one new account. Returns the answer for a player who has to wait, or `undefined`. */
-  async charge(address: string | undefined): Promise<Outcome<never> | undefined> {
+  /** Counts one new account in each share. Returns the answer for a player who has to wait, or `undefined`. */
+  async charge(
+    address: string | undefined,
+    shares: readonly Share[] = ['newcomers'],
+  ): Promise<Outcome<never> | undefined> {
     if (address === undefined) return undefined;
-    const { cache, clock, secrets } = this.#o;
-    const early = await cache.charge(`newcomers/${secrets.digest(address)}`, NEWCOMERS);
-    // A cache that is down must not shut new players out.
-    if (early.kind !== 'done' || early.value === 0) return undefined;
-    this.#refusedAtMs = clock.monotonicMs();
-    return { kind: 'unavailable', retryAfterMs: early.value, detail: `too many new accounts come from ${address}` };
+    for (const name of shares) {
+      const retryAfterMs = await earlyIn(this.#o, siteOf(address), { name, ...PACES[name] });
+      if (retryAfterMs === 0) continue;
+      this.#refusedAtMs = this.#o.clock.monotonicMs();
+      return { kind: 'unavailable', retryAfterMs, detail: `too many new accounts come from ${address}` };
+    }
+    return undefined;
   }
 
   /** It names no address, because everybody may be able to read the status. */

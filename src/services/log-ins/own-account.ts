@@ -4,7 +4,7 @@
 import { type Outcome, rejected } from '../../base/errors.ts';
 import { parseCallerArgs } from '../../wire/broken-limits.ts';
 import type { Pace } from '../../base/pace.ts';
-import type { Cache, Secrets } from '../../runtime/ports.ts';
+import type { Secrets } from '../../runtime/ports.ts';
 import { type OpenedSession, ownAccountCalls, type Ticket } from '../../wire/calls/calls.ts';
 import type { Shape } from '../../wire/calls/call-shape.ts';
 import { characterCalls } from '../../wire/accounts/character-calls.ts';
@@ -22,11 +22,13 @@ import {
   setPassword,
   unlinkIdentity,
 } from '../../system/proofs.ts';
-import type { Account } from '../../system/accounts.ts';
+import { type Account, readCredential } from '../../system/accounts.ts';
 import type { AccountLog } from './account-log.ts';
 import type { Characters } from './characters.ts';
 import type { EmailLogIns } from './email-log-ins.ts';
+import type { PasswordGuesses } from './password-guesses.ts';
 import type { Caller, LogInLine } from './log-in-line.ts';
+import type { Newcomers } from './newcomers.ts';
 import type { ProvenTickets } from './proven-tickets.ts';
 
 /** Of each kind: a change costs two slow hashes, or another service a question. */
@@ -40,7 +42,8 @@ export interface OwnAccountOptions {
   readonly log: AccountLog;
   /** Where slow hashes wait for their turn. */
   readonly line: LogInLine;
-  readonly cache: Cache;
+  readonly guesses: PasswordGuesses;
+  readonly newcomers: Pick<Newcomers, 'charge'>;
   readonly secrets: Secrets;
   readonly tickets: ProvenTickets;
   readonly characters: Characters;
@@ -97,7 +100,7 @@ export class OwnAccount {
           options,
           emailCalls.linkEmail,
           async ({ device, ...given }, owner) =>
-            (await this.#tooEarly(`password/${owner.player}`)) ?? options.emails.link(given, { ...owner, device }),
+            (await this.#tooEarly('password', owner)) ?? options.emails.link(given, { ...owner, device }),
         ),
       ],
       ['account.characters', owned(options, characterCalls.characters, (_none, owner) => characters.list(owner))],
@@ -112,13 +115,14 @@ export class OwnAccount {
     ]);
   }
 
-  async #tooEarly(key: string): Promise<Outcome<never> | undefined> {
-    const early = await this.#o.cache.charge(key, CHANGES);
-    return early.kind === 'done' && early.value > 0 ? { kind: 'unavailable', retryAfterMs: early.value } : undefined;
+  /** A thief's session can't use up the tries of the owner's address. */
+  #tooEarly(kind: string, { player, address }: Owner): Promise<Outcome<never> | undefined> {
+    return this.#o.guesses.charge(`${kind}/${player}`, address, CHANGES);
   }
 
-  async #link(ticket: Ticket, { player, session, caller }: Owner): Promise<Outcome<unknown>> {
-    const early = await this.#tooEarly(`link/${player}`);
+  async #link(ticket: Ticket, owner: Owner): Promise<Outcome<unknown>> {
+    const { player, session, caller } = owner;
+    const early = await this.#tooEarly('link', owner);
     if (early !== undefined) return early;
     return this.#o.tickets.use<unknown>(ticket, { ...caller, marks: ['link', player] }, async (identity) => {
       const { log } = this.#o;
@@ -135,18 +139,19 @@ export class OwnAccount {
   #unlinkEmail(password: string, owner: Owner): Promise<Outcome<unknown>> {
     return this.#withAccount(owner, async ({ credential }) =>
       credential.length === 0 || (await this.#o.secrets.verifyPassword(password, credential))
-        ? this.#unlink(EMAIL_ISSUER, owner)
+        ? this.#o.emails.notifyingFormer(owner.player, null, () => this.#unlink(EMAIL_ISSUER, owner))
         : rejected('wrong-credentials'),
     );
   }
 
   /** Runs work that checks the player's password. It counts as a guess, and waits in the line of slow hashes. */
   async #withAccount(
-    { player, caller }: Owner,
+    owner: Owner,
     work: (account: Omit<Account, 'nonce'>) => Promise<Outcome<unknown>>,
   ): Promise<Outcome<unknown>> {
-    const key = `password/${player}`;
-    const early = await this.#tooEarly(key);
+    const { player, session, caller } = owner;
+    const key = `password/${player}/${session}`;
+    const early = await this.#tooEarly('password', owner);
     if (early !== undefined) return early;
     return this.#o.line.serve({ key, name: key, caller }, async () => {
       const known = await this.#o.log.ask('proofs.account', readAccount, { player });
@@ -168,21 +173,27 @@ export class OwnAccount {
         // The answer to the first attempt was lost, unless a player who signed up by e-mail adds a name.
         if (name === null || hasName(account)) return log.openByPassword(account, device);
       }
-      const asked = {
-        player,
-        session,
-        name,
-        credential: await secrets.hashPassword(password),
-        device: log.hashed(device),
-      };
+      const refusal = credential.length === 0 ? await this.#refusalOfSignUp(name, owner) : undefined;
+      if (refusal !== undefined) return refusal;
+      // Adding a name changes no password, so the player's services stay linked.
+      const hash = isRight ? await secrets.hashPassword(password) : credential;
+      const asked = { player, session, name, credential: hash, device: log.hashed(device) };
       return log.withToken(log.tellEconomy(await log.ask('proofs.setPassword', setPassword, asked)), device !== null);
     });
   }
 
-  async #logOut(device: string | null, { player, session }: Owner): Promise<Outcome<unknown>> {
+  /** A first password counts as a sign-up, unless the log is going to refuse its name. */
+  async #refusalOfSignUp(name: string | null, { address }: Owner): Promise<Outcome<never> | undefined> {
+    if (address === undefined || name === null) return undefined;
+    const known = await this.#o.log.ask('accounts.readCredential', readCredential, { name });
+    return known.kind === 'done' ? undefined : this.#o.newcomers.charge(address, ['sign-ups']);
+  }
+
+  async #logOut(device: string | null, owner: Owner): Promise<Outcome<unknown>> {
+    const { player, session } = owner;
     const { log, secrets } = this.#o;
     // Every log and gateway keeps an ended session for a day.
-    const early = await this.#tooEarly(`log-out/${player}`);
+    const early = await this.#tooEarly('log-out', owner);
     if (early !== undefined) return early;
     return log.ask('proofs.logOut', logOut, { player, session, device: device && secrets.digest(device) });
   }

@@ -13,6 +13,8 @@ export const EMAIL_ISSUER = 'mailto:';
 export const HIDDEN_ADDRESS = '(hidden)';
 /** A mailed code works for this long. */
 export const MAILED_CODE_MS = 3_600_000;
+/** An address that has left a player can still reset their password for this long. */
+export const FORMER_ADDRESS_MS: number = 7 * 86_400_000;
 
 const ADDRESS_MAX = 254;
 /** It leaves out quotes, comments, routes and all else that a mail server could read as a second address. */
@@ -22,6 +24,12 @@ const ADDRESS = /^(?=[^@]{1,64}@)[\w+'-]+(?:\.[\w+'-]+)*@(?:[a-z\d][a-z\d-]{0,62
 export function readAddress(typed: string): string | undefined {
   const address = typed.replace(/^ +| +$/g, '');
   return address.length <= ADDRESS_MAX && ADDRESS.test(address) ? address.toLowerCase() : undefined;
+}
+
+/** Returns the mailbox that an address from `readAddress` most likely reaches. Only limits may rely on it. */
+export function mailboxOf(address: string): string {
+  const [name = '', domain = ''] = address.replace(/\+.*@/, '@').split('@');
+  return /^g(?:oogle)?mail\.com$/.test(domain) ? `${name.replaceAll('.', '')}@gmail.com` : `${name}@${domain}`;
 }
 
 /** Both take whatever a player types, so that a mistake gets its own refusal. */
@@ -58,9 +66,12 @@ export const emailCalls = {
 export interface Mail {
   /** One address, in lower case. It has no space, quote or line break. */
   readonly to: string;
-  /** `taken` means that somebody asked to verify an address which already has an account. */
-  readonly purpose: 'verify' | 'reset' | 'taken';
-  /** The code, such as `7KQF-9XMB-2TRC-0WHE`. It's `null` for `taken`. Never log it. */
+  /**
+   * `taken` means that somebody asked to verify an address which already has an account. `removed` means that somebody
+   * replaced or removed this address. It can still reset the password for seven days.
+   */
+  readonly purpose: 'verify' | 'reset' | 'taken' | 'removed';
+  /** The code, such as `7KQF-9XMB-2TRC-0WHE`. It's `null` for `taken` and `removed`. Never log it. */
   readonly code: string | null;
   /** A subject in English. */
   readonly subject: string;

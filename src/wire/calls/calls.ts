@@ -110,8 +110,8 @@ const ticketRefusals = ['unknown-service', 'ticket-refused'] as const;
 export const enterAsGuest = shape(newDevice, loggedIn, ['world-full', 'device-known']);
 /** `other-key`: the detail is the number of the key that the world knows. Log in with that one. */
 export const logInByDevice = shape(deviceProof, loggedIn, ['unknown-device', 'signed-out', 'other-key']);
-/** `identity-banned`: the identity has left a player who is still banned. */
-export const logInBy = shape(ticket, loggedIn, [...ticketRefusals, 'world-full', 'identity-banned']);
+/** `identity-banned`: the identity has left a player who is still banned. `link-ended`: a new password unlinked it. */
+export const logInBy = shape(ticket, loggedIn, [...ticketRefusals, 'world-full', 'identity-banned', 'link-ended']);
 /** A code that staff have given the player. It sets a new password, unlinks all identities, and signs all devices out. */
 export const logInByCode = shape(coded, loggedIn, ['wrong-code', 'name-taken', 'name-missing']);
 
@@ -120,7 +120,7 @@ export const logInByCode = shape(coded, loggedIn, ['wrong-code', 'name-taken', '
 /** `taken`: another player has this identity. Log in by it to play as them. */
 export const link = shape(ticket, loggedIn, [...ticketRefusals, 'taken', 'too-many-identities', 'identity-banned']);
 export const unlink = shape(object({ issuer: text(1, 255) }), nothing, ['not-linked', 'last-proof']);
-/** Signs all other devices out. A guest gets a name by it, and needs no old password. */
+/** Signs all other devices out. A changed password also unlinks all services. A guest gets a name by it, and needs no old password. */
 export const changePassword = shape(changed, loggedIn, ['wrong-credentials', 'name-taken', 'name-missing']);
 /** `device`: the ID of the one that asks. */
 export const myProofs = shape(object({ device: nullable(deviceId) }), ownProofs, []);

@@ -36,6 +36,8 @@ export const FIRST_REVISIONS = {
   'sender-shares': 3,
   /** Boosts stack and follow a traveller, and a stun stops dashes and a player's own moves. */
   'stacked-boosts': 3,
+  /** A new password ends reset codes and linked services, and a former address can reset it. */
+  'former-proofs': 3,
 } as const;
 
 export type RevisedBehaviour = keyof typeof FIRST_REVISIONS;

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Cache } from '../../../src/runtime/ports.ts';
 import { MemoryCache } from '../../../src/services/cache/memory-cache.ts';
+import { alwaysCounting } from '../../../src/services/log-ins/networks.ts';
 import { NEWCOMERS, Newcomers } from '../../../src/services/log-ins/newcomers.ts';
 import { type Json, plainSecrets, TinyWorld } from '../../support/tiny-world.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
@@ -22,9 +23,12 @@ test('gateways that share a cache share the limit of an address, and others coun
   assert.equal(await gatewayWith(new MemoryCache(clock), clock).charge(SCHOOL), undefined);
 });
 
-test('while the cache is down, no address is limited', async () => {
-  const gateway = gatewayWith({ charge: async () => ({ kind: 'unavailable', why: 'down' }) }, new VirtualClock());
-  for (let made = 0; made <= NEWCOMERS.burst; made++) assert.equal(await gateway.charge(SCHOOL), undefined);
+test('while the shared cache is down, each gateway counts by itself', async () => {
+  const clock = new VirtualClock();
+  const down = Object.assign(new MemoryCache(clock), { charge: async () => ({ kind: 'unavailable', why: 'down' }) });
+  const gateway = gatewayWith(alwaysCounting(down, clock), clock);
+  for (let made = 0; made < NEWCOMERS.burst; made++) assert.equal(await gateway.charge(SCHOOL), undefined);
+  assert.equal((await gateway.charge(SCHOOL))?.kind, 'unavailable');
 });
 
 test('the log has no password, token or key, whether a log-in works, is refused or fails', async () => {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Outcome } from '../../../src/base/errors.ts';
 import { takeReachedLimits } from '../../../src/base/reached-limits.ts';
-import { type Caller, KEPT_MS, LogInLine } from '../../../src/services/log-ins/log-in-line.ts';
+import { type Caller, KEPT_MS, LogInLine, TURNS_OF_ADDRESS } from '../../../src/services/log-ins/log-in-line.ts';
 import { timesReached } from '../../support/reached-limits.ts';
 import { plainSecrets } from '../../support/tiny-world.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
@@ -176,4 +176,13 @@ test('a gateway reports the places that it forgets early', async () => {
   clock.advance(KEPT_MS / 2);
   line.count();
   assert.equal(timesReached('line-places'), 2);
+});
+
+test('a player overtakes the flood of one address, and all of that address still get in', async () => {
+  const door = new Door();
+  const flood = crowd(100).map((name) => door.logIn(name, { ...link(), address: '203.0.113.9' }));
+  const other = door.logIn('ann', { ...link(), address: '198.51.100.7' });
+  await door.pass(20_000);
+  await Promise.all([...flood, other]);
+  assert.deepEqual([door.hashed.indexOf('ann'), door.hashed.length], [TURNS_OF_ADDRESS.burst, 101]);
 });

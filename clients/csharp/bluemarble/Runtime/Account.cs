@@ -149,7 +149,7 @@ namespace BlueMarble
         public Task<Outcome<Nothing, AccountRefusal>> UnlinkAsync(string issuer, CancellationToken cancel = default(CancellationToken)) =>
             Change("account.unlink", () => JsonValue.Object().With("issuer", issuer), cancel, null);
 
-        /// <summary>Changes the password and signs all other devices out.</summary>
+        /// <summary>Changes the password. It signs all other devices out, ends all reset codes, and unlinks all services.</summary>
         public Task<Outcome<Nothing, AccountRefusal>> ChangePasswordAsync(string oldPassword, string newPassword, CancellationToken cancel = default(CancellationToken)) =>
             _main.Run(Command(ChangePassword), cancel, settle => SetPassword(oldPassword, null, newPassword, WithoutValue(settle)));
 

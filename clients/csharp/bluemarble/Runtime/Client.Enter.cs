@@ -16,7 +16,7 @@ namespace BlueMarble
         Other,
         /// <summary>This player has another password.</summary>
         WrongCredentials,
-        /// <summary>No account can have this name or password. The detail says why.</summary>
+        /// <summary>No account can have this name or password. The field says which, and the detail says why.</summary>
         BadArguments,
         /// <summary>The world has no room for another player.</summary>
         WorldFull,
@@ -53,6 +53,8 @@ namespace BlueMarble
         EmailTaken,
         /// <summary>No realm has the name in <see cref="EnterOptions.Realm"/>.</summary>
         UnknownRealm,
+        /// <summary>A new password has unlinked this service. Log in with the password, and link the service again.</summary>
+        LinkEnded,
     }
 
     /// <summary>A player who has entered.</summary>
@@ -208,6 +210,7 @@ namespace BlueMarble
                 case "unknown-service": return EnterRefusal.UnknownService;
                 case "ticket-refused": return EnterRefusal.TicketRefused;
                 case "identity-banned": return EnterRefusal.IdentityBanned;
+                case "link-ended": return EnterRefusal.LinkEnded;
                 case "wrong-code": return EnterRefusal.WrongCode;
                 case "name-taken": return EnterRefusal.NameTaken;
                 case "name-missing": return EnterRefusal.NameMissing;

@@ -1,0 +1,51 @@
+// Keeps short-lived notes about an account's ways in, such as an address that has just left it.
+//
+// `proofs.ts` and `emails.ts` write them, and `former-proofs.ts` says what they mean. A note has the columns of a barred
+// identity, so it lies in that table (`identity-bans.ts`). Its key begins with a mark that no hash has.
+// 1. A note holds only a hash of its subject.
+// 2. A note counts until its time. Its timer then deletes it.
+import { type Bars, hashOf, type Identity } from './identity-bans.ts';
+
+/** The marks of the kinds. */
+const MARKS = {
+  /** An address has left the player, and can still reset their password. */
+  'former-address': '@',
+  /** A new password has unlinked a service. */
+  'ended-link': '!',
+  /** The player's mailed reset codes work. */
+  'open-codes': '?',
+  /** It counts how often the player's sessions have ended reset codes. */
+  'ended-codes': '#',
+} as const;
+
+export type NoteKind = keyof typeof MARKS;
+export type Notes = Pick<Bars, 'barred' | 'now'>;
+export interface SeenNotes {
+  readonly barred: Pick<Bars['barred'], 'get'>;
+  readonly now: number;
+}
+type Note = Exclude<ReturnType<Bars['barred']['get']>, undefined>;
+
+/** Returns the key of the note about an identity or a player. */
+export function noteKey(kind: NoteKind, about: Identity | number): string {
+  const identity = typeof about === 'number' ? { issuer: '', subject: String(about) } : about;
+  return MARKS[kind] + hashOf(identity).slice(0, -1);
+}
+
+/** Returns `undefined` once the note's time is over. */
+export function findNote({ barred, now }: SeenNotes, key: string): Note | undefined {
+  const note = barred.get(key);
+  return note !== undefined && note.checkAtMs > now ? note : undefined;
+}
+
+export function notesOf({ barred }: Notes, player: number, kind: NoteKind): readonly Note[] {
+  return barred.by('player', player).filter(({ hash }) => hash.startsWith(MARKS[kind]));
+}
+
+export function isNote({ hash }: Pick<Note, 'hash'>): boolean {
+  return Object.values(MARKS).some((mark) => hash.startsWith(mark));
+}
+
+export function forgetNotes({ barred }: Notes, player: number): void {
+  for (const { hash } of barred.by('player', player).filter(isNote)) barred.delete(hash);
+}
