@@ -1,7 +1,7 @@
 // Points a command at the running `bluemarble dev` of the current project, unless the user names a world with `--data`.
 //
 // `options.ts` calls it before each command that has `--data`. A world of `up` comes first while it runs, and so does a
-// world on several machines.
+// world on several machines. A command that may mean either world, and can change it, must name one.
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import type { Command } from 'commander';
@@ -13,6 +13,9 @@ import { spellingOf } from './command-tree.ts';
 export const DATA_FOLDER = '.bluemarble';
 /** The default folder of `dev`. It differs from that of `up`, because the two worlds have different nodes. */
 export const DEV_FOLDER = '.bluemarble-dev';
+
+/** Developers try these on `dev`, and staff run them on the real world. */
+const FOR_BOTH = /^(?:player|feature|rows|access|fault|down)\b/;
 
 const USE_UP = 'To try it, start your world with `bluemarble up --world world.ts`.';
 const NO_AUDIT_LOG = `\`dev\` keeps no audit log. ${USE_UP}`;
@@ -30,7 +33,7 @@ const NOT_FOR_DEV: ReadonlyMap<string, string> = new Map([
 
 /**
  * Changes the command's `data` option. `hooked` is the command, or its parent, that has `--data`. Throws `StartError` if the command
- * is meant for a `dev` that can't serve it.
+ * is meant for a `dev` that can't serve it, or may mean either world.
  */
 export async function findRunningDev(command: Command, hooked: Command): Promise<void> {
   const name = hooked.name();
@@ -51,7 +54,14 @@ export async function findRunningDev(command: Command, hooked: Command): Promise
   const upFolder = join(project, DATA_FOLDER);
   const other = isNamed ? 'none' : await worldKindIn(upFolder);
   const cure = NOT_FOR_DEV.get(name);
-  if (other === 'running' || other === 'several-machines' || (other === 'stopped' && cure !== undefined)) {
+  const isLive = other === 'running' || other === 'several-machines';
+  if (isLive && cure === undefined && FOR_BOTH.test(spellingOf(hooked))) {
+    const [dev, real] = [devFolder, upFolder].map((folder) => relative(process.cwd(), folder));
+    throw new StartError(
+      `This project has a running \`dev\` and a real world, so nothing was done. Add --data ${dev} or --data ${real}.`,
+    );
+  }
+  if (isLive || (other === 'stopped' && cure !== undefined)) {
     // The default folder stays. So a command in a subfolder never changes the project's real world.
     return;
   }

@@ -2,7 +2,16 @@
 import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { checkTypes, SavedFiles } from '../../../src/adapters/node/code/studio-project.ts';
@@ -286,6 +295,10 @@ test("commands in the project's folder or a subfolder find a running dev, and sa
   rmSync(join(subfolder, 'package.json'));
   mkdirSync(join(folder, 'page', '.bluemarble'));
   assert.match((await bluemarble(subfolder, 'down')).said, /^No world runs in /, 'a nearer project hides this one');
+  symlinkSync(join(folder, '.bluemarble-dev'), join(folder, '.bluemarble'));
+  const inDoubt = await bluemarble(folder, 'player', 'mute', 'ann', '--for', '1h', '--reason', 'a test');
+  assert.match(inDoubt.said, /nothing was done\. Add --data \.bluemarble-dev or --data \.bluemarble\./);
+  rmSync(join(folder, '.bluemarble'));
   const expectations: readonly (readonly [words: string, code: number, said: RegExp])[] = [
     ['player who ann', 0, /player 1/i],
     ['shard list', 0, /economy/],
