@@ -92,7 +92,8 @@ export async function readDrawnWorldFile(file: string): Promise<DrawnWorldFile> 
 /** Throws `StartError` unless a kept copy of the file loads, and has the same features on every node. */
 export async function proveKept({ file, features, retired, code }: WorldFile): Promise<void> {
   if (code === undefined) return;
-  const fault = code.formerLevel === undefined ? settingsFault({ file, code }) : undefined;
+  const fault =
+    code.formerLevel === undefined ? (secondCopyFault(file, code.sources) ?? settingsFault({ file, code })) : undefined;
   if (fault !== undefined) throw new StartError(fault);
   const cure = 'Import what it needs, or read it with readFileSync while the file loads (docs/build/change.md).';
   const exports = await tryKept(code).catch((cause: unknown) => {
@@ -108,7 +109,17 @@ export async function proveKept({ file, features, retired, code }: WorldFile): P
   throw new StartError(`${file} has other features or tables in the copy that servers would run. ${cure}`);
 }
 
-/** Warns of a second copy of this package, of code that stays in memory, and of each read file that the world doesn't keep. */
+/** The rules of a second copy would escape this one's budget of steps, its clock and its checks. */
+function secondCopyFault(file: string, sources: Parameters<typeof secondCopyIn>[0]): string | undefined {
+  const copy = secondCopyIn(sources);
+  return (
+    copy &&
+    `${file} imports a second copy of BlueMarble (${copy}). ` +
+      'Install the BlueMarble that runs this command, or run `npx bluemarble` in the project.'
+  );
+}
+
+/** Warns of code that stays in memory, and of each read file that the world doesn't keep. */
 export function unkeptNotes({ file, code }: WorldFile): readonly string[] {
   if (code === undefined) return [];
   const advice = 'Each server reads it from its own disk, so no rule may depend on it.';
@@ -121,12 +132,7 @@ export function unkeptNotes({ file, code }: WorldFile): readonly string[] {
       `${requiring} uses createRequire, so servers keep every version in memory. ` +
         'Use import, or restart the servers after many publishes.',
     );
-  const copy = secondCopyIn(code.sources);
-  if (copy === undefined) return notes;
-  const warning =
-    `${file} imports a second copy of BlueMarble (${copy}), so its rules and changes may fail. ` +
-    'Install the BlueMarble that runs this command, or run `npx bluemarble` in the project.';
-  return [warning, ...notes];
+  return notes;
 }
 
 function awaiting(file: string): StartError {

@@ -4,22 +4,22 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
-import { readWorldFile, unkeptNotes } from '../../../src/host/core/world-file.ts';
+import { proveKept, readWorldFile } from '../../../src/host/core/world-file.ts';
 
-test('a world file that imports a second copy of the package gets a warning', async (t) => {
+test('a world file that imports a second copy of the package is refused', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'second-copy-'));
   t.after(() => rmSync(folder, { recursive: true }));
-  const notesWith = async (project: string, install: (path: string) => void) => {
+  const proveWith = async (project: string, install: (path: string) => void) => {
     mkdirSync(join(folder, project, 'node_modules'), { recursive: true });
     install(join(folder, project, 'node_modules', 'bluemarble'));
     const file = join(folder, project, 'world.mjs');
     writeFileSync(file, "import 'bluemarble';\nexport const retired = ['gone'];\nexport default [];\n");
-    return unkeptNotes(await readWorldFile(file));
+    return proveKept(await readWorldFile(file));
   };
-  assert.deepEqual(await notesWith('same', (path) => symlinkSync(join(import.meta.dirname, '../../..'), path)), []);
-  const notes = await notesWith('other', (path) => {
+  await proveWith('same', (path) => symlinkSync(join(import.meta.dirname, '../../..'), path));
+  const proof = proveWith('other', (path) => {
     mkdirSync(path);
     writeFileSync(join(path, 'index.js'), '');
   });
-  assert.match(notes.join(), /world\.mjs imports a second copy of BlueMarble \(.+other.+index\.js\)/);
+  await assert.rejects(proof, /world\.mjs imports a second copy of BlueMarble \(.+other.+index\.js\)/);
 });
