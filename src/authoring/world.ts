@@ -41,6 +41,7 @@ import { refuseKindTables } from './options/refuse-kind-tables.ts';
 import { refuseOwners } from './homes/refuse-owners.ts';
 import { refuseBags } from './bags/refuse-bags.ts';
 import { bagStaffCalls } from './bags/bag-staff.ts';
+import { guildBagFeatures } from './bags/guild-bags.ts';
 import { changedFeatures } from './changed/changed-feature.ts';
 import { regionGoodsFeatures } from './region-goods/hub/region-goods.ts';
 import { hasBags } from './region-goods/region-part.ts';
@@ -122,6 +123,8 @@ function worldFrom(
   const whole = { features, names, requests, maps, isAmongBags: Object.values(features).some(hasBags) };
   const all = Object.entries(features).map(([name, feature]) => featureOf(name, feature, whole));
   all.push(...Object.entries(features).flatMap(([name, each]) => changedFeatures(describedIn(name, each, whole))));
+  const ofGuilds = Object.entries(features).flatMap(([name, each]) => guildBagFeatures(describedIn(name, each, whole)));
+  all.push(...new Set(ofGuilds));
   if (requests !== undefined) all.push(...carriersOf(requests, whole));
   all.push(...helpers);
   if (maps?.atlas.hasRealms === true) all.push(travelFeature as Feature);

@@ -27,7 +27,8 @@ import { roster as rosterFeature } from '../stock/roster.ts';
 import { succession } from '../stock/succession.ts';
 import type { ListedFeature } from '../world/core/world-setup.ts';
 import { listed } from './listed.ts';
-import type { Mirrorable } from '../authoring/mirrors/mirror-source.ts';
+import { guildsInEconomy } from '../stock/guild-copies.ts';
+import type { MirrorableInEconomy } from '../authoring/mirrors/mirror-source.ts';
 import { type GuildMirror, guildMirror } from '../stock/guild-mirror.ts';
 
 export { type Parties, parties, type PartyMirror } from '../stock/parties.ts';
@@ -48,10 +49,11 @@ export const chat: ListedFeature<'chat'> = listed('chat', [chatFeature]);
 /** Players keep lists of friends, and block other players. */
 export const friends: ListedFeature<'friends'> = listed('friends', [friendsFeature]);
 
-/** Players found guilds with ranks and a treasury. Regional rules read them by `mirror(guilds)`. */
-export const guilds: ListedFeature<'guilds'> & Mirrorable<GuildMirror> = {
+/** Players found guilds with ranks and a treasury. Rules read them by `mirror(guilds)`. */
+export const guilds: ListedFeature<'guilds'> & MirrorableInEconomy<GuildMirror> = {
   ...listed('guilds', [guildsFeature, registrar, succession]),
   '~mirror': guildMirror,
+  '~economy': guildsInEconomy,
 };
 
 /** One player at a time holds a named lock, for a limited time. */

@@ -1,5 +1,6 @@
-// Lets regional rules read their players' guilds, by `mirror(guilds)`.
-import type { MirrorSource } from '../authoring/mirrors/mirror-source.ts';
+// Lets rules read players' guilds, by `mirror(guilds)`.
+import type { FeatureState } from '../authoring/core/feature-state.ts';
+import type { MirrorSource, SourceRows } from '../authoring/mirrors/mirror-source.ts';
 import { mirroredValue } from '../authoring/mirrors/mirrored-value.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { type Guilds, memberOf } from './guilds.ts';
@@ -14,15 +15,18 @@ export interface GuildMembership {
   readonly rank: 'leader' | 'officer' | 'member';
 }
 
-/** The methods that `mirror(guilds)` gives a regional rule. */
+/** The methods that `mirror(guilds)` gives a rule. */
 export interface GuildMirror {
   /** Returns a player's guild, or `null` if they have none or `status` isn't `ready`. */
   of(player: number): GuildMembership | null;
 }
 
-const MEMBERS = 'guild_members';
+export const MEMBERS = 'guild_members';
 
-export const guildMirror: MirrorSource<GuildMirror> = mirroredValue('guilds', ({ undoLog, reading, tables = [] }) => {
+export const guildMirror: MirrorSource<GuildMirror> = mirroredValue('guilds', memberRows);
+
+/** Takes the state of `guilds`. */
+export function memberRows({ undoLog, reading, tables = [] }: FeatureState): SourceRows {
   if (!tables.some(({ name }) => name === MEMBERS))
     throw new InvalidInputError("mirror(guilds) reads the stock guilds. For your own, write mirror(feature, 'table')");
   const { guilds, members } = reading as Pick<Guilds, 'guilds' | 'members'>;
@@ -42,4 +46,4 @@ export const guildMirror: MirrorSource<GuildMirror> = mirroredValue('guilds', ({
       return member && { guild: member.guild, name: member.of.name, rank: member.rank };
     },
   };
-});
+}

@@ -48,8 +48,9 @@ export interface ColumnFacts<Value = unknown> {
   readonly fields?: Columns | undefined;
   /** A bag column gives each new row a bag with this many places. */
   readonly bagSize?: number;
-  /** These three are the options of `goods.bag()`. */
+  /** These four are the options of `goods.bag()`. */
   readonly bagOwner?: string | undefined;
+  readonly bagGuild?: string | null | undefined;
   readonly bagHeir?: string | null | undefined;
   readonly ifOwnerGone?: 'keep' | undefined;
 }

@@ -6,7 +6,7 @@ export type Me = Player<typeof world>;
 type Box = FigureOf<typeof world, 'isle.boxes'>;
 type Counts = Readonly<Record<string, number>>;
 type Piece = 'wall' | 'chest' | 'trap' | 'furnace' | 'stall';
-type Contents = { readonly stacks: Counts; readonly perIngot: number };
+type Contents = { readonly stacks: Counts; readonly perIngot: number; readonly isOurs: boolean };
 
 const WARES = ['wood', 'stone', 'berry'] as const;
 const SENTENCES: Record<string, string> = {
@@ -61,7 +61,6 @@ export class Panels {
   tool: Piece | 'hand' = 'hand';
   readonly #me: Me;
   #bag: Counts = {};
-  #teams: readonly unknown[] = [];
   #open: { box: number; row: Box['row']; contents?: Contents; stop: () => void } | undefined;
 
   constructor(me: Me, costs: Record<Piece, Counts>) {
@@ -71,7 +70,6 @@ export class Panels {
       part('bag').textContent = listed(this.#bag) || 'Your bag is empty.';
       this.#showBox();
     });
-    me.isle.me.watch(({ teams }) => (this.#teams = teams));
     this.#showTools(costs);
     showSettler(me);
     void showRealms(me);
@@ -105,7 +103,7 @@ export class Panels {
     const {
       box,
       row,
-      contents: { stacks, perIngot },
+      contents: { stacks, perIngot, isOurs },
     } = this.#open;
     const { isle } = this.#me;
     const action = (label: string, isPossible: unknown, call: () => Parameters<typeof explain>[0]) =>
@@ -124,7 +122,7 @@ export class Panels {
     const line = (kind: string, ...buttons: Node[]) =>
       make('div', make('span', `${stacks[kind] ?? 0} ${kind}`), ...buttons);
 
-    const isCustomer = row.piece === 'stall' && !this.#teams.includes(row.team);
+    const isCustomer = row.piece === 'stall' && !isOurs;
     const rows = isCustomer
       ? WARES.map((kind) => line(kind, buy(kind)))
       : [...WARES, 'ingot'].map((kind) =>

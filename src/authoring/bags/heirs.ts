@@ -9,7 +9,7 @@ import { noteLimit } from '../../base/reached-limits.ts';
 import { isGone } from '../../world/core/player-status.ts';
 import { HELD_ITEMS_MAX } from '../../wire/calls/calls.ts';
 import { t } from '../../wire/columns.ts';
-import { type Bag, bagOf } from '../../wire/economy/bags.ts';
+import { type Bag, bagNumber, bagOf } from '../../wire/economy/bags.ts';
 import { type ContextOf, helperFeature } from '../builder/feature.ts';
 import { itemHoldings } from '../goods/goods-parts.ts';
 import type { ItemHoldings } from '../goods/item-holdings.ts';
@@ -56,19 +56,22 @@ export function noteHeir(context: object, bequest: Bequest): void {
 
 function tryHeir({ goods, abandoned, heirs, here, now }: Context, bequest: Bequest): void {
   const [{ bag }, listed] = [bequest, abandoned.get(bequest.bag)];
-  if (listed === undefined || handOver({ goods, here }, bequest)) {
+  if (listed === undefined || handOver({ goods, here }, bagOf(bag, HELD_ITEMS_MAX), bequest.heir)) {
     abandoned.delete(bag);
     heirs.delete(bag);
     return;
   }
-  const waitMs = Math.max(WAIT_MS_MIN, Math.floor((now - listed.reportedAt) / WAIT_SHARE));
-  heirs.update(bag, { triesAt: now + Math.min(waitMs, WAIT_MS_MAX) });
+  heirs.update(bag, { triesAt: now + waitAfter(now - listed.reportedAt) });
+}
+
+/** Returns the time until the next try for an heir who has waited this long. */
+export function waitAfter(waitedMs: number): number {
+  return Math.min(Math.max(WAIT_MS_MIN, Math.floor(waitedMs / WAIT_SHARE)), WAIT_MS_MAX);
 }
 
 /** Returns whether the bag is empty now. */
-function handOver({ goods, here }: Pick<Context, 'goods' | 'here'>, { bag, heir }: Bequest): boolean {
-  const from = bagOf(bag, HELD_ITEMS_MAX);
-  if (goods.restriction(bag) === 'goods-held') return false;
+export function handOver({ goods, here }: Pick<Context, 'goods' | 'here'>, from: Bag, heir: number | null): boolean {
+  if (goods.restriction(bagNumber(from)) === 'goods-held') return false;
   if (heir === null) return goods.try.take(from, 'all') === undefined;
   const { gold = 0, items = [], stacks = {} } = goods.of(from) ?? {};
   if (gold + items.length + Object.keys(stacks).length === 0) return true;

@@ -6,6 +6,7 @@ import { refuseNewCode } from '../../base/former-code.ts';
 import type { FeaturePlan } from '../core/plan.ts';
 import { type Table, isTable } from '../core/table.ts';
 import { bagColumnsOf, hasHeir } from '../goods/row-bags.ts';
+import { guildFault } from './guild-tables.ts';
 import { strandingRisks } from './stranding-risks.ts';
 
 /** Throws `InvalidInputError` with a sentence for the author. */
@@ -13,7 +14,8 @@ export function refuseBags(feature: string, plan: FeaturePlan): void {
   for (const [name, part] of Object.entries(plan.parts)) {
     if (!isTable(part)) continue;
     for (const column of bagColumnsOf(part.columns)) {
-      const fault = faultOf(plan, part, column) ?? optionFault(plan, part, column);
+      const fault =
+        faultOf(plan, part, column) ?? guildFault(plan, part.columns, column) ?? optionFault(plan, part, column);
       if (fault !== undefined) throw new InvalidInputError(`${feature}.${name}.${column} is a bag, ${fault}`);
     }
   }

@@ -3,6 +3,7 @@
 // `refuse-bags.ts` refuses such a column in a new file. Code that a world has kept gets the sentence as a warning.
 import type { ColumnFacts } from '../../wire/columns.ts';
 import type { FeaturePlan } from '../core/plan.ts';
+import { economyCopiesIn } from '../mirrors/mirror-source.ts';
 import { playerStatus } from '../players/player-status.ts';
 import { placedColumnsOf } from '../maps/placed-columns.ts';
 import { type Table, isTable } from '../core/table.ts';
@@ -17,7 +18,8 @@ export function strandingRisks(feature: string, plan: FeaturePlan): readonly str
       const risk =
         erasureRisk(part) ??
         mapRisk(plan, part, hasHeir(facts) ? undefined : heirAdvice(part, facts.bagSize)) ??
-        ownerRisk(plan, [name, part], facts);
+        ownerRisk(plan, [name, part], facts) ??
+        guildRisk(plan, part, facts);
       return risk === undefined ? [] : [`${feature}.${name}.${column} would strand its goods ${risk}`];
     });
   });
@@ -59,6 +61,17 @@ function ownerRisk(plan: FeaturePlan, [name, table]: readonly [string, Table], f
   return (
     "when its owner is deleted or erased: add the option ifOwnerGone: 'keep' to leave them with that player. " +
     `Or add the part status: playerStatus, and decide in ${needsTimer ? "a timer of the bag's row" : ".changed('status', rule)"}`
+  );
+}
+
+/** Only the studio knows whether a guild owns the bag. A column's name is the sign that it may. */
+function guildRisk({ parts }: FeaturePlan, { columns }: Table, facts: ColumnFacts): string | undefined {
+  if (facts.bagGuild !== undefined || facts.bagOwner !== undefined || economyCopiesIn(parts).length === 0)
+    return undefined;
+  const column = Object.keys(columns).find((name) => /guild|clan/i.test(name));
+  return (
+    column &&
+    `when its guild disbands: add the option guild: '${column}' to pass them to the last leader, or guild: null if no guild owns the bag`
   );
 }
 

@@ -23,7 +23,7 @@ import { dueLooks } from '../places/looks.ts';
 import { allWithSteps } from '../core/declared-steps.ts';
 import type { GameMap } from '../maps/maps-api.ts';
 import type { PlayerGroups, SightContext, ThingsIn } from './audience-types.ts';
-import { mirroredIn } from '../mirrors/mirror-source.ts';
+import { economyCopiesIn, mirroredIn } from '../mirrors/mirror-source.ts';
 import type {
   DueRun,
   FeaturePlan,
@@ -386,7 +386,8 @@ export interface Feature<
 
 /** Starts a feature whose parts have these kinds. Throws `InvalidInputError` with a sentence for the author. */
 export function startFeature(kinds: readonly PartKind[], guarantee: string, given: unknown): SomeFeature {
-  const parts = mustBeParts(kinds, given);
+  const listed = mustBeParts(kinds, given);
+  const parts = guarantee === 'linearizable' ? inEconomy(listed) : listed;
   for (const kind of kinds)
     for (const [name, part] of Object.entries(parts)) if (part.kind === kind.name) kind.check?.(part, name, guarantee);
   return built({
@@ -410,6 +411,15 @@ export function startFeature(kinds: readonly PartKind[], guarantee: string, give
 /** Starts a helper feature of the economy. It can have tables and capabilities. */
 export function helperFeature<P extends Parts>(parts: P): Feature<'linearizable', P, None, None> {
   return startFeature([tableKind, removedKind, capabilityKind], 'linearizable', parts) as never;
+}
+
+/** The economy has its own copy of some mirrors. */
+function inEconomy(parts: SomeParts): SomeParts {
+  const entries = Object.entries(parts).map(([name, part]) => {
+    const [copy] = economyCopiesIn({ part });
+    return [name, copy === undefined ? part : { ...copy.part, '~economy': copy }];
+  });
+  return Object.fromEntries(entries);
 }
 
 /** The economy's goods have other methods in a region. */

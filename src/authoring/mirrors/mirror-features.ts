@@ -8,11 +8,11 @@ import type { SomeFeature } from '../core/plan.ts';
 import { atlasesIn } from '../maps/world-maps.ts';
 import { copiesFeature } from './copies-feature.ts';
 import { SOURCES_MAX } from './copies.ts';
-import { type Mirrorable, mirroredIn, type MirrorSource } from './mirror-source.ts';
+import { economyCopiesIn, type Mirrorable, mirroredIn, type MirrorSource } from './mirror-source.ts';
 import { senderFeature } from './sender-feature.ts';
 
 export interface MirrorFeatures {
-  /** This feature comes before the features with mirrors. */
+  /** These come before the features with mirrors. */
   readonly copies: readonly Feature[];
   /** These come after their sources. */
   readonly senders: readonly Feature[];
@@ -28,13 +28,20 @@ export function mirrorFeatures(features: Readonly<Record<string, SomeFeature>>, 
   );
   for (const source of sourcesForChannels(Object.values(features)))
     mirrors.push({ source, sender: source.senderIn(names, 'channels') });
-  if (mirrors.length === 0) return { copies: [], senders: [] };
+  const inEconomy = Object.values(features).flatMap(({ guarantee, parts }) =>
+    guarantee === 'linearizable' ? economyCopiesIn(parts) : [],
+  );
+  const ofEconomy = [...new Set(inEconomy)].flatMap((copy) => copy.features());
+  if (mirrors.length === 0) return { copies: ofEconomy, senders: [] };
   const senders = new Map(mirrors.map(({ sender }) => [sender.name, sender]));
   if (senders.size > SOURCES_MAX)
     throw new InvalidInputError(`the world mirrors ${senders.size} sources: merge tables until it has ${SOURCES_MAX}`);
   const owned = mirrors.flatMap(({ sender }) => (sender.isOwned === true ? [sender.name] : []));
   const copies = copiesFeature(new Map(mirrors.map(({ source, sender }) => [source, sender.name])), owned);
-  return { copies: [copies as Feature], senders: Array.from(senders.values(), senderFeature) as readonly Feature[] };
+  return {
+    copies: [copies as Feature, ...ofEconomy],
+    senders: Array.from(senders.values(), senderFeature) as readonly Feature[],
+  };
 }
 
 /** Channels keep companions together, even if no rule reads their mirror. */

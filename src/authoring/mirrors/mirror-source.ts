@@ -1,8 +1,9 @@
 // A source tells a mirror where the rows are, when they change, and how a rule reads them.
 //
 // `mirrored-table.ts` and `mirrored-goods.ts` are sources. Any other part becomes one by the field `~mirror`.
-import type { NeededStates, Surroundings } from '../../world/core/feature.ts';
+import type { Feature, NeededStates, Surroundings } from '../../world/core/feature.ts';
 import type { UndoLog } from '../../world/tables/undo-log.ts';
+import type { Capability } from '../core/capability.ts';
 import type { Names } from '../core/names.ts';
 import type { SomeParts } from '../core/some-part.ts';
 
@@ -50,6 +51,31 @@ export interface MirrorSource<Api = unknown> {
 export interface Mirrorable<Api> {
   /** Describes the rows to BlueMarble. Your rules don't use it. */
   readonly '~mirror': MirrorSource<Api>;
+}
+
+/** Lets linearizable features mirror a source of another log, and lets its groups own bags. */
+export interface EconomyCopy {
+  /** A linearizable feature gets this part in place of the mirror. */
+  readonly part: Capability<unknown, 'linearizable'>;
+  /** Returns the features that keep the copy. */
+  features(): readonly Feature[];
+  /** This feature reports the end of a group to the logs with its bags. */
+  readonly claims: Feature;
+}
+
+/** A source that the economy's rules can mirror too, such as the stock guilds. */
+export interface MirrorableInEconomy<Api> extends Mirrorable<Api> {
+  /** Describes the economy's copy to BlueMarble. Your rules don't use it. */
+  readonly '~economy': EconomyCopy;
+}
+
+/** Returns the copies that a feature's mirrors have in the economy, whether or not it runs there. */
+export function economyCopiesIn(parts: SomeParts): readonly EconomyCopy[] {
+  return Object.values(parts).flatMap((part) => ('~economy' in part ? [part['~economy'] as EconomyCopy] : []));
+}
+
+export function claimKeepersIn(parts: SomeParts): readonly Feature[] {
+  return economyCopiesIn(parts).map(({ claims }) => claims);
 }
 
 /** Returns the sources of the mirrors among a feature's parts. */

@@ -5,7 +5,7 @@ import type { Capability } from '../core/capability.ts';
 import type { SomeFeature, Other, PartsThatAre } from '../core/plan.ts';
 import type { Table } from '../core/table.ts';
 import type { Copies } from './copies.ts';
-import type { Mirrorable, MirrorSource } from './mirror-source.ts';
+import type { Mirrorable, MirrorableInEconomy, MirrorSource } from './mirror-source.ts';
 import { type MirroredTable, mirroredTable } from './mirrored-table.ts';
 
 /** The method that every mirror has. */
@@ -18,7 +18,7 @@ export interface MirrorStatus {
 }
 
 /** The part that `mirror()` returns. */
-export interface Mirror<Api> extends Capability<Api & MirrorStatus, 'regional'> {
+export interface Mirror<Api, Where extends string = 'regional'> extends Capability<Api & MirrorStatus, Where> {
   /** Describes the rows to BlueMarble. Your rules don't use it. */
   readonly '~source': MirrorSource;
 }
@@ -28,15 +28,18 @@ type RowOf<Part> = Part extends Table<infer Row, unknown, unknown, unknown, unkn
 /**
  * Gives a regional feature a read-only copy of its players' equipment, names or groups. Pass `playerNames`, the result
  * of `holdings.with()`, or a stock feature that has a mirror. Reading never waits for another log, so the copy can be stale.
+ * A linearizable feature can mirror the stock guilds too.
  */
+export function mirror<Api>(source: MirrorableInEconomy<Api>): Mirror<Api, 'regional' | 'linearizable'>;
+/** Gives a regional feature a read-only copy of its players' equipment, names or parties. The copy can be stale. */
 export function mirror<Api>(source: Mirrorable<Api>): Mirror<Api>;
 /** Gives a regional feature a read-only copy of its players' rows in a table. The table's key must be `t.player.key`. */
 export function mirror<P, Name extends PartsThatAre<P, 'table'>>(
   feature: Other<'linearizable', P>,
   table: Name,
 ): Mirror<MirroredTable<RowOf<P[Name]>>>;
-export function mirror(given: unknown, table?: unknown): Mirror<unknown> {
-  const { catalogue } = Object(given) as { readonly catalogue?: unknown };
+export function mirror(given: unknown, table?: unknown): Mirror<unknown, string> {
+  const { catalogue, '~economy': copy } = Object(given) as { readonly catalogue?: unknown; '~economy'?: unknown };
   const source = sourceOf(Object(given) as object, table);
   const open = (state: unknown) => (state as Copies).viewOf(source) as MirrorStatus;
   const part = {
@@ -47,6 +50,7 @@ export function mirror(given: unknown, table?: unknown): Mirror<unknown> {
     readsTables: true,
     open,
     look: open,
+    ...(copy !== undefined && { '~economy': copy }),
   } as const;
   // The world gets its catalogue from the parts of its features, and this may be the only one.
   return catalogue === undefined ? part : Object.assign(part, { catalogue });

@@ -6,6 +6,7 @@ import { addReadSteps, addSteps, STEPS_OF } from '../../base/step-budget.ts';
 import { type Bag, BAG_BUSY, BAG_NOT_EMPTY, bagNumber, isBag } from '../../wire/economy/bags.ts';
 import { stackCounts, stackList } from '../../wire/economy/goods.ts';
 import { type Catalogue, CatalogueIndex } from '../../wire/economy/item-catalogue.ts';
+import { DISBANDED } from '../../wire/economy/guild-bags.ts';
 import { ORDERS } from '../../wire/economy/orders.ts';
 import { bagColumnsOf } from '../goods/row-bags.ts';
 import { type Capability, type DroppedBag, isCapability } from '../core/capability.ts';
@@ -42,7 +43,9 @@ export function regionPart(
       const [state, call] = [needed as OrdersState, underWay as Call];
       const orders = (call.orders ??= new RuleOrders(state, call, index)) as RuleOrders;
       call.onNewBag = (bag) => state.add(bag, call.nowMs);
-      call.onDroppedBag = (dropped) => droppedRefusal(state, dropped);
+      // A guild's last leader gets the goods as the row's heir.
+      call.onDroppedBag = (dropped) =>
+        call.author?.rule === `${call.author?.feature} ${DISBANDED}` ? undefined : droppedRefusal(state, dropped);
       return { ...reading(state, index, orders), ...ordering(orders, call, index) };
     },
     look: (state) => ({ ...ONLY_LOOKS, ...reading(state as OrdersState, index) }),

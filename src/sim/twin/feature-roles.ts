@@ -14,6 +14,7 @@ import { STAYS } from '../../world/maps/stays.ts';
 import { PLOTS } from '../../world/terrain/terrain.ts';
 import type { Table } from '../../world/tables/table.ts';
 import { SANCTIONS } from '../../wire/staff/sanction-calls.ts';
+import { GUILD_COPIES } from '../../wire/economy/guild-bags.ts';
 import { GOODS, ORDERS } from '../../wire/economy/orders.ts';
 import { OrdersState } from '../../authoring/region-goods/orders-state.ts';
 
@@ -26,6 +27,7 @@ const SURROUNDINGS: ReadonlySet<string> = new Set([
   REGION_VISITS,
   REPLIES,
   WHEREABOUTS,
+  GUILD_COPIES,
 ]);
 
 interface Part {

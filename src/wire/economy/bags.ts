@@ -16,6 +16,12 @@ export type Bag = string & { readonly brand: 'Bag' };
 export interface BagOptions {
   /** The bag belongs to this player. It takes their untradeable goods, and they're its heir by default. */
   readonly owner?: string;
+  /**
+   * Names a `t.int` column with the number of the guild that owns the bag. When the guild ends, its last leader gets the
+   * goods, and the row is deleted. If the column is optional, the row stays without a guild. In a region, the goods
+   * then stay too, and that leader becomes the `heir`. `null` says that no guild owns the bag.
+   */
+  readonly guild?: string | null;
   /** This player gets the goods if a regional row ends with them, as with its instance. `null` destroys them. */
   readonly heir?: string | null;
   /** A deleted or erased owner keeps the goods, like those that they carry. Without this, one of your rules must decide. */
@@ -99,10 +105,10 @@ export const bagSchema = text(22, 42, BAG, 'a bag') as Schema<string> as Schema<
 export function bagColumn(size: number, options?: BagOptions): Column<Bag, 'bag'> {
   if (!Number.isInteger(size) || size < 1 || size > HELD_ITEMS_MAX)
     throw new InvalidInputError(`a bag has 1 to ${HELD_ITEMS_MAX} places, and not ${size}: write goods.bag(24)`);
-  const { owner: bagOwner, heir: bagHeir, ifOwnerGone, ...others }: BagOptions = Object(options);
+  const { owner: bagOwner, guild: bagGuild, heir: bagHeir, ifOwnerGone, ...others }: BagOptions = Object(options);
   if (Object.keys(others).length > 0)
     throw new InvalidInputError(
-      "a bag has only the options owner, heir and ifOwnerGone: write goods.bag(24, { heir: 'player' })",
+      "a bag has only the options owner, guild, heir and ifOwnerGone: write goods.bag(24, { heir: 'player' })",
     );
   if (ifOwnerGone !== undefined && (ifOwnerGone !== 'keep' || bagOwner === undefined))
     throw new InvalidInputError(
@@ -111,7 +117,7 @@ export function bagColumn(size: number, options?: BagOptions): Column<Bag, 'bag'
   const parse = (_input: unknown, path: string): never => refuseBag(path);
   return column(
     { ...bagSchema, parse },
-    { kept: bagSchema, traits: ['bag'], bagSize: size, bagOwner, bagHeir, ifOwnerGone },
+    { kept: bagSchema, traits: ['bag'], bagSize: size, bagOwner, bagGuild, bagHeir, ifOwnerGone },
   );
 }
 
