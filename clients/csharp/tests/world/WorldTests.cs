@@ -96,6 +96,11 @@ namespace BlueMarble.Tests
 
             Equal(guest.Player, (await device().EnterAsync()).OrThrow().Player);
             Equal(guest.Player, (await NewClient(_gateways).LogInAsync("gus", "battery staple")).OrThrow().Player);
+
+            // A newcomer's form learns which field is wrong, as a guest's does.
+            var tooShort = await NewClient(_gateways).SignUpAsync("hal", "cat");
+            Equal("BadArguments password", tooShort.Refusal + " " + tooShort.Field);
+            Equal("name", (await NewClient(_gateways).LogInAsync("Hal!", Password)).Field);
         }
 
         private async Task CannotEnter()
