@@ -32,6 +32,7 @@ import type { Journal } from './journal.ts';
 import type { NodeMoment } from './log-markers.ts';
 import type { Clock } from './ports.ts';
 import type { StateLog } from './state-log.ts';
+import type { TimeCharges } from './time-shares.ts';
 import { encodeCommand, OF_A_SERVICE } from '../wire/calls/command.ts';
 
 /** About what an entry weighs besides its command. */
@@ -92,6 +93,8 @@ export interface AppliedStateOptions {
   readonly log: StateLog;
   /** The state's markers raise it. */
   readonly moment?: NodeMoment | undefined;
+  /** Learns the time of each query, and of each command that this copy has appended. */
+  readonly shares?: TimeCharges | undefined;
   readonly journal: Pick<Journal, 'compact' | 'renew'>;
   readonly checkpoints: Checkpoints;
   readonly clock: Clock;
@@ -224,7 +227,10 @@ export class AppliedState {
   query(request: Uint8Array): TappedQuery {
     this.#shownTimeMs = Math.max(this.#shownTimeMs, this.#appliedTimeMs, this.#logTimeMs);
     const [index, timeMs] = [this.#applied, this.#shownTimeMs];
-    const reply = this.#o.machine.query(request, index, timeMs);
+    const { clock, machine, shares } = this.#o;
+    const beganMs = clock.monotonicMs();
+    const reply = machine.query(request, index, timeMs);
+    shares?.charge('query', request, clock.monotonicMs() - beganMs);
     return { epoch: this.#appliedTerm, index, timeMs, asked: { request, reply } };
   }
 
@@ -282,11 +288,16 @@ export class AppliedState {
   apply(notify: Applied, ledTerm?: number): boolean {
     if (this.#applied >= this.#log.commit) return false;
     const entries = this.#log.committedAfter(this.#applied, APPLY_ENTRIES_MAX);
-    const { clock } = this.#o;
-    const untilMs = clock.monotonicMs() + APPLY_MS_MAX;
+    const { clock, shares } = this.#o;
+    let beganMs = clock.monotonicMs();
+    const untilMs = beganMs + APPLY_MS_MAX;
     for (const entry of entries) {
-      this.#applyOne(entry, notify, entry.term === ledTerm);
-      if (clock.monotonicMs() >= untilMs) break;
+      const isOwn = entry.term === ledTerm;
+      this.#applyOne(entry, notify, isOwn);
+      const endedMs = clock.monotonicMs();
+      if (isOwn && entry.kind === 'command') shares?.charge('command', entry.data, endedMs - beganMs);
+      if (endedMs >= untilMs) break;
+      beganMs = endedMs;
     }
     return entries.length > 0;
   }

@@ -41,6 +41,7 @@ export interface GroupLoopOptions {
   readonly clock: Clock;
   readonly peers: Peers;
   readonly moment?: NodeMoment | undefined;
+  readonly shares?: AppliedStateOptions['shares'];
   readonly backup?: LogBackup | undefined;
   readonly journal: Journal;
   readonly checkpoints: Checkpoints;
@@ -144,6 +145,7 @@ export class GroupLoop {
         checkpoints,
         clock,
         moment,
+        shares: this.#options.shares,
         limits: this.#options.limits ?? GROUP_LIMITS,
         wake: (awake) => this.#wake(awake),
         notify: this.#options.onNotices,

@@ -2,8 +2,7 @@
 //
 // The world's own queries never wait: they are few, and events and placement depend on them. Live queries have a line
 // of their own. A gateway rests a slow one for a long time, so a backlog of other queries must not slow them.
-import { isLiveQuery } from '../wire/calls/query-caller.ts';
-import { isFromPlayer } from '../wire/calls/senders.ts';
+import { isLiveQuery, payerOf } from '../wire/calls/query-caller.ts';
 import { type GroupAnswer, overloaded } from '../wire/peers/peer.ts';
 import type { Clock } from './ports.ts';
 import { WorkLine } from './work-line.ts';
@@ -24,8 +23,9 @@ export class QueryLines {
 
   offer(request: Uint8Array, answer: (answer: GroupAnswer) => void, run: () => void): void {
     const refuse = (retryAfterMs: number): void => answer(overloaded(retryAfterMs));
-    if (isFromPlayer('query', request)) this.#asked.offer(run, refuse);
-    else if (isLiveQuery(request)) this.#live.offer(run, refuse);
+    const payer = payerOf('query', request);
+    if (payer > 0) this.#asked.offer(payer, run, refuse);
+    else if (isLiveQuery(request)) this.#live.offer(payer, run, refuse);
     else run();
   }
 

@@ -68,6 +68,7 @@ export interface ReplicaSetOptions {
   readonly clock: Clock;
   readonly peers: Peers;
   readonly moment?: NodeMoment | undefined;
+  readonly shares?: AppliedStateOptions['shares'];
   readonly backup?: LogBackup | undefined;
   readonly logger: Logger;
   /** Drawn anew for each start of the process; above 0. */

@@ -18,7 +18,7 @@ import type { ReadBound } from '../wire/calls/levels.ts';
 import { encodePeerMessage, type GroupAnswer } from '../wire/peers/peer.ts';
 import type { StoreStatus } from '../wire/status/status.ts';
 import { AfterFlush } from './journal.ts';
-import { AppliedState, COPY_LIMITS, type StateLimits } from './applied-state.ts';
+import { AppliedState, type AppliedStateOptions, COPY_LIMITS, type StateLimits } from './applied-state.ts';
 import type { BackedLog, LogBackup } from './backed-log.ts';
 import { closeStorage, type CopyStorage } from './copy-journal.ts';
 import type { Group, Inspection, ReadPlace } from './group.ts';
@@ -90,6 +90,7 @@ export interface StoreCopyOptions {
   readonly clock: Clock;
   readonly peers: Peers;
   readonly moment?: NodeMoment | undefined;
+  readonly shares?: AppliedStateOptions['shares'];
   readonly backup?: LogBackup | undefined;
   readonly logger: Logger;
   /** Drawn anew for each start of the process; above 0. */
@@ -254,7 +255,9 @@ export class StoreCopy implements Group {
     if (this.#refuses(level)) return answer({ kind: 'unavailable', retryAfterMs: RETRY_AFTER_MS });
     // The decision names its own position, so the marker must come before it.
     this.#markers?.appendIfDue(TERM);
+    const beganMs = this.#nowMs;
     const { reply, notices, changed } = this.#o.states.decide(command, this.#next);
+    this.#o.shares?.charge('command', command, this.#nowMs - beganMs);
     if (changed !== undefined) this.#stage(changed.record);
     const mark = changed && this.#gossip.changed(changed.updates, this.#sharedAnswerTo(command));
     if (notices.length > 0) this.#steps.push(() => this.#o.onNotices(notices));

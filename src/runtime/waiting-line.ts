@@ -1,4 +1,4 @@
-// Calls that wait for their turn, oldest first, for a limited time.
+// Calls that wait for their turn, for a limited time. Players take turns, and each player's calls keep their order.
 //
 // `work-line.ts` and a gateway's `ask-window.ts` have one each. A line that keeps moving refuses nobody, because its
 // callers would only ask again. A line that has grown too long is overload, and then refuses calls early.
@@ -20,13 +20,18 @@ const RETRY_AFTER_MS_MAX = 5_000;
 const COUNTED_MAX = 4_096;
 
 export interface WaitingCall {
+  readonly player: number;
   readonly sinceMs: number;
   /** The call didn't happen. */
   readonly refuse: (retryAfterMs: number) => void;
 }
 
 export class WaitingLine<Call extends WaitingCall> {
+  /** The oldest comes first. */
   readonly #calls: Call[] = [];
+  /** The same calls by player, in the order of the players' turns. */
+  readonly #turns = new Map<number, Call[]>();
+  readonly #rejoined = new WeakSet<Call>();
   /** When the first call joined that this overload has refused. */
   #overloadedSinceMs = 0;
   #refusedMs = Number.NEGATIVE_INFINITY;
@@ -45,21 +50,33 @@ export class WaitingLine<Call extends WaitingCall> {
       this.#joined /= 2;
       this.#served /= 2;
     }
-    if (this.#calls.length < LINE_CALLS_MAX) this.#calls.push(call);
-    else call.refuse(this.#retryAfterMs(call.sinceMs));
+    const isFull = this.#calls.length >= LINE_CALLS_MAX;
+    if (isFull) return call.refuse(this.#retryAfterMs(call.sinceMs));
+    this.#calls.push(call);
+    this.#callsOf(call.player).push(call);
   }
 
   /** A call that had its turn and wasn't served goes back before all younger calls. */
   rejoin(call: Call, nowMs: number): void {
     if (this.#calls.length === 0) this.#form(nowMs);
     else this.#served = Math.max(0, this.#served - 1);
-    const younger = this.#calls.findIndex(({ sinceMs }) => sinceMs > call.sinceMs);
-    this.#calls.splice(younger < 0 ? this.#calls.length : younger, 0, call);
+    this.#rejoined.add(call);
+    for (const calls of [this.#calls, this.#callsOf(call.player)]) {
+      const younger = calls.findIndex(({ sinceMs }) => sinceMs > call.sinceMs);
+      calls.splice(younger < 0 ? calls.length : younger, 0, call);
+    }
   }
 
   next(): Call | undefined {
-    const call = this.#calls.shift();
-    if (call !== undefined) this.#served += 1;
+    const [oldest] = this.#calls;
+    const isBack = oldest !== undefined && this.#rejoined.has(oldest);
+    const own = isBack ? this.#turns.get(oldest.player) : this.#turns.values().next().value;
+    const call = own?.shift();
+    if (own === undefined || call === undefined) return undefined;
+    this.#turns.delete(call.player);
+    if (own.length > 0) this.#turns.set(call.player, own);
+    this.#calls.splice(this.#calls.indexOf(call), 1);
+    this.#served += 1;
     return call;
   }
 
@@ -71,6 +88,12 @@ export class WaitingLine<Call extends WaitingCall> {
 
   refuseAll(nowMs: number): void {
     this.#refuse(this.#calls.length, nowMs);
+  }
+
+  #callsOf(player: number): Call[] {
+    const own = this.#turns.get(player) ?? [];
+    if (own.length === 0) this.#turns.set(player, own);
+    return own;
   }
 
   #isOverloaded(nowMs: number): boolean {
@@ -89,7 +112,13 @@ export class WaitingLine<Call extends WaitingCall> {
     if (!this.#isOverloaded(nowMs)) this.#overloadedSinceMs = this.#calls[0]?.sinceMs ?? nowMs;
     this.#refusedMs = nowMs;
     const retryAfterMs = this.#retryAfterMs(nowMs);
-    for (const { refuse } of this.#calls.splice(0, count)) refuse(retryAfterMs);
+    const refused = this.#calls.splice(0, count);
+    for (const { player } of refused) {
+      const own = this.#callsOf(player);
+      own.shift();
+      if (own.length === 0) this.#turns.delete(player);
+    }
+    for (const { refuse } of refused) refuse(retryAfterMs);
   }
 
   /** Grows with the number of calls that come for each one that is served, and with the age of the overload. */

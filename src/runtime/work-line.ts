@@ -30,9 +30,9 @@ export class WorkLine {
     return this.#line.length;
   }
 
-  offer(run: Work['run'], refuse: Work['refuse']): void {
+  offer(player: number, run: Work['run'], refuse: Work['refuse']): void {
     if (this.#line.length === 0 && this.#spentMs < TURN_MS_MAX) this.#runTimed(run);
-    else this.#line.join({ run, refuse, sinceMs: this.#clock.monotonicMs() });
+    else this.#line.join({ player, run, refuse, sinceMs: this.#clock.monotonicMs() });
     this.#awaitTurn();
   }
 

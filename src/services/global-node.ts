@@ -191,6 +191,7 @@ function openGlobal(
   return new GroupRequestServer({
     ...o,
     forwardsOnRequest: true,
+    shares: setting.shares,
     slots: new SlotQueries({ ...o, clock }),
     limitQuery: setting.ports.machine.limitQuery,
     regionNodes: regionNodesOf(setting.topology),
@@ -228,6 +229,7 @@ function openGroupLoop(
   const { clock, peers, logger } = ports;
   return new GroupLoop({
     moment: setting.moment,
+    shares: setting.shares,
     backup: setting.backup,
     self,
     clock,

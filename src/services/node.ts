@@ -5,6 +5,7 @@
 import { CorruptionError } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
 import type { PlayerListener } from '../runtime/ports.ts';
+import { TimeShares } from '../runtime/time-shares.ts';
 import { Troubles } from '../runtime/troubles.ts';
 import type { ArchivedStatus, NodeAudit, NodeStatus } from '../wire/status/status.ts';
 import { findingsIn } from '../world/findings/findings.ts';
@@ -24,6 +25,7 @@ import { LimitReports } from './monitoring/limit-reports.ts';
 import { MomentClock } from './moments/moment-clock.ts';
 import { nodeSizes } from './monitoring/node-sizes.ts';
 import { listenToPeers } from './peer-listener.ts';
+import { findAccount } from './log-ins/find-account.ts';
 import { PlayerRoom } from './core/player-room.ts';
 import { Preparations } from './core/preparations.ts';
 import { networkOf } from './topology/network.ts';
@@ -312,7 +314,11 @@ function sharedParts(
   const forBackup = { clock: ports.clock, moment, troubles, topologyLog, limits, requests };
   const backup = backupFor(given, forBackup, known);
   const parts = { topologyLog, reconciler, links, moment, backup, preparations, outcomeChecks, playerRoom };
-  const setting = settingOf({ ...given, ...parts, ports, troubles, releases, threw, printed }, known);
+  const shares = new TimeShares({
+    clock: ports.clock,
+    findAccount: (player, found) => findAccount(later.route(), known.now, player, found),
+  });
+  const setting = settingOf({ ...given, ...parts, shares, ports, troubles, releases, threw, printed }, known);
   countOrdersAfresh(setting);
   return { ...parts, setting, known, common };
 }

@@ -62,6 +62,7 @@ export const listCharacters = shape(schemaOf(asker), schemaOf(listed), ['session
 export const createCharacter = shape(schemaOf(creation), schemaOf(player), ['session-ended', ...creating.refusals]);
 export const deleteCharacter = shape(schemaOf(chosen), nothing, ['session-ended', ...deleting.refusals]);
 export const playCharacter = shape(schemaOf(chosen), schemaOf(opened), ['session-ended', ...deleting.refusals]);
+export const accountOfCharacter = shape(schemaOf(player), schemaOf(shown), []);
 
 const desk = feature('linearizable', {
   accounts: accountBook,

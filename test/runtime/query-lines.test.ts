@@ -58,3 +58,20 @@ test("a live query doesn't wait behind other players' queries", () => {
   offer(1, 0, `market.${RUN}`);
   assert.deepEqual([waiting, lines.length], [100 - TURN_MS_MAX, waiting]);
 });
+
+test("a query waits for one of another player's 60, and those keep their order", () => {
+  const { lines, offer, deferred } = busyNode();
+  offer(TURN_MS_MAX, 9, 'market.lots');
+  const ran: string[] = [];
+  const ask = (player: number, name: string): void =>
+    lines.offer(
+      encodeQuery({ player, call: 'market.lots', args: new Uint8Array(0) }),
+      () => assert.fail(),
+      () => ran.push(name),
+    );
+  for (let number = 0; number < 60; number++) ask(7, `ann ${number}`);
+  ask(8, 'bob');
+  while (lines.length > 0) deferred.shift()?.();
+  assert.deepEqual(ran.slice(0, 4), ['ann 0', 'bob', 'ann 1', 'ann 2']);
+  assert.equal(ran.length, 61);
+});

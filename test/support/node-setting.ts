@@ -3,6 +3,7 @@
 // The shared parts are the shipped ones, but nobody starts them. The topology never changes, and no task runs.
 import type { NodeId } from '../../src/base/id.ts';
 import type { Clock, Logger } from '../../src/runtime/ports.ts';
+import { TimeShares } from '../../src/runtime/time-shares.ts';
 import { Troubles } from '../../src/runtime/troubles.ts';
 import type { WorldNodeOptions } from '../../src/services/core/node-role.ts';
 import { OutcomeChecks } from '../../src/services/core/outcome-checks.ts';
@@ -32,6 +33,7 @@ export function nodeSetting(given: WorldNodeOptions & Partial<LinkedSetting>): L
     preparations: new Preparations(shared),
     outcomeChecks: new OutcomeChecks({ ...shared, openDisk: undefined, nameOf: String }),
     playerRoom: new PlayerRoom(shared),
+    shares: new TimeShares({ clock, findAccount() {} }),
     topologyLog: { change: async () => ({ kind: 'unavailable' }), watch() {} },
     reconciler: { add() {}, wake() {}, isStopped: false },
     ...given,

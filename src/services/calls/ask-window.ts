@@ -6,6 +6,7 @@
 // Invariant: a command is refused here only if the log has refused each of its attempts.
 import type { Clock } from '../../runtime/ports.ts';
 import { type WaitingCall, WaitingLine } from '../../runtime/waiting-line.ts';
+import { playerOfCall } from '../../wire/calls/senders.ts';
 import type { GroupAnswer } from '../../wire/peers/peer.ts';
 
 const WINDOW_MIN = 4;
@@ -18,6 +19,8 @@ const SWEEP_MS = 10;
 type FinalAnswer = Exclude<GroupAnswer, { kind: 'moved' }>;
 
 export interface WindowedAsk {
+  /** The command. Its player takes turns with the others. */
+  readonly body?: Uint8Array;
   answer(answer: FinalAnswer): void;
 }
 
@@ -116,5 +119,6 @@ export class AskWindow<Ask extends WindowedAsk> {
 }
 
 function waiting<Ask extends WindowedAsk>(ask: Ask, sinceMs: number): WaitingCall & { readonly ask: Ask } {
-  return { ask, sinceMs, refuse: (retryAfterMs) => ask.answer({ kind: 'unavailable', retryAfterMs }) };
+  const player = ask.body === undefined ? 0 : playerOfCall('command', ask.body);
+  return { ask, player, sinceMs, refuse: (retryAfterMs) => ask.answer({ kind: 'unavailable', retryAfterMs }) };
 }

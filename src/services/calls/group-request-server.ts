@@ -7,6 +7,7 @@ import type { NodeId } from '../../base/id.ts';
 import type { LimitQuery } from '../../base/query-runner.ts';
 import type { Notice } from '../../protocols/state-machine.ts';
 import type { Group } from '../../runtime/group.ts';
+import type { TimeShares } from '../../runtime/time-shares.ts';
 import { decodeReply, encodeReply } from '../../wire/calls/command.ts';
 import { FRAME_BYTES_MAX } from '../../wire/peers/frame.ts';
 import { LATE_PUSH } from '../../wire/economy/journeys.ts';
@@ -50,6 +51,8 @@ export interface GroupRequestServerOptions {
   /** Without it, gateways poll for changes. */
   readonly news?: NewsSender;
   readonly limitQuery?: LimitQuery | undefined;
+  /** Without it, players have no shares of the node's time. */
+  readonly shares?: TimeShares;
 }
 
 export class GroupRequestServer {
@@ -69,6 +72,17 @@ export class GroupRequestServer {
 
   /** Every ask gets one answer while the link stands, also one for a group that is not here. */
   asked(from: NodeId, message: AskMessage): void {
+    const { shares } = this.#o;
+    if (shares === undefined) return this.#serve(from, message);
+    shares.offer(
+      message.mode,
+      message.body,
+      () => this.#serve(from, message),
+      (retryAfterMs) => this.#answer(from, message.number, { kind: 'unavailable', retryAfterMs }),
+    );
+  }
+
+  #serve(from: NodeId, message: AskMessage): void {
     const { changed, groups, late, readHere, replies, slots } = this.#o;
     const { number, group: asked, mode, body } = message;
     const group = groups.get(asked);

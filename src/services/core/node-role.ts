@@ -17,6 +17,7 @@ import type { Checkpoints } from '../../runtime/checkpoints.ts';
 import type { CopyStorage } from '../../runtime/copy-journal.ts';
 import type { Journal } from '../../runtime/journal.ts';
 import type { NodeMoment } from '../../runtime/log-markers.ts';
+import type { TimeShares } from '../../runtime/time-shares.ts';
 import type { Troubles } from '../../runtime/troubles.ts';
 import type {
   AuditHistory,
@@ -237,6 +238,8 @@ export interface NodeSetting extends WorldNodeOptions {
   readonly outcomeChecks: OutcomeChecks;
   /** Says when the world has no room for new players. */
   readonly playerRoom: PlayerRoom;
+  /** Gives each account a share of the node's time. */
+  readonly shares: TimeShares;
   /** Changes the topology, and says when it has changed. */
   readonly topologyLog: TopologyEditor;
   /** Runs the tasks that bring the world in line with its topology, such as moving a copy. */

@@ -456,6 +456,7 @@ export class LiveQueries {
     this.#lookAt(0);
     const way = wayOf(outcome);
     if (way !== undefined) return this.#follow(query, source, player, way);
+    if (outcome.kind === 'unavailable') query.passOver(player);
     this.#goAround(query, outcome);
     if (!isRedirect(outcome)) return this.#askLater(query);
     this.#o.zones?.gather(source.log ?? 0, outcome);

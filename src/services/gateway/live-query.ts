@@ -144,6 +144,12 @@ export class LiveQuery {
     if (this.#result !== undefined) this.#serve(watch, this.#result);
   }
 
+  /** A run in this player's name has failed, perhaps for their share of the log's time. The next names another watcher. */
+  passOver(player: number): void {
+    for (const watch of [...this.#watches])
+      if (watch.watcher.player === player && this.#watches.delete(watch)) this.#watches.add(watch);
+  }
+
   remove(watch: Watch): void {
     this.#watches.delete(watch);
     this.#behind.delete(watch);

@@ -34,7 +34,7 @@ export class ExternalLogGroups {
     auditLog: AppliedStateOptions['auditLog'],
   ): ExternalLogGroup {
     const setting = this.#setting;
-    const { node: self, backup, moment, ports, troubles } = setting;
+    const { node: self, backup, moment, shares, ports, troubles } = setting;
     const { clock, logger, peers, tap } = ports;
     const log = ports.openLog?.(name, logSuffix);
     invariant(log !== undefined, 'a topology says where the logs are that others keep');
@@ -53,6 +53,7 @@ export class ExternalLogGroups {
       auditLog,
       log,
       moment,
+      shares,
       checkpoints: this.#checkpoints,
       restored: this.#checkpoints.usable(name, { term: 0, index: 0 }),
       clock,

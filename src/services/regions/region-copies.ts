@@ -137,6 +137,7 @@ export class RegionCopies {
       sender,
       regionNodes: regionNodesOf(topology),
       forwarding: this.#forwarding,
+      shares: setting.shares,
       limitQuery: ports.machine.limitQuery,
       replies: LateAnswers.ofRegions(clock),
       news: new NewsSender({ clock, sender, copyOf: (log) => this.#sets.get(log) }),
@@ -349,7 +350,7 @@ export class RegionCopies {
   }
 
   #openFolder(setting: NodeSetting, plan: RegionPlan): ReplicaSet {
-    const { topology, node: self, ports, moment, backup } = setting;
+    const { topology, node: self, ports, moment, backup, shares } = setting;
     const { clock, entropy, logger, peers } = ports;
     const { number, name, copies } = plan;
     const opening = this.#openings.get(number) ?? new Opening();
@@ -374,7 +375,7 @@ export class RegionCopies {
       name,
       self,
       copies,
-      ...{ moment, backup },
+      ...{ moment, backup, shares },
       machine: this.#tuning.watched?.(plan, machine, versionedMachine.space) ?? machine,
       auditLog,
       ...(this.#tuning.limits && { limits: this.#tuning.limits }),

@@ -11,7 +11,7 @@ import type { StateLimits } from '../../runtime/applied-state.ts';
 import { StoreCopy } from '../../runtime/store-copy.ts';
 import { WorkLine } from '../../runtime/work-line.ts';
 import { encodePeerMessage, type GroupAnswer, type PeerMessage } from '../../wire/peers/peer.ts';
-import { isForPlayer } from '../../wire/calls/query-caller.ts';
+import { isForPlayer, payerOf } from '../../wire/calls/query-caller.ts';
 import type { StoreStatus } from '../../wire/status/status.ts';
 import { STORE } from '../../wire/calls/levels.ts';
 import { isConvergent } from '../../world/convergent/feature.ts';
@@ -273,7 +273,9 @@ export class Store {
     // The copy may have begun to leave while the call waited.
     const run = (): void => (this.#servingCopy ? answerHere(this.#servingCopy, call, answer) : answer(UNAVAILABLE));
     if (!isPlayers) return run();
-    this.#playerCalls.offer(run, (retryAfterMs) => answer({ kind: 'unavailable', retryAfterMs }));
+    const refuse = (retryAfterMs: number): void => answer({ kind: 'unavailable', retryAfterMs });
+    const lineUp = (): void => this.#playerCalls.offer(payerOf(call.mode, call.body), run, refuse);
+    this.#setting.shares.offer(call.mode, call.body, lineUp, refuse);
   }
 }
 
@@ -325,6 +327,7 @@ function openFolder(
     number: STORE,
     name: STORE_NAME,
     moment: setting.moment,
+    shares: setting.shares,
     backup: setting.backup,
     copies: storeCopies(topology),
     self,

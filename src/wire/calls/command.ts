@@ -159,6 +159,13 @@ export function decodeCommandHead(bytes: Uint8Array): CommandHead {
   return readHead(new ByteReader(bytes));
 }
 
+/** Throws as `decodeCommand` does. */
+export function playerOfCommand(bytes: Uint8Array): number {
+  const reader = new ByteReader(bytes);
+  readHead(reader);
+  return reader.varint();
+}
+
 function readHead(reader: ByteReader): CommandHead {
   const version = reader.u8();
   if (version < COMMAND_VERSION || version > REWOUND_VERSION) throw new InvalidInputError(`command version ${version}`);

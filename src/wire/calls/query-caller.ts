@@ -6,7 +6,7 @@ import type { QueryCaller } from '../../base/query-runner.ts';
 import { RUN, run } from '../clients/live-news.ts';
 import { decodeWith } from '../schema.ts';
 import { decodeQuery, type QueryEnvelope } from './command.ts';
-import { isFromPlayer } from './senders.ts';
+import { isFromPlayer, playerOfCall } from './senders.ts';
 
 const WATCHED = `.${RUN}`;
 
@@ -21,6 +21,13 @@ export function callerOf(query: QueryEnvelope): QueryCaller {
 /** Returns whether a player makes this call, or a gateway makes it for a player's live query. */
 export function isForPlayer(mode: 'command' | 'query', body: Uint8Array): boolean {
   return isFromPlayer(mode, body) || (mode === 'query' && isLiveQuery(body));
+}
+
+/** Returns the player who pays for the call's time, with a minus for a live query. It's 0 for the world's own calls. */
+export function payerOf(mode: 'command' | 'query', body: Uint8Array): number {
+  const player = playerOfCall(mode, body);
+  const query = player === 0 && mode === 'query' ? readable(body, decodeQuery) : undefined;
+  return query === undefined ? player : 0 - callerOf(query).player;
 }
 
 export function isLiveQuery(body: Uint8Array): boolean {

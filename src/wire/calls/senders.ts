@@ -2,8 +2,8 @@
 //
 // Leaders and gateways ask when they are overloaded: players wait or are refused, and the world's own calls go on.
 import { ByteReader } from '../../base/bytes.ts';
-import { InvalidInputError } from '../../base/errors.ts';
-import { decodeCommandHead, SERVICE_SESSIONS } from './command.ts';
+import { InvalidInputError, readable } from '../../base/errors.ts';
+import { decodeCommandHead, playerOfCommand, SERVICE_SESSIONS } from './command.ts';
 
 /**
  * - `player`: a player's session.
@@ -32,12 +32,15 @@ export function sessionOfCommand(command: Uint8Array): CommandSession {
   }
 }
 
+/** Returns the player who makes the call, or 0 for the world's own calls and for bytes that are no call. */
+export function playerOfCall(mode: 'command' | 'query', body: Uint8Array): number {
+  return readable(body, mode === 'command' ? playerOfCommand : playerOfQuery) ?? 0;
+}
+
+function playerOfQuery(body: Uint8Array): number {
+  return new ByteReader(body).varint();
+}
+
 export function isFromPlayer(mode: 'command' | 'query', body: Uint8Array): boolean {
-  if (mode === 'command') return sessionOfCommand(body).sender === 'player';
-  try {
-    return new ByteReader(body).varint() !== 0;
-  } catch (cause) {
-    if (!(cause instanceof InvalidInputError)) throw cause;
-    return false;
-  }
+  return mode === 'command' ? sessionOfCommand(body).sender === 'player' : playerOfCall(mode, body) !== 0;
 }

@@ -1,0 +1,204 @@
+// Gives each account a share of a node's time, so that one player's calls can't slow down the others.
+//
+// A node has one for all its logs. Calls pass `offer` before they reach a log, and the log reports their time to `charge`.
+// It stands outside the state machines, so no entry depends on it.
+// 1. An account's costly calls begin one by one, with gaps for everybody else. They keep their order.
+// 2. An account that goes on using more than its share, and far more than most others, is refused until it has paid.
+// 3. Live queries have a meter of their own, so a slow one never costs its player a command.
+// Invariants: each call either runs or is refused, once. An account that is alone at a node meets no limit.
+import { payerOf } from '../wire/calls/query-caller.ts';
+import type { Clock } from './ports.ts';
+import type { WaitingCall } from './waiting-line.ts';
+
+/** An account may use this much time at once, beyond its share. */
+export const BURST_MS = 1_000;
+/** All accounts share half of the time evenly, and each gets at least this part of the whole. */
+export const SHARE_MIN = 0.05;
+/** An account within this multiple of the median debt is never refused. The log is then busy, and nobody is greedy. */
+const USUAL_DEBT_FACTOR = 4;
+/** One call counts for at most this time, because the process may have stood still in it. */
+const CALL_MS_MAX: number = BURST_MS / 2;
+/** Everybody waits for a long call. So after a refusal, a call of n milliseconds counts n times, up to this. */
+const WEIGHT_MAX = 20;
+/** That lasts so long after the last refusal. An account also pays any debt within this time. */
+export const STRICT_MS = 30_000;
+/** An account's calls begin this many times their expected cost apart. */
+const GAP_FACTOR = 2;
+/** So much of those gaps may be owed, which lets cheap calls begin together. */
+const AHEAD_MS_MAX = 10;
+/** A gateway takes a leader for silent after 250 ms. */
+const WAIT_MS_MAX = 150;
+/** A gateway doesn't repeat a call that must wait so long. */
+const RETRY_AFTER_MS = 500;
+/** An account counts as present for this time after its last call. */
+const PRESENT_MS = 60_000;
+const CENSUS_EVERY_MS = 1_000;
+/** The node asks for a player's account once the player has used this much time. Most players never do. */
+const LOOK_UP_AFTER_MS = 50;
+
+type Mode = 'command' | 'query';
+
+interface Call extends Omit<WaitingCall, 'player'> {
+  readonly run: () => void;
+}
+
+class Meter {
+  /** The time that the share hadn't covered at `settledAtMs`. */
+  debtMs = 0;
+  settledAtMs = 0;
+  lastCallMs = 0;
+  expectedCallMs = 0;
+  /** The gaps of all begun calls end then. */
+  freeAtMs = 0;
+  strictUntilMs = 0;
+  waiting: Call[] | undefined;
+}
+
+class Account {
+  readonly calls = new Meter();
+  live: Meter | undefined;
+  seenMs = 0;
+  /** The time that it has used since the last look-up. It's `-Infinity` once the account is known. */
+  unknownMs = 0;
+}
+
+/** A log reports the time of a call that it has run. */
+export interface TimeCharges {
+  charge(mode: Mode, body: Uint8Array, ms: number): void;
+}
+
+export interface TimeSharesOptions {
+  readonly clock: Clock;
+  /** Finds the account that a player is a character of. It never calls `found` if it fails. */
+  readonly findAccount: (player: number, found: (account: number) => void) => void;
+}
+
+export class TimeShares implements TimeCharges {
+  readonly #o: TimeSharesOptions;
+  /** By the account's number. A character counts as an account until it's looked up. */
+  readonly #accounts = new Map<number, Account>();
+  readonly #accountOfCharacter = new Map<number, number>();
+  #censusAtMs = 0;
+  #medianDebtMs = 0;
+
+  constructor(options: TimeSharesOptions) {
+    this.#o = options;
+  }
+
+  /** Runs the call now or soon, or refuses it. The world's own calls run at once. */
+  offer(mode: Mode, body: Uint8Array, run: Call['run'], refuse: Call['refuse']): void {
+    const payer = payerOf(mode, body);
+    if (payer === 0) return run();
+    const nowMs = this.#o.clock.monotonicMs();
+    if (nowMs >= this.#censusAtMs) this.#takeCensus(nowMs);
+    const account = this.#accountOf(Math.abs(payer));
+    account.seenMs = nowMs;
+    const meter = meterOf(account, payer);
+    if (meter.waiting !== undefined) meter.waiting.push({ run, refuse, sinceMs: nowMs });
+    else if (this.#accounts.size === 1) run();
+    else if (this.#refuses(meter, nowMs)) refuse(RETRY_AFTER_MS);
+    else if (takeTurn(meter, nowMs)) run();
+    else this.#serveLater(meter, [{ run, refuse, sinceMs: nowMs }]);
+  }
+
+  charge(mode: Mode, body: Uint8Array, spentMs: number): void {
+    const payer = this.#accounts.size > 1 ? payerOf(mode, body) : 0;
+    if (payer === 0) return;
+    const player = Math.abs(payer);
+    const account = this.#accountOf(player);
+    const meter = meterOf(account, payer);
+    const ms = Math.min(spentMs, CALL_MS_MAX);
+    // A single slow call may have met the garbage collector.
+    const confirmedMs = Math.min(ms, meter.lastCallMs);
+    meter.lastCallMs = ms;
+    if (ms === 0 && meter.expectedCallMs === 0) return;
+    const nowMs = this.#o.clock.monotonicMs();
+    const isStrict = nowMs < meter.strictUntilMs;
+    // Otherwise a few cheap calls would open the way for a burst of costly ones.
+    meter.expectedCallMs = isStrict ? Math.max(meter.expectedCallMs, ms) : confirmedMs;
+    const debtMs = this.#debtOf(meter, nowMs) + (isStrict ? ms * Math.min(ms, WEIGHT_MAX) : ms);
+    meter.debtMs = Math.min(debtMs, BURST_MS + this.#share * STRICT_MS);
+    account.unknownMs += ms;
+    if (account.unknownMs < LOOK_UP_AFTER_MS) return;
+    account.unknownMs = 0;
+    this.#o.findAccount(player, (found) => this.#join(player, found));
+  }
+
+  get #share(): number {
+    return Math.max(SHARE_MIN, 1 / (2 * this.#accounts.size));
+  }
+
+  #accountOf(player: number): Account {
+    const number = this.#accountOfCharacter.get(player) ?? player;
+    let account = this.#accounts.get(number);
+    if (account === undefined) this.#accounts.set(number, (account = new Account()));
+    return account;
+  }
+
+  #debtOf(meter: Meter, nowMs: number): number {
+    meter.debtMs = Math.max(0, meter.debtMs - (nowMs - meter.settledAtMs) * this.#share);
+    meter.settledAtMs = nowMs;
+    return meter.debtMs;
+  }
+
+  #refuses(meter: Meter, nowMs: number): boolean {
+    if (meter.debtMs <= BURST_MS) return false;
+    if (this.#debtOf(meter, nowMs) <= Math.max(BURST_MS, USUAL_DEBT_FACTOR * this.#medianDebtMs)) return false;
+    meter.strictUntilMs = nowMs + STRICT_MS;
+    return true;
+  }
+
+  #serveLater(meter: Meter, waiting: Call[]): void {
+    const { clock } = this.#o;
+    meter.waiting = waiting;
+    const overdueAtMs = (waiting[0]?.sinceMs ?? 0) + WAIT_MS_MAX;
+    clock.wakeAt(Math.min(meter.freeAtMs - AHEAD_MS_MAX, overdueAtMs), () => {
+      for (let next = waiting[0]; next !== undefined; next = waiting[0]) {
+        const nowMs = clock.monotonicMs();
+        const isOver = this.#refuses(meter, nowMs);
+        const mayRun = !isOver && takeTurn(meter, nowMs);
+        if (!isOver && !mayRun && nowMs - next.sinceMs < WAIT_MS_MAX) return this.#serveLater(meter, waiting);
+        waiting.shift();
+        if (mayRun) next.run();
+        else next.refuse(isOver ? RETRY_AFTER_MS : WAIT_MS_MAX);
+      }
+      meter.waiting = undefined;
+    });
+  }
+
+  /** From now on the account pays for this character. */
+  #join(player: number, number: number): void {
+    const own = player === number ? undefined : this.#accounts.get(player);
+    const account = this.#accountOf(number);
+    account.unknownMs = -Infinity;
+    account.seenMs = this.#o.clock.monotonicMs();
+    if (own === undefined) return;
+    this.#accounts.delete(player);
+    this.#accountOfCharacter.set(player, number);
+    account.calls.debtMs = this.#debtOf(account.calls, account.seenMs) + this.#debtOf(own.calls, account.seenMs);
+  }
+
+  /** Forgets absent accounts, and finds the median debt of the others. */
+  #takeCensus(nowMs: number): void {
+    this.#censusAtMs = nowMs + CENSUS_EVERY_MS;
+    const debts: number[] = [];
+    this.#accounts.forEach(({ calls, live, seenMs }, number) => {
+      if (nowMs - seenMs > PRESENT_MS) this.#accounts.delete(number);
+      else if (calls.debtMs + (live?.debtMs ?? 0) > 0)
+        debts.push(Math.max(this.#debtOf(calls, nowMs), live === undefined ? 0 : this.#debtOf(live, nowMs)));
+    });
+    for (const [player, number] of this.#accountOfCharacter)
+      if (!this.#accounts.has(number)) this.#accountOfCharacter.delete(player);
+    this.#medianDebtMs = debts.sort((one, other) => other - one)[this.#accounts.size >> 1] ?? 0;
+  }
+}
+
+function meterOf(account: Account, payer: number): Meter {
+  return payer > 0 ? account.calls : (account.live ??= new Meter());
+}
+
+function takeTurn(meter: Meter, nowMs: number): boolean {
+  if (meter.freeAtMs - nowMs > AHEAD_MS_MAX) return false;
+  meter.freeAtMs = Math.max(meter.freeAtMs, nowMs) + GAP_FACTOR * meter.expectedCallMs;
+  return true;
+}
