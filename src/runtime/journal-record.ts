@@ -10,7 +10,7 @@ import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { crc32c } from '../base/crc32c.ts';
 import { InvalidInputError, readable } from '../base/errors.ts';
 import {
-  readEntry,
+  readStoredEntry,
   readHardState,
   readMark,
   skipMark,
@@ -191,7 +191,7 @@ function readLogWrite(reader: ByteReader, take: 'copy' | 'view'): LogWrite {
   const healUntil = has & HAS_HEAL_UNTIL ? reader.varint() : undefined;
   const count = reader.varint();
   const entries = [];
-  for (let i = 0; i < count; i++) entries.push(readEntry(reader, take));
+  for (let i = 0; i < count; i++) entries.push(readStoredEntry(reader, take));
   return {
     entries,
     ...(hardState === undefined ? {} : { hardState }),

@@ -20,8 +20,10 @@ const USUAL_DEBT_FACTOR = 4;
 const CALL_MS_MAX: number = BURST_MS / 2;
 /** Everybody waits for a long call. So after a refusal, a call of n milliseconds counts n times, up to this. */
 const WEIGHT_MAX = 20;
-/** That lasts so long after the last refusal. An account also pays any debt within this time. */
-export const STRICT_MS = 30_000;
+/** That lasts so long after the last refusal. */
+export const STRICT_MS = 300_000;
+/** An account pays any debt within this time. */
+export const REFUSED_MS_MAX = 30_000;
 /** An account's calls begin this many times their expected cost apart. */
 const GAP_FACTOR = 2;
 /** So much of those gaps may be owed, which lets cheap calls begin together. */
@@ -115,9 +117,10 @@ export class TimeShares implements TimeCharges {
     const nowMs = this.#o.clock.monotonicMs();
     const isStrict = nowMs < meter.strictUntilMs;
     // Otherwise a few cheap calls would open the way for a burst of costly ones.
-    meter.expectedCallMs = isStrict ? Math.max(meter.expectedCallMs, ms) : confirmedMs;
+    const keptMs = isStrict ? Math.min(Math.max(meter.expectedCallMs, ms), WEIGHT_MAX) : 0;
+    meter.expectedCallMs = Math.max(confirmedMs, keptMs);
     const debtMs = this.#debtOf(meter, nowMs) + (isStrict ? ms * Math.min(ms, WEIGHT_MAX) : ms);
-    meter.debtMs = Math.min(debtMs, BURST_MS + this.#share * STRICT_MS);
+    meter.debtMs = Math.min(debtMs, BURST_MS + this.#share * REFUSED_MS_MAX);
     account.unknownMs += ms;
     if (account.unknownMs < LOOK_UP_AFTER_MS) return;
     account.unknownMs = 0;
@@ -183,7 +186,8 @@ export class TimeShares implements TimeCharges {
     this.#censusAtMs = nowMs + CENSUS_EVERY_MS;
     const debts: number[] = [];
     this.#accounts.forEach(({ calls, live, seenMs }, number) => {
-      if (nowMs - seenMs > PRESENT_MS) this.#accounts.delete(number);
+      const keptUntilMs = Math.max(seenMs + PRESENT_MS, calls.strictUntilMs, live?.strictUntilMs ?? 0);
+      if (nowMs > keptUntilMs) this.#accounts.delete(number);
       else if (calls.debtMs + (live?.debtMs ?? 0) > 0)
         debts.push(Math.max(this.#debtOf(calls, nowMs), live === undefined ? 0 : this.#debtOf(live, nowMs)));
     });

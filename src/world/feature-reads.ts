@@ -93,7 +93,7 @@ export class FeatureReads {
   }
 
   #readOrRefuse(query: QueryEnvelope, index: number, timeMs: number): Uint8Array {
-    const outerLimits = this.#limits.use(timeMs);
+    const outerLimits = this.#limits.use(timeMs, () => callerOf(query).player);
     beginRun(this.#o.here.number, 0, 0, 0);
     try {
       return withinBudget(query.call, () => this.#read(query, index, timeMs));

@@ -103,6 +103,8 @@ import { RulesGoal } from './rules-goal.ts';
 import type { DivisionService } from './core/event-division.ts';
 import type { ZonesService } from './division/zone-guard.ts';
 import type { HomesService } from './division/home-hooks.ts';
+import type { SharesService } from './core/share-service.ts';
+import { PlayerShares, type TakenByRule } from './tables/player-shares.ts';
 import { withServices } from './core/engine-services.ts';
 
 export type { VersionedMachine } from './versioned-machine.ts';
@@ -202,6 +204,7 @@ interface EngineServices
     FeaturesService,
     SanctionsService,
     MovesService,
+    SharesService,
     RewindService,
     DivisionService,
     ZonesService,
@@ -223,6 +226,7 @@ class FeatureMachine implements StateMachine {
   #parts: RunningFeatures;
   #scopes: LogScopes;
   #faults = new Faults();
+  #shares = new PlayerShares();
   #secret: LogSecret | undefined;
   readonly #foundingRevision: number;
   #raised: RaisedRevision = NOT_RAISED;
@@ -319,6 +323,7 @@ class FeatureMachine implements StateMachine {
       features: () => this.#parts.all,
       sanctions: () => this.#work.sanctions(),
       moves: () => this.#work.moves,
+      shares: () => this.#work.shares,
       rewoundMs: () => this.#work.repeatedRewindMs ?? this.#rewinds.atMs,
       ...this.#division.services,
     };
@@ -447,6 +452,7 @@ class FeatureMachine implements StateMachine {
     this.#timeMs = timeMs;
     this.#work.effects.begin();
     this.#faults.expire(timeMs);
+    this.#shares.settle(timeMs);
     if (timeMs >= this.moves.expiresAtMs) this.moves.expire(timeMs);
     const command = this.#commandIn(bytes);
     if (command?.call === TOGGLE_RULES) return { reply: this.#toggleRules(command, index), notices: NO_NOTICES };
@@ -471,6 +477,7 @@ class FeatureMachine implements StateMachine {
       idle: this.#skipped.idleAt(index, timeMs),
       revision: this.#revision,
       reduced: this.#faults.reducedRules(timeMs),
+      spent: this.#shares.spent,
       rewoundMs: this.#rewinds.atMs,
       secret: this.#secret?.bytes,
       lost: NO_EVENTS,
@@ -486,7 +493,8 @@ class FeatureMachine implements StateMachine {
     }
     reply ??= this.#answerItself(command, { order: index, atMs: timeMs });
     this.#keepBooks(step);
-    const { notices, late, isUndone } = this.#work.effects;
+    const { notices, late, taken, isUndone } = this.#work.effects;
+    for (let at = 0; at < taken.length; at++) this.#shares.charge(taken[at] as TakenByRule, timeMs);
     if (release !== undefined && !isUndone && decodeReply(reply).kind === 'done') this.#parts = release.after();
     if (late.length === 0 && !isUndone) return { reply, notices: notices.length === 0 ? NO_NOTICES : notices };
     const reported = late.map((value) => ({
@@ -537,6 +545,7 @@ class FeatureMachine implements StateMachine {
       secret: this.#secret,
       faults: this.#faults,
       moves,
+      shares: this.#shares,
     });
   }
 
@@ -545,7 +554,7 @@ class FeatureMachine implements StateMachine {
   }
 
   *restoreInSlices(snapshot: Uint8Array): Loading<undefined> {
-    const { raised, rewinds, secret, faults, moves, bytes } = headOf(snapshot);
+    const { raised, rewinds, secret, faults, moves, shares, bytes } = headOf(snapshot);
     this.#loading?.(raised.revision);
     const places = new Map<RunningFeature, readonly [number, number]>();
     const parts = yield* RunningFeatures.load(bytes, this.#rules, this.#here.number, (part, ...place) => {
@@ -555,6 +564,7 @@ class FeatureMachine implements StateMachine {
     this.#rewinds = rewinds;
     this.#secret = secret;
     this.#faults = faults;
+    this.#shares = shares;
     this.moves.replace(moves);
     this.#parts = parts;
     this.#scopes = new LogScopes(parts.all);

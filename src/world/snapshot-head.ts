@@ -1,4 +1,4 @@
-// Saves and reads the start of a log's snapshot: its revision, rewinds and secret, and its recent faults and moves.
+// Saves and reads the start of a log's snapshot: its revision, rewinds and secret, its recent faults and moves, and its players' shares.
 //
 // `group-machine.ts` calls it. A section that the log doesn't use takes no bytes.
 import { ByteReader, ByteWriter } from '../base/bytes.ts';
@@ -6,6 +6,7 @@ import { Faults } from './core/faults.ts';
 import { loadSecret, type LogSecret, saveSecret } from './core/chance.ts';
 import { NO_REWINDS, type RecordedRewinds, recordedRewinds } from './rewinds/lost-numbers.ts';
 import { loadRevision, type RaisedRevision, saveRevision } from './core/revision.ts';
+import { PlayerShares } from './tables/player-shares.ts';
 import { type KeptMove, savedMoves } from '../wire/space/moves.ts';
 
 /** These marks stand before the formats of features, in this order. */
@@ -13,6 +14,7 @@ const WITH_REWIND = 252;
 const WITH_SECRET = 254;
 const WITH_FAULTS = 255;
 const WITH_MOVES = 253;
+const WITH_SHARES = 249;
 
 export interface LogHead {
   readonly raised: RaisedRevision;
@@ -20,16 +22,18 @@ export interface LogHead {
   readonly secret: LogSecret | undefined;
   readonly faults: Faults;
   readonly moves: readonly KeptMove[];
+  readonly shares: PlayerShares;
 }
 
 /** Returns `undefined` if there is nothing to save. */
-export function savedHead({ raised, rewinds, secret, faults, moves }: LogHead): Uint8Array | undefined {
+export function savedHead({ raised, rewinds, secret, faults, moves, shares }: LogHead): Uint8Array | undefined {
   const writer = new ByteWriter();
   if (raised.revision > 0) saveRevision(writer, raised);
   if (rewinds.atMs > 0) recordedRewinds.encode(writer.u8(WITH_REWIND), rewinds);
   if (secret !== undefined) saveSecret(writer.u8(WITH_SECRET), secret);
   if (!faults.isEmpty) faults.save(writer.u8(WITH_FAULTS));
   if (moves.length > 0) savedMoves.encode(writer.u8(WITH_MOVES), moves);
+  if (!shares.isEmpty) shares.save(writer.u8(WITH_SHARES));
   return writer.length === 0 ? undefined : writer.finish();
 }
 
@@ -42,12 +46,14 @@ export function headOf(snapshot: Uint8Array): LogHead & { readonly bytes: Uint8A
   const secret = has(WITH_SECRET) ? loadSecret(reader) : undefined;
   const faults = has(WITH_FAULTS) ? Faults.load(reader) : new Faults();
   const moves = has(WITH_MOVES) ? savedMoves.decode(reader) : [];
+  const shares = has(WITH_SHARES) ? PlayerShares.load(reader) : new PlayerShares();
   return {
     raised,
     rewinds,
     secret,
     faults,
     moves,
+    shares,
     bytes: reader.offset === 0 ? snapshot : reader.rawView(reader.remaining),
   };
 }

@@ -52,7 +52,8 @@ test('a call whose events do not all find room sends none and changes nothing, u
   const { group, states } = logOf([archery as Feature]);
   const volleys = Math.floor(ALWAYS_EVENTS_MAX / ARROWS);
   assert.ok(ALWAYS_EVENTS_MAX % ARROWS > 0, 'the first arrow of the last volley finds room');
-  for (let volley = 0; volley < volleys; volley++) assert.equal(reasonOf(group.ask(1, 'archers.volley')), 'done');
+  for (let volley = 0; volley < volleys; volley++)
+    assert.equal(reasonOf(group.ask(3 + (volley % 64), 'archers.volley')), 'done');
   const before = states();
   assert.equal(reasonOf(group.ask(2, 'archers.volley')), 'too-many-events-wait');
   assert.deepEqual(group.notices, []);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { BURST_MS, STRICT_MS, TimeShares } from '../../src/runtime/time-shares.ts';
+import { BURST_MS, REFUSED_MS_MAX, TimeShares } from '../../src/runtime/time-shares.ts';
 import { serviceQuery } from '../../src/wire/calls/command.ts';
 import { RUN, run } from '../../src/wire/clients/live-news.ts';
 import { commandOf, queryOf } from '../support/sent-commands.ts';
@@ -127,9 +127,9 @@ test('a player who has stopped flooding is served again', () => {
   const greedy = play(1, FLOOD);
   lastingUse();
   greedy.isOn = false;
-  clock.advance(STRICT_MS + 1_000);
-  const later = play(1, { costMs: 12, pauseMs: 1_000 });
-  assert.ok(lastingUse(later) > 0.01);
+  clock.advance(REFUSED_MS_MAX + 1_000);
+  const later = play(1, { costMs: 1, pauseMs: 100 });
+  assert.ok(lastingUse(later) > 0.009);
   assert.equal(later.refused, 0);
 });
 

@@ -23,6 +23,9 @@ import { lacksPositions } from './positions.ts';
 import { picked, type SentEvents, type SentPushes } from './push.ts';
 import { isRejection, TOO_BUSY } from './reject.ts';
 import { decide } from './rule.ts';
+import { chargeRule } from './rule-shares.ts';
+import { STORAGE_USED_UP } from '../../world/core/share-service.ts';
+import { ruleUse } from '../../world/tables/rule-use.ts';
 import { EntryStandIn } from './rule-stand-ins.ts';
 import { type Reach, type Seen, sightWithin, withCheckedPlaces, type CheckPlace } from './sight.ts';
 import { divisionIn } from '../../world/core/event-division.ts';
@@ -153,8 +156,13 @@ function runAtomically(
   let decision: Decision<unknown>;
   reach.begin(options, entry.here);
   if (options.findings !== undefined) call.guard?.check(entry, options.staysHere === true ? 'stays' : 'moves');
+  const { bytes, crowdedPlaces, overfullWrites } = ruleUse;
   try {
     decision = decideRule(call, context, options, work);
+    if (decision.kind === 'done' && (ruleUse.bytes !== bytes || ruleUse.crowdedPlaces !== crowdedPlaces)) {
+      const spent = chargeRule(entry, options, { bytes, crowdedPlaces, overfullWrites });
+      if (spent !== undefined) decision = spent === 'storage' ? STORAGE_USED_UP : tooBusy(options);
+    }
   } catch (cause) {
     decision = reach.endWith(cause);
   }
@@ -198,9 +206,12 @@ function decideRule(
     .map((check) => check())
     .find((refusal) => refusal !== undefined);
   if (failedCheck !== undefined) return failedCheck;
-  if (call.isOutboxFull)
-    return rejected(options.answered?.refusals.includes('too-busy') === true ? 'too-busy' : TOO_BUSY);
+  if (call.isOutboxFull) return tooBusy(options);
   return done(options.answered === undefined ? plain(result) : result);
+}
+
+function tooBusy({ answered }: RuleOptions): Decision<never> {
+  return rejected(answered?.refusals.includes('too-busy') === true ? 'too-busy' : TOO_BUSY);
 }
 
 function throwFirst(faults: Iterable<(() => Error) | undefined>): void {

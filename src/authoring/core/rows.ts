@@ -48,6 +48,8 @@ export interface AccessWatch {
   looksAround(place: LatLon, metres: number): void;
   lists(rows: readonly Row[]): void;
   writes(values: Row): void;
+  /** The table has this row now. */
+  wrote?(row: Row): void;
 }
 
 export class ReadRows {
@@ -317,10 +319,10 @@ export class WrittenRows extends ReadRows {
     // An exception would end this try at its first absent player, and the log would fetch them one by one.
     if (this.watch?.isGathering === true && !this.table.has(found)) return changes;
     changes = this.#following.filler?.filled(changes, this.table.get(found)) ?? changes;
-    if (this.#following.written === undefined) return this.table.update(found, changes);
-    const former = this.table.get(found);
+    const former = this.#following.written && this.table.get(found);
     const row = this.table.update(found, changes);
-    this.#following.written(found, former, row);
+    this.watch?.wrote?.(row);
+    this.#following.written?.(found, former, row);
     return row;
   }
 
@@ -396,6 +398,7 @@ export class WrittenRows extends ReadRows {
 
   #written(former: Row | undefined, row: Row): Row {
     addSteps(STEPS_OF.write);
+    this.watch?.wrote?.(row);
     this.#following.written?.(this.table.keyOf(row), former, row);
     return row;
   }

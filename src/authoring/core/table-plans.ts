@@ -10,6 +10,7 @@ import { describedVersion } from '../../world/core/feature-versions.ts';
 import { heldPlan } from '../../world/goods/held-rows.ts';
 import { isScanned } from '../../world/personal/naming-columns.ts';
 import type { Fields, InnerFields, Plan } from '../../world/tables/plan.ts';
+import { STORAGE_SHARE_BYTES } from '../../world/tables/player-shares.ts';
 import { mustAllowIndexes } from './compound-indexes.ts';
 import { NAME_MAX } from './hidden-names.ts';
 import type { FeaturePlan, SavedTable } from './plan.ts';
@@ -120,7 +121,7 @@ export class TablePlans {
   }
 }
 
-export function tablePlan(name: string, { columns, found, compound, owner }: Table): Plan<Fields> {
+export function tablePlan(name: string, { columns, found, compound, owner, shareMb }: Table): Plan<Fields> {
   const having = (...traits: readonly Trait[]): readonly string[] =>
     Object.keys(columns).filter((each) => traits.some((trait) => columns[each]?.['~column'].traits.includes(trait)));
   const facts = Object.entries(columns).map(([column, { '~column': fact }]) => [column, fact] as const);
@@ -138,6 +139,7 @@ export function tablePlan(name: string, { columns, found, compound, owner }: Tab
     ...(having('bag').length === 0 ? {} : { bags: having('bag') }),
     by: owner === undefined || having('key').length === 1 ? having('index') : [...new Set([owner, ...having('index')])],
     ...(owner === undefined ? {} : { owner }),
+    ...(shareMb === undefined ? {} : { shareWeight: STORAGE_SHARE_BYTES / (shareMb * 1e6) }),
     ...(place === undefined || Object.keys(found ?? {}).length > 0 ? {} : { manyOf: [place] }),
     many: (place === undefined
       ? found

@@ -41,6 +41,8 @@ export interface Table<Row = unknown, Key = unknown, Free = unknown, Found = unk
   readonly owner?: string;
   /** The column that says who sees a row, which `shownTo` sets. */
   readonly audience?: string;
+  /** The megabytes that one player may add, which `storageShare` sets. */
+  readonly shareMb?: number;
   readonly [SHAPE]?: [Row, Key, Free, Found, Marks];
   /** Names the table's former name in its feature. The table keeps its rows. */
   was(name: string): Table<Row, Key, Free, Found, Marks>;
@@ -81,6 +83,11 @@ export interface Table<Row = unknown, Key = unknown, Free = unknown, Found = unk
    */
   shownTo(column: Extract<keyof Row, string>): Table<Row, Key, Free, Found, Marks>;
   /**
+   * Lets one player's commands add this many megabytes to the table, instead of 32. The share also refills that much
+   * faster. Beyond it, a command that adds rows gets `storage-used-up`. The CRDT store ignores it.
+   */
+  storageShare(megabytes: number): Table<Row, Key, Free, Found, Marks>;
+  /**
    * Gives each row to the player in a `t.player.key` column. With shards, the rows then live in that player's home.
    * Every read must name the owner: by the key, with `by('player', player)`, or in `where`. A player can own 1,000 rows
    * of the table. It needs a linearizable feature.
@@ -119,7 +126,7 @@ export function table<C extends Columns>(
 function described(
   facts: Pick<
     Table,
-    'columns' | 'formerly' | 'found' | 'compound' | 'check' | 'returning' | 'zoned' | 'owner' | 'audience'
+    'columns' | 'formerly' | 'found' | 'compound' | 'check' | 'returning' | 'zoned' | 'shareMb' | 'owner' | 'audience'
   >,
 ): Table<never, never, never, never, never> {
   return {
@@ -135,9 +142,15 @@ function described(
         returning: returning && ((row) => withinBudget('checkedBy', returning, row)),
       }),
     shownTo: (audience) => described({ ...facts, audience: String(audience) }),
+    storageShare: (megabytes) => described({ ...facts, shareMb: mustBeShare(megabytes) }),
     ownedBy: (owner) => described({ ...facts, owner: String(owner) }),
     zonedBy: (column, options) => described({ ...facts, zoned: { column, of: options?.of } }),
   };
+}
+
+function mustBeShare(megabytes: number): number {
+  if (Number.isSafeInteger(megabytes) && megabytes >= 1) return megabytes;
+  throw new InvalidInputError(`storageShare takes a whole number of megabytes, such as 256, and not ${megabytes}`);
 }
 
 /** Copies build an index at different moments, so its steps must not count for the rule that happens to run. */

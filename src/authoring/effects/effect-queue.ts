@@ -24,6 +24,7 @@ import {
 import { createTable } from '../../world/tables/of-tables.ts';
 import type { RowOf } from '../../world/tables/plan.ts';
 import type { Table } from '../../world/tables/table.ts';
+import { isRevised } from '../../world/core/revision.ts';
 import { UndoLog } from '../../world/tables/undo-log.ts';
 import { anything } from '../core/answer.ts';
 import {
@@ -39,6 +40,8 @@ import { DEFAULT_LIMITS, type Effects } from './effect.ts';
 
 /** One effect's rows then take about 20 MB at most. A further start is rejected. */
 export const OPEN_EFFECTS_MAX = 10_000;
+/** So many open starts of one effect may name the same player. Other players' starts wait behind them. */
+export const PLAYER_EFFECTS_MAX = 256;
 const DUE_PER_ENTRY_MAX = 256;
 const PAUSE_MS_MIN = 1_000;
 const PAUSE_MS_MAX = 60_000;
@@ -87,6 +90,8 @@ const openPlan = {
   key: 'id',
   isOrdered: true,
   by: ['effect', 'line'],
+  many: { own: ({ effect, player }: OpenEffect) => (player === null ? [] : [`${player} ${effect}`]) },
+  manyOf: ['effect', 'player'],
   ordered: ['ticket', 'stuckAtMs'],
   personal: { player: PLAYER_MARK, marks: { kind: 'other', isUnexported: true } },
   timer: { column: 'dueMs', of: 'id', isInRow: true },
@@ -107,10 +112,13 @@ export class EffectQueue {
     this.tables = [this.open, this.#counts] as readonly unknown[] as readonly Table[];
   }
 
-  start(started: Started, entry: Entry & Pick<EventContext, 'origin'>): void {
+  start(started: Started, entry: Entry & Pick<EventContext, 'origin'> & Partial<Pick<EventContext, 'here'>>): void {
     const { effect, key, input, marks = this.#effects.get(effect)?.marks ?? NO_MARKS } = started;
     const { origin, nowMs } = entry;
-    if (this.open.count('effect', effect) >= OPEN_EFFECTS_MAX) {
+    const player = ownerOf(marks.takes, input[effect] ?? {}) ?? null;
+    const isGreedy =
+      this.open.count('own', `${player} ${effect}`) >= PLAYER_EFFECTS_MAX && isRevised(entry.here, 'player-shares');
+    if (isGreedy || this.open.count('effect', effect) >= OPEN_EFFECTS_MAX) {
       noteLimit('open-effects', effect);
       if (sendOutcome({ effect, input, origin }, { kind: 'rejected', reason: TOO_MANY_EFFECTS }, entry)) return;
       throw new InvalidInputError(`the refusal of ${effect} found no room, because too many events wait`);
@@ -122,7 +130,7 @@ export class EffectQueue {
       // The zones of a region share their secret, so two of them can draw the same numbers.
       key: `${key}-${origin.toString(36)}`,
       origin,
-      player: ownerOf(marks.takes, input[effect] ?? {}) ?? null,
+      player,
       input,
       outcome: {},
       marks,

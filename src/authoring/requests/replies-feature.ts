@@ -51,6 +51,7 @@ import type { FeatureState } from '../core/feature-state.ts';
 import type { RepliedRun } from '../core/plan.ts';
 import { TOO_BUSY } from '../core/reject.ts';
 import { type KnownRequest, readArgs, type Requests } from './requests.ts';
+import { notePlace } from '../../world/tables/rule-use.ts';
 import { runsHere } from '../zones/runs-here.ts';
 import { ZonedRules } from '../zones/zoned-rules.ts';
 import { routesOf } from '../../world/homes/routes-feature.ts';
@@ -234,6 +235,7 @@ export function openRequest({ feature, command, request, args }: NewRequest, con
   const { call } = request;
   const to = here.homeOf(request.feature);
   if (to === undefined || state.open.size >= OPEN_REQUESTS_MAX) return false;
+  notePlace(state.open.size, OPEN_REQUESTS_MAX);
   state.open.put({ id: idOf({ session, number }), player, feature, command, call, args });
   const [asked, routes] = [{ session, number, player, call, args }, routesOf(context)];
   if (routes?.hub === to) return routes.send(player, { taker: REQUESTS, body: encodeEvent(requested, asked) });

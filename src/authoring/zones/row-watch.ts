@@ -7,6 +7,7 @@ import { reach } from '../../world/findings/rule-reach.ts';
 import { compoundKey } from '../../world/tables/compound-key.ts';
 import { keysOf } from '../../world/tables/plan.ts';
 import type { AnyRow } from '../../world/tables/row-form.ts';
+import { FOLLOWING_BYTES_MAX, ruleUse } from '../../world/tables/rule-use.ts';
 import type { Value } from '../../world/tables/slots.ts';
 import type { Table } from '../../world/tables/table.ts';
 import { isPlaced, keyText } from '../../world/partitions/table-zoning.ts';
@@ -71,6 +72,15 @@ export class RowWatch implements AccessWatch {
     const key = hasId ? this.#keyIn(values) : undefined;
     if (key !== undefined) this.#checked?.writes(key);
   }
+
+  wrote(row: AnyRow): void {
+    const { home, stored } = this.#table;
+    if (home.kind !== 'player' || this.#rule.waits === undefined) return;
+    const groups = stored.groupedBy(this.#partitionOf);
+    if (groups.bytesOf(this.#partitionOf(row)) > FOLLOWING_BYTES_MAX) ruleUse.overfullWrites += 1;
+  }
+
+  readonly #partitionOf = (row: AnyRow): Value => row[this.#table.home.column] as Value;
 
   /** The rule asks for the rows with this value in an index. For a compound index, it has the first columns' values. */
   searches(index: string, value: unknown): void {

@@ -3,6 +3,7 @@
 // A dot that one side has seen and no longer holds was replaced or removed there, so it goes on the other
 // side as well: nothing that is gone leaves a tombstone. `state.ts` joins through here.
 // Source: DotFun and DotMap of Almeida, Shoker, Baquero, "Delta state replicated data types" (2018).
+import { valueBytes } from '../../base/value-bytes.ts';
 import type { Context } from './context.ts';
 import type { Key, Value } from './scalars.ts';
 
@@ -188,6 +189,8 @@ export interface LocationIn<Whole> {
   readonly store: Store | undefined;
   /** Puts something else there, or nothing. No type calls it: it notes no change. */
   put(store: Store | undefined): void;
+  /** The memory of the keys that lead here. A whole state has none. */
+  readonly keyBytes?: number;
   /** The same place in another state. */
   in(whole: LocationIn<Whole>): LocationIn<Whole>;
 }
@@ -209,6 +212,10 @@ export class Under<Whole> implements LocationIn<Whole> {
 
   get state(): Whole {
     return this.#map.state;
+  }
+
+  get keyBytes(): number {
+    return (this.#map.keyBytes ?? 0) + valueBytes(this.#key);
   }
 
   get store(): Store | undefined {

@@ -3,12 +3,15 @@
 // Nothing tells which dots a copy still holds that are gone here. So it is told the numbers of all that is
 // gone, and looks for them; of what stands it is told only what it has not seen.
 import { atOnce } from '../../base/slices.ts';
+import { valueBytes } from '../../base/value-bytes.ts';
 import { Context } from './context.ts';
 import { type LocationIn, NO_DOT, type Root, type Row, rowOf, Under } from './dot-store.ts';
 import { NumberSet } from './number-set.ts';
 
 /** Looking at so many places takes about a millisecond. */
 const PLACES_PER_SLICE = 1_000;
+/** A long text counts as several dots, so that a piece fits into a message. */
+const BYTES_PER_DOT = 1_024;
 
 export function findMissing(state: Root, seen: Context, delta: Root): void {
   const known = new NumberSet();
@@ -39,7 +42,7 @@ export function* missingPieces<Delta extends Root>(
     for (const row of found.rows) {
       for (const set of [sent, known]) set.add(state.dots.replica(row), state.dots.number(row));
     }
-    dots += found.rows.length;
+    for (const row of found.rows) dots += 1 + Math.floor(valueBytes(state.dots.value(row)) / BYTES_PER_DOT);
     if (dots < dotsMax) continue;
     delta.context.join(yield* sent.toContext());
     yield delta;

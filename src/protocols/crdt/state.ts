@@ -96,6 +96,11 @@ export class State implements StateLocation {
     this.#transaction = this.#newTransaction();
   }
 
+  /** Estimates the bytes that the open transaction has written and added. It's for the library's internal use. */
+  get changeSize(): { readonly writtenBytes: number; readonly grownBytes: number } {
+    return this.#transaction ?? { writtenBytes: 0, grownBytes: 0 };
+  }
+
   /** Ends the transaction, and returns one delta with all its changes. */
   commit(): State {
     return this.#endTransaction().commit();

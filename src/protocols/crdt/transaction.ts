@@ -5,6 +5,7 @@
 // that all is known which was changed with it. Later changes replace dots but never name the even numbers, so
 // two states that have seen the same are the same, in whatever order they learnt it.
 import { InvalidInputError } from '../../base/errors.ts';
+import { valueBytes } from '../../base/value-bytes.ts';
 import { NUMBER_MAX, REPLICAS_MAX } from './context.ts';
 import { type Branch, type LocationIn, NO_DOT, type Root, type Row, type Store } from './dot-store.ts';
 import type { Value } from './scalars.ts';
@@ -16,6 +17,9 @@ interface Change {
   /** `NO_DOT` for a removal. */
   readonly written: Row;
 }
+
+/** A dot's cells, and its entry in a branch. */
+const DOT_BYTES = 128;
 
 let isReadOnly = false;
 
@@ -32,6 +36,10 @@ export function withoutChanges(work: () => void): void {
 export class Transaction<Delta extends Root> {
   /** What was changed: empty until it is committed. */
   readonly delta: Delta;
+  /** Estimates how much memory the changes add to the state. */
+  grownBytes = 0;
+  /** Estimates the memory of all written values, also of those that replace others. */
+  writtenBytes = 0;
   readonly #state: Root;
   #replica = 0;
   /** Its numbers are from here on. */
@@ -49,6 +57,10 @@ export class Transaction<Delta extends Root> {
     this.#beginFor(replica);
     const { dots } = this.#state;
     const former = place.store;
+    const keyBytes = place.keyBytes ?? 0;
+    const bytes = DOT_BYTES + keyBytes + valueBytes(value);
+    this.writtenBytes += bytes;
+    this.grownBytes += bytes - this.#bytesOf(former, keyBytes);
     if (typeof former === 'number' && this.#isNew(former)) {
       // Nobody has seen it yet: it is still the same change.
       dots.rewrite(former, value, stamp);
@@ -64,6 +76,7 @@ export class Transaction<Delta extends Root> {
     this.#beginFor(replica);
     const former = place.store;
     if (former === undefined) return;
+    this.grownBytes -= this.#bytesOf(former, place.keyBytes ?? 0);
     // Others must hear of a removal alone, too.
     if (this.#next === this.#first) this.#takeNumber();
     place.put(undefined);
@@ -85,6 +98,15 @@ export class Transaction<Delta extends Root> {
       if (written !== NO_DOT) this.#state.dots.free(written);
       place.put(former);
     }
+  }
+
+  /** It counts one of the values that copies have written side by side. */
+  #bytesOf(store: Store | undefined, keyBytes: number): number {
+    if (store === undefined || store === NO_DOT) return 0;
+    if (typeof store === 'number') return DOT_BYTES + keyBytes + valueBytes(this.#state.dots.value(store));
+    let bytes = 0;
+    for (const [key, below] of store) bytes += this.#bytesOf(below, keyBytes + valueBytes(key));
+    return bytes;
   }
 
   #beginFor(replica: number): void {

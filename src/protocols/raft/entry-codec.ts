@@ -31,15 +31,24 @@ export function writeEntry(writer: ByteWriter, entry: Entry): void {
 }
 
 /** A `view` keeps the whole of what is read for as long as the entry lives. */
-export function readEntry(reader: ByteReader, take: 'copy' | 'view' = 'copy'): Entry {
+export function readEntry(
+  reader: ByteReader,
+  take: 'copy' | 'view' = 'copy',
+  bytesMax: number = ENTRY_BYTES_MAX,
+): Entry {
   const index = reader.varint();
   const term = reader.varint();
   const code = reader.u8();
   const kind = ENTRY_KINDS[code];
   if (kind === undefined) throw new InvalidInputError(`entry kind ${code}`);
   const timeMs = reader.varint();
-  const data = take === 'view' ? reader.view(ENTRY_BYTES_MAX) : reader.bytes(ENTRY_BYTES_MAX);
+  const data = take === 'view' ? reader.view(bytesMax) : reader.bytes(bytesMax);
   return { index, term, kind, timeMs, data };
+}
+
+/** Reads an entry of any size from a journal or a backup. The CRDT store's entries can exceed those of a log. */
+export function readStoredEntry(reader: ByteReader, take?: 'copy' | 'view'): Entry {
+  return readEntry(reader, take, reader.remaining);
 }
 
 export function writeHardState(writer: ByteWriter, state: HardState): void {

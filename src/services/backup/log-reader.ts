@@ -4,7 +4,7 @@
 // bases, so a binary search finds a base without listing anything.
 import { ByteReader, joined } from '../../base/bytes.ts';
 import { momentOfEntry } from '../../base/moment.ts';
-import { readEntry, readMark } from '../../protocols/raft/entry-codec.ts';
+import { readStoredEntry, readMark } from '../../protocols/raft/entry-codec.ts';
 import type { Entry, Snapshot } from '../../protocols/raft/messages.ts';
 import { endOfState, type StoredState } from '../../runtime/stored-log.ts';
 import { BackupError, isDamage } from './backup-error.ts';
@@ -137,7 +137,7 @@ function entriesAfter(state: StoredState, key: string, chunk: Chunk): readonly E
   const reader = new ByteReader(chunk.entries);
   const entries: Entry[] = [];
   decoded(key, () => {
-    while (reader.remaining > 0) entries.push(readEntry(reader, 'view'));
+    while (reader.remaining > 0) entries.push(readStoredEntry(reader, 'view'));
     entries.forEach(momentOfEntry);
   });
   if (entries.some(({ index }, at) => index !== chunk.after.index + 1 + at)) throw misfit(key);

@@ -68,10 +68,17 @@ export function isSessionRefusal(o: { readonly kind: string; readonly reason?: s
 }
 
 /**
- * Refusals of the group itself. `faulty-call`: the feature's code failed at it, and nothing of it was done; all
- * others are given before a call is looked into.
+ * Refusals of the group itself. `faulty-call`: the feature's code failed at it, and nothing of it was done.
+ * `storage-used-up`: it would have added rows beyond its player's share. All others are given before a call is looked into.
  */
-const outerRefusals = ['unreadable-command', 'unknown-call', 'not-allowed', 'invalid-input', 'faulty-call'] as const;
+const outerRefusals = [
+  'unreadable-command',
+  'unknown-call',
+  'not-allowed',
+  'invalid-input',
+  'faulty-call',
+  'storage-used-up',
+] as const;
 
 export type GroupRefusal = (typeof outerRefusals)[number] | (typeof sessionRefusals)[number];
 /** Reasons for which a group may reject any call, besides those of the call's own `Shape`. */

@@ -41,6 +41,8 @@ import { Faults } from '../core/faults.ts';
 import type { Command, Surroundings } from '../core/feature.ts';
 import { argsOf, mayAsk, mayCommand, readable, refusal, replyOf, sendable, valueReply } from '../core/replies.ts';
 import { type Attempt, barredBy, mutedBy, type SanctionList } from '../core/sanctions.ts';
+import { STORAGE_USED_UP } from '../core/share-service.ts';
+import { PlayerShares, STORE_SHARE_BYTES } from '../tables/player-shares.ts';
 import { LocalLimits } from '../core/step-limits.ts';
 import { DecimalTarget, ERRANDS, TaskOutbox, TooManyTasks, UnfitTarget, UnlistedTarget } from './outbox-tasks.ts';
 import type { ConvergentFeature, UpdateContext, UpdateEventContext } from './feature.ts';
@@ -52,6 +54,8 @@ import { tryCommand } from './command-trial.ts';
 import { withServices } from '../core/engine-services.ts';
 
 const FORMAT = 1;
+/** Copies send each other a rule's changes in one message, which has at most 32 MiB. */
+const CHANGE_BYTES_MAX = 16_000_000;
 const DELIVER = 'events.deliver';
 const NONE: Uint8Array = new Uint8Array(0);
 /** A call that was decided here. What changed something has a record, and updates for the other copies. */
@@ -86,6 +90,7 @@ export class ConvergentStates implements StateMachine {
   readonly #holdings: Holdings;
   readonly #faults = new Faults();
   readonly #limits = new LocalLimits();
+  readonly #shares = new PlayerShares(STORE_SHARE_BYTES);
   readonly #taskOutbox: TaskOutbox;
   #replica = 0;
   #isLevel = false;
@@ -325,6 +330,7 @@ export class ConvergentStates implements StateMachine {
       return { reply: this.#replayed.reply.slice(), notices: [] };
     }
     this.#faults.expire(timeMs);
+    this.#shares.settle(timeMs);
     const refused = (...reason: Parameters<typeof refusal>): Applied => ({ reply: refusal(...reason), notices: [] });
     const command = readable(bytes, decodeCommand);
     if (command === undefined) return refused('unreadable-command', index);
@@ -353,8 +359,19 @@ export class ConvergentStates implements StateMachine {
     try {
       if (hasTrial) this.#run(command, timeMs, () => tryCommand(command, apply));
       const reply = this.#change(part, () => {
-        const decision = this.#run(command, timeMs, apply);
-        return { isDone: decision.kind === 'done', value: sendable(replyOf(found, decision, index)) };
+        const own = this.#run(command, timeMs, apply);
+        const taken = {
+          player: command.player,
+          bytes: own.kind === 'done' ? part.state.changeSize.grownBytes : 0,
+          places: 0,
+        };
+        if (taken.bytes > 0 && this.#shares.spent.storage.has(command.player)) {
+          notices.length = 0;
+          return { isDone: false, value: replyOf(found, STORAGE_USED_UP, index) };
+        }
+        const value = sendable(replyOf(found, own, index));
+        if (taken.bytes !== 0) this.#shares.charge(taken, timeMs);
+        return { isDone: own.kind === 'done', value };
       });
       return { reply, notices };
     } catch (cause) {
@@ -369,7 +386,11 @@ export class ConvergentStates implements StateMachine {
   }
 
   #run<Result>({ call, player }: Pick<QueryEnvelope, 'call' | 'player'>, nowMs: number, run: () => Result): Result {
-    return this.#limits.during(nowMs, () => duringCall(call, player, () => withinBudget(call, run)));
+    return this.#limits.during(
+      nowMs,
+      () => duringCall(call, player, () => withinBudget(call, run)),
+      () => player,
+    );
   }
 
   /** Why the player may not make the call now. */
@@ -432,6 +453,10 @@ export class ConvergentStates implements StateMachine {
     let isDone = false;
     try {
       const result = work();
+      if (result.isDone && part.state.changeSize.writtenBytes > CHANGE_BYTES_MAX)
+        throw new InvalidInputError(
+          `one rule can write ${CHANGE_BYTES_MAX / 1e6} MB to the CRDT store: write the rest in later calls`,
+        );
       ({ isDone } = result);
       return result.value;
     } finally {

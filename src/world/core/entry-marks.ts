@@ -7,6 +7,7 @@ import type { LateAnswer, Notice } from '../../protocols/state-machine.ts';
 import type { EntryChance } from './chance.ts';
 import { MoveAttribution } from './move-attribution.ts';
 import type { RollbackScope } from './rollback-scope.ts';
+import type { TakenByRule } from '../tables/player-shares.ts';
 import type { EntryMoves } from './entry-moves.ts';
 
 export interface Mark {
@@ -89,6 +90,8 @@ export class EntryMarks {
 export class EntryEffects {
   notices: Notice[] = [];
   late: LateAnswer[] = [];
+  /** What its rules have taken of their players' shares. */
+  taken: TakenByRule[] = [];
   attribution: MoveAttribution = new MoveAttribution();
   /** The entry's command counts as not asked. */
   isUndone = false;
@@ -99,6 +102,7 @@ export class EntryEffects {
     // An empty list serves the next entry too, so nobody may hand it on.
     if (this.notices.length > 0) this.notices = [];
     if (this.late.length > 0) this.late = [];
+    if (this.taken.length > 0) this.taken = [];
     // Most entries move nothing, so they share one attribution.
     if (this.attribution.isUsed) this.attribution = new MoveAttribution();
     this.isUndone = false;
@@ -106,11 +110,13 @@ export class EntryEffects {
 
   /** Returns a function that removes all later effects. */
   mark(): () => void {
-    const { notices, late, attribution, isUndone } = this;
+    const { notices, late, taken, attribution, isUndone } = this;
     // Most marks stand before any effect, and those allocate nothing.
-    if (notices.length === 0 && late.length === 0 && !attribution.isUsed && !isUndone) return this.#clear;
+    if (notices.length + late.length + taken.length === 0 && !attribution.isUsed && !isUndone) return this.#clear;
     const [reported, answered, undoAttribution] = [notices.length, late.length, attribution.mark()];
+    const charged = taken.length;
     return () => {
+      taken.length = charged;
       notices.length = reported;
       late.length = answered;
       undoAttribution();

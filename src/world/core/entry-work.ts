@@ -21,15 +21,17 @@ import type { Faults } from './faults.ts';
 import type { Command, CommandContext, EventTaker, Feature, Surroundings } from './feature.ts';
 import type { LocatedCall, RollbackScope, Step } from './rollback-scope.ts';
 import { argsOf, refusal, replyOf, sendable } from './replies.ts';
+import { isRevised } from './revision.ts';
 import { OwnerRestrictions } from './owner-restrictions.ts';
 import type { RunningFeature } from './running-features.ts';
 import type { SanctionList } from './sanctions.ts';
 import type { NestedCommand, NestedCommandContext } from './nested-context.ts';
+import type { EntryShares } from './share-service.ts';
 import { ReducingLimits } from './step-limits.ts';
 import { welcomeOwner } from './visit-handler.ts';
 import { type GoodsAsked, mayHaveToStay, refusedAfter, refusedBefore } from './taken-goods.ts';
 import { enterCall, enterMessage, NO_CALLER, skipInEntry } from '../../base/running-rule.ts';
-import { failedCall, noteCall, type RuleCall } from '../../base/rule-call.ts';
+import { failedCall, noteCall, noted, type RuleCall } from '../../base/rule-call.ts';
 import { keepOutputOfCall, outputMark, undoOutput } from '../../base/rule-output.ts';
 import type { CallPlace } from '../../wire/status/call-place.ts';
 import { type TriedOut, type TriedCommand, unhindered, triedOut, triedInVain } from './tried-command.ts';
@@ -101,6 +103,10 @@ export class EntryWork {
   readonly means: EntryMeans;
   /** How many rows the last scope with edits has changed. */
   edited = 0;
+  readonly shares: EntryShares = {
+    spent: () => (this.#step as Step).spent,
+    took: (taken) => void this.effects.taken.push(taken),
+  };
   readonly #blame: Blame;
   readonly #restrictions = new OwnerRestrictions(() => this.sanctions());
   readonly #stepSanctions = new StepSanctions(() => this.#o.sanctions());
@@ -200,6 +206,7 @@ export class EntryWork {
     });
     this.means = this.#newMeans();
     this.#limits.isLacking = () => this.#division.isJobLacking;
+    this.#limits.player = () => (isRevised(here, 'player-shares') ? noted.player : 0);
     this.#blame = new Blame({ faults: options.faults, report: (...failure) => this.#report(...failure) });
   }
 

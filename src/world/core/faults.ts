@@ -7,6 +7,7 @@
 import type { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { earlyMs, type Pace, paidAfter } from '../../base/pace.ts';
 import { SKIPPED } from '../../base/running-rule.ts';
+import { CHARACTERS_MAX } from '../../wire/accounts/character-calls.ts';
 
 /** How often a call of a player's may fail before it is refused without being run. */
 export const FAULT_PACE: Pace = { everyMs: 10_000, burst: 3 };
@@ -15,6 +16,9 @@ export const ADVANCE_AGAIN_MS = 60_000;
 const FAILED_MAX = 1_000;
 /** Starts the key of a rule. The key of a player's call starts with a digit. */
 const OUT_OF_STEPS = 'steps ';
+const OF_PLAYER = '\n';
+/** If more players overrun a rule, its budget falls for everybody. One account's characters can't cause that. */
+export const OVERRUN_PLAYERS_MAX: number = CHARACTERS_MAX;
 const NONE: ReadonlySet<string> = new Set();
 
 interface FailedCall {
@@ -82,18 +86,24 @@ export class Faults {
     this.#count(keyOf(asked), nowMs);
   }
 
-  ranOutOfSteps(rule: string, nowMs: number): void {
-    this.#count(OUT_OF_STEPS + rule, nowMs);
+  /** `key` is a rule, or comes from `playersRule`. */
+  ranOutOfSteps(key: string, nowMs: number): void {
+    this.#count(OUT_OF_STEPS + key, nowMs);
   }
 
-  /** Returns the rules that have run out of steps too often, whoever called them. */
+  /** Returns the keys that have run out of steps too often, and the rules that a crowd has just overrun. */
   reducedRules(nowMs: number): ReadonlySet<string> {
     if (this.#paidAtMs.size === 0) return NONE;
     const rules = new Set<string>();
-    for (const [key, paidAtMs] of this.#paidAtMs) {
-      if (key.startsWith(OUT_OF_STEPS) && earlyMs(FAULT_PACE, paidAtMs, nowMs) > 0)
-        rules.add(key.slice(OUT_OF_STEPS.length));
+    const players = new Map<string, number>();
+    for (const [counted, paidAtMs] of this.#paidAtMs) {
+      if (!counted.startsWith(OUT_OF_STEPS)) continue;
+      const key = counted.slice(OUT_OF_STEPS.length);
+      if (earlyMs(FAULT_PACE, paidAtMs, nowMs) > 0) rules.add(key);
+      const [rule = key] = key.split(OF_PLAYER, 1);
+      players.set(rule, (players.get(rule) ?? 0) + 1);
     }
+    for (const [rule, count] of players) if (count > OVERRUN_PLAYERS_MAX) rules.add(rule);
     return rules;
   }
 
@@ -123,6 +133,11 @@ export class Faults {
 /** For tests and simulations: a real node survives a bug in a stock feature, but these must not overlook it. */
 export function throwIfStock({ isStock, cause }: { readonly isStock?: boolean; readonly cause: unknown }): void {
   if (isStock === true) throw cause;
+}
+
+/** Returns the key under which a player's overruns of a rule count. A rule without a player is its own key. */
+export function playersRule(rule: string, player: number): string {
+  return player > 0 ? rule + OF_PLAYER + player : rule;
 }
 
 function keyOf({ player, call }: FailedCall): string {

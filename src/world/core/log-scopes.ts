@@ -127,6 +127,7 @@ function stepOf(entry: Step, isAsked: boolean, edits: readonly RowEdit[]): Step 
     idle: entry.idle,
     revision: entry.revision,
     reduced: entry.reduced,
+    spent: entry.spent,
     rewoundMs: entry.rewoundMs,
     secret: entry.secret,
     lost: entry.lost,

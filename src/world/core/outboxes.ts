@@ -21,6 +21,7 @@ import {
   type EventsRequest,
 } from '../../wire/events/events.ts';
 import type { Keep } from './feature.ts';
+import { notePlace } from '../tables/rule-use.ts';
 import type { UndoLog } from '../tables/undo-log.ts';
 import { UndoableMap } from '../tables/undoable-map.ts';
 import { serialAfter, serialMs } from './serials.ts';
@@ -70,6 +71,7 @@ export class Outboxes {
     const { keep, isAnswer = false, order, nowMs } = of;
     if (keep === 'always' && !isAnswer && !this.hasRoom(to, ALWAYS_EVENTS_MAX)) return false;
     const box = this.#boxes.get(to) ?? EMPTY;
+    if (keep === 'always' && !isAnswer) notePlace(box.always.size, ALWAYS_EVENTS_MAX);
     const isCrowded = keep === 'latest' && box.latest.size >= LATEST_EVENTS_MAX;
     if (isCrowded) noteLimit('latest-events');
     const waiting = isCrowded ? box.latest.without(1) : box[keep];

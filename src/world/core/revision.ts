@@ -38,6 +38,8 @@ export const FIRST_REVISIONS = {
   'stacked-boosts': 3,
   /** A new password ends reset codes and linked services, and a former address can reset it. */
   'former-proofs': 3,
+  /** Each player has a share of a log's storage, queues, sagas and effects, and overruns only their own steps. */
+  'player-shares': 3,
 } as const;
 
 export type RevisedBehaviour = keyof typeof FIRST_REVISIONS;

@@ -14,6 +14,7 @@ import type { RowEdit } from '../../wire/personal.ts';
 import { AWAKE, Duties, hasDuties, isAdvanced, isStudios, type WatchedLog } from './duties.ts';
 import type { Command, Feature } from './feature.ts';
 import { neededBy, type RunningFeature } from './running-features.ts';
+import type { SpentShares } from '../tables/player-shares.ts';
 import type { UndoLog } from '../tables/undo-log.ts';
 import { isHandWritten, loadedByHand, savedWhole, takeFacts, type WantedRules } from './hand-written-bytes.ts';
 
@@ -43,6 +44,8 @@ export interface Step {
   readonly revision: number | undefined;
   /** The rules with a reduced budget of steps. */
   readonly reduced: ReadonlySet<string>;
+  /** The players who have used up a share. */
+  readonly spent: SpentShares;
   /** The time of the last rewind that the log knew at that entry. */
   readonly rewoundMs: number | undefined;
   /** Of the log at that entry: out of it the entry draws its chance. */

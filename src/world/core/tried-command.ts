@@ -7,6 +7,7 @@ import type { RollbackScope, Step } from './rollback-scope.ts';
 import { refusal } from './replies.ts';
 import type { RunningFeature } from './running-features.ts';
 import { factsOf } from '../tables/of-tables.ts';
+import { NONE_SPENT } from '../tables/player-shares.ts';
 import type { Table } from '../tables/table.ts';
 
 const NONE: ReadonlySet<never> = new Set<never>();
@@ -30,6 +31,7 @@ export function unhindered(tried: TriedCommand): Step {
     idle: NONE,
     revision: undefined,
     reduced: NONE,
+    spent: NONE_SPENT,
     rewoundMs: undefined,
     secret: undefined,
     lost: NONE,

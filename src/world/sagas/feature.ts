@@ -18,12 +18,15 @@ import {
 } from '../../wire/calls/saga-calls.ts';
 import { type Command, command, type EntryContext, type Feature, query } from '../core/feature.ts';
 import { isIdle, vouched } from '../core/idle-promise.ts';
+import { isRevised } from '../core/revision.ts';
 import type { Saga } from './saga.ts';
 import type { RunningSaga } from './running-saga.ts';
 import { type SagaContext, SagaStates } from './saga-states.ts';
 
 /** Beyond it no other is started. */
 export const SAGAS_RUNNING_MAX = 10_000;
+/** One player may have this many of them. */
+export const PLAYER_SAGAS_MAX = 256;
 const ENDED_PER_ENTRY_MAX = 256;
 /** What every feature with sagas can be asked besides. */
 const CALLS: readonly string[] = ['answer', 'skip', 'steps', 'saga', 'sagas', 'story'];
@@ -158,7 +161,9 @@ function starter(saga: Saga, contextOf: (context: EntryContext) => SagaContext):
   const shape = { args: input, value: startedSaga, refusals: ['too-many-sagas'] as const };
   return command(by, shape, (states: SagaStates, args, context) => {
     if (states.running >= SAGAS_RUNNING_MAX) return rejected('too-many-sagas');
-    const { order, player, nowMs } = context;
+    const { order, player, nowMs, here } = context;
+    if (states.runsAtLeast(player, PLAYER_SAGAS_MAX) && isRevised(here, 'player-shares'))
+      return rejected('too-many-sagas');
     const running: RunningSaga = {
       saga: order,
       name,

@@ -85,7 +85,7 @@ export class SagaStates {
     { name: 'heads', columns: heads, first: { session: 0, lastTicket: 0 } },
     this.undoLog,
   );
-  readonly #sagas = this.#table({ name: 'sagas', columns: sagas, key: 'saga' });
+  readonly #sagas = this.#table({ name: 'sagas', columns: sagas, key: 'saga', many: { player: playerOf } });
   /** Those that are over, the oldest first. */
   readonly #over = this.#table({ name: 'over', columns: { saga: id }, key: 'saga' });
   /** In the order of their tickets. */
@@ -119,6 +119,12 @@ export class SagaStates {
 
   get running(): number {
     return this.#sagas.size - this.#over.size;
+  }
+
+  /** Whether this player has at least so many running sagas. */
+  runsAtLeast(player: number, count: number): boolean {
+    if (this.running < count || this.#sagas.count('player', player) < count) return false;
+    return this.#sagas.by('player', player).filter(({ saga }) => !this.#over.has(saga)).length >= count;
   }
 
   find(saga: number): SagaView | undefined {
@@ -431,6 +437,10 @@ export class SagaStates {
 }
 
 /** Of a saga, or of a step by its place. */
+function playerOf({ rest: { player } }: RowOf<typeof sagas>): readonly number[] {
+  return player === 0 ? [] : [player];
+}
+
 function timerOf(saga: number, place: number = -1): number {
   return saga * TIMERS_OF_SAGA + 1 + place;
 }

@@ -86,6 +86,8 @@ export interface Plan<Columns, Key extends keyof Columns = keyof Columns> {
    * features. Their authors know this, and their hot path saves 0.1 microseconds a row.
    */
   readonly isFrozen?: boolean;
+  /** Each byte counts so much against a player's share of storage. By default it's 1. */
+  readonly shareWeight?: number;
   /** Saves memory, and makes each read slower: see `row-packing.ts`. Only for rows that aren't frozen. */
   readonly isPacked?: boolean;
 }

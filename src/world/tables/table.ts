@@ -22,6 +22,7 @@ import { type GroupOf, RowGroups } from './row-groups.ts';
 import { RowOrder, type RowPlace } from './row-order.ts';
 import { packingOf } from './row-packing.ts';
 import { RowPages } from './row-pages.ts';
+import { TableUse } from './rule-use.ts';
 import { Slots, type Value } from './slots.ts';
 import { TableBytes } from './table-bytes.ts';
 import { type ManyValues, TableIndexes } from './table-indexes.ts';
@@ -55,6 +56,8 @@ const TOLD = 1;
 const INDEXED = 2;
 /** Functions of `many` may read a changed value. */
 const IN_MANY = 4;
+/** A changed value may have another size. */
+const RESIZED = 8;
 
 export class Table<Row extends object = object, Key extends Value = Value> {
   readonly plan: Plan<Fields>;
@@ -75,6 +78,8 @@ export class Table<Row extends object = object, Key extends Value = Value> {
   #order: RowOrder;
   #indexes: TableIndexes;
   readonly #bytes: TableBytes;
+  /** Stock features have none, because they limit their rows themselves. */
+  readonly #use: TableUse | undefined;
   /** Of deleted rows. */
   #free: number[] = [];
   /** How many slots were ever used. */
@@ -98,6 +103,7 @@ export class Table<Row extends object = object, Key extends Value = Value> {
     this.#order = new RowOrder(this.#pages as RowPages<object>);
     this.#indexes = new TableIndexes(plan, this.#order.turnOf);
     this.#bytes = new TableBytes(plan, this.#form.blank);
+    this.#use = this.#form.isFrozen ? new TableUse(plan) : undefined;
     this.#followed = {
       name: this.name,
       get: (key) => this.get(key as Key),
@@ -154,6 +160,7 @@ export class Table<Row extends object = object, Key extends Value = Value> {
     this.#undoLog.begin(this.#undoable, slot, INSERTED, this.#isTold);
     this.#put(slot, key, row as Row, many);
     this.#undoLog.end();
+    this.#use?.countRow(1, row, many);
     return row as Row;
   }
 
@@ -184,7 +191,7 @@ export class Table<Row extends object = object, Key extends Value = Value> {
       const { name, isUnique } = column;
       if (isUnique && row[name] !== before[name]) this.#mustBeFree(column, row[name] as Value);
     }
-    return this.#write(slot, before, row, (this.#isTold ? TOLD : 0) | INDEXED | IN_MANY);
+    return this.#write(slot, before, row, (this.#isTold ? TOLD : 0) | INDEXED | IN_MANY | RESIZED);
   }
 
   /** False when there is no such row. */
@@ -197,6 +204,7 @@ export class Table<Row extends object = object, Key extends Value = Value> {
     this.#undoLog.begin(this.#undoable, slot, DELETED, this.#isTold);
     this.#remove(slot, row, many);
     this.#undoLog.end();
+    this.#use?.countRow(-1, row, many);
     return true;
   }
 
@@ -474,6 +482,7 @@ export class Table<Row extends object = object, Key extends Value = Value> {
       if (column.isUnique) this.#mustBeFree(column, value as Value);
       row ??= flatCopy(before);
       row[name] = value;
+      if (typeof value === 'string' || typeof value === 'object') concerns |= RESIZED;
       concerns |= (column.isTold ? TOLD : 0) | (column.isIndexed ? INDEXED : 0) | (column.isInMany ? IN_MANY : 0);
     }
     return row === undefined ? (before as Row) : this.#write(slot, before, row, concerns);
@@ -492,6 +501,7 @@ export class Table<Row extends object = object, Key extends Value = Value> {
     this.#replace(slot, before, row, concerns);
     if (from !== undefined && to !== undefined) this.#indexes.changeMany(slot, from, to);
     this.#undoLog.end();
+    if (concerns & (RESIZED | IN_MANY)) this.#use?.countChange(before, row, from, to);
     return row as Row;
   }
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { effect, t } from 'bluemarble';
 import type { Finished, Started } from '../../../src/authoring/effects/effect-events.ts';
-import { OPEN_EFFECTS_MAX } from '../../../src/authoring/effects/effect-queue.ts';
+import { OPEN_EFFECTS_MAX, PLAYER_EFFECTS_MAX } from '../../../src/authoring/effects/effect-queue.ts';
 import { starterOf } from '../../../src/authoring/effects/effect-rules.ts';
 import { effectsFeature } from '../../../src/authoring/effects/effects-feature.ts';
 import { ByteReader, ByteWriter } from '../../../src/base/bytes.ts';
@@ -111,6 +111,16 @@ test('an outcome outlasts its time limit and a restart while its log takes no ev
   const later = log.restored();
   for (const _ of [1, 2]) later.pass(5_000);
   assert.deepEqual(later.outcomes, [{ kind: 'done', value: null }]);
+});
+
+test('one player has only a share of an effect, and can still start others', () => {
+  const log = new Log();
+  for (let count = 0; count <= PLAYER_EFFECTS_MAX; count++) log.start();
+  log.start('b.mail');
+  log.queue.start({ effect: 'a.mail', key: 'k', input: { 'a.mail': { player: 5 } } }, log);
+  assert.deepEqual(log.outcomes, [{ kind: 'rejected', reason: 'too-many-effects' }]);
+  assert.equal(log.queue.open.size, PLAYER_EFFECTS_MAX + 2);
+  assert.partialDeepStrictEqual(takeReachedLimits(), [{ limit: 'open-effects' }]);
 });
 
 test('a full queue rejects its own effect only, and a large input throws in its rule', () => {

@@ -63,8 +63,8 @@ async function start(t: TestContext, limits: Partial<PlayerLimits> = {}): Promis
   return { port: http.port, url, links, closed, texts, binaries, causes, close: http.close };
 }
 
-async function join(gateway: Gateway): Promise<WebSocket> {
-  const player = new WebSocket(gateway.url);
+async function join(gateway: Gateway, headers: Record<string, string> = {}): Promise<WebSocket> {
+  const player = new WebSocket(gateway.url, { headers });
   player.on('error', () => undefined);
   await once(player, 'open');
   return player;
@@ -82,8 +82,11 @@ async function echo(player: WebSocket, text: string): Promise<void> {
 }
 
 /** The status and body of a refused upgrade. */
-async function refused(url: string): Promise<{ status: number | undefined; body: string }> {
-  const player = new WebSocket(url);
+async function refused(
+  url: string,
+  headers: Record<string, string> = {},
+): Promise<{ status: number | undefined; body: string }> {
+  const player = new WebSocket(url, { headers });
   const [, response] = await once(player, 'unexpected-response');
   let body = '';
   for await (const chunk of response) body += String(chunk);
@@ -314,6 +317,16 @@ test('a full gateway answers 503 and takes the next player when one has left', a
   first.close();
   await until(() => gateway.closed.length === 1);
   await echo(await join(gateway), 'in');
+});
+
+test("one address can take only half of a gateway's links", async (t) => {
+  const gateway = await start(t, { linksMax: 6, addressLinksMax: 1 });
+  const [greedy, other] = [{ 'x-forwarded-for': '203.0.113.1' }, { 'x-forwarded-for': '203.0.113.2' }];
+  for (let count = 0; count < 3; count++) await join(gateway, greedy);
+  assert.equal((await refused(gateway.url, greedy)).status, 503);
+  (await join(gateway, other)).close();
+  await until(() => gateway.closed.length === 1);
+  await echo(await join(gateway, other), 'in');
 });
 
 test('a gateway with two ports takes no more players than one with one', async (t) => {

@@ -6,6 +6,7 @@ import { setImmediate } from 'node:timers/promises';
 import { simulate } from 'bluemarble/test';
 import { loadModule } from '../../../src/adapters/node/code/module-file.ts';
 import { REDUCED_STEPS_MAX, STEPS_MAX } from '../../../src/base/step-budget.ts';
+import { OVERRUN_PLAYERS_MAX } from '../../../src/world/core/faults.ts';
 import { AuthoredGroup } from '../../support/authored-group.ts';
 import type * as Endless from '../../support/endless-world.ts';
 
@@ -92,7 +93,7 @@ test('many players who call an endless rule cost little, and its ordinary calls 
   const { ann, group, seen } = await loaded();
   for (let player = 2; player < 52; player++)
     assert.equal(group.player(player)('smith.melt', { ore: 3 }), 'faulty-call');
-  assert.ok(seen.rounds < 3 * STEPS_MAX + 47 * REDUCED_STEPS_MAX);
+  assert.ok(seen.rounds < (OVERRUN_PLAYERS_MAX + 1) * STEPS_MAX + 33 * REDUCED_STEPS_MAX);
   assert.equal(ann('smith.melt', { ore: 4 }), 2);
   group.machine.restore(group.machine.snapshot());
   assert.equal(ann('smith.melt', { ore: 1_000_000 }), 'faulty-call');
@@ -100,18 +101,26 @@ test('many players who call an endless rule cost little, and its ordinary calls 
   assert.equal(ann('smith.melt', { ore: 1_000_000 }), 500_002);
 });
 
+for (const call of ['smith.melt', 'smith.guess']) {
+  test(`one player's endless calls of \`${call}\` leave the others their budget`, async () => {
+    const { ann, group, seen } = await loaded();
+    const greedy = group.player(2);
+    for (let count = 0; count < 8; count++) assert.equal(greedy(call, { ore: 3 }), 'faulty-call');
+    assert.ok(seen.rounds < 3 * STEPS_MAX + 5 * REDUCED_STEPS_MAX);
+    assert.equal(ann(call, { ore: 1_000_000 }), 500_000);
+  });
+}
+
 for (const call of ['melt', 'guess'] as const) {
-  test(`many calls of the endless convergent rule \`${call}\` cost little, and its ordinary calls still work`, async () => {
+  test(`many calls of the endless convergent rule \`${call}\` cost little, and only their own player's budget`, async () => {
     const { world, seen } = await loaded();
     const game = await simulate(world, { seed: 1 });
-    for (let player = 0; player < 8; player++) {
-      const { notes } = await game.player(`player${player}`);
-      await assert.rejects(async () => notes[call]({ ore: 3 }), /took more than/);
-    }
+    const greedy = (await game.player('greedy')).notes;
+    for (let count = 0; count < 8; count++)
+      await assert.rejects(async () => greedy[call]({ ore: 3 }).orThrow(), /took more than|faulty-call/);
     assert.ok(seen.rounds < 3 * STEPS_MAX + 5 * REDUCED_STEPS_MAX, `${seen.rounds} rounds`);
     const { notes } = await game.player('ann');
     assert.equal(await notes[call]({ ore: 4 }).orThrow(), 2);
-    await game.pass('10 s');
     assert.ok((await notes[call]({ ore: 1_000_000 }).orThrow()) >= 500_000);
   });
 }

@@ -5,7 +5,7 @@ import { Bank, buySword, shopOf } from '../../../src/sim/play/shop.ts';
 import type { SagaHistory, SagaView, StepAnswer, StepToDo } from '../../../src/wire/calls/saga-calls.ts';
 import { encodeWith, integer, nothing, object } from '../../../src/wire/schema.ts';
 import type { Feature } from '../../../src/world/core/feature.ts';
-import { type SagaFeatureDescription, sagaFeature } from '../../../src/world/sagas/feature.ts';
+import { PLAYER_SAGAS_MAX, type SagaFeatureDescription, sagaFeature } from '../../../src/world/sagas/feature.ts';
 import { saga } from '../../../src/world/sagas/saga.ts';
 import { AskedGroup, reasonOf } from '../../support/asked-group.ts';
 import { NOWHERE } from '../../support/entry-context.ts';
@@ -52,6 +52,16 @@ class ShopLog extends AskedGroup {
 }
 
 const asked = ({ call, key }: StepToDo): string => `${call} ${key}`;
+
+test('one player runs only a share of the sagas, and one that ends makes room', () => {
+  const log = new ShopLog();
+  for (let count = 0; count < PLAYER_SAGAS_MAX; count++) log.buy(1);
+  log.machine.restore(log.machine.snapshot());
+  assert.equal(reasonOf(log.ask(1, 'shop.buySword', { cents: 300 })), 'too-many-sagas');
+  log.buy(2);
+  log.notify('refused', 'none-left');
+  log.buy(1);
+});
 
 test('what was done is taken back from the end, and the saga tells why', () => {
   const log = new ShopLog();

@@ -25,6 +25,8 @@ export const PLAYERS_PATH = '/v1/ws';
 export interface PlayerLimits {
   /** Links of a gateway at a time, by whichever port; one more is answered with 503. */
   readonly linksMax: number;
+  /** Once half of those are taken, a public address gets a further link only if it has fewer than these. */
+  readonly addressLinksMax: number;
   /** A longer message closes its link with code 1009. */
   readonly messageBytesMax: number;
   /** A message in more pieces (frames) closes its link with code 1008: each piece costs memory until the last is there. */
@@ -35,6 +37,7 @@ export interface PlayerLimits {
 
 export const PLAYER_LIMITS: PlayerLimits = {
   linksMax: 12_000,
+  addressLinksMax: 256,
   messageBytesMax: 16 * 1024,
   // Clients send one frame a message, and proxies split none finer than this.
   messagePiecesMax: 1024,
@@ -67,6 +70,8 @@ export class Players {
   readonly #proxies: BlockList | undefined;
   readonly #upgrader: WebSocketServer;
   readonly #links = new Map<WebSocket, SocketLink>();
+  /** Counts the links of each public address. */
+  readonly #addresses = new Map<string, number>();
   readonly #heard: Heard;
   readonly #outgoing: Outgoing;
   readonly #pings: NodeJS.Timeout;
@@ -96,15 +101,18 @@ export class Players {
     socket.on('error', ignore);
     const [path, query = ''] = (request.url ?? '').split('?', 2);
     const { links = this.#links.size } = this.#listener;
+    const address = playerAddress(request, this.#proxies);
+    const { linksMax, addressLinksMax } = this.#limits;
+    const isGreedy = 2 * links >= linksMax && (this.#addresses.get(address ?? '') ?? 0) >= addressLinksMax;
     if (path !== this.#path) {
       refuse(socket, 404, `players connect to ${this.#path}`);
-    } else if (links >= this.#limits.linksMax) {
+    } else if (links >= linksMax || isGreedy) {
       this.#rare.log('warn', 'players-full', { links });
       refuse(socket, 503, 'this gateway is full: try another one, or later');
     } else {
       // Whatever else is wrong (method, version, key), ws answers with a plain 400 or 405.
       this.#upgrader.handleUpgrade(request, socket, head, (webSocket) => {
-        this.#open(webSocket, socket, playerAddress(request, this.#proxies), query.split('&').includes(READS_LISTS));
+        this.#open(webSocket, socket, address, query.split('&').includes(READS_LISTS));
       });
     }
   }
@@ -128,7 +136,17 @@ export class Players {
     this.#links.set(webSocket, link);
     const { message, pong, error, close } = this.#heard;
     webSocket.on('message', message).on('pong', pong).on('error', error).on('close', close);
+    if (address !== undefined) {
+      this.#count(address, 1);
+      webSocket.once('close', () => this.#count(address, -1));
+    }
     this.#listener.opened(link);
+  }
+
+  #count(address: string, more: 1 | -1): void {
+    const count = (this.#addresses.get(address) ?? 0) + more;
+    if (count > 0) this.#addresses.set(address, count);
+    else this.#addresses.delete(address);
   }
 
   /** A fifteenth of the links each second, so that pinging all never holds up the loop. */
