@@ -15,6 +15,7 @@ import { benchElections } from './elections.ts';
 import { benchFailover } from './failover.ts';
 import { benchFanOut } from './fan-out.ts';
 import { benchGift } from './gift.ts';
+import { benchGreedy } from './greedy.ts';
 import { benchGrowth } from './growth.ts';
 import { benchIdle } from './idle.ts';
 import { benchInstances } from './instances.ts';
@@ -158,6 +159,12 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
       run: benchFanOut,
     },
     gift: { measures: 'a gift to many players', rounds: 5, words: 'numbers of players', run: asNode(benchGift) },
+    greedy: {
+      measures: 'the latency of 100 honest players beside a greedy one',
+      rounds: 300,
+      unit: 'seconds with the greedy player',
+      run: benchGreedy,
+    },
     growth: {
       measures: 'the messages of idle nodes while a world grows and shrinks',
       rounds: 200,
