@@ -8,6 +8,7 @@
 // Invariants: each call either runs or is refused, once. An account that is alone at a node meets no limit.
 import { payerOf } from '../wire/calls/query-caller.ts';
 import type { Clock } from './ports.ts';
+import { SLOW_MS, SlowCalls } from './slow-calls.ts';
 import type { WaitingCall } from './waiting-line.ts';
 
 /** An account may use this much time at once, beyond its share. */
@@ -41,6 +42,8 @@ const LOOK_UP_AFTER_MS = 50;
 type Mode = 'command' | 'query';
 
 interface Call extends Omit<WaitingCall, 'player'> {
+  readonly mode: Mode;
+  readonly body: Uint8Array;
   readonly run: () => void;
 }
 
@@ -48,10 +51,13 @@ class Meter {
   /** The time that the share hadn't covered at `settledAtMs`. */
   debtMs = 0;
   settledAtMs = 0;
-  lastCallMs = 0;
+  /** The time of a recent slow call. It halves with each faster one. */
+  slowCallMs = 0;
   expectedCallMs = 0;
   /** The gaps of all begun calls end then. */
   freeAtMs = 0;
+  /** It has begun a call that may be slow, so the node notes the time of its next one. */
+  isProbing = false;
   strictUntilMs = 0;
   waiting: Call[] | undefined;
 }
@@ -80,6 +86,7 @@ export class TimeShares implements TimeCharges {
   /** By the account's number. A character counts as an account until it's looked up. */
   readonly #accounts = new Map<number, Account>();
   readonly #accountOfCharacter = new Map<number, number>();
+  readonly #slowCalls = new SlowCalls();
   #censusAtMs = 0;
   #medianDebtMs = 0;
 
@@ -96,23 +103,26 @@ export class TimeShares implements TimeCharges {
     const account = this.#accountOf(Math.abs(payer));
     account.seenMs = nowMs;
     const meter = meterOf(account, payer);
-    if (meter.waiting !== undefined) meter.waiting.push({ run, refuse, sinceMs: nowMs });
+    if (meter.waiting !== undefined) meter.waiting.push({ mode, body, run, refuse, sinceMs: nowMs });
     else if (this.#accounts.size === 1) run();
     else if (this.#refuses(meter, nowMs)) refuse(RETRY_AFTER_MS);
-    else if (takeTurn(meter, nowMs)) run();
-    else this.#serveLater(meter, [{ run, refuse, sinceMs: nowMs }]);
+    else if (this.#takeTurn(meter, mode, body, nowMs)) run();
+    else this.#serveLater(meter, [{ mode, body, run, refuse, sinceMs: nowMs }]);
   }
 
   charge(mode: Mode, body: Uint8Array, spentMs: number): void {
+    if (spentMs >= SLOW_MS) this.#slowCalls.note(mode, body, spentMs);
     const payer = this.#accounts.size > 1 ? payerOf(mode, body) : 0;
     if (payer === 0) return;
     const player = Math.abs(payer);
     const account = this.#accountOf(player);
     const meter = meterOf(account, payer);
     const ms = Math.min(spentMs, CALL_MS_MAX);
+    if (meter.isProbing) this.#slowCalls.note(mode, body, ms);
+    meter.isProbing = false;
     // A single slow call may have met the garbage collector.
-    const confirmedMs = Math.min(ms, meter.lastCallMs);
-    meter.lastCallMs = ms;
+    const confirmedMs = Math.min(ms, meter.slowCallMs);
+    meter.slowCallMs = Math.max(ms, meter.slowCallMs >> 1);
     if (ms === 0 && meter.expectedCallMs === 0) return;
     const nowMs = this.#o.clock.monotonicMs();
     const isStrict = nowMs < meter.strictUntilMs;
@@ -151,6 +161,16 @@ export class TimeShares implements TimeCharges {
     return true;
   }
 
+  #takeTurn(meter: Meter, mode: Mode, body: Uint8Array, nowMs: number): boolean {
+    if (meter.freeAtMs - nowMs > AHEAD_MS_MAX) return false;
+    // Most calls come alone, and then nobody reads their names.
+    const isInBurst = meter.freeAtMs >= nowMs - AHEAD_MS_MAX;
+    const mayBeSlow = isInBurst && meter.expectedCallMs < SLOW_MS && this.#slowCalls.mayBeSlow(mode, body);
+    meter.isProbing ||= mayBeSlow;
+    meter.freeAtMs = Math.max(meter.freeAtMs, nowMs) + GAP_FACTOR * (mayBeSlow ? SLOW_MS : meter.expectedCallMs);
+    return true;
+  }
+
   #serveLater(meter: Meter, waiting: Call[]): void {
     const { clock } = this.#o;
     meter.waiting = waiting;
@@ -159,7 +179,7 @@ export class TimeShares implements TimeCharges {
       for (let next = waiting[0]; next !== undefined; next = waiting[0]) {
         const nowMs = clock.monotonicMs();
         const isOver = this.#refuses(meter, nowMs);
-        const mayRun = !isOver && takeTurn(meter, nowMs);
+        const mayRun = !isOver && this.#takeTurn(meter, next.mode, next.body, nowMs);
         if (!isOver && !mayRun && nowMs - next.sinceMs < WAIT_MS_MAX) return this.#serveLater(meter, waiting);
         waiting.shift();
         if (mayRun) next.run();
@@ -199,10 +219,4 @@ export class TimeShares implements TimeCharges {
 
 function meterOf(account: Account, payer: number): Meter {
   return payer > 0 ? account.calls : (account.live ??= new Meter());
-}
-
-function takeTurn(meter: Meter, nowMs: number): boolean {
-  if (meter.freeAtMs - nowMs > AHEAD_MS_MAX) return false;
-  meter.freeAtMs = Math.max(meter.freeAtMs, nowMs) + GAP_FACTOR * meter.expectedCallMs;
-  return true;
 }

@@ -153,3 +153,25 @@ test("an account's costly commands begin in their order, with gaps for others", 
     [3, 1_038],
   ]);
 });
+
+test("a first burst begins bit by bit if its call has been slow for anybody, and at once if it hasn't", () => {
+  const { clock, shares, crowd } = nodeWithPlayers();
+  crowd();
+  clock.advance(1_000);
+  const begunAtOnce = (player: number): number => {
+    let begun = 0;
+    for (let number = 1; number <= 20; number++)
+      shares.offer(
+        'command',
+        commandOf(player, number),
+        () => (begun += 1),
+        () => assert.fail(),
+      );
+    return begun;
+  };
+  assert.equal(begunAtOnce(1), 20);
+  shares.charge('command', commandOf(1), 12);
+  assert.equal(begunAtOnce(2), 3);
+  shares.charge('command', commandOf(2), 0);
+  assert.equal(begunAtOnce(3), 20);
+});
