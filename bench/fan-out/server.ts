@@ -130,7 +130,8 @@ async function openRegion(): Promise<Opened> {
     calls,
     self,
     regions,
-    home: whole.name,
+    home: () => whole.name,
+    lately: () => [],
     standsIn,
     zones: openZoneRouting(setting, spaces, route),
   });

@@ -85,7 +85,7 @@ export function commandOf(o: Assembled, call: string, run: Run): Command<Feature
   const { spends } = run;
   const brought =
     spends === undefined ? plainCommand : travelling((args) => withinBudget(options.at, spends, args), plainCommand);
-  return asDescribed(run, brought);
+  return asDescribed(run, run.anyRegion === true ? { ...brought, anyRegion: true } : brought);
 }
 
 function shapeFor({ isAmongBags }: Assembled, by: Command['by'], run: Run): ReturnType<typeof shapeOf> {

@@ -61,7 +61,7 @@ export interface Request {
 
 /** The options of a regional or tunable call. Other calls are refused if they set one. */
 export interface CallOptions {
-  /** The region that runs the call. The default is the player's region, or else the region of the player's gateway. */
+  /** The region that runs the call. The default is the player's region. A command needs `anyRegion` to run in another. */
   readonly region?: string | undefined;
   /**
    * How many copies must store a command, or answer a tunable query. The default is the level that the feature
@@ -120,7 +120,7 @@ export class CallBook {
   #mayRepeat = false;
   #session = 0;
   #nextNumber = 1;
-  /** Where regional calls go that name no region themselves; else to `home`, the gateway's region. */
+  /** Where regional calls go that name no region themselves; else to `home`, which the log-in has named. */
   standsIn: string | undefined;
   home: string | undefined;
   /** While it's set, a rule wouldn't find the player in `standsIn`. */

@@ -43,6 +43,7 @@ import { claimIn } from './space/newcomer-claims.ts';
 import { zonedFeatures } from '../world/zones/zoned-features.ts';
 import { KnownShards } from './calls/shard-calls.ts';
 import { Spaces, type SpacesOptions } from './space/spaces.ts';
+import { commonRegionOf } from './topology/common-region.ts';
 import { findRegion, namedRegions } from './topology/growth.ts';
 import { Store } from './store/store.ts';
 import { featuresNow, openLogIns } from './topology/log-rules.ts';
@@ -310,20 +311,20 @@ function openGateway(
 } {
   const { asked, calls, isLand, store } = o;
   const { presences, sights, poses, nearPushes } = o.spaces;
-  const { topology, node: self, ports } = setting;
+  const { node: self, ports } = setting;
   const { logger } = ports;
   const clock = probe.gatewayClock ?? ports.clock;
-  const regions = namedRegions(topology);
-  const home = (regions.find(({ copies }) => copies[0] === self) ?? regions[0])?.name ?? '';
+  const home = homeRegionOf(setting);
   const shards = knownShards(setting, asked);
   const cache = ports.cache ?? new MemoryCache(clock);
   const isHidden = (player: PlayerId): boolean => o.spaces.isHidden(player);
   const profiles = new Profiles({ cache, clock, calls, presences, isHidden, realmNames: setting.links.names });
   const { identities, browser } = openIdentities(setting, cache);
-  const accounts = openAccounts(setting, { cache, calls, region: home, shards, identities });
+  const accounts = openAccounts(setting, { cache, calls, home, shards, identities });
   const standsIn = (player: PlayerId): string | undefined => (presences.mapsRegion ?? presences.regionOf(player))?.name;
   const zones = openZoneRouting(setting, o.spaces, asked, probe.whereabouts);
-  const regional = openRegionCalls(setting, { calls, self, home, zones, standsIn: probe.standsIn ?? standsIn });
+  const lately = (player: PlayerId): readonly number[] => presences.latestRegions(player);
+  const regional = openRegionCalls(setting, { calls, self, home, zones, lately, standsIn: probe.standsIn ?? standsIn });
   const arrive: Store['arrive'] = (session, welcome) => store.arrive(session, welcome);
   const survey = openSurvey({ cellOf: ports.parcelOf, isLand });
   const visits = openVisits(setting, { clock, calls });
@@ -407,9 +408,16 @@ function openLiveQueries(
   return { live, catchUps: new CatchUps({ clock, route, calls, live, regionFor, ...world }) };
 }
 
+/** Returns a function that names the region of the gateway's players without a position. A publish may change it. */
+function homeRegionOf(setting: NodeSetting): () => string {
+  const regions = namedRegions(setting.topology);
+  const own = (regions.find(({ copies }) => copies[0] === setting.node) ?? regions[0])?.name ?? '';
+  return () => commonRegionOf(setting.topology, featuresNow(setting)) ?? own;
+}
+
 function openAccounts(
   setting: NodeSetting,
-  parts: Omit<AccountsOptions, 'clock' | 'secrets' | 'rewind' | 'room' | 'mailing'>,
+  parts: Omit<AccountsOptions, 'clock' | 'secrets' | 'rewind' | 'room' | 'mailing' | 'region'> & { home(): string },
 ): Accounts {
   const { clock, entropy, logger, effects, showMail } = setting.ports;
   const secrets = logInSecrets(setting.ports.secrets, () => setting.topology.salts);
@@ -426,7 +434,7 @@ function openAccounts(
     // Clients send regional calls there until their player has entered. A publish may bring maps.
     get region() {
       return (
-        mapsRegionOf({ topology: setting.topology, features: featuresNow(setting) }, setting.node)?.name ?? parts.region
+        mapsRegionOf({ topology: setting.topology, features: featuresNow(setting) }, setting.node)?.name ?? parts.home()
       );
     },
   });

@@ -35,7 +35,7 @@ test("an event reaches a player's region, a named region or all regions once, al
   const of = ann.session.player;
   const flasks = async (): Promise<readonly number[]> => {
     await game.pass('2 s');
-    return [await ann.field.flasks({ of }).orThrow(), await ben.field.flasks({ of }).orThrow()];
+    return [await ann.field.flasks({ of }).orThrow(), await ben.field.flasks({ of }, { region: 'asia' }).orThrow()];
   };
   ann.position.enter(PARIS);
   await game.pass('1 s');

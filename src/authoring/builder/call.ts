@@ -90,6 +90,7 @@ export function call<
       perRealm: shape.perRealm,
       steps: shape.steps,
       costs: shape.costs,
+      anyRegion: shape.anyRegion,
       sees,
       max,
       locates,

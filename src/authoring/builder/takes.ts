@@ -2,7 +2,7 @@
 import type { CommandLooks, Seeing } from '../places/look-types.ts';
 import type { PerZone } from '../zones/per-zone.ts';
 import type { Cost, Costing, Unpaid } from '../region-goods/cost-types.ts';
-import type { Answer, Taken, ArgsOf, Spending } from '../core/call-types.ts';
+import type { Answer, Carried, Taken, ArgsOf, Spending } from '../core/call-types.ts';
 
 /** A call that `takes()` has made. Pass it to `.commands()` or `.queries()`. */
 export interface Taking<Context, Args extends Taken, Result> {
@@ -28,6 +28,7 @@ export function takes<
   args: Args,
   run: (context: Context & Seeing<Sees>, args: ArgsOf<Args>) => Result,
   options: { readonly spends?: (args: ArgsOf<Args>) => Spending } & PerZone &
+    Pick<Carried, 'anyRegion'> &
     Costing<ArgsOf<Args>, Paid> &
     CommandLooks<Context, ArgsOf<Args>, Sees> = {},
 ): Taking<Context, Args, Result | Unpaid<Paid>> {

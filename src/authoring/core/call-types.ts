@@ -65,6 +65,8 @@ export interface Carried {
   readonly ack?: AckLevel;
   /** How often a player may make the call. Gateways answer further calls with `unavailable`, at no cost to the log. */
   readonly pace?: Pace;
+  /** Lets a player make this regional command in any region that they name. Each region has its own rows. */
+  readonly anyRegion?: boolean;
   /**
    * The staff role that may also make this operator's call. If the call takes `by`, that argument gets the caller's
    * name.

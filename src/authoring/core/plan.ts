@@ -23,6 +23,8 @@ export interface Run extends LookOptions {
   readonly answered?: Answered | undefined;
   /** Names the goods that the rule needs. Only shards without homes depend on it. */
   spends?(args: unknown): Spending;
+  /** Whether a player may make the regional command in a region in which they don't stand. */
+  readonly anyRegion?: boolean | undefined;
   /** Returns the price of a regional command. */
   readonly costs?: (args: unknown) => unknown;
 }

@@ -3,6 +3,7 @@
 // `world.ts` asks for one route for each event. An event travels once to each log, however many handlers it has there.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Surroundings } from '../../world/core/feature.ts';
+import { isRevised } from '../../world/core/revision.ts';
 import { MAPS_ORIGIN } from '../../world/terrain/terrain.ts';
 import type { FeaturePlan } from '../core/plan.ts';
 import type { Route } from '../core/push.ts';
@@ -70,5 +71,7 @@ function regionsBy(aim: unknown, here: Surroundings, mapsRegion: number | undefi
     );
   }
   const last = regionOf(known, player);
-  return last === undefined ? here.otherRegions.slice(0, 1) : [last];
+  // A player without a position makes their commands there.
+  const own = last ?? (isRevised(here, 'lasting-places') ? here.regionAt?.(MAPS_ORIGIN) : undefined);
+  return own === undefined ? here.otherRegions.slice(0, 1) : [own];
 }

@@ -1,8 +1,9 @@
 // Calls of regional features: which region answers, how safe it must be, how new what it says.
 //
 // Player sessions ask through it, one `SeenPlaces` each. A call goes to the region that its frame names,
-// else to that in which the player stands, else to the gateway's own. A frame that is repeated must name
+// else to that in which the player stands, else to `home`. A frame that is repeated must name
 // the region, for each region remembers for itself which commands it has applied.
+// A studio's command runs only where its player stands: `foreign-commands.ts`.
 // Invariants:
 // R1. A session never reads a region as it was before something that it has seen or done there.
 // R2. A place that a caller states reaches a copy only if somebody's answer has proven that it exists: any
@@ -14,6 +15,7 @@ import type { PlaceAtOne } from '../../base/acked-at-one.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { ReadBound } from '../../wire/calls/levels.ts';
 import type { PlayerFrame } from '../../wire/clients/player.ts';
+import { asRepeatOnly, outcomeOfRepeat, staysWithPlayer } from './foreign-commands.ts';
 import type { CallAsk, GroupCall, GroupCalls } from './group-calls.ts';
 import { askZones, isRedirect } from './zone-calls.ts';
 import type { RegionPlan } from '../topology/topology.ts';
@@ -57,9 +59,11 @@ export interface RegionCallsOptions {
   readonly calls: Pick<GroupCalls, 'ask'>;
   readonly self: NodeId;
   readonly regions: readonly RegionPlan[];
-  /** The gateway's own region. */
-  readonly home: string;
+  /** Returns the region of players without a position. */
+  readonly home: () => string;
   readonly standsIn: (player: PlayerId) => string | undefined;
+  /** Lists the regions in which the player's client may believe them to be, during a hand-over or a failover. */
+  readonly lately: (player: PlayerId) => readonly number[];
   readonly zones: Pick<ZoneRouting, 'clock' | 'firstLog' | 'gather'>;
 }
 
@@ -73,15 +77,21 @@ export class RegionCalls {
   }
 
   /** False for a frame that names a region which there is not: nothing was asked. */
-  ask(ask: RegionalAsk): boolean {
-    const region = this.#regionOf(ask.player, ask.frame.region);
+  ask(given: RegionalAsk): boolean {
+    const region = this.#regionOf(given.player, given.frame.region);
     if (region === undefined) return false;
+    const ask = this.#isForeign(given, region) ? repeatOnly(given, region) : given;
     const { zones } = this.#o;
     const log = zones.firstLog(region.number, ask.call, ask.player, ask.frame.args);
     if (log !== undefined) this.#askZoned(ask, region, { log, clock: zones.clock });
     else if (ask.call.mode === 'command') this.#command(ask, region);
     else this.#query(ask, region, boundOf(ask, region, this.#proven));
     return true;
+  }
+
+  #isForeign({ call, player }: RegionalAsk, region: RegionPlan): boolean {
+    if (!staysWithPlayer(call) || this.#regionOf(player) === region) return false;
+    return !this.#o.lately(player).includes(region.number);
   }
 
   /** Rows change logs, so no position of one log bounds a zoned call. The primary answers, and a majority stores. */
@@ -114,7 +124,7 @@ export class RegionCalls {
 
   #regionOf(player: PlayerId, named?: string): RegionPlan | undefined {
     const { home, regions, standsIn } = this.#o;
-    const name = named ?? standsIn(player) ?? home;
+    const name = named ?? standsIn(player) ?? home();
     for (let at = 0; at < regions.length; at++) if (regions[at]?.name === name) return regions[at];
     return undefined;
   }
@@ -170,6 +180,11 @@ export class RegionCalls {
     this.#proven.note(region, place);
     return place;
   }
+}
+
+function repeatOnly(ask: RegionalAsk, { name }: RegionPlan): RegionalAsk {
+  const settle: RegionalAsk['settle'] = (outcome, atOne) => ask.settle(outcomeOfRepeat(outcome, name), atOne);
+  return { ...ask, body: asRepeatOnly(ask.body), settle };
 }
 
 /**

@@ -28,6 +28,8 @@ const NAME_EVERY_MS = 1_000;
 const SWEEP_MS = 50;
 /** A client repeats an entry that no region has answered well within this time. */
 const REENTERS_MS = 10_000;
+/** A client's commands may name the region that its player has left for this long. Clients retry for 5 s. */
+const FORMER_REGION_MS = 8_000;
 /** A line moves once a second. */
 const IN_LINE = { kind: 'unavailable', retryAfterMs: 1_000 } as const;
 
@@ -76,6 +78,8 @@ interface Player {
   slow: number;
   /** The region that took the player last, and from when its rules see them. A zone believes this without a ghost. */
   last: { readonly region: number | undefined; readonly seenFromMs: number } | undefined;
+  /** The region before that one. */
+  former?: { readonly region: number | undefined; readonly leftAtMs: number };
 }
 
 export class Presences {
@@ -156,6 +160,13 @@ export class Presences {
   regionOf(player: PlayerId): RegionPlan | undefined {
     const number = this.#standsIn(this.#players.get(player));
     return number === undefined ? undefined : this.#territory.regionOf(number);
+  }
+
+  /** Lists the region that took the player last, and the one that they have just left. */
+  latestRegions(player: PlayerId): readonly number[] {
+    const { last, former } = this.#players.get(player) ?? {};
+    const isRecent = former !== undefined && this.#nowMs - former.leftAtMs < FORMER_REGION_MS;
+    return [last?.region ?? [], (isRecent ? former.region : undefined) ?? []].flat();
   }
 
   /** Returns the log in which the player stands, a zone or a region's own. During a hand-over that is the next log. */
@@ -350,8 +361,10 @@ export class Presences {
     const { presence } = known;
     const region = this.#territory.regionOf(stay.region);
     const effects = presence.entered(stay, { region: region?.name ?? '', tickMs, sightMetres }, this.#nowMs);
-    if (presence.settledStay?.epoch === stay.epoch)
-      known.last = { region: region?.number, seenFromMs: this.#nowMs + unseenMs };
+    if (presence.settledStay?.epoch !== stay.epoch) return effects;
+    if (known.last !== undefined && known.last.region !== region?.number)
+      known.former = { region: known.last.region, leftAtMs: this.#nowMs };
+    known.last = { region: region?.number, seenFromMs: this.#nowMs + unseenMs };
     return effects;
   }
 

@@ -14,6 +14,7 @@ import { type Carrier, facing, partOf } from '../../client/facing.ts';
 import type { Pending } from '../../client/world-calls.ts';
 import type { CodedFeatures } from '../../services/topology/live-features.ts';
 import type { StudioCode } from '../../services/topology/log-rules.ts';
+import { commonRegionOf } from '../../services/topology/common-region.ts';
 import { findRegion } from '../../services/topology/growth.ts';
 import { findRealm } from '../../services/topology/realms.ts';
 import { withFirstRealms } from '../../services/changes/first-realms.ts';
@@ -193,7 +194,10 @@ export class SimulatedGame implements Growth {
       standsIn: walking
         ? undefined
         : (player) =>
-            this.#mapsRegionOf(player) ?? this.#space.regionOf(playerId(player)) ?? this.#regionNames.get(player),
+            this.#mapsRegionOf(player) ??
+            this.#space.regionOf(playerId(player)) ??
+            commonRegionOf(this.#judged.cluster.world.topology, this.#published.features) ??
+            this.#regionNames.get(player),
       plan: { ...calmPlan(seed, { hasRegions: this.#hasRegions, hasStore: this.#hasRegions }), ...options.plan },
       world: { ...world, studio: this.#codeOf(world.features, copy?.earlier) },
       topology: world.topology,

@@ -79,7 +79,8 @@ export type Player<World, Where = Position> = WorldCalls<World> & {
  */
 export interface Game<World, Where = Position> extends Growth {
   /**
-   * Registers a player with holdings, and connects them to the gateway of a region or realm. The default is `eu`. For features
+   * Registers a player with holdings, and connects them to the gateway of a region or realm. The default is `eu`.
+   * Until they enter, your regional features serve them in `eu`. For features
    * that weren't made with `feature()`, pass your own type, or write `game.player<AnyCalls>('ann')`. With `inLine`, the
    * player waits in the queue of a full realm.
    */

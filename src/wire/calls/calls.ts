@@ -45,7 +45,7 @@ const loggedIn = object({
   expiresAtMs: count,
   /** Resumes the session at any gateway until it expires. */
   token: text(1, 512),
-  /** The gateway's region. Regional calls go there if the player hasn't entered the world and names no region. */
+  /** Regional calls go there if the player hasn't entered the world and names no region. */
   region: text(1, 32),
   /** Whether the player can log in only with a device's key. Guests can't give gold or items away. */
   isGuest: boolean(),

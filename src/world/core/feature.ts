@@ -193,6 +193,8 @@ export interface Command<State = unknown, Args = unknown, Value = unknown> {
   readonly ack: AckLevel;
   /** How often a player may make the call. Gateways answer further calls with `unavailable`, at no cost to the log. */
   readonly pace?: Pace;
+  /** Whether a player may make this regional command in a region in which they don't stand. */
+  readonly anyRegion?: boolean;
   /** Whether the gateway replaces the argument `at` with its `Parcel`. `surveyed()` sets it. */
   readonly isSurveyed?: boolean;
   /** The staff role that may also make this operator's call. */

@@ -24,6 +24,7 @@ export interface NamedCall {
   readonly ack: AckLevel | undefined;
   /** How often a player may ask, where that is bounded by more than the rate of all calls. */
   readonly pace?: Pace | undefined;
+  readonly anyRegion?: Command['anyRegion'] | undefined;
   readonly isSurveyed?: boolean;
   /** Of a call for operators: see `Command`. */
   readonly role?: Command['role'];
@@ -61,7 +62,20 @@ export function namedCalls(features: readonly Feature[]): readonly NamedCall[] {
     const commands = Object.entries(feature.commands).map(
       ([
         call,
-        { by, args, value, ack = 'quorum', pace, isSurveyed = false, travels, role, needsSecond, forBanned, isRequest },
+        {
+          by,
+          args,
+          value,
+          ack = 'quorum',
+          pace,
+          anyRegion,
+          isSurveyed = false,
+          travels,
+          role,
+          needsSecond,
+          forBanned,
+          isRequest,
+        },
       ]): NamedCall => ({
         name: callName(feature, call),
         feature,
@@ -71,6 +85,7 @@ export function namedCalls(features: readonly Feature[]): readonly NamedCall[] {
         value,
         ack,
         pace,
+        anyRegion,
         isSurveyed,
         travels,
         role,

@@ -40,6 +40,8 @@ export const FIRST_REVISIONS = {
   'former-proofs': 3,
   /** Each player has a share of a log's storage, queues, sagas and effects, and overruns only their own steps. */
   'player-shares': 3,
+  /** Saved places, houses and looted chests outlast closings and edits, and each player has a share of the instances. */
+  'lasting-places': 3,
 } as const;
 
 export type RevisedBehaviour = keyof typeof FIRST_REVISIONS;

@@ -27,6 +27,7 @@ import { waitUntil } from '../../support/wait-until.ts';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 const LONDON = { lat: 515_074_000, lon: -1_278_000 };
+const TOKYO = { lat: 356_800_000, lon: 1_396_900_000 };
 const IMPORT = "import { auction } from './auction.ts';\n";
 const MARKET = `${IMPORT}
 import waves from './waves.ts';
@@ -107,6 +108,7 @@ test(
     const cid = await player(t, { name: 'cid', ports: [portOf('na-east')], calls });
     await soldAt(bea, bob, cid);
     assert.deepEqual(await outbid, { lot: 2, gold: 7 });
+    valueOf(await bob.enter(TOKYO));
     const regional = [
       await bea.ask('market.open', { title: 'eggs' }, { region: 'eu', ack: 'all' }),
       await bob.ask('market.open', { title: 'tea' }, { region: 'asia' }),

@@ -49,14 +49,15 @@ class Bench {
       self: SELF,
       zones: { clock: new VirtualClock(), firstLog: () => undefined, gather() {} },
       regions,
-      home: 'eu',
+      home: () => 'eu',
+      lately: () => [],
       standsIn: () => this.stands,
     });
   }
 
   ask(mode: GroupCall['mode'], said: Partial<PlayerFrame> = {}, seen: SeenPlaces = this.seen): boolean {
     const schema = { args: nothing, value: nothing };
-    const feature = { name: 'x', promise: 'regional' } as const;
+    const feature = { name: 'x', stockName: 'x', promise: 'regional' } as const;
     const how = { group: undefined, mode, by: 'player', ack: 'quorum' } as const;
     const call: GroupCall = { name: 'x.y', feature, ...how, ...schema };
     const frame = { id: 1, call: 'x.y', args: null, commandId: undefined, answeredBelow: 0, ...said };

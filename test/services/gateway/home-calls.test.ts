@@ -56,6 +56,7 @@ for (const fault of ['the hub is stopped', 'their site is cut off']) {
     await game.addShard({ name: 'economy-3', members: game.topology.members['economy-2'] ?? [] });
     await wait(200);
     const [ann, bob] = [await game.player('ann', 'asia'), await game.player('bob', 'asia')];
+    ann.position.enter({ lat: 356_800_000, lon: 1_396_900_000 });
     await wait(1_000);
     const mend = fault === 'the hub is stopped' ? void stop('economy') : cutSite();
     const purse = watch(ann.inn.purse);

@@ -44,7 +44,11 @@ const shapes = feature('linearizable', { marks: table({ id: t.int.key, mark: t.i
 export function fileOf(edition: number): readonly Feature[] {
   const motto = (): string => `edition ${edition}`;
   const board = feature('regional', { notes: table(own) })
-    .commands({ add: takes({ text }, ({ notes, player }, row) => void notes.insert({ writer: player, ...row })) })
+    .commands({
+      add: takes({ text }, ({ notes, player }, row) => void notes.insert({ writer: player, ...row }), {
+        anyRegion: true,
+      }),
+    })
     .queries({ notes: ({ notes }) => notes.all(), mine: ({ notes, player }) => notes.by('writer', player), motto });
   const moods = feature('convergent', { moods: table({ player: t.player.key, text }) })
     .commands({ add: takes({ text }, ({ moods: rows, player }, row) => void rows.put({ player, ...row })) })

@@ -52,7 +52,7 @@ namespace BlueMarble
     /// <summary>What a regional or tunable call may say besides its arguments.</summary>
     public sealed class CallOptions
     {
-        /// <summary>The region that answers. By default the one where the player is, else the gateway's own.</summary>
+        /// <summary>The region that answers. By default the one where the player is, else the one that the log-in has named.</summary>
         public string Region { get; set; }
 
         /// <summary>How safe a command must be. By default as its feature declares.</summary>

@@ -40,7 +40,7 @@ namespace BlueMarble
             _settle = settle;
         }
 
-        /// <summary>Where regional calls go that name no region. If null, to `Home`, the gateway's region.</summary>
+        /// <summary>Where regional calls go that name no region. If null, to `Home`, which the log-in has named.</summary>
         public string StandsIn { get; set; }
 
         public string Home { get; set; }
