@@ -47,6 +47,8 @@ function addDoors({ register }: Plots, random: Random): void {
     optional: [],
     objectKeys: [],
     outlivesMap: false,
+    naming: [],
+    isLively: false,
   };
   const whole = integer(-(2 ** 31), 2 ** 31);
   const columns = { id: whole, place: object({ lat: whole, lon: whole }), isClosed: boolean() };

@@ -52,7 +52,7 @@ import { type LogSecret, NEW_SECRET, newSecret, SecretOffer } from './core/chanc
 import { rulesAskedBy, wantedOf } from './built-in/joined-features.ts';
 import type { FeaturesService } from './core/log-features.ts';
 import { LogScopes } from './core/log-scopes.ts';
-import { checkMapEdits } from './maps/map-edits.ts';
+import { checkMapEdits, noteMapEdits } from './maps/map-edits.ts';
 import { type RunningFeature, RunningFeatures, RulesRefused } from './core/running-features.ts';
 import { editsIn, editRow, holderOf } from './personal/edit-rows.ts';
 import { finishEdits } from './personal/retired-rows.ts';
@@ -64,6 +64,7 @@ import {
   type RaisedRevision,
   reviseTo,
   REVISION,
+  revisionHas,
   revisionIn,
   revisionRaisedBy,
   type RevisionService,
@@ -649,6 +650,7 @@ class FeatureMachine implements StateMachine {
       checkReachableBags(before, next);
       this.#parts = next;
       this.#scopes.close();
+      if (revisionHas(this.#revision, 'lasting-places')) noteMapEdits(before, next, this.#rules);
       this.#division.takeChange(before, next, {
         here: this.#here,
         order,

@@ -31,6 +31,8 @@ import { type Reach, type Seen, sightWithin, withCheckedPlaces, type CheckPlace 
 import { divisionIn } from '../../world/core/event-division.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { movesOf } from '../../world/core/entry-moves.ts';
+import type { Form } from '../../wire/form.ts';
+import { formOf } from '../../wire/schema.ts';
 import { NEAR_PUSH } from '../../wire/space/nearby.ts';
 import { checkedNearPush, type TellNearOptions } from './tell-near.ts';
 import type { Row } from './rows.ts';
@@ -242,6 +244,8 @@ export class Call implements CallUnderWay {
   correctPlaces: ((entry: Entry) => Entry) | undefined;
   /** Throws for a place that lies in no channel. Only a world with channels has it. */
   checkPlace: CheckPlace | undefined;
+  /** In a world with maps, it stamps the places in a value that leaves the log. */
+  stampPlaces: ((form: Form, value: unknown) => unknown) | undefined;
   /** Only a regional feature has a guard. */
   guard: RuleGuard | undefined;
   tap: RuleTap | undefined;
@@ -471,10 +475,11 @@ export class Call implements CallUnderWay {
     divisionIn(this.#runningEntry())?.sends(event);
     const { name, shape, to, aimed, keep, columns, emitIn } = this.#runningRule().events(event);
     const emit = emitIn === undefined ? this.#runningEntry().emit : emitIn(this.#runningEntry());
-    const args =
+    const parsed =
       columns === undefined
         ? withCommand(this.#runningEntry(), value as object)
         : shape.args.parse(picked(columns, value), name);
+    const args = this.stampPlaces?.(formOf(shape.args), parsed) ?? parsed;
     const isAimed = aimed !== undefined && typeof aim !== 'number';
     const logs = aim === undefined ? to(here, origin) : isAimed ? aimed(here, aim) : [aim as number];
     // A studio's event reaches all its logs, or none. An event of `eventTo` stays in the outboxes that had room.

@@ -56,6 +56,8 @@ export class ReadRows {
   declare watch: AccessWatch | undefined;
   /** Throws if no row can stand at this place. */
   declare checkPlace: ((place: unknown) => void) | undefined;
+  /** In a world with maps, it returns the written columns with places that can't lead to a later instance. */
+  declare keepPlaces: ((written: Row) => Row) | undefined;
   protected readonly table: Table<Row>;
   protected readonly keys: readonly string[];
   /** Explains to an author why a write fails. */
@@ -314,6 +316,7 @@ export class WrittenRows extends ReadRows {
 
   #update(found: Value, changes: Row): Row {
     addSteps(STEPS_OF.write);
+    changes = this.keepPlaces?.(changes) ?? changes;
     this.checkPlace?.(changes[this.#place ?? '']);
     this.watch?.writes(changes);
     // An exception would end this try at its first absent player, and the log would fetch them one by one.
@@ -383,7 +386,8 @@ export class WrittenRows extends ReadRows {
   }
 
   /** Adds the defaults, and puts the next number into the column `id`. */
-  #whole(row: Row, id: string | undefined): Row {
+  #whole(given: Row, id: string | undefined): Row {
+    const row = this.keepPlaces?.(given) ?? given;
     if (id === undefined && this.#defaults.length === 0) return row;
     const whole: Record<string, unknown> = { ...row };
     for (let at = 0; at < this.#defaults.length; at++) {

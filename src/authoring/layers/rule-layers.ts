@@ -13,6 +13,7 @@ import { type EditsRow, mapOfKey } from '../../world/layers/layer-edits.ts';
 import type { LaidLayers, RunningLayer } from '../../world/layers/region-layers.ts';
 import type { Tile } from '../../world/layers/tile-form.ts';
 import type { LaidMap } from '../../world/maps/laid-map.ts';
+import { isOutdated, isStamped } from '../../world/maps/place-stamps.ts';
 import { holdsMaps, type Plots } from '../../world/maps/plots.ts';
 import { PLOTS } from '../../world/terrain/terrain.ts';
 import { shown } from '../../world/tables/row-form.ts';
@@ -119,7 +120,8 @@ class RuleTiles implements Tiles<Tile> {
     if (Number.isFinite(x) && Number.isFinite(y)) return this.#tileOn(this.#mapOf(map), { x, y });
     if (!Number.isFinite(lat) || !Number.isFinite(lon))
       throw this.#error(`got ${shown(at)}: pass { x, y }, or a place`);
-    if ((at as Spot).way && this.#call === undefined)
+    if (isOutdated(this.#plots.register, at as Spot)) return undefined;
+    if ((at as Spot).way && !isStamped(at as Spot) && this.#call === undefined)
       throw this.#error('needs to know where a thing is: in a query, pass placeAt(place, now)');
     const place = placeAt(at as Spot, this.#call?.nowMs ?? 0);
     const under = this.#plots.mapAt(place);

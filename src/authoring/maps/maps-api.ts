@@ -35,7 +35,7 @@ export interface GameMap<Name extends string = string> {
   readonly width: number;
   /** The height in tiles. */
   readonly height: number;
-  /** Returns the objects of one type, or all objects. */
+  /** Returns the objects of one type, or all objects. After an edit, the map of `.opened` has only the changed ones. */
   objects(type?: string): readonly MapObject[];
   /** Converts a place to tiles. For a thing that walks, pass `placeAt(place, now)`. */
   pointOf(place: Place): Point;

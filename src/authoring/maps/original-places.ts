@@ -3,16 +3,17 @@
 // `rule-maps.ts` checks the places of its methods, and `world-maps.ts` adds the other checks to each regional feature.
 import type { LatLon } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
+import { isStamped } from '../../world/maps/place-stamps.ts';
 import type { Plots } from '../../world/maps/plots.ts';
 import type { NewState } from '../core/state-extension.ts';
-import { having } from '../core/table.ts';
-import { placedColumnsOf } from './placed-columns.ts';
+import { mayKeepOriginal, placedColumnsOf } from './placed-columns.ts';
 
 /** `who` begins the sentence for the author. */
 export function mustBeOnChannel({ register }: Plots, who: string, ...places: readonly unknown[]): void {
   for (const place of places) {
     const map = place ? register.at(place as LatLon) : undefined;
-    if (map?.isOriginal !== true) continue;
+    // The world itself has put a stamped place there, when its channel closed.
+    if (map?.isOriginal !== true || isStamped(place as LatLon)) continue;
     throw new InvalidInputError(
       `${who} got a place of maps.get('${map.name}'), but that map has channels, so no player is there: ` +
         'take the place from maps.of(player), or from the map of .opened',
@@ -20,12 +21,9 @@ export function mustBeOnChannel({ register }: Plots, who: string, ...places: rea
   }
 }
 
-/** A player's own hidden row may keep such a place, as the target of a later `move`. */
 export function refuseOriginals(plots: Plots, { tables, call }: NewState): void {
   for (const { table, stored, views } of tables) {
-    const columns = placedColumnsOf(table);
-    if (columns === undefined) continue;
-    if (columns.owner !== undefined && having(table, 'seen').length + columns.blocking.length === 0) continue;
+    if (placedColumnsOf(table) === undefined || mayKeepOriginal(table)) continue;
     for (const view of views) view.checkPlace = (place) => mustBeOnChannel(plots, stored.name, place);
   }
   call.checkPlace = (who, place) => mustBeOnChannel(plots, who, place);

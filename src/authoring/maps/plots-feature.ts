@@ -2,6 +2,7 @@
 //
 // `world()` adds it to a world with maps, before the regional features. Its state is `world/maps/plots.ts`.
 // 1. A feature gets `opened` once for each edition of each map and instance.
+//    After an edit, it gets only the changed objects, and doesn't run if there are none.
 // 2. If its rule throws or rejects, nothing changes, and it runs again a minute later.
 import { done } from '../../base/errors.ts';
 import { noteCall } from '../../base/rule-call.ts';
@@ -14,12 +15,12 @@ import { describeLayer } from '../../world/layers/region-layers.ts';
 import { runningFeaturesOf } from '../../world/core/log-features.ts';
 import { seatingOf } from '../../world/maps/channel-choice.ts';
 import { DEPARTURES, departureTakers } from '../../world/maps/departures.ts';
+import type { MapEdit } from '../../world/maps/edited-objects.ts';
 import { BOOSTS, IMPULSES } from '../../world/maps/impulses.ts';
 import type { LaidMap } from '../../world/maps/laid-map.ts';
 import type { PlotsFeature } from '../../world/maps/maps-change.ts';
 import { PlotZoning } from '../../world/maps/plot-zoning.ts';
 import { holdsMaps, Plots, type WorldMaps } from '../../world/maps/plots.ts';
-import type { ResetRows } from '../../world/terrain/reset-rows.ts';
 import { layoutCalls } from '../../world/maps/realm-layout.ts';
 import { savedPlots } from '../../world/maps/saved-plots.ts';
 import { SEATS } from '../../world/maps/seats.ts';
@@ -33,7 +34,7 @@ import { type FeatureState, tableNamed } from '../core/feature-state.ts';
 import type { OpenedRun } from '../core/plan.ts';
 import { ground } from '../zones/rule-ground.ts';
 import { ZonedRules } from '../zones/zoned-rules.ts';
-import { gameMapOf } from './game-map.ts';
+import { OpenedAgain } from './opened-again.ts';
 
 // Logs are replayed to what they came to, so these figures stay as they are.
 /** An entry opens at most this many maps before its command, and as many after it. */
@@ -104,7 +105,9 @@ export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): 
 
 function cameOrWent(how: 'came' | 'went') {
   const heard = { args: visitor, value: nothing, refusals: [] };
-  return command('service', heard, ({ instances, stays, seats, channels, copies }: Plots, { player }, context) => {
+  return command('service', heard, (plots: Plots, { player }, context) => {
+    const { register, instances, stays, seats, channels, copies } = plots;
+    register.noteRegion(context.here);
     copies.link = zoneHooksOf(context)?.link;
     if (how === 'came') channels?.seat(player, seatingOf(context));
     else seats.rows.delete(player);
@@ -115,6 +118,7 @@ function cameOrWent(how: 'came' | 'went') {
 
 function advanceMaps({ register, copies, instances, channels }: Plots, nowMs: number, context: EntryContext): void {
   copies.link = zoneHooksOf(context)?.link;
+  register.noteRegion(context.here);
   if (!register.isSettled) {
     register.settle(nowMs, holdsMaps(context.here) ? nowMs : null);
     copies.tellMaps();
@@ -124,35 +128,47 @@ function advanceMaps({ register, copies, instances, channels }: Plots, nowMs: nu
   if (channels?.isSweepDue === true) channels.sweep(seatingOf(context));
 }
 
-function openMaps({ register, copies, resets }: Plots, hearers: readonly OpenedRules[], context: EntryContext): void {
+function openMaps(plots: Plots, hearers: readonly OpenedRules[], context: EntryContext): void {
+  const { register, copies, edits } = plots;
   for (let room = OPENED_MAX; room > 0;) {
     const row = register.rows.first('opensAtMs');
     if (row === undefined || (row.opensAtMs ?? Infinity) > context.nowMs) return;
     register.rows.update(row.id, { opensAtMs: null });
     // Another zone has the map, or has newer code. The move of its plot, or that code, makes it due again.
     const map = copies.serves(row.plot) ? register.withId(row.id) : undefined;
+    const edit = edits.rows.get(row.id);
+    edits.rows.delete(row.id);
     if (map === undefined || map.isOriginal) continue;
     room -= 1;
-    const wasTold = ({ feature, formerly }: OpenedRules): boolean =>
-      row.told.some((name) => name === feature || name === formerly);
-    const ends = hearers.map((each) => (wasTold(each) ? 'done' : tryOpened(each, map, context, resets)));
+    const ends = hearers.map((each) => {
+      const isIn = (told: readonly string[]): boolean =>
+        told.some((name) => name === each.feature || name === each.formerly);
+      const own = edit !== undefined && isIn(edit.told) ? edit : undefined;
+      const isUnchanged = own?.objects.length === 0 && !own.isResized;
+      return isIn(row.told) || isUnchanged ? 'done' : tryOpened(each, { plots, map, edit: own }, context);
+    });
     const told = hearers.filter((_, at) => ends[at] === 'done');
     // A rule may have closed the instance.
     const isOwed = told.length < hearers.length && register.open(row.id) !== undefined;
     const opensAtMs = isOwed ? context.nowMs + (ends.includes('absent') ? ABSENT_MS : AGAIN_MS) : null;
     register.rows.update(row.id, { told: told.map(({ feature }) => feature), opensAtMs });
+    if (edit === undefined) continue;
+    if (isOwed) edits.rows.put(edit);
+    else edits.deleteRowsOfRemoved(map, edit);
   }
 }
 
-function tryOpened(
-  rules: OpenedRules,
-  map: LaidMap,
-  context: EntryContext,
-  resets?: ResetRows,
-): ReturnType<typeof runOpened> {
+interface Opening {
+  readonly plots: Plots;
+  readonly map: LaidMap;
+  /** It's `undefined` unless the feature's rules have run for an earlier edition. */
+  readonly edit: MapEdit | undefined;
+}
+
+function tryOpened(rules: OpenedRules, opening: Opening, context: EntryContext): ReturnType<typeof runOpened> {
   let end: ReturnType<typeof runOpened> = 'absent';
-  attempt(context, { subject: `map ${map.id}`, rule: rules.options.at }, () => {
-    end = runOpened(rules, map, context, resets);
+  attempt(context, { subject: `map ${opening.map.id}`, rule: rules.options.at }, () => {
+    end = runOpened(rules, opening, context);
     return end !== 'absent';
   });
   return end;
@@ -161,34 +177,41 @@ function tryOpened(
 /** With `done`, all rules of the feature have taken effect, and otherwise none. `absent` ones needed a player of another zone. */
 function runOpened(
   { feature, runs, options }: OpenedRules,
-  map: LaidMap,
+  { plots: { register, resets }, map, edit }: Opening,
   context: EntryContext,
-  resets: ResetRows | undefined,
 ): 'done' | 'failed' | 'absent' {
   const running = runningFeaturesOf(context).find((part) => part.feature.name === feature);
   const state = running?.state as FeatureState;
   const metTables = running?.feature.looking?.met.flatMap(({ of }) => tableNamed(state, of) ?? []) ?? [];
   const within = nestedContextOf(context);
-  const takeBack = within.mark();
-  const noteResets = resets?.watch(metTables, state.undoLog, map.plot);
+  const objects = new OpenedAgain(register, map, edit);
   noteCall(options.at, 0);
   const isAbsent = (): boolean => zoneGuardOf(context)?.wasAbsent() === true;
-  try {
+  for (;;) {
+    const takeBack = within.mark();
+    const noteResets = resets?.watch(metTables, state.undoLog, map.plot);
+    const [shown, needsAll] = [objects.nextMap(), objects.watchDeletions(state)];
     const isDone = (run: OpenedRun): boolean =>
       runRule(state, context, { ...options, staysHere: true }, (given) => {
         ground.startAtThing();
         ground.usesMap('the map that opens', map.spawn);
-        return run(given, gameMapOf(map));
+        return run(given, shown);
       }).kind === 'done';
-    const end = runs.every(isDone) ? 'done' : 'failed';
-    const checked = isAbsent() ? 'absent' : end;
-    if (checked === 'done') noteResets?.();
-    else takeBack();
-    return checked;
-  } catch (cause) {
-    takeBack();
-    if (isAbsent()) return 'absent';
-    within.failed(options.at, cause, context.nowMs + AGAIN_MS);
-    return 'failed';
+    try {
+      const areDone = runs.every(isDone) && !isAbsent();
+      if (areDone && !needsAll()) {
+        noteResets?.();
+        return 'done';
+      }
+      takeBack();
+      if (isAbsent()) return 'absent';
+      if (!areDone && !objects.widen()) return 'failed';
+    } catch (cause) {
+      takeBack();
+      if (isAbsent()) return 'absent';
+      if (objects.widen()) continue;
+      within.failed(options.at, cause, context.nowMs + AGAIN_MS);
+      return 'failed';
+    }
   }
 }

@@ -10,6 +10,7 @@ import { holdsMaps, type Plots } from '../../world/maps/plots.ts';
 import { seatingOf } from '../../world/maps/channel-choice.ts';
 import type { LaidMap } from '../../world/maps/laid-map.ts';
 import type { LaidStay } from '../../world/maps/stays.ts';
+import { isOutdated, isStamped, onOriginal } from '../../world/maps/place-stamps.ts';
 import { canSeeOn, walkOn } from '../../world/maps/walks.ts';
 import { zoneHooksOf } from '../../world/division/zone-guard.ts';
 import type { Call, Entry } from '../core/entry.ts';
@@ -40,7 +41,8 @@ export function readMaps(plots: Plots, placeNow: (place: Spot) => Place = standi
       throw new InvalidInputError(`there is no map "${name}": name one of ${listedNames(plots)}`);
     },
     at(place) {
-      const map = place ? register.at(place) : undefined;
+      const known = place && placeToday(plots, place);
+      const map = known ? register.at(known) : undefined;
       if (map !== undefined) return gameMapOf(map);
       throw new InvalidInputError(
         `maps.at() got ${JSON.stringify(place)}, which is on no map: pass a place from a map, such as map.spawn`,
@@ -57,7 +59,7 @@ export function readMaps(plots: Plots, placeNow: (place: Spot) => Place = standi
       return map && objectsOf(map).get(id);
     },
     distance(from, to) {
-      if (!from || !to || plotAt(from) < 0) return Infinity;
+      if (!from || !to || plotAt(from) < 0 || isOutdated(register, from) || isOutdated(register, to)) return Infinity;
       if (plotAt(from) !== plotAt(to)) {
         if (plots.channels !== undefined) mustBeOnChannel(plots, 'maps.distance()', from, to);
         return Infinity;
@@ -87,16 +89,19 @@ export function mapsApi(plots: Plots, call: Call): Maps {
     ...readMaps(plots, (place) => placeAt(place, call.nowMs)),
     ...actionMethods(plots, call, needDoors),
     walk(from, to, speed) {
+      if (isOutdated(register, from) || isOutdated(register, to)) return undefined;
       needDoors(from, to);
       return walkOn(groundsOf(plots, call), from, to, { speed, nowMs: call.nowMs });
     },
     canSee(from, to) {
+      if (isOutdated(register, from) || isOutdated(register, to)) return false;
       needDoors(from, to);
       return canSeeOn(groundsOf(plots, call, to), from, to, call.nowMs);
     },
     isFree(at) {
-      if (!at) return false;
-      const place = placeAt(spot.parse(at, 'the place of maps.isFree()'), call.nowMs);
+      const known = at && placeToday(plots, spot.parse(at, 'the place of maps.isFree()'));
+      if (!known) return false;
+      const place = placeAt(known, call.nowMs);
       const map = register.open(register.at(place)?.id ?? 0);
       if (map === undefined) return false;
       if (!map.isOriginal) needDoors(place, place);
@@ -120,7 +125,7 @@ function actionMethods(
   needDoors: (from: Spot, to: Spot) => void,
 ): Pick<Maps, 'ray' | 'setSpeed' | 'boost' | 'allowDash' | 'shove'> {
   const ray: Maps['ray'] = (from, direction, options) => {
-    if (!from) return undefined;
+    if (!from || isOutdated(plots.register, from)) return undefined;
     const start = placeAt(spot.parse(from, 'the start of maps.ray()'), call.nowMs);
     needDoors(start, start);
     const walls = groundsOf(plots, call).mapAt(start);
@@ -154,8 +159,11 @@ function openInstance(
   const beside = floor === undefined ? undefined : register.open(floor)?.plot;
   const id = instances.open(blueprint, call.nowMs, { lastsMs, partOf: floor, beside });
   const instance = id === undefined ? undefined : register.withId(id);
-  if (instance !== undefined) ground.opens(instance.plot, beside);
-  return instance && gameMapOf(instance);
+  if (instance === undefined) return undefined;
+  ground.opens(instance.plot, beside);
+  const { player } = call.entry;
+  if (player) instances.charge({ id: instance.id, player, order: call.order }, call.nowMs);
+  return gameMapOf(instance);
 }
 
 /** Returns the `move` of a rule's context. It writes the stay, which the primary follows. */
@@ -181,8 +189,10 @@ export function moveOnMaps(plots: Plots, call: Call): (player: number, to: Spot)
     call.noteMove(player, place, true);
     if (left === map) return;
     plots.channels?.moved(player, named);
-    instances.review(left.id, call.nowMs);
-    instances.review(map.id, call.nowMs);
+    // A player who takes the stairs must not leave their dungeon empty for a moment.
+    const reviewed = plots.register.isRevised ? [map, left] : [left, map];
+    for (const { id } of reviewed) instances.review(id, call.nowMs);
+    if (map.isInstance) instances.charge({ id: map.id, player, order: call.order }, call.nowMs);
   };
 }
 
@@ -194,12 +204,19 @@ function destinationOf(
   to: Spot,
 ): Pick<LaidStay, 'map' | 'place'> & { named: LaidMap } {
   const { register, channels } = plots;
-  const place = placeAt(spot.parse(to, 'the place of move()'), call.nowMs);
-  const named = register.open(register.at(place)?.id ?? 0);
-  if (named === undefined)
+  const known = placeToday(plots, spot.parse(to, 'the place of move()'));
+  const place = known && placeAt(known, call.nowMs);
+  const named = place && register.open(register.at(place)?.id ?? 0);
+  if (place === undefined || named === undefined)
     throw new InvalidInputError('the place of move() is on no open map: pass a place such as maps.get(name).spawn');
   const map = channels?.targetOf(named, playerOf(plots, player, 'move'), seatingOf(call.entry)) ?? named;
   return { map, named, place: map === named ? place : map.sameSpot(named, place) };
+}
+
+/** A saved place of a closed channel means the same spot of any channel. One of a closed instance means none. */
+function placeToday({ register }: Plots, place: Spot): Spot | undefined {
+  const isClosing = isStamped(place) && register.open(register.at(place)?.id ?? 0) === undefined;
+  return isClosing || isOutdated(register, place) ? onOriginal(register, place) : place;
 }
 
 /** The primary notes places before earlier entries apply. So an entry behind a portal may have those of the old map. */
@@ -234,7 +251,7 @@ function placeOnOtherMap(plots: Plots, player: number, seen: Place): Place | und
 }
 
 function standing(place: Spot): Place {
-  if (!place.way) return place;
+  if (!place.way || isStamped(place)) return place;
   throw new InvalidInputError('in a query, maps.distance() needs to know where a thing is: pass placeAt(place, now)');
 }
 
@@ -244,7 +261,8 @@ function listedNames({ maps }: Plots): string {
 }
 
 /** Throws unless this log may change maps. In a region with zones, it lets the other logs hear of the change. */
-function beginChange({ copies }: Plots, { here }: Call, method: string): void {
+function beginChange({ copies, register }: Plots, { here }: Call, method: string): void {
+  register.noteRegion(here);
   copies.link = zoneHooksOf({ here })?.link;
   if (holdsMaps(here)) return;
   throw new InvalidInputError(

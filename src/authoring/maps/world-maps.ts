@@ -15,8 +15,9 @@ import type { SomeFeature } from '../core/plan.ts';
 import { type Table, having, isTable } from '../core/table.ts';
 import { digestOf } from './blueprint.ts';
 import { refuseOriginals } from './original-places.ts';
-import { placedColumnsOf } from './placed-columns.ts';
+import { mayBeKeyedByObject, namingColumnsOf, placedColumnsOf } from './placed-columns.ts';
 import { moveOnMaps, onMapOfStay } from './rule-maps.ts';
+import { stampSavedPlaces } from './saved-places.ts';
 import type { StateExtension } from '../core/state-extension.ts';
 import { zonedRulesOf } from '../zones/zoned-rules.ts';
 import type { SomeParts } from '../core/some-part.ts';
@@ -67,10 +68,14 @@ export const tablesOnMaps: StateExtension = {
     const plots = needed.get(PLOTS) as Plots | undefined;
     // An export loads removed features with their former code. Their rows stand on no map.
     if (maps === undefined || plots?.maps !== maps) return { plots };
-    for (const { table, stored } of tables) {
+    for (const { part, table, stored } of tables) {
       const columns = placedColumnsOf(table);
-      if (columns !== undefined) plots.register.placed.add({ ...columns, table: stored, undoLog });
+      const isLively = feature.plan.due.some(({ at }) => at.split('.')[0] === part);
+      const lasting = { table: stored, naming: namingColumnsOf(table), isLively };
+      if (columns !== undefined) plots.register.placed.add({ ...columns, ...lasting, undoLog });
+      else if (lasting.naming.length > 0 && mayBeKeyedByObject(table)) plots.register.placed.addKeyed(lasting);
     }
+    stampSavedPlaces(plots.register, state);
     const zoned = zonedRulesOf(call);
     if (zoned !== undefined) zoned.plots = plots;
     call.correctPlaces = (entry) => onMapOfStay(plots, entry);

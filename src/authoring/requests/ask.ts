@@ -4,6 +4,7 @@
 // The command's changes, the open request and its event belong to one entry. So all of them happen, or none.
 import { type Decision, InvalidInputError } from '../../base/errors.ts';
 import { AWAITS_REPLY } from '../../wire/events/requests.ts';
+import { formOf } from '../../wire/schema.ts';
 import type { CommandContext } from '../../world/core/feature.ts';
 import { type RuleOptions, runRule } from '../core/entry.ts';
 import type { FeatureState } from '../core/feature-state.ts';
@@ -34,7 +35,12 @@ export function applyAsking(
       if (asked !== undefined)
         throw new InvalidInputError(`${options.at} asks twice: a command makes one request, so let that one do both`);
       const request = requests.named(to, name, feature);
-      asked = { feature, command, request, args: writtenArgs(request, given) };
+      asked = {
+        feature,
+        command,
+        request,
+        args: writtenArgs(request, state.call.stampPlaces?.(formOf(request.args), given) ?? given),
+      };
       return ASKED;
     };
     const decision = runRule(state, context, options, (given) => {

@@ -1,12 +1,16 @@
 // Opens instances, closes them on time or when they stay empty, and frees the plots of closed maps.
 //
 // An instance is empty while none of its players stands in the region. So a player who is offline doesn't keep it open.
+// A channel also stays open while it has lasting rows, such as a house.
 // In a region with zones, only the log that serves an instance's plot knows whether it's empty, and frees the plot.
 // So a floor with players regularly restarts the other floors' time without players, in all logs.
 import { noteLimit } from '../../base/reached-limits.ts';
+import type { Spot } from '../../wire/spot.ts';
 import type { Visitors } from '../visits/region-visits.ts';
 import type { Blueprint } from '../terrain/atlas.ts';
 import type { Floor, Floors } from './floors.ts';
+import type { Opener, Openers } from './openers.ts';
+import { onOriginal, stamped } from './place-stamps.ts';
 import type { PlotCopies } from './plot-copies.ts';
 import type { PlotRegister, PlotRow } from './plot-register.ts';
 import type { Seats } from './seats.ts';
@@ -40,13 +44,15 @@ export class Instances {
   readonly #copies: PlotCopies;
   readonly #floors: Floors;
   readonly #seats: Seats;
+  readonly #openers: Openers;
 
   constructor(
     plots: PlotRegister,
     stays: Stays,
     visitors: Visitors,
-    { copies, floors, seats }: { copies: PlotCopies; floors: Floors; seats: Seats },
+    { copies, floors, seats, openers }: { copies: PlotCopies; floors: Floors; seats: Seats; openers: Openers },
   ) {
+    this.#openers = openers;
     this.#floors = floors;
     this.#seats = seats;
     this.#copies = copies;
@@ -71,6 +77,18 @@ export class Instances {
     this.#copies.tell({ kind: 'floors', rows });
     this.join(rows, nowMs);
     return row.id;
+  }
+
+  /** Counts an instance towards a player's share, unless it counts for somebody already. */
+  charge(opener: Opener, nowMs: number): void {
+    if (this.takeOpener(opener, nowMs)) this.#copies.tell({ kind: 'opener', row: opener });
+  }
+
+  /** Returns whether the opener is news to this log. */
+  takeOpener(opener: Opener, nowMs: number): boolean {
+    const isNew = this.#openers.add(opener);
+    if (isNew) this.#closeSurplus(opener.id, nowMs);
+    return isNew;
   }
 
   /** Makes these instances floors. */
@@ -100,8 +118,12 @@ export class Instances {
     if (row === undefined) return;
     if (!row.isClosing) this.#plots.close(id, nowMs, this.#plots.nextStamp());
     this.#stays.release(id, Infinity);
-    this.#vacate(row, Infinity);
+    const isChannel = this.#plots.isRevised && this.#plots.withId(id)?.isFurtherChannel === true;
+    const onAnyChannel = (place: Spot): Spot | undefined =>
+      onOriginal(this.#plots, stamped(this.#plots, place, Infinity));
+    this.#vacate(row, Infinity, isChannel ? onAnyChannel : undefined);
     this.#floors.rows.delete(id);
+    this.#openers.rows.delete(id);
     this.#plots.free(row);
   }
 
@@ -128,8 +150,10 @@ export class Instances {
     // An instance with players has a timer too, because an erasure deletes a stay without notice.
     const waitMs = first === undefined || isEmpty ? EMPTY_MS : VISITED_MS;
     const dueAtMs = Math.min(row.closesAtMs ?? Infinity, isServed ? (emptySinceMs ?? nowMs) + waitMs : Infinity);
-    if (dueAtMs <= nowMs) this.#plots.close(id, nowMs, this.#plots.nextStamp());
-    else this.#plots.rows.update(id, { emptySinceMs, dueAtMs: dueAtMs === Infinity ? null : dueAtMs });
+    if (dueAtMs > nowMs) this.#plots.rows.update(id, { emptySinceMs, dueAtMs: dueAtMs === Infinity ? null : dueAtMs });
+    else if (this.#isKept(row)) this.#plots.rows.update(id, { emptySinceMs: nowMs, dueAtMs: nowMs + EMPTY_MS });
+    else this.#plots.close(id, nowMs, this.#plots.nextStamp());
+    if (isEmpty && row.emptySinceMs === null) this.#closeSurplus(id, nowMs);
   }
 
   /** Does one slice of the work that is due. */
@@ -142,6 +166,18 @@ export class Instances {
       else if (!row.isInstance || this.#copies.serves(row.plot)) room -= this.#clear(row, room);
       else this.#plots.rows.update(row.id, { dueAtMs: null });
     }
+  }
+
+  #isKept(row: PlotRow): boolean {
+    const plots = this.#plots;
+    return plots.isRevised && plots.withId(row.id)?.isFurtherChannel === true && plots.placed.hasLastingRows(row);
+  }
+
+  /** Closes the empty instances that the opener of this one has beyond their share. */
+  #closeSurplus(id: number, nowMs: number): void {
+    const player = this.#openers.rows.get(id)?.player;
+    for (const surplus of player === undefined ? [] : this.#openers.surplusOf(player))
+      if (!this.#hasPlayers(surplus)) this.#plots.close(surplus, nowMs, this.#plots.nextStamp());
   }
 
   /** A player in an instance keeps open the channel that they go back to. */
@@ -163,13 +199,14 @@ export class Instances {
     const handled = released + this.#vacate(row, max - released);
     if (handled >= max) return handled;
     this.#floors.rows.delete(row.id);
+    this.#openers.rows.delete(row.id);
     if (row.isInstance) this.#plots.free(row);
     else this.#plots.keepVacant(row);
     if (row.isInstance) this.#copies.tell({ kind: 'freed', id: row.id });
     return handled;
   }
 
-  #vacate(row: PlotRow, max: number): number {
-    return this.#plots.placed.vacate(row, max, (player) => this.#stays.wayBack(player));
+  #vacate(row: PlotRow, max: number, sameSpot?: (place: Spot) => Spot | undefined): number {
+    return this.#plots.placed.vacate(row, max, (player) => this.#stays.wayBack(player), sameSpot);
   }
 }

@@ -10,7 +10,7 @@ import type { LaidLayers, RegionLayers } from '../layers/region-layers.ts';
 import type { Atlas, Blueprint } from '../terrain/atlas.ts';
 import { Gates } from '../terrain/gates.ts';
 import type { Door, PlacedRows } from '../terrain/placed-rows.ts';
-import { originOf } from '../terrain/plot-grid.ts';
+import { originOf, plotAt } from '../terrain/plot-grid.ts';
 import type { OpenMap } from '../terrain/terrain.ts';
 
 /** A shifted grid moves the other way on its plot. So each spot of the drawing keeps its place, and no row changes. */
@@ -90,6 +90,12 @@ export class LaidMap implements OpenMap {
   sameSpot(other: LaidMap, { lat, lon }: LatLon): LatLon {
     const [from, to] = [other.tiles.plot.origin, this.tiles.plot.origin];
     return { lat: lat - from.lat + to.lat, lon: lon - from.lon + to.lon };
+  }
+
+  /** As `sameSpot`, for a place of a copy that may have closed. */
+  spotFromPlotOf(place: LatLon): LatLon {
+    const [from, to] = [originOf(plotAt(place)), originOf(this.plot)];
+    return { lat: place.lat - from.lat + to.lat, lon: place.lon - from.lon + to.lon };
   }
 
   /** Returns whether the place is on this map, and neither in a wall nor in water. Doors and layers don't count. */

@@ -7,6 +7,7 @@ import type { FeatureRegistry } from '../core/feature-versions.ts';
 import { type RunningFeatures, RulesRefused } from '../core/running-features.ts';
 import { type Atlas, type Blueprint, blueprintFor } from '../terrain/atlas.ts';
 import { editKindOf, renumberedObject } from '../terrain/edit-kinds.ts';
+import { differenceOf } from './edited-objects.ts';
 import { tilesOn } from './laid-map.ts';
 import type { PlotsFeature } from './maps-change.ts';
 import type { Plots } from './plots.ts';
@@ -27,6 +28,22 @@ export function checkMapEdits(before: RunningFeatures, next: RunningFeatures, ru
     if (fault !== undefined)
       throw new RulesRefused(`${fault}. To take the edit as it is, add acceptedEdits: ['${editName(was, is)}']`);
   }
+}
+
+/** Call it once the log has taken the next features. */
+export function noteMapEdits(before: RunningFeatures, next: RunningFeatures, rules: FeatureRegistry): void {
+  const plots = next.all.find(({ feature }) => feature.name === PLOTS)?.state as Plots | undefined;
+  const former = plots && atlasIn(before, rules);
+  if (plots === undefined || former === undefined) return;
+  const { register, edits, maps, undoLog } = plots;
+  const rowsOf = Map.groupBy(register.rows, ({ id }) => register.open(id)?.blueprint);
+  for (const was of former.blueprints.values()) {
+    const is = blueprintFor(maps.atlas, was.name);
+    if (is === undefined || is.edition === was.edition) continue;
+    const difference = differenceOf(was, is);
+    for (const row of rowsOf.get(is) ?? []) edits.add(row, difference);
+  }
+  undoLog.commit();
 }
 
 /** A world that has retired its maps still has their rows. */

@@ -12,6 +12,7 @@ import type { UndoLog } from '../tables/undo-log.ts';
 import type { ZoneLink } from '../partitions/zoning.ts';
 import type { Blueprint } from '../terrain/atlas.ts';
 import type { Floor } from './floors.ts';
+import type { Opener } from './openers.ts';
 import { plotBeside } from '../terrain/plot-beside.ts';
 import { FIRST_INSTANCE_PLOT, originOf, PLOT_COUNT } from '../terrain/plot-grid.ts';
 import type { PlotRegister, PlotRow } from './plot-register.ts';
@@ -39,6 +40,7 @@ export type PlotNews =
   | { readonly kind: 'opened'; readonly rows: readonly PlotRow[] }
   | { readonly kind: 'closes'; readonly id: number; readonly atMs: number }
   | { readonly kind: 'floors'; readonly rows: readonly Floor[] }
+  | { readonly kind: 'opener'; readonly row: Opener }
   /** A player was on a floor of this dungeon. */
   | { readonly kind: 'visited'; readonly first: number }
   | { readonly kind: 'freed'; readonly id: number }

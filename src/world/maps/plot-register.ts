@@ -7,6 +7,8 @@ import { noteLimit } from '../../base/reached-limits.ts';
 import type { LatLon } from '../../base/earth.ts';
 import { invariant } from '../../base/errors.ts';
 import { boolean, integer, list, nullable, text } from '../../wire/schema.ts';
+import type { Surroundings } from '../core/feature.ts';
+import { isRevised } from '../core/revision.ts';
 import { type LayerCode, RegionLayers } from '../layers/region-layers.ts';
 import { createTable } from '../tables/of-tables.ts';
 import type { RowOf } from '../tables/plan.ts';
@@ -20,7 +22,7 @@ import { FIRST_INSTANCE_PLOT, PLOT_COUNT, plotAt } from '../terrain/plot-grid.ts
 import { PLOTS } from '../terrain/terrain.ts';
 
 /** No log has more features. */
-const FEATURES_MAX = 256;
+export const FEATURES_MAX = 256;
 
 /** A removed map's row gets this name, so that a later map of its name doesn't take the row. */
 const VACANT = '$removed';
@@ -62,9 +64,19 @@ type Totals = RowOf<typeof totalColumns>;
 const NO_TOTALS: Totals = { key: 0, code: '', lastId: 0, lastPlot: PLOT_COUNT - 1, stamp: 0, settled: 0 };
 /**
  * Maps count in row 0 of the totals, and zones in row 1. Each further row is a mark. `sweep` says that channels have
- * work to do, and the others say that the saved state has that table.
+ * work to do. `region` has the region's number as its `lastId`. The others say that the saved state has that table.
  */
-const MARKS = { floors: 2, impulses: 3, seats: 4, sweep: 5, boosts: 6, departures: 7 };
+const MARKS = {
+  floors: 2,
+  impulses: 3,
+  seats: 4,
+  sweep: 5,
+  boosts: 6,
+  departures: 7,
+  region: 8,
+  openers: 9,
+  edits: 10,
+};
 type Mark = keyof typeof MARKS;
 
 /** What one version of a world's code says about maps. */
@@ -188,6 +200,22 @@ export class PlotRegister {
     const rows = this.rows.by('isInstance', true).filter((row) => this.#blueprintOf(row)?.name === mapName);
     const further = rows.flatMap(({ id }) => this.open(id) ?? []).sort((one, other) => one.id - other.id);
     return [this.named(mapName) ?? [], further].flat();
+  }
+
+  /** The number of this log's region. It's `undefined` until `noteRegion`. */
+  get region(): number | undefined {
+    return this.totals.get(MARKS.region)?.lastId;
+  }
+
+  /** Whether the gate `lasting-places` is open. The state says it, because news of other zones comes without a context. */
+  get isRevised(): boolean {
+    return this.isMarked('region');
+  }
+
+  /** Call it before an entry changes maps or saves places. */
+  noteRegion(here: Surroundings): void {
+    if (this.isRevised || !isRevised(here, 'lasting-places')) return;
+    this.totals.put({ ...NO_TOTALS, key: MARKS.region, lastId: here.zoneOf ?? here.number, lastPlot: 0 });
   }
 
   isMarked(mark: Mark): boolean {

@@ -112,6 +112,8 @@ function takeNews(plots: Plots, news: PlotNews, nowMs: number): void {
       return instances.closeAt(news.id, news.atMs, nowMs);
     case 'floors':
       return instances.join(news.rows, nowMs);
+    case 'opener':
+      return void instances.takeOpener(news.row, nowMs);
     case 'visited':
       return instances.noteVisit(news.first, nowMs);
     case 'freed':

@@ -15,12 +15,14 @@ import type { ZoneGuard } from '../partitions/zoning.ts';
 import { seatingOf } from './channel-choice.ts';
 import { Channels } from './channels.ts';
 import { Departures } from './departures.ts';
+import { EditedObjects } from './edited-objects.ts';
 import { Floors } from './floors.ts';
 import { Impulses } from './impulses.ts';
 import { Instances } from './instances.ts';
 import { allJoinedPlots } from './joined-maps.ts';
 import type { LaidMap } from './laid-map.ts';
 import type { PlotsFeature } from './maps-change.ts';
+import { Openers } from './openers.ts';
 import { PlotCopies } from './plot-copies.ts';
 import { type MapsCode, PlotRegister } from './plot-register.ts';
 import type { ResetRows } from '../terrain/reset-rows.ts';
@@ -45,6 +47,8 @@ export class Plots implements Terrain {
   readonly seats: Seats;
   readonly copies: PlotCopies;
   readonly floors: Floors;
+  readonly openers: Openers;
+  readonly edits: EditedObjects;
   readonly impulses: Impulses;
   readonly departures: Departures;
   readonly hasDashes: boolean;
@@ -60,6 +64,8 @@ export class Plots implements Terrain {
     this.stays = new Stays(this.register, maps.atlas.speed, this.undoLog);
     this.copies = new PlotCopies(this.register, this.undoLog);
     this.floors = new Floors(this.register, this.undoLog);
+    this.openers = new Openers(this.register, this.floors, this.undoLog);
+    this.edits = new EditedObjects(this.register, this.undoLog);
     this.impulses = new Impulses(this.register, this.undoLog);
     this.seats = new Seats(this.register, this.undoLog);
     this.departures = new Departures(this, this.undoLog);
@@ -76,6 +82,8 @@ export class Plots implements Terrain {
       this.seats.rows,
       this.impulses.stacks,
       this.departures.rows,
+      this.openers.rows,
+      this.edits.rows,
     ];
     this.tables = tables as readonly unknown[] as readonly Table[];
   }
@@ -93,6 +101,7 @@ export class Plots implements Terrain {
   sendsOn(player: number, context: EntryContext): boolean {
     if (this.channels === undefined) return false;
     this.copies.link = zoneHooksOf(context)?.link;
+    this.register.noteRegion(context.here);
     return this.channels.sendsOn(player, seatingOf(context));
   }
 

@@ -28,10 +28,15 @@ function tablesInUse(plots: Plots): TablesState {
   return { undoLog: plots.undoLog, tables: plots.tables.filter((table) => isInUse(plots, table)) };
 }
 
-function isInUse({ register, copies, floors, impulses, seats, departures }: Plots, table: unknown): boolean {
+function isInUse(
+  { register, copies, floors, impulses, seats, departures, openers, edits }: Plots,
+  table: unknown,
+): boolean {
   if (table === impulses.rows) return impulses.isInUse;
   if (table === impulses.stacks) return register.isMarked('boosts');
   if (table === departures.rows) return register.isMarked('departures');
+  if (table === openers.rows) return register.isMarked('openers');
+  if (table === edits.rows) return register.isMarked('edits');
   if (table === seats.rows) return register.isMarked('seats');
   return table === copies.reserved ? copies.isInUse : table !== floors.rows || register.isMarked('floors');
 }

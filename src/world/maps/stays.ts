@@ -5,12 +5,14 @@
 // 1. A stay is on an open map, and on ground.
 // 2. `moves` never falls, and rises with each move, closing or removal. After new tiles, the primary decides who moves.
 // 3. A saved place never undoes a move, and never changes the map.
+// 4. A player who gets the same spot of another channel never stands behind its closed doors.
 import type { LatLon } from '../../base/earth.ts';
 import { integer, nullable } from '../../wire/schema.ts';
 import { createTable } from '../tables/of-tables.ts';
 import type { Plan, RowOf } from '../tables/plan.ts';
 import type { Table } from '../tables/table.ts';
 import type { UndoLog } from '../tables/undo-log.ts';
+import { isBehindClosedDoors } from './closed-doors.ts';
 import type { LaidMap } from './laid-map.ts';
 import type { PlotRegister } from './plot-register.ts';
 import { PLOTS, type SavedStay, type Stay } from '../terrain/terrain.ts';
@@ -111,15 +113,17 @@ export class Stays {
   /** Puts a player on the same spot of this channel. A player in an instance stays there, and goes back to the channel. */
   seat(player: number, channel: LaidMap): void {
     const [stay, { map, place }] = [this.of(player), this.outside(player)];
-    const to = { map: channel, place: channel.sameSpot(map, place) };
+    const spot = channel.sameSpot(map, place);
+    const isShutIn = this.rows.get(player)?.map !== channel.id && this.#shutsIn(channel, spot);
+    const to = { map: channel, place: isShutIn ? channel.spawn : spot };
     if (stay.map.isInstance) this.rows.update(player, { map: channel.id, ...this.#stored(to) });
-    else if (map === channel) this.#write(player, stay);
+    else if (map === channel && !isShutIn) this.#write(player, stay);
     else this.move(player, to, undefined);
   }
 
   /** The place must be on the ground of an open map. `from` is where the player stands, if the entry knows that. */
   move(player: number, to: Pick<LaidStay, 'map' | 'place'>, from: LatLon | undefined): void {
-    const stay = this.of(player);
+    const stay = to.map.isInstance ? this.#checked(player) : this.of(player);
     // This leaves in the row where the player goes back to.
     this.#write(player, from !== undefined && stay.map.isGround(from) ? { ...stay, place: from } : stay);
     // A stay from another zone may be ahead of this log's stamps.
@@ -129,7 +133,7 @@ export class Stays {
   }
 
   save(saved: SavedStay): void {
-    const stay = this.of(saved.player);
+    const stay = this.#checked(saved.player);
     if (saved.moves === stay.moves && stay.map.isGround(saved)) this.#write(saved.player, { ...stay, place: saved });
     else if (stay.map.isInstance) this.#saveWayBack(saved);
   }
@@ -146,7 +150,7 @@ export class Stays {
   /** Writes down where up to `max` players of a closed instance are now. Returns how many it wrote. */
   release(instance: number, max: number): number {
     const players = this.playersIn(instance).slice(0, max);
-    for (const player of players) this.#write(player, this.of(player));
+    for (const player of players) this.#write(player, this.#checked(player));
     return players.length;
   }
 
@@ -154,7 +158,19 @@ export class Stays {
   settle(player: number): void {
     const row = this.rows.get(player);
     if (row !== undefined && this.#plots.open(row.instance || row.map) === undefined)
-      this.#write(player, this.of(player));
+      this.#write(player, this.#checked(player));
+  }
+
+  /** As `of`, for a stay that is about to be written. If its channel has closed, the first one may have closed doors. */
+  #checked(player: number): LaidStay {
+    const stay = this.of(player);
+    const hasLostChannel = stay.map.channelSize !== undefined && this.rows.get(player)?.map !== stay.map.id;
+    if (!hasLostChannel || !this.#shutsIn(stay.map, stay.place)) return stay;
+    return { ...stay, place: stay.map.spawn, moves: stay.moves + 1 };
+  }
+
+  #shutsIn(channel: LaidMap, place: LatLon): boolean {
+    return this.#plots.isRevised && isBehindClosedDoors(this.#plots, channel, place);
   }
 
   /** The primary learns of a move after the log. It then reports where the player stood before. */

@@ -4,6 +4,7 @@
 // writes, rollbacks, restores and publishes. So the closed tiles are never stored, and can't differ from the rows.
 import type { LatLon } from '../../base/earth.ts';
 import { BLANK_SIDE_TILES_MAX, SIDE_TILES_MAX } from '../../base/tile-grid.ts';
+import type { Spot } from '../../wire/spot.ts';
 import type { Table } from '../tables/table.ts';
 import type { UndoLog } from '../tables/undo-log.ts';
 import { OBJECT_IDS } from './atlas.ts';
@@ -36,8 +37,16 @@ export interface PlacedColumns {
   readonly blocking: readonly string[];
 }
 
-export interface PlacedTable extends PlacedColumns {
+/** Says which rows of a table keep their channel open. */
+export interface LastingRows {
   readonly table: Table<Row>;
+  /** These columns may name players. */
+  readonly naming: readonly string[];
+  /** Whether a timer or `.met` has rules for the rows, as for creatures and loot. */
+  readonly isLively: boolean;
+}
+
+export interface PlacedTable extends PlacedColumns, LastingRows {
   readonly undoLog: UndoLog;
 }
 
@@ -89,6 +98,10 @@ function objectOf({ objectKeys }: PlacedColumns, row: Row, { id }: MapOnPlot): n
   return key === undefined ? undefined : Number(row[key]) % OBJECT_IDS;
 }
 
+function namesPlayer({ naming }: LastingRows, row: Row): boolean {
+  return naming.some((column) => (Array.isArray(row[column]) ? row[column].length > 0 : row[column] !== null));
+}
+
 function doorOf({ table, place, objectKeys }: PlacedTable, row: Row): Door {
   return {
     place: row[place] as LatLon,
@@ -114,12 +127,41 @@ export class PlacedRows {
   /** Sorted by name, so that every copy deletes rows in the same order. */
   #tables: readonly PlacedTable[] = [];
   #doors: readonly PlacedTable[] = [];
+  /** These tables have no place, but their key may be an object's ID. */
+  readonly #keyed = new Map<string, LastingRows>();
 
   /** A feature's state adds its tables when it's created. They replace earlier tables of the same names. */
   add(added: PlacedTable): void {
     const others = this.#tables.filter(({ table }) => table.name !== added.table.name);
     this.#tables = [...others, added].sort((a, b) => (a.table.name < b.table.name ? -1 : 1));
     this.#doors = this.#tables.filter(({ blocking }) => blocking.length > 0);
+  }
+
+  addKeyed(added: LastingRows): void {
+    this.#keyed.set(added.table.name, added);
+  }
+
+  /** Whether a closing would lose a row that names a player, or one that neither `.opened` nor a timer looks after. */
+  hasLastingRows(map: MapOnPlot): boolean {
+    const isLasting = (placed: PlacedTable, row: Row): boolean =>
+      namesPlayer(placed, row) || (!placed.isLively && !isOfObject(placed, row, map));
+    const ofObjects = { from: map.id * OBJECT_IDS, below: (map.id + 1) * OBJECT_IDS };
+    return (
+      this.#tables.some((placed) => rowsOn(placed, map.plot, Infinity).some((row) => isLasting(placed, row))) ||
+      this.#keyed
+        .values()
+        .some((keyed) => keyed.table.inOrder(undefined, ofObjects).some((row) => namesPlayer(keyed, row)))
+    );
+  }
+
+  /** Deletes the doors and creatures of these objects, by the IDs in the map's file. Other rows may hold players' work. */
+  deleteOfObjects(map: MapOnPlot, objects: ReadonlySet<number>): void {
+    for (const placed of this.#tables) {
+      if ((placed.blocking.length === 0 && !placed.isLively) || placed.table.plan.bags !== undefined) continue;
+      for (const row of placed.table.by(ON_PLOT, map.plot))
+        if (objects.has(objectOf(placed, row, map) ?? -1) && !namesPlayer(placed, row))
+          placed.table.delete(placed.table.keyOf(row));
+    }
   }
 
   /** `x` and `y` count tiles from the plot's origin. */
@@ -187,17 +229,28 @@ export class PlacedRows {
 
   /**
    * Takes up to `max` rows off a closed map, and returns their number. It deletes the map's own things. In other rows,
-   * an optional place becomes `null`, and a required one the owner's way back.
+   * an optional place becomes `null`, and a required one the owner's way back. With `sameSpot`, a player's own row keeps
+   * its spot of a channel instead.
    */
-  vacate(map: MapOnPlot, max: number, wayBack: (player: number) => LatLon): number {
+  vacate(
+    map: MapOnPlot,
+    max: number,
+    wayBack: (player: number) => LatLon,
+    sameSpot?: (place: Spot) => Spot | undefined,
+  ): number {
     let handled = 0;
     for (const placed of this.#tables) {
       const { table, place, optional, owner = '', outlivesMap } = placed;
       for (const row of rowsOn(placed, map.plot, max - handled)) {
         const columns = columnsOn(placed, row, map.plot);
+        const kept = owner === '' ? undefined : sameSpot;
         const cleared = (column: string) =>
-          [column, optional.includes(column) ? null : wayBack(Number(row[owner]))] as const;
-        if (columns.includes(place) && (!outlivesMap || isOfObject(placed, row, map))) table.delete(table.keyOf(row));
+          [
+            column,
+            kept?.(row[column] as Spot) ?? (optional.includes(column) ? null : wayBack(Number(row[owner]))),
+          ] as const;
+        const ends = !outlivesMap && kept === undefined;
+        if (columns.includes(place) && (ends || isOfObject(placed, row, map))) table.delete(table.keyOf(row));
         else table.update(table.keyOf(row), Object.fromEntries(columns.map(cleared)));
         handled += 1;
       }

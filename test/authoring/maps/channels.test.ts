@@ -67,9 +67,6 @@ function worldOn(maps: ReturnType<typeof tilemaps<string, string>>) {
       goHome({ homes, maps: all, move, player }) {
         move(player, homes.put({ player, place: all.get('meadow').spawn }).place);
       },
-      fill(call) {
-        for (let count = 0; count < 500; count++) call.maps.open('vault');
-      },
       unlock(call) {
         for (const { id } of call.maps.of(call.player).objects('door')) call.doors.update(id, { isClosed: false });
       },
@@ -78,6 +75,11 @@ function worldOn(maps: ReturnType<typeof tilemaps<string, string>>) {
         return run ? call.move(call.player, run.spawn) : reject('no-room');
       }),
       isOpen: takes({ map: t.int }, (call, { map }) => call.maps.object(map * 2 ** 20 + 1) !== undefined),
+    })
+    .commandsBy('operator', {
+      fill(call) {
+        for (let count = 0; count < 500; count++) call.maps.open('vault');
+      },
     });
   return world({ field }, { topology: 'small', stock: [parties({ max: 4 })] });
 }
@@ -167,7 +169,7 @@ test('a returning player leaves their channel to others only if it would be over
 test('without a free plot, a map takes players beyond its size', async () => {
   const game = await start();
   const ann = await enter(game, 'ann');
-  for (let count = 0; count < 4; count++) await ann.field.fill().orThrow();
+  for (let count = 0; count < 4; count++) await game.call('field.fill').orThrow();
   const all = [ann, await enter(game, 'bob'), await enter(game, 'cid')];
   assert.deepEqual(seating(all), [0, 0, 0]);
   for (const { field } of all) await field.go({ to: 'meadow' }).orThrow();

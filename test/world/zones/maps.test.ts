@@ -6,6 +6,7 @@ import { world } from '../../../src/authoring/world.ts';
 import { tileAt } from '../../../src/base/zone-tiles.ts';
 import { EAST, type Said, START_MS, type TailedLog, ZonedRegion } from '../../sim/steps/zones/zoned-region.ts';
 import { EMPTY_MS } from '../../../src/world/maps/instances.ts';
+import { EMPTY_RUNS_MAX } from '../../../src/world/maps/openers.ts';
 import { RESERVED_PER_ZONE } from '../../../src/world/maps/plot-copies.ts';
 import { originOf, PLOT_SHIFT } from '../../../src/world/terrain/plot-grid.ts';
 import { zonedMapsWorld } from '../../support/zoned-maps-world.ts';
@@ -129,7 +130,7 @@ test('a zone opens as many instances as it has reserved plots, and gets more fro
   assert.equal(command(east, 'field.descend').kind, 'done');
   settle();
   assert.deepEqual(registerOf(east), registerOf(region));
-  assert.deepEqual(openingsIn(region), new Array(RESERVED_PER_ZONE + 2).fill(1));
+  assert.deepEqual(openingsIn(region), new Array(EMPTY_RUNS_MAX + 1).fill(1));
 });
 
 test('an instance in a zone stays open while its player is there, and all logs forget it once it has been empty', () => {
