@@ -11,6 +11,10 @@ const NODE_FLAGS = ['--experimental-vm-modules'];
 /** A supervisor lives long and works little. V8 would let its young space grow to 64 MB or more over many publishes. */
 const SUPERVISOR_FLAGS = ['--max-semi-space-size=16'];
 const FORWARDED_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'];
+/** `dev` ends itself by the first signal if a rule hangs. V8 sends the second if the heap is full. */
+const RESTARTING_SIGNALS = ['SIGUSR2', 'SIGABRT'];
+/** A `dev` that ends so often needs its author. */
+const RESTARTS_MAX = 8;
 /** How often is looked whether npm still lives. */
 const NPM_LOOK_MS = 500;
 /** As they are when this process begins: a clone is set up for minutes before it starts anything. */
@@ -27,6 +31,7 @@ const NPM = OWNER || (process.env.npm_lifecycle_event === undefined ? undefined 
 function runUntilItEnds(node, words, environment) {
   if (isNpmGone()) process.exit(1);
   const env = Object.assign({}, environment, { BLUEMARBLE_LAUNCHER: String(process.pid) });
+  const restarts = Number(environment.BLUEMARBLE_RESTARTS) || 0;
   const flags = words.includes('up') ? NODE_FLAGS.concat(SUPERVISOR_FLAGS) : NODE_FLAGS;
   const child = childProcess.spawn(node, flags.concat(words), { env: env, stdio: 'inherit' });
   const forward = function (signal) {
@@ -52,6 +57,11 @@ function runUntilItEnds(node, words, environment) {
     FORWARDED_SIGNALS.forEach(function (name) {
       process.removeListener(name, forward);
     });
+    // The new process skips that rule, or ends with a code.
+    if (words[1] === 'dev' && RESTARTING_SIGNALS.includes(signal) && restarts < RESTARTS_MAX) {
+      runUntilItEnds(node, words, Object.assign({}, environment, { BLUEMARBLE_RESTARTS: String(restarts + 1) }));
+      return;
+    }
     // So that whoever started us sees the same end; where a signal can't do that, the code does.
     process.exitCode = 1;
     process.kill(process.pid, signal);

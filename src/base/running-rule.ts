@@ -1,4 +1,4 @@
-// Records which rule runs in this thread, and makes a rule throw that an operator has skipped.
+// Records which rule runs in this thread, and makes a rule throw that the world has skipped.
 //
 // A log's state machine and `rule-guard.ts` write the marks. A node's watchdog reads them from another thread, so it can
 // name a rule that never returns (`adapters/node/processes/watchdog.ts`). No decision reads the marks.
@@ -27,6 +27,8 @@ export const NO_CALLER = -1;
 export const SKIPPED = '!';
 /** A log that sends an event has this plus its own number as `sender`. No player's session is that high. */
 export const LOG_SENDERS: number = 2 ** 51;
+/** A timer has this as `sender`, and its row's key as `number`. */
+export const DUE_ROWS: number = 2 ** 52;
 
 /** Names a call or an event in every entry that carries it. A retry has the same name. */
 export interface Message {
@@ -57,6 +59,8 @@ let caller = 0;
 let eventPlace = 0;
 let sender = 0;
 let sentNumber = 0;
+let outerSender = 0;
+let outerNumber = 0;
 let markedCode = '';
 let skippedInEntry = NONE;
 let skippedInReads = NONE;
@@ -75,6 +79,22 @@ export function skipKey(rule: string, only?: number): string {
 /** Returns the key of a rule that is skipped for one message. */
 export function messageKey(rule: string, message: Message): string {
   return `${SKIPPED}${rule} @${message.sender}/${message.number}`;
+}
+
+/** Returns the key of a rule that is skipped in one player's entries. */
+export function playerKey(rule: string, player: number): string {
+  return `${SKIPPED}${rule} by ${player}`;
+}
+
+/** A timer runs for this row next, so a skip can leave the other rows alone. Each call needs its `leaveRow`. */
+export function enterRow(number: number): void {
+  outerSender = sender;
+  outerNumber = sentNumber;
+  enterMessage(DUE_ROWS, number);
+}
+
+export function leaveRow(): void {
+  if (sender === DUE_ROWS) enterMessage(outerSender, outerNumber);
 }
 
 /** The entry under way works on this message next. */
@@ -169,7 +189,7 @@ export function duringCall<Result>(name: string, player: number, run: () => Resu
   }
 }
 
-/** Thrown in place of a rule that an operator has skipped. */
+/** Thrown in place of a rule that the world has skipped. */
 export class SkippedRuleError extends Error {}
 
 /** One rule of that call runs next. Throws if it's skipped. */
@@ -182,4 +202,6 @@ export function enterRule(name: string): void {
   const only = isEntry ? eventPlace : eventPlace || caller;
   if (skipped.has(skipKey(name, only)) || skipped.has(messageKey(name, { sender, number: sentNumber })))
     throw new SkippedRuleError(`${name} hung, so the world skipped it`);
+  if (skipped.has(playerKey(name, caller)))
+    throw new SkippedRuleError(`${name} hung for this player, so it fails for them until the next publish`);
 }

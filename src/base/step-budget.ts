@@ -4,17 +4,16 @@
 // No clock is involved, so all copies of a log end the same rule at the same step.
 // Logs replay by these figures. Change one only together with the revision (`world/core/revision.ts`).
 import { stackFrom } from './errors.ts';
-import { isSealed } from './sealing/stand-in.ts';
+import { isSealed, standIn } from './sealing/stand-in.ts';
 import { RuleError, ruleUnderWay } from './rule-guard.ts';
+import { BYTES_MAX, bytesMax, countsAsFormer } from './rule-memory.ts';
 
 /** A plain loop takes this many steps in under a tenth of a second. */
 export const STEPS_MAX = 20_000_000;
 /** More would keep a plain loop busy for so long that its node counts as hanging. */
 export const DECLARED_STEPS_MAX = 500_000_000;
-/** A rule whose estimated memory passes this gets only `STEPS_MAX`. With more steps, it could fill the heap. */
-const BYTES_MAX = 800_000_000;
-/** A sealed rule ends at this estimate. Small objects could fill the heap within `STEPS_MAX`. */
-const SEALED_BYTES_MAX = 1_600_000_000;
+/** A rule of the previous release ends at this estimate. */
+const FORMER_BYTES_MAX = 1_600_000_000;
 /** Writes and messages take memory until the rule ends. */
 const BYTES_PER_ADDED_STEP = 80;
 /** With `STEPS_MAX` steps, a rule can make 320 MB through built-in functions. */
@@ -79,19 +78,56 @@ export function countStep(): void {
 /** Counts memory that the running rule may keep. It never throws: the rule's next step does. */
 export function countBytes(bytes: number): void {
   if (bytesLeft < 0) countLateBytes(bytes);
-  else if ((bytesLeft -= bytes) < 0) lowerBudget();
+  else if ((bytesLeft -= bytes) < 0) {
+    lowerBudget();
+    if (!countsAsFormer) countLateBytes(0);
+  }
 }
 
 function countLateBytes(bytes: number): void {
-  if (!isSealed() || runningLimit === undefined || reserve?.rule === runningRule || overrun !== undefined) return;
-  if ((bytesLeft -= bytes) >= BYTES_MAX - SEALED_BYTES_MAX) return;
+  if (!hasMemoryBudget() || (bytesLeft -= bytes) >= (countsAsFormer ? BYTES_MAX - FORMER_BYTES_MAX : 0)) return;
+  const size = countsAsFormer ? `${FORMER_BYTES_MAX / 1e9} GB` : `${bytesMax / 1e6} MB`;
+  endRule(`made more than about ${size} of objects, texts or writes. ${OVERRUN_ADVICE}`, countBytes);
+}
+
+/** Whether the sizes of values count. A schema or an index runs without a stand-in. */
+export function countsSizes(): boolean {
+  return standIn === undefined ? runningLimit !== undefined && !countsAsFormer : standIn.isSealed;
+}
+
+function hasMemoryBudget(): boolean {
+  return countsSizes() && runningLimit !== undefined && reserve?.rule !== runningRule && overrun === undefined;
+}
+
+/** The rule's next step throws. */
+function endRule(why: string, counter: Counter): void {
   stepsLeft = -1;
-  overrun = new StepLimitError(
-    `${runningRule} made more than about ${SEALED_BYTES_MAX / 1e9} GB of objects, texts or writes. ${OVERRUN_ADVICE}`,
-    false,
-  );
-  stackFrom(overrun, countBytes);
+  overrun = new StepLimitError(`${runningRule} ${why}`, false);
+  stackFrom(overrun, counter);
   limits.exceeded(runningRule);
+}
+
+/** Throws unless the rule's whole budget of memory has room for such a value. It counts nothing. */
+export function needBytes(bytes: number, counter: Counter): void {
+  if (bytes <= bytesMax || countsAsFormer) return;
+  if (hasMemoryBudget()) {
+    const advice = 'Large lists and texts often come from a number that a player sends. Give that number a limit';
+    endRule(`asked for a value that its ${bytesMax / 1e6} MB of memory can't hold. ${advice}`, counter);
+  }
+  if (overrun !== undefined) throw overrun;
+}
+
+/** Counts a value before it's made, and throws if the rule has no memory left for it. */
+export function takeBytes(bytes: number, counter: Counter): void {
+  needBytes(bytes, counter);
+  if (runningLimit !== undefined) countBytes(bytes);
+  if (overrun !== undefined) throw overrun;
+}
+
+/** Counts the work of one call of a built-in function, and throws at once. The studio's code has called `counter`. */
+export function countSteps(steps: number, counter: Counter, hint: string): void {
+  stepsLeft -= Math.min(Math.floor(steps), UNLIMITED);
+  if (stepsLeft < 0) runOut(counter, hint);
 }
 
 /**
@@ -101,8 +137,7 @@ function countLateBytes(bytes: number): void {
 export function countKeptBytes(bytes: number, counter: Counter): void {
   if (runningLimit === undefined) return;
   countBytes(bytes);
-  stepsLeft -= Math.min(Math.floor(bytes / BYTES_PER_KEPT_STEP), UNLIMITED);
-  if (stepsLeft < 0) runOut(counter, '. Large lists and texts count as steps too');
+  countSteps(bytes / BYTES_PER_KEPT_STEP, counter, '. Large lists and texts count as steps too');
 }
 
 /** Takes back what `raiseBudget` gave. */
@@ -170,7 +205,7 @@ export function withinBudget<Result, Given = undefined>(
   const outerOverrun = overrun;
   runningLimit = limits.of(rule);
   runningRule = rule;
-  bytesLeft = BYTES_MAX;
+  bytesLeft = bytesMax;
   stepsLeft = runningLimit ?? UNLIMITED;
   overrun = undefined;
   try {
@@ -218,6 +253,11 @@ export function markBudget(): () => number {
 /** Whether `withinBudget` is running a rule. */
 export function isWithinBudget(): boolean {
   return runningRule !== '';
+}
+
+/** Whether anything can end the running code for its steps. */
+export function areStepsWatched(): boolean {
+  return runningLimit !== undefined || (freeStepsCheck !== undefined && standIn === undefined);
 }
 
 /** Calls `check` after each `FREE_STEPS` steps outside rules. If it throws, the next step calls it again. */

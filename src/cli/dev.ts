@@ -106,13 +106,15 @@ async function runPast(options: DevOptions, command: Command, script: string): P
 }
 
 async function run(file: string, options: DevOptions): Promise<void> {
-  const { port, page, data, reset: isAnew, json: isJson, ping: pingMs, jitter: jitterMs } = options;
+  const { port, page, data, reset, json: isJson, ping: pingMs, jitter: jitterMs } = options;
   if (jitterMs > pingMs) throw new StartError("--jitter can't be larger than --ping. Try --ping 150 --jitter 30.");
   const { Development } = await import('../dev/development.ts');
-  const { watchDevHangs } = await import('../dev/dev-hangs.ts');
+  const { endReadSkips, isRestart, skipLastHang, watchDevHangs } = await import('../dev/dev-hangs.ts');
   const { catchStrayFaults } = await import('../adapters/node/processes/stray-faults.ts');
   const terminal = openTerminal();
-  watchDevHangs(data, process.pid);
+  const isAnew = reset && !isRestart;
+  if (!isAnew) for (const line of await skipLastHang(data)) terminal.note(`${line}\n`);
+  watchDevHangs(data);
   const ended = Promise.withResolvers<number>();
   let address = '';
   const development = new Development({
@@ -124,6 +126,7 @@ async function run(file: string, options: DevOptions): Promise<void> {
     ping: pingOf(pingMs, jitterMs),
     notify(news) {
       if (news.kind === 'ready') ({ address } = news);
+      if (news.kind === 'saved') endReadSkips();
       terminal.print(`${isJson ? JSON.stringify({ ...news, sentence: sentenceOf(news) }) : sentenceOf(news)}\n`);
     },
     fail(cause) {

@@ -19,6 +19,7 @@ export function skipCommand(program: Command): void {
     .addHelpText(
       'after',
       `
+A running world does this by itself. Use the command if \`bluemarble status\` still names the rule.
 The command refuses if a copy has finished the call, because players may have its result.
 Publish the corrected file afterwards.
 

@@ -61,10 +61,11 @@ import { loadWorldKey } from '../adapters/node/keys/world-key.ts';
 import { withMovedRevoked } from '../services/topology/revocations.ts';
 import { answerHolder, type GuardedSupervisor } from './machines/certificate-rights.ts';
 import type { Hang } from '../wire/status/hangs.ts';
+import { AutomaticSkips } from './hangs/automatic-skips.ts';
 import { HangWatch } from './hangs/hang-watch.ts';
 import { MachineSkips } from './hangs/machine-skips.ts';
 import { SkipDesk } from './hangs/skip-desk.ts';
-import { hangText, skippedQueries } from './status/hanging-rules.ts';
+import { hangText, skippedRules } from './status/hanging-rules.ts';
 
 const LOOK_EVERY_MS = 1_000;
 /** A ready node learns the primaries with its next heartbeat. The first screen waits this long for them. */
@@ -127,6 +128,7 @@ export class Run {
   readonly #hangs: HangWatch;
   readonly #skips: MachineSkips;
   #skipDesk: SkipDesk | undefined;
+  #automaticSkips: AutomaticSkips | undefined;
   #hasHung = false;
   #isEnding = false;
   /** The world's folder says that the upgrade is finished. */
@@ -175,7 +177,10 @@ export class Run {
       clock: ports.clock,
       facts,
       found: (node, hang) => this.#hung(node, hang),
-      lasts: (node, hang) => this.#stillHangs(node, hang, options.forMs !== undefined),
+      lasts: (node, hang, isFatal) => {
+        this.#automaticSkips?.consider(hang, isFatal).catch((cause: unknown) => this.#failed(cause));
+        if (options.forMs !== undefined) this.#failStartIfStuck(node, hang);
+      },
     });
     this.#skips = new MachineSkips({
       folder,
@@ -490,7 +495,7 @@ export class Run {
       facts: () => this.#facts(),
       lookElsewhere: (answerMs) => this.#apart?.machines.look(answerMs),
       troubles: () => [
-        ...skippedQueries(now(), this.#skips.all, this.#world.own?.digest ?? ''),
+        ...skippedRules(now(), this.#skips.all, this.#world.own?.digest ?? ''),
         ...this.#keeper.troubles,
       ],
       linkFaults: () => this.#network.faults,
@@ -507,6 +512,13 @@ export class Run {
       },
       world: () => this.#world,
       view: () => this.#look(watch),
+      event: (text) => this.#show.event(text),
+    });
+    this.#automaticSkips = new AutomaticSkips({
+      here: this.#skips,
+      desk: this.#skipDesk,
+      clock: this.#ports.clock,
+      world: () => this.#world,
       event: (text) => this.#show.event(text),
     });
     const near = new NearWatch({
@@ -596,9 +608,8 @@ export class Run {
     if (this.#watch === undefined) this.#openEyes();
   }
 
-  #stillHangs(node: string, hang: Hang, isUnwatched: boolean): void {
-    this.#skipDesk?.skipIfUnlogged(hang).catch((cause: unknown) => this.#failed(cause));
-    if (isUnwatched && hang.forMs >= UNWATCHED_HANG_MS_MAX)
+  #failStartIfStuck(node: string, hang: Hang): void {
+    if (hang.forMs >= UNWATCHED_HANG_MS_MAX)
       this.#supervisor.failStart(`${node} can't start: ${hangText(this.#world.topology, hang)}.`);
   }
 

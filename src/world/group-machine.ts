@@ -80,6 +80,8 @@ import { shownNotice } from './hooks/shown-rows.ts';
 import { statesOf, type Step } from './core/rollback-scope.ts';
 import { limitsBy, withMarkFeatures, withWideLimits } from './built-in/rule-marks.ts';
 import { beginRun, endRun, enterCall, markCode } from '../base/running-rule.ts';
+import { BYTES_MAX, enterLogBudget, leaveLogBudget } from '../base/rule-memory.ts';
+import { memoryBudgetCommand, memoryBudgetIn, SET_MEMORY_BUDGET } from './core/memory-budget.ts';
 import { SkippedRules, TOGGLE_RULES } from './core/skipped-rules.ts';
 import type { HomeRegistry } from './homes/home-rules.ts';
 import { savedHead, headOf } from './snapshot-head.ts';
@@ -233,6 +235,7 @@ class FeatureMachine implements StateMachine {
   #raised: RaisedRevision = NOT_RAISED;
   /** The higher of the two. */
   #revision: number;
+  #ruleBytesMax = BYTES_MAX;
   readonly #offer: SecretOffer;
   /** The digest of the studio's code that decides here. It's empty if none does. */
   #code = '';
@@ -362,7 +365,16 @@ class FeatureMachine implements StateMachine {
 
   /** The entry that must come before any other command, if there is one. */
   #firstEntry(): Uint8Array | undefined {
-    return this.dueToggle ?? this.#dueRevision() ?? this.#lossOpening();
+    return this.dueToggle ?? this.#dueRevision() ?? this.#lossOpening() ?? this.#dueBudget();
+  }
+
+  get #boundsRules(): boolean {
+    return revisionHas(this.#revision, 'bounded-rules');
+  }
+
+  #dueBudget(): Uint8Array | undefined {
+    const bytes = this.#rules.ruleBytesMax?.() ?? this.#ruleBytesMax;
+    return bytes === this.#ruleBytesMax || !this.#boundsRules ? undefined : memoryBudgetCommand(bytes);
   }
 
   #dueRevision(): Uint8Array | undefined {
@@ -436,12 +448,14 @@ class FeatureMachine implements StateMachine {
     const code = this.#code;
     markCode(code);
     beginRun(this.#here.number, entry.index, entry.term ?? 0, entry.timeMs);
+    enterLogBudget(this.#ruleBytesMax, !this.#boundsRules);
     try {
       const applied = this.#apply(entry);
       if (this.#division.follow()) this.#settle();
       const completed = this.#division.answers?.completed(applied, entry.index) ?? applied;
       return this.#code === code ? completed : { ...completed, hasNewCode: true };
     } finally {
+      leaveLogBudget();
       endRun();
     }
   }
@@ -456,10 +470,8 @@ class FeatureMachine implements StateMachine {
     this.#shares.settle(timeMs);
     if (timeMs >= this.moves.expiresAtMs) this.moves.expire(timeMs);
     const command = this.#commandIn(bytes);
-    if (command?.call === TOGGLE_RULES) return { reply: this.#toggleRules(command, index), notices: NO_NOTICES };
-    // A former engine may have worked in this entry already, so no timer runs in it.
-    if (this.#revision < REVISION && revisionRaisedBy(bytes) === REVISION)
-      return { reply: this.#revise(REVISION, index), notices: NO_NOTICES };
+    const setting = this.#changeSetting(command, bytes, index);
+    if (setting !== undefined) return { reply: setting, notices: NO_NOTICES };
     const release = command?.call === RELEASE_GOODS ? releaseIn(command, this.#parts, this.#rules) : undefined;
     const wanted = command && editsIn(command);
     const gathering = wanted && this.#division.inPlaceOf(wanted);
@@ -542,6 +554,7 @@ class FeatureMachine implements StateMachine {
     const moves = [...this.moves.all.values()];
     return savedHead({
       raised: this.#raised,
+      ruleBytesMax: this.#ruleBytesMax,
       rewinds: this.#rewinds,
       secret: this.#secret,
       faults: this.#faults,
@@ -555,13 +568,14 @@ class FeatureMachine implements StateMachine {
   }
 
   *restoreInSlices(snapshot: Uint8Array): Loading<undefined> {
-    const { raised, rewinds, secret, faults, moves, shares, bytes } = headOf(snapshot);
+    const { raised, ruleBytesMax, rewinds, secret, faults, moves, shares, bytes } = headOf(snapshot);
     this.#loading?.(raised.revision);
     const places = new Map<RunningFeature, readonly [number, number]>();
     const parts = yield* RunningFeatures.load(bytes, this.#rules, this.#here.number, (part, ...place) => {
       places.set(part, place);
     });
     this.#setRevision(raised);
+    this.#ruleBytesMax = ruleBytesMax;
     this.#rewinds = rewinds;
     this.#secret = secret;
     this.#faults = faults;
@@ -606,9 +620,27 @@ class FeatureMachine implements StateMachine {
     return isChange ? this.#change(command, order) : refusal('unknown-call', order);
   }
 
+  /** Applies a command that changes how later entries are decided. Returns `undefined` for any other command. */
+  #changeSetting(command: CommandEnvelope | undefined, bytes: Uint8Array, order: number): Uint8Array | undefined {
+    if (command?.call === TOGGLE_RULES) return this.#toggleRules(command, order);
+    if (command?.call === SET_MEMORY_BUDGET && this.#boundsRules) return this.#setBudget(command, order);
+    // A former engine may have worked in this entry already, so no timer runs in it.
+    const isRaise = this.#revision < REVISION && revisionRaisedBy(bytes) === REVISION;
+    return isRaise ? this.#revise(REVISION, order) : undefined;
+  }
+
   /** No timer runs in this entry, because it may precede the record of a rewind. */
   #toggleRules(command: CommandEnvelope, order: number): Uint8Array {
     return this.#skipped.apply(command) ? valueReply(nothing, done(null), order) : refusal('not-allowed', order);
+  }
+
+  #setBudget(command: CommandEnvelope, order: number): Uint8Array {
+    const bytes = memoryBudgetIn(command);
+    if (bytes === undefined) return refusal('not-allowed', order);
+    this.#ruleBytesMax = bytes;
+    // After an exception, a scope would repeat its earlier steps with the new budget.
+    for (const scope of this.#scopes.all) unlessUnsaved(() => scope.replaced());
+    return valueReply(nothing, done(null), order);
   }
 
   #takeArrivals(command: CommandEnvelope, order: number): Uint8Array {

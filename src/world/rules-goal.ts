@@ -121,7 +121,8 @@ export class RulesGoal {
     const since = all.find(({ featureVersion }) => isStudiosCode(featureVersion))?.since ?? 0;
     const next = this.isRefused ? undefined : this.wanted;
     const [code, wanted] = [studioCodeOf(featureVersions), studioCodeOf(next ?? featureVersions)];
-    this.#o.skipped.settle({ code, since, wanted });
+    const barsPlayers = revisionHas(this.#o.revision(), 'bounded-rules');
+    this.#o.skipped.settle({ code, since, wanted, barsPlayers });
   }
 
   /** Returns this log's next rules in a world that wants these, or `undefined` if they're in force already. */

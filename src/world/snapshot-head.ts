@@ -1,7 +1,8 @@
-// Saves and reads the start of a log's snapshot: its revision, rewinds and secret, its recent faults and moves, and its players' shares.
+// Saves and reads the start of a log's snapshot: its revision, budget, rewinds and secret, its recent faults and moves, and its players' shares.
 //
 // `group-machine.ts` calls it. A section that the log doesn't use takes no bytes.
 import { ByteReader, ByteWriter } from '../base/bytes.ts';
+import { BYTES_MAX } from '../base/rule-memory.ts';
 import { Faults } from './core/faults.ts';
 import { loadSecret, type LogSecret, saveSecret } from './core/chance.ts';
 import { NO_REWINDS, type RecordedRewinds, recordedRewinds } from './rewinds/lost-numbers.ts';
@@ -10,6 +11,7 @@ import { PlayerShares } from './tables/player-shares.ts';
 import { type KeptMove, savedMoves } from '../wire/space/moves.ts';
 
 /** These marks stand before the formats of features, in this order. */
+const WITH_BUDGET = 248;
 const WITH_REWIND = 252;
 const WITH_SECRET = 254;
 const WITH_FAULTS = 255;
@@ -18,6 +20,8 @@ const WITH_SHARES = 249;
 
 export interface LogHead {
   readonly raised: RaisedRevision;
+  /** The memory that one rule may take. */
+  readonly ruleBytesMax: number;
   readonly rewinds: RecordedRewinds;
   readonly secret: LogSecret | undefined;
   readonly faults: Faults;
@@ -26,9 +30,18 @@ export interface LogHead {
 }
 
 /** Returns `undefined` if there is nothing to save. */
-export function savedHead({ raised, rewinds, secret, faults, moves, shares }: LogHead): Uint8Array | undefined {
+export function savedHead({
+  raised,
+  ruleBytesMax,
+  rewinds,
+  secret,
+  faults,
+  moves,
+  shares,
+}: LogHead): Uint8Array | undefined {
   const writer = new ByteWriter();
   if (raised.revision > 0) saveRevision(writer, raised);
+  if (ruleBytesMax !== BYTES_MAX) writer.u8(WITH_BUDGET).varint(ruleBytesMax);
   if (rewinds.atMs > 0) recordedRewinds.encode(writer.u8(WITH_REWIND), rewinds);
   if (secret !== undefined) saveSecret(writer.u8(WITH_SECRET), secret);
   if (!faults.isEmpty) faults.save(writer.u8(WITH_FAULTS));
@@ -42,6 +55,7 @@ export function headOf(snapshot: Uint8Array): LogHead & { readonly bytes: Uint8A
   const reader = new ByteReader(snapshot);
   const has = (mark: number): boolean => snapshot[reader.offset] === mark && reader.u8() === mark;
   const raised = loadRevision(reader, snapshot);
+  const ruleBytesMax = has(WITH_BUDGET) ? reader.varint() : BYTES_MAX;
   const rewinds = has(WITH_REWIND) ? recordedRewinds.decode(reader) : NO_REWINDS;
   const secret = has(WITH_SECRET) ? loadSecret(reader) : undefined;
   const faults = has(WITH_FAULTS) ? Faults.load(reader) : new Faults();
@@ -49,6 +63,7 @@ export function headOf(snapshot: Uint8Array): LogHead & { readonly bytes: Uint8A
   const shares = has(WITH_SHARES) ? PlayerShares.load(reader) : new PlayerShares();
   return {
     raised,
+    ruleBytesMax,
     rewinds,
     secret,
     faults,

@@ -119,7 +119,7 @@ function nearItsLimits(rule: () => unknown): unknown {
   }
 }
 
-test('an endless loop that fills the memory loses its spare or declared steps', async (t) => {
+test('an endless loop that fills the memory ends, although it has spare or declared steps', async (t) => {
   const [module = {}] = await loadBoth(t, {
     'main.ts': `const keep = (list, each) => list?.push(each), link = (next) => ({ next });
       class Link { constructor(next) { this.next = next } }
@@ -136,7 +136,7 @@ test('an endless loop that fills the memory loses its spare or declared steps', 
   });
   assert.equal(Object.keys(module).length, 9);
   for (const [name, rule] of Object.entries(module))
-    assert.throws(() => nearItsLimits(rule), /more than 20000000 steps/, name);
+    assert.throws(() => nearItsLimits(rule), /made more than about 800 MB/, name);
 });
 
 test('a long loop keeps its larger budget if it only computes, or seldom keeps a value', async (t) => {
@@ -144,7 +144,7 @@ test('a long loop keeps its larger budget if it only computes, or seldom keeps a
     'main.ts': `export function search() {
       let sum = 0
       const found = []
-      for (const at of new Uint8Array(300_000).keys()) {
+      for (const at of [].keys.call({ length: 300_000 })) {
         sum += at
         if (at === 7) found.push({ at })
         else if (at < 0) throw new Error('never')
@@ -261,12 +261,12 @@ test('a deep copy costs the same steps whether or not a state shares its parts',
   }
 });
 
-test('from API level 4, a rule that makes too many small objects ends before its steps do', async (t) => {
+test('a rule that makes too many small objects ends before its steps do', async (t) => {
   const [{ grow } = {}] = await loadBoth(t, {
     'main.ts': 'export function grow() { const all = []; for (let at = 0; at < 100; at++) all.push({ at }); return 1 }',
   });
-  const late = () => (countBytes(1_600_000_000 - 10_000), grow?.());
-  assert.throws(() => asRule(late, true), { stack: /^StepLimitError: rule made more than about 1.6 GB.*\n.*main\.ts/ });
+  const late = () => (countBytes(800_000_000 - 10_000), grow?.());
+  assert.throws(() => asRule(late, true), { stack: /^StepLimitError: rule made more than about 800 MB.*\n.*main\.ts/ });
   assert.equal(asRule(late, false), 1);
 });
 

@@ -1,4 +1,4 @@
-// A studio's world whose rules hang in a regular expression, which no count of steps can stop.
+// A studio's world whose rules hang in a regular expression that the count of steps misses.
 import { CallError, type CallOptions, connect } from '../../src/client/index.ts';
 import type { Outcome } from '../../src/base/errors.ts';
 import type { Ending } from './players.ts';
@@ -6,7 +6,7 @@ import { PATIENCE_MS, waitUntil } from './wait-until.ts';
 
 /** The faulty pattern needs years for this word. */
 export const POISON: string = `${'a'.repeat(60)}!`;
-export const FAULTY = '/^(a+)+$/.test(word)';
+export const FAULTY = '(RegExp.prototype.exec.call(/^(a+)+$/, word) !== null)';
 export const CORRECTED = '/^a+$/.test(word)';
 
 /** `check` is an expression about `word`. `top` runs while the file loads. */

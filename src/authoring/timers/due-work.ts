@@ -2,6 +2,8 @@
 //
 // `due-rows.ts` finds those rows. Each timer runs as one rule of an entry.
 import { refuseNewCode } from '../../base/former-code.ts';
+import { countsAsFormer } from '../../base/rule-memory.ts';
+import { enterRow, leaveRow } from '../../base/running-rule.ts';
 import { StepLimitError } from '../../base/step-budget.ts';
 import { type ArgumentShape, noteCall } from '../../base/rule-call.ts';
 import { shapeOfPart } from '../core/argument-shapes.ts';
@@ -140,6 +142,7 @@ function runDue(state: FeatureState, entry: Entry, { due, rule, work }: DueTask,
     work.postpone(due, entry.nowMs + ABSENT_MS);
     return false;
   };
+  if (!countsAsFormer) enterRow(numberOf(due));
   try {
     const decision = runRule(state, entry, rule.options, (context) => rule.run(context, due.row));
     if (guard?.wasAbsent() === true) return waitForRows();
@@ -151,6 +154,17 @@ function runDue(state: FeatureState, entry: Entry, { due, rule, work }: DueTask,
     const atMs = cause instanceof StepLimitError && cause.isReduced ? againMs + APART_MS : againMs;
     within.failed(rule.options.at, cause, atMs);
     work.postpone(due, atMs);
+  } finally {
+    leaveRow();
   }
   return true;
+}
+
+/** Names a row in a skip. */
+function numberOf({ key }: DueRow): number {
+  if (typeof key === 'number' && Number.isSafeInteger(key) && key >= 0) return key;
+  let hash = 0;
+  const text = typeof key === 'string' ? key : keyText(key);
+  for (let at = 0; at < text.length; at++) hash = (Math.imul(hash, 65_599) + text.charCodeAt(at)) >>> 0;
+  return hash;
 }

@@ -20,8 +20,8 @@ export interface HangWatchOptions {
   facts(): readonly NodeFacts[];
   /** It's called once for each new hang of a node. */
   found(node: string, hang: Hang): void;
-  /** It's called at each look while the hang lasts. */
-  lasts?(node: string, hang: Hang): void;
+  /** It's called at each look while the hang lasts. `isFatal` says that the rule has just ended its node. */
+  lasts?(node: string, hang: Hang, isFatal: boolean): void;
 }
 
 export class HangWatch {
@@ -73,8 +73,10 @@ export class HangWatch {
     const hang = readHang(`${this.#o.folder}/${name}`);
     if (hang === undefined || this.#looks === undefined) return;
     const isKilled = this.#o.facts().some((each) => each.name === name && each.lastExit !== each.cause);
-    // A kill may hit any short query by chance.
-    if (!isKilled || hang.index > 0 || hang.forMs >= HANG_MS) this.#note(name, { ...hang, hasEnded: true });
+    // A kill may hit any rule by chance. A second one in the same rule comes from a system that lacks memory.
+    const before = this.#hangs.get(name)?.hang;
+    const isFatal = !isKilled || (before?.hasEnded === true && before.rule === hang.rule);
+    if (isFatal || hang.index > 0 || hang.forMs >= HANG_MS) this.#note(name, { ...hang, hasEnded: true }, isFatal);
   }
 
   forget(name: string): void {
@@ -82,11 +84,11 @@ export class HangWatch {
     this.#hangs.delete(name);
   }
 
-  #note(name: string, hang: Hang): void {
+  #note(name: string, hang: Hang, isFatal = false): void {
     const before = this.#hangs.get(name)?.hang;
     this.#hangs.set(name, { hang, troubledAtMs: this.#o.clock.monotonicMs() });
     if (before === undefined || !isSameRun(before, hang)) this.#o.found(name, hang);
-    this.#o.lasts?.(name, hang);
+    this.#o.lasts?.(name, hang, isFatal);
   }
 }
 

@@ -38,6 +38,14 @@ export function acceptAhead(nodeFolder: string, skip: Skip): void {
   if (namesIn(nodeFolder).length > 0) publishJson(nodeFolder, ACCEPTED, [...acceptedIn(nodeFolder), skipId(skip)]);
 }
 
+/** Applies the skips of queries and of other work outside entries, if they name this code. */
+export function followReadSkips(skips: readonly Skip[], digest: string): void {
+  const reads = skips.filter(({ index, code }) => index === 0 && code === digest);
+  skipInReads(
+    new Set(reads.map(({ rule, isOff, player, event }) => skipKey(rule, isOff ? undefined : event || player))),
+  );
+}
+
 function acceptedIn(nodeFolder: string): readonly unknown[] {
   const found = readJson(nodeFolder, ACCEPTED);
   return found.kind === 'json' && Array.isArray(found.value) ? found.value : [];
@@ -105,10 +113,7 @@ export class NodeSkips {
 
   #followCode(): void {
     const { data, live } = this.#o;
-    const reads = this.#skips.filter(({ index, code }) => index === 0 && code === live.digest);
-    skipInReads(
-      new Set(reads.map(({ rule, isOff, player, event }) => skipKey(rule, isOff ? undefined : event || player))),
-    );
+    followReadSkips(this.#skips, live.digest);
     if (this.#isWatched || live.digest === '') return;
     this.#isWatched = true;
     startWatchdog(data, (entry) => noteFinished(data, entry));

@@ -88,7 +88,7 @@ function serves({ nodes, groups, regions }: WorldView): boolean {
 }
 
 /** Goes by the notes that the nodes have left, and by that of a trial, which is in the world's own folder. */
-async function skipInStopped(question: SkipQuestion, world: World): Promise<SkipAnswer> {
+export async function skipInStopped(question: SkipQuestion, world: World): Promise<SkipAnswer> {
   const { folder, topology, own } = world;
   const inUse = `The world in ${folder} is starting. Run the command again.`;
   const claim = await serveControl({ folder, inUse }, async () => null);

@@ -1,24 +1,15 @@
 // Answers a supervisor's requests about skips: an operator's `bluemarble feature skip`, and the steps of another
 // machine's.
 //
-// `run.ts` passes each request here.
+// `run.ts` passes each request here, and `automatic-skips.ts` asks like an operator.
 import { StartError } from '../../adapters/node/start-error.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { WorldView } from '../../wire/status/world-view.ts';
 import { OperationLock } from '../repair/changeable-world.ts';
 import { isHere, type World } from '../core/world-folder.ts';
 import { type MachineSkips, skipStep, type SkipStepAnswer } from './machine-skips.ts';
-import { type HangingWorld, skipOf, skippedText, skipQuestion, skipRule } from './skipping.ts';
+import { type HangingWorld, skipQuestion, skipRule } from './skipping.ts';
 import type { SkipAnswer } from '../supervisor/questions.ts';
-import type { Hang } from '../../wire/status/hangs.ts';
-import { missingSkips, SKIPS_MAX } from '../core/kept-skips.ts';
-
-/** The gateway has given up on the query by then. */
-const QUERY_MS_MAX = 5_000;
-/** Each hang stops nodes. After so many players, the next hang turns the query off. */
-const HUNG_PLAYERS_MAX = 3;
-/** The rest is left for operators. Beyond it, a hanging query waits for `bluemarble feature skip`. */
-const AUTOMATIC_SKIPS_MAX: number = SKIPS_MAX / 2;
 
 export interface SkipDeskOptions extends Pick<HangingWorld, 'machines'> {
   readonly here: MachineSkips;
@@ -48,22 +39,6 @@ export class SkipDesk {
       if (!(cause instanceof StartError || cause instanceof InvalidInputError)) throw cause;
       return { kind: 'refused', sentence: cause.message };
     }
-  }
-
-  /** Skips a player's hanging query, schema or convergent command without an operator. No other copy repeats these. */
-  async skipIfUnlogged(hang: Hang): Promise<void> {
-    const { here, world, event } = this.#o;
-    const isUnlogged = hang.index === 0 && hang.event === 0 && hang.player > 0;
-    if (!isUnlogged || hang.forMs < QUERY_MS_MAX || here.all.length >= AUTOMATIC_SKIPS_MAX) return;
-    await this.#lock.during('a skip', async () => {
-      const [{ topology }, code] = [world(), world().own?.digest ?? ''];
-      const earlier = here.all.filter((skip) => skip.index === 0 && skip.rule === hang.rule && skip.code === code);
-      const skips = missingSkips(here.all, [skipOf(hang, earlier.length >= HUNG_PLAYERS_MAX, { topology, code })]);
-      for (const skip of skips) {
-        const answer = await this.answer({ kind: 'skip-step', step: 'store', skips: [skip] });
-        event(answer?.kind === 'refused' ? answer.sentence : skippedText(topology, skip));
-      }
-    });
   }
 
   async #skip(asked: object): Promise<SkipAnswer> {

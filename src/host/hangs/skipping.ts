@@ -1,7 +1,8 @@
 // Decides whether a hanging rule may be skipped, and leads all machines through the skip.
 //
-// A supervisor calls it for `bluemarble feature skip`. If no world runs, the command calls it by itself.
+// A supervisor calls it by itself, or for `bluemarble feature skip`. If no world runs, the command calls it by itself.
 // Invariant: a skip is stored only after most copies have stopped, and none that answers has finished the entry.
+import { DUE_ROWS } from '../../base/running-rule.ts';
 import { familyOf } from '../../services/topology/log-rules.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { Hang, Skip } from '../../wire/status/hangs.ts';
@@ -138,7 +139,9 @@ export function skippedText(topology: Topology, skip: Skip): string {
   if (skip.index === 0) return `${skipped} The rule fails for this player, until you publish the corrected file.`;
   if (skip.event > 0)
     return `${skipped} The log keeps this event and all equal ones. Publish the corrected file, and then retry them as \`bluemarble status\` says.`;
-  return `${skipped} It has changed nothing. Another call can hang, until you publish the corrected file.`;
+  if (skip.sender === DUE_ROWS) return `${skipped} The timer fails for this row, until you publish the corrected file.`;
+  const player = skip.player > 0 ? ' The rule fails for this player, until you publish the corrected file.' : '';
+  return `${skipped} It has changed nothing.${player}`;
 }
 
 function refused(why: string): SkipAnswer {

@@ -1,6 +1,7 @@
 // Describes the rules that nodes hang in, and names the command that helps.
 //
 // `view.ts` shows them as troubles, and `up`, `publish` and `feature skip` print them. It's pure.
+import { DUE_ROWS } from '../../base/running-rule.ts';
 import { shellWord } from '../../base/shell-word.ts';
 import { logsOf } from '../../services/changes/unfinished-changes.ts';
 import { STORE_NAME } from '../../services/topology/store-plan.ts';
@@ -16,16 +17,24 @@ export function hangingRules(topology: Topology, nodes: readonly NodeFacts[]): r
   });
 }
 
-/** Names each query that players can't use until the next publish. `code` is the digest of the world's present code. */
-export function skippedQueries(topology: Topology, skips: readonly Skip[], code: string): readonly TroubleView[] {
+/** Names each rule that players can't use until the next publish. `code` is the digest of the world's present code. */
+export function skippedRules(topology: Topology, skips: readonly Skip[], code: string): readonly TroubleView[] {
   return skips.flatMap((skip) => {
     const log = nameOfLog(topology, skip.log);
-    if (log === undefined || skip.index > 0 || skip.event > 0 || skip.code !== code) return [];
+    const whom = failsFor(skip);
+    if (log === undefined || whom === undefined || skip.code !== code) return [];
     const text =
-      `${describeRun(topology, skip)} hung, so it fails for ${skip.isOff ? 'everybody' : 'this player'}. ` +
+      `${describeRun(topology, skip)} hung, so it fails for ${whom}. ` +
       'Correct it, and run `bluemarble publish FILE`';
     return { node: log, about: 'hang', text, times: 1, lastsMs: 0 };
   });
+}
+
+/** A skipped event has a report of its own. */
+function failsFor({ isOff, player, sender }: Skip): string | undefined {
+  if (isOff) return 'everybody';
+  if (sender === DUE_ROWS) return 'this row';
+  return player > 0 ? 'this player' : undefined;
 }
 
 function unfinishedText(rule: string): string {
@@ -36,7 +45,7 @@ export function hangText(topology: Topology, hang: Hang): string {
   const what = hang.hasEnded ? 'was running when the process ended, and may have filled its memory' : "doesn't return";
   return (
     `${describeRun(topology, hang)} ${what}. ` +
-    `To go on without it, run \`bluemarble feature skip ${shellWord(hang.rule)}\`. Then publish the corrected file`
+    `A running world skips it by itself. If this stays, run \`bluemarble feature skip ${shellWord(hang.rule)}\`. Then publish the corrected file`
   );
 }
 

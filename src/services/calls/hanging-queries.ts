@@ -1,6 +1,6 @@
 // Remembers which members have left a query unanswered, so that it doesn't hang the others too.
 //
-// `route.ts` has one. A regular expression in a studio's query can stop a node until its supervisor skips that query.
+// `route.ts` has one. A slow built-in function in a studio's query can stop a node until its supervisor skips that query.
 // The route can't tell that from a failed machine, so it asks the next leader, but with a time limit. That limit
 // doesn't help if the query ends its process. So after a second silence, the caller's repeats go only to the members
 // that are already silent.

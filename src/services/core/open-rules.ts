@@ -2,6 +2,7 @@
 //
 // `global-node.ts` and `region-copies.ts` open the state machines of their logs with it. A change that is
 // under way or refused is a trouble of the node; one that is made is a line in the node's log.
+import { ownBytesMax } from '../../base/rule-memory.ts';
 import { HIDDEN_MESSAGE } from '../../runtime/troubles.ts';
 import { CROWDED_SESSIONS, FIRST_LIMITS } from '../../protocols/sessions.ts';
 import type { FeatureRegistry } from '../../world/core/feature-versions.ts';
@@ -131,7 +132,10 @@ function noteChange({ ports, troubles, reconciler }: NodeSetting, name: string, 
 function engineGoals(
   setting: NodeSetting,
   log: number,
-): Pick<HomeRegistry, 'commonRevision' | 'nearbyHomes' | 'keepers' | 'lastEntry' | 'acceptedLoss' | 'rewind'> {
+): Pick<
+  HomeRegistry,
+  'commonRevision' | 'ruleBytesMax' | 'nearbyHomes' | 'keepers' | 'lastEntry' | 'acceptedLoss' | 'rewind'
+> {
   let known: Topology | undefined;
   let nearby: readonly number[] | undefined;
   const nearbyHomes = (): typeof nearby => {
@@ -151,7 +155,7 @@ function engineGoals(
   };
   const commonRevision = () => worldRevision(setting);
   const [keepers, lastEntry] = [() => keepersOf(setting.topology), () => lastEntryOf(setting.topology, log)];
-  return { nearbyHomes, keepers, lastEntry, acceptedLoss, rewind, commonRevision };
+  return { nearbyHomes, keepers, lastEntry, acceptedLoss, rewind, commonRevision, ruleBytesMax: ownBytesMax };
 }
 
 /** A gateway that starts now lacks the removed feature's calls, so players may be unable to take their goods out. */

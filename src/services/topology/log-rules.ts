@@ -153,6 +153,7 @@ export type RulesListener = Pick<
   | 'rewind'
   | 'mayChange'
   | 'commonRevision'
+  | 'ruleBytesMax'
   | 'revised'
   | 'entropy'
   | 'refused'

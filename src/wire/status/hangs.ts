@@ -1,4 +1,4 @@
-// Describes a rule that doesn't return, and an operator's decision to skip it.
+// Describes a rule that doesn't return, and the decision to skip it.
 //
 // A node's watchdog writes a `Hang`. Supervisors store each `Skip` in the world's folder, and send both to each other.
 import type { Message } from '../../base/running-rule.ts';
@@ -22,7 +22,7 @@ export interface RuleRun extends Message {
 }
 
 export interface Hang extends RuleRun {
-  /** The world runs the rule by itself, as it does a timer. So the rule would hang again in the next entry. */
+  /** No call, event or row names this run of the rule. So the rule would hang again in the next entry. */
   readonly isRecurring: boolean;
   readonly forMs: number;
   /** The node's process has ended in the rule. */

@@ -441,7 +441,7 @@ export class EntryWork {
     this.#division.advance(part, step.timeMs, takesContext ? this.#contexts.of(step, NO_COMMAND) : undefined);
   }
 
-  /** Names the work for the watchdog. Throws if an operator has skipped it. */
+  /** Names the work for the watchdog. Throws if the world has skipped it. */
   #announce(feature: Feature, name: string, player: number): void {
     enterCall(isOwnFeature(feature) ? name : '', player, this.#blame.taking?.place ?? 0);
   }

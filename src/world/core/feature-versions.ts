@@ -90,6 +90,8 @@ export interface FeatureRegistry {
   readonly foundingRevision?: number;
   /** Returns the highest revision that every node knows. A leader raises its log to it. */
   commonRevision?(): number;
+  /** Returns the memory that this node has for one rule. A leader records it in its log. */
+  ruleBytesMax?(): number;
   /** Called when an entry or a snapshot has set the log's revision. */
   revised?(revision: number): void;
   /** Bytes that nobody can guess, for the secret of a log whose features draw chance; absent where no log is led. */

@@ -42,6 +42,8 @@ export const FIRST_REVISIONS = {
   'player-shares': 3,
   /** Saved places, houses and looted chests outlast closings and edits, and each player has a share of the instances. */
   'lasting-places': 3,
+  /** A rule's patterns and large values count, its log has a budget of memory, and a skip holds for a player or a row. */
+  'bounded-rules': 3,
 } as const;
 
 export type RevisedBehaviour = keyof typeof FIRST_REVISIONS;

@@ -1,4 +1,4 @@
-// Applies an operator's skips to the entries of one log. A skipped rule throws instead of running.
+// Applies the world's skips to the entries of one log. A skipped rule throws instead of running.
 //
 // `group-machine.ts` asks it at each entry. A skip names one entry. All later effects go through the log's `Faults`, so a
 // copy that begins with a later snapshot decides alike.
@@ -6,7 +6,7 @@
 // and a sender repeats its call or event. So the leader turns the rule off by an entry of its own, before any other.
 // The row that hung may move to another zone or shard, so their leaders do the same.
 import { InvalidInputError } from '../../base/errors.ts';
-import { messageKey, skipKey } from '../../base/running-rule.ts';
+import { DUE_ROWS, messageKey, playerKey, skipKey } from '../../base/running-rule.ts';
 import { type CommandEnvelope, encodeCommand, OF_A_SERVICE } from '../../wire/calls/command.ts';
 import { boolean, encodeWith, type Infer, list, object, text } from '../../wire/schema.ts';
 import type { Skip } from '../../wire/status/hangs.ts';
@@ -28,6 +28,13 @@ export interface LogCode {
   readonly since: number;
   /** The log changes to this code next, if it differs. */
   readonly wanted: string;
+  /** Whether a skip holds for all later calls of its player. The previous release would run those. */
+  readonly barsPlayers?: boolean;
+}
+
+/** A skip, with one of the keys that it turns off. */
+interface KeyedSkip extends Skip {
+  readonly key: string;
 }
 
 export class SkippedRules {
@@ -66,22 +73,22 @@ export class SkippedRules {
   /** Call this whenever the log has or wants other code. */
   settle(log: LogCode): void {
     this.#log = log;
-    const { code, since, wanted } = log;
-    const lasting = code === '' ? [] : this.#lasting;
+    const { code, since, wanted, barsPlayers = false } = log;
+    const lasting = code === '' ? [] : this.#lasting.flatMap((skip) => keyed(skip, barsPlayers));
     const isLater = (skip: Skip): boolean => skip.log === this.#number && since < skip.index;
     // A restore may bring back earlier code with the same fault. Its rule is off while the log waits for other code.
     // That isn't needed if the rule has been on at a later time than the hang, as with corrected code after a restore.
-    const isUntried = (skip: Skip): boolean => this.#ranAtMs <= skip.timeMs || this.#faults().isOff(keyOf(skip));
-    const mayHang = (skip: Skip): boolean =>
+    const isUntried = (skip: KeyedSkip): boolean => this.#ranAtMs <= skip.timeMs || this.#faults().isOff(skip.key);
+    const mayHang = (skip: KeyedSkip): boolean =>
       skip.code === code || (isLater(skip) && wanted !== code && isUntried(skip));
-    this.#goals = [...Map.groupBy(lasting, keyOf)]
+    this.#goals = [...Map.groupBy(lasting, ({ key }) => key)]
       .map(([key, skips]) => ({ key, code, isOff: skips.some(mayHang) }))
       .filter(({ key, isOff }) => isOff || this.#faults().isOff(key));
-    const hung = new Set(lasting.filter((skip) => skip.code === code).map(keyOf));
+    const hung = new Set(lasting.filter((skip) => skip.code === code).map(({ key }) => key));
     this.awaitsCode = this.#goals.some(({ key, isOff }) => isOff && !hung.has(key));
     this.#ahead = lasting
       .filter((skip) => skip.code !== code && isLater(skip))
-      .map((skip) => ({ key: keyOf(skip), code: skip.code, isOff: true }))
+      .map((skip) => ({ key: skip.key, code: skip.code, isOff: true }))
       .filter((each) => !this.#sent.has(nameOf(each)));
   }
 
@@ -93,7 +100,9 @@ export class SkippedRules {
     const skips = this.#byIndex.get(index)?.filter((skip) => skip.timeMs === timeMs);
     if (skips === undefined) return faults.idle;
     for (const skip of skips) if (isLasting(skip)) faults.turnOff(keyOf(skip));
-    return new Set([...faults.idle, ...skips.map(({ rule, event }) => skipKey(rule, event))]);
+    // The key of a timer's row is off by now, and the other rows run.
+    const others = skips.filter(({ sender }) => sender !== DUE_ROWS);
+    return new Set([...faults.idle, ...others.map(({ rule, event }) => skipKey(rule, event))]);
   }
 
   /** Returns the command that turns rules off or on. It's `undefined` if all are as they should be. */
@@ -124,6 +133,11 @@ export class SkippedRules {
 /** Returns whether the skip holds beyond its entry, until the next publish. */
 function isLasting({ isOff, sender }: Skip): boolean {
   return isOff || sender > 0;
+}
+
+function keyed(skip: Skip, barsPlayers: boolean): readonly KeyedSkip[] {
+  const ofPlayer = barsPlayers && !skip.isOff && skip.player > 0 ? [playerKey(skip.rule, skip.player)] : [];
+  return [keyOf(skip), ...ofPlayer].map((key) => ({ ...skip, key }));
 }
 
 function keyOf(skip: Skip): string {

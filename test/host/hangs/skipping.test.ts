@@ -13,7 +13,6 @@ import type { Hang } from '../../../src/wire/status/hangs.ts';
 import { smallTopology } from '../../support/small-topology.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 import { storedSkips } from '../../../src/host/hangs/stored-skips.ts';
-import { SkipDesk } from '../../../src/host/hangs/skip-desk.ts';
 
 const topology = smallTopology({ basePort: 7_400, gateways: 0 });
 const MEMBERS = ['global-1', 'global-2', 'global-3'];
@@ -112,21 +111,4 @@ test('a skip that one machine alone has stored spreads only after a new check of
   const more = { hangs: [], unfinished: skips };
   assert.equal(await skipWith(MEMBERS, false, undefined, more), 'check,stop,store: 1 skipped');
   assert.match(await skipWith(MEMBERS, false, 'check', more), /^check,give-up: .*stays cut off/);
-});
-
-test("a supervisor skips a player's hanging convergent command by itself, but no entry and no event", async (t) => {
-  const hangs = { facts: [], forget() {} };
-  const here = new MachineSkips({
-    folder: studioFolder(t),
-    topology: () => topology,
-    hangs,
-    nodeControl: () => undefined,
-  });
-  const desk = new SkipDesk({ here, world: () => ({ topology }) as never, view: () => assert.fail(), event() {} });
-  const convergent = { ...HANG, log: 0, index: 0, forMs: 5_000 };
-  for (const other of [RUN, { event: 3 }, { player: 0 }, { forMs: 4_000 }])
-    await desk.skipIfUnlogged({ ...convergent, ...other });
-  assert.equal(here.all.length, 0);
-  await desk.skipIfUnlogged(convergent);
-  assert.partialDeepStrictEqual(here.all, [{ rule: 'smith.melt', player: 7, isOff: false }]);
 });

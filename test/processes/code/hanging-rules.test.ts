@@ -1,4 +1,4 @@
-// Rules that hang or fill the heap in real nodes: `status` names them, `skip` ends them, and `publish` corrects them.
+// Rules that hang or fill the heap in real nodes: the world skips them, and `publish` corrects them.
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -57,27 +57,24 @@ async function named(world: Up, trouble: RegExp): Promise<void> {
   await until(world, (view) => troublesOf(view).some((text) => trouble.test(text)));
 }
 
-test('a command that hangs is named and skipped, also after a restart, and the corrected file is published', async (t) => {
-  const { world: first, file, ann } = await begin(t, hangingWorld(FAULTY));
-  assert.equal(await ann('shared.say'), 1);
-  assert.match(await run(first, ['feature', 'skip', 'shared.say'], 1), /No node hangs in shared\.say/);
-  const poisoned = ann('shared.say', POISON);
-  const trouble = /shared\.say \(entry \d+ of \w+, player \d+\) doesn't return.*`bluemarble feature skip shared\.say`/;
-  await named(first, trouble);
-  assert.match(await run(first, ['publish', file], 2), trouble);
-  await end(first, 'SIGTERM');
-  assert.match(await first.out, trouble);
+/** Waits until a node has begun to hang. Its supervisor skips the rule a few seconds later. */
+async function untilHanging({ folder }: Up, node: string): Promise<void> {
+  await waitUntil(`${node} hangs`, () => (readHang(join(folder, node))?.forMs ?? 0) >= 1_000);
+}
 
-  const world = up(t, first.folder);
-  await named(world, trouble);
-  assert.match(await run(world, ['feature', 'skip', 'shared.say']), /It has changed nothing/);
-  assert.equal(await poisoned, 'faulty-call');
-  assert.equal(await ann('shared.say'), 2);
+test("a command that hangs needs no operator, its player can't repeat it, and the corrected file is published", async (t) => {
+  const { world, file, ann } = await begin(t, hangingWorld(FAULTY));
+  const bob = await enter(t, world);
+  assert.equal(await ann('shared.say'), 1);
+  assert.match(await run(world, ['feature', 'skip', 'shared.say'], 1), /No node hangs in shared\.say/);
+  assert.equal(await ann('shared.say', POISON), 'faulty-call');
+  await named(world, /shared\.say \(entry \d+ of \w+, player \d+\) hung, so it fails for this player/);
+  assert.deepEqual([await ann('shared.say'), await bob('shared.say')], ['faulty-call', 1]);
   assert.match(await run(world, ['feature', 'skip', 'shared.say']), /skipped already/);
 
   writeFileSync(file, hangingWorld(CORRECTED));
   await run(world, ['publish', file, '--no-simulation']);
-  assert.equal(await ann('shared.say', POISON), 3);
+  assert.equal(await ann('shared.say', POISON), 2);
   const backup = folderOf(t);
   await run(world, ['backup', backup]);
   await end(world, 'SIGTERM');
@@ -89,21 +86,16 @@ test('a command that hangs is named and skipped, also after a restart, and the c
 test("a region's command, a timer, a handler and a query that hang are skipped", { skip: untilNight }, async (t) => {
   const { world, file, ann } = await begin(t, hangingWorld(FAULTY));
   const bob = await enter(t, world);
-  const said = ann('local.say', POISON);
-  await named(world, /local\.say \(entry \d+ of west, player/);
-  const { skips } = JSON.parse(await run(world, ['feature', 'skip', 'local.say', '--json']));
-  // The primary hangs, and its successor may hang in the client's retry. No retry may hang after the skip.
-  assert.ok(skips.length <= 2, JSON.stringify(skips));
-  assert.equal(await said, 'faulty-call');
-  assert.equal(await ann('local.say'), 1);
+  assert.equal(await ann('local.say', POISON), 'faulty-call');
+  assert.equal(await bob('local.say'), 1);
 
   await ann('shared.later', POISON);
-  await named(world, /shared\.alarms\.at \(entry/);
-  assert.match(await run(world, ['feature', 'skip', 'shared.alarms.at']), /fails every time/);
+  await named(world, /shared\.alarms\.at \(entry.* fails for this row/);
+  const eve = await enter(t, world);
+  await eve('shared.later');
+  await waitUntil("another row's timer runs", async () => (await eve('shared.count')) === 100);
 
   await ann('local.shout', POISON);
-  await named(world, /skip .shared on local\.shouted/);
-  await run(world, ['feature', 'skip', 'shared on local.shouted']);
   await bob('local.shout');
   await waitUntil('the next event is handled', async () => (await bob('shared.count')) === 10);
 
@@ -139,20 +131,15 @@ test("a hanging live query needs no operator, and costs no other player's", { sk
   assert.equal(await firstShown(t, url, 'a'), 0);
 });
 
-test('a call that fills the heap is named while nodes restart again and again', { skip: untilNight }, async (t) => {
+test('a call that fills the heap unnoticed needs no operator', { skip: untilNight }, async (t) => {
   const { NODE_OPTIONS = '' } = process.env;
   t.after(() => (process.env['NODE_OPTIONS'] = NODE_OPTIONS));
   process.env['NODE_OPTIONS'] = '--max-old-space-size=400';
-  const hoard = "word === 'a' || Array.from({ length: 5000 }, () => new Array(1e6).fill(0.5))";
-  const { world: first, ann } = await begin(t, hangingWorld(hoard));
-  const poisoned = ann('shared.say', POISON);
-  await named(first, /shared\.say .* was running when the process ended/);
-  await end(first, 'SIGTERM');
-  const world = up(t, first.folder);
-  await until(world, ({ nodes }) => nodes.some(({ selfExits, hang }) => selfExits > 3 && hang !== undefined));
-  await run(world, ['feature', 'skip', 'shared.say']);
-  assert.equal(await poisoned, 'faulty-call');
-  assert.equal(await ann('shared.say'), 1);
+  // The loader never sees the text of this function.
+  const hoard = `word === 'a' || new Function('for (const all = []; ; ) all.push({ x: 0.5 })')()`;
+  const { world, ann } = await begin(t, hangingWorld(hoard));
+  assert.equal(await ann('shared.say', POISON), 'faulty-call');
+  assert.equal(await (await enter(t, world))('shared.say'), 1);
   await end(world, 'SIGTERM');
 });
 
@@ -161,9 +148,9 @@ test(
   { skip: untilNight },
   async (t) => {
     const { world: first, file, ann } = await begin(t, hangingWorld(FAULTY));
+    const { nodes } = await until(first, allUp);
     const poisoned = ann('shared.say', POISON);
-    await named(first, /shared\.say/);
-    const { nodes } = await until(first, () => true);
+    await untilHanging(first, 'global-1');
     await end(first, 'SIGKILL');
     await waitUntil('hanging nodes end without their supervisor', () =>
       nodes.every(({ name }) => holderOf(join(first.folder, name)) === undefined),
@@ -200,12 +187,13 @@ test(
     await me.position.enter(place).orThrow();
     await waitUntil('the fighter sees the boss', () => me.position.things.size > 0);
     const struck = me.raid.strike({ boss }).orThrow();
-    await named(world, /raid\.bosses\.turnsAt \(entry \d+ of east-\d+\)/);
-    const skipped = await run(world, ['feature', 'skip', 'raid.bosses.turnsAt']);
-    assert.match(skipped, /fails every time/);
+    const isSkipped = (text: string) => /raid\.bosses\.turnsAt \(entry \d+ of east-\d+\) hung, so it fails/.test(text);
+    const skipped =
+      troublesOf(await until(world, (view) => allUp(view) && troublesOf(view).some(isSkipped))).find(isSkipped) ?? '';
     assert.equal(await struck, 99);
     await run(world, ['region', 'zone', 'merge', /east-\d+/.exec(skipped)?.[0] ?? '']);
-    const isOffInRegion = ({ about, text }: TroubleView) => about.endsWith(' in east') && /turned it off/.test(text);
+    const isOffInRegion = ({ about, text }: TroubleView) =>
+      about.endsWith(' in east') && /the world skipped it/.test(text);
     const { troubles } = await until(world, (view) => view.troubles.some(isOffInRegion));
     assert.doesNotMatch(troubles.find(isOffInRegion)?.text ?? '', /bluemarble replay/);
     writeFileSync(file, source);
@@ -216,7 +204,7 @@ test(
 );
 
 test(
-  'a stray rejection and a hanging query need no operator, and a timed start names a hung entry',
+  'a stray rejection and a hanging query need no operator, and neither does an entry that hangs at a start',
   { skip: untilNight },
   async (t) => {
     const { world, ann } = await begin(t, hangingWorld(`word === 'stray' ? void Promise.reject(word) : ${FAULTY}`));
@@ -230,38 +218,33 @@ test(
     assert.ok((await until(world, allUp)).nodes.every(({ selfExits }) => selfExits === 0));
 
     const poisoned = ann('shared.say', POISON);
-    await named(world, /shared\.say \(entry/);
+    await untilHanging(world, 'global-1');
     await end(world, 'SIGTERM');
-    assert.match(await run(world, ['up', '--for', '1s'], 2), /can't start: .*`bluemarble feature skip shared\.say`/);
-    await run(world, ['feature', 'skip', 'shared.say']);
     const again = up(t, world.folder);
     assert.equal(await poisoned, 'faulty-call');
     await end(again, 'SIGTERM');
   },
 );
 
-test('dev keeps its data after a hung entry is skipped', async (t) => {
+test('dev restarts by itself after a hanging command or query, and keeps its data', async (t) => {
   const [file, folder, port] = [join(studioFolder(t), 'world.ts'), folderOf(t), await freeBasePort()];
+  writeFileSync(file, hangingWorld(FAULTY));
+  const launcher = JSON.stringify(join(import.meta.dirname, '../../../bin/new-node.cjs'));
+  const launch = `require(${launcher}).runUntilItEnds(process.execPath, process.argv.slice(1), process.env)`;
+  const words = [...PROGRAM, 'dev', file, '--reset', '--data', folder, '--port', String(port)];
+  const child = spawn(process.execPath, ['-e', launch, ...words]);
+  t.after(() => child.kill() && once(child, 'exit'));
   let text = '';
-  const start = (check: string) => {
-    writeFileSync(file, hangingWorld(check));
-    const child = spawn(process.execPath, [...PROGRAM, 'dev', file, '--data', folder, '--port', String(port)]);
-    t.after(() => child.kill('SIGKILL'));
-    for (const stream of [child.stdout, child.stderr]) stream.on('data', (part) => (text += String(part)));
-    return () => child.kill('SIGKILL') && once(child, 'exit');
-  };
-  const kill = start(FAULTY);
-  const ann = await speaker(t, await waitUntil('dev runs', () => /ws:\S+\d/.exec(text)?.[0]));
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', (part) => (text += String(part)));
+  const url = await waitUntil('dev runs', () => /ws:\S+\d/.exec(text)?.[0]);
+  const ann = await speaker(t, url);
   assert.equal(await ann('shared.say'), 1);
-  const poisoned = ann('shared.say', POISON);
-  await waitUntil('dev names the command', () => text.includes("bluemarble feature skip 'shared.say' --data"));
-  await kill();
-  const { out, err } = await runCommand(['feature', 'skip', 'shared.say', '--data', folder]);
-  assert.match(out + err, /Skipped shared\.say.*`bluemarble dev /s);
-  const killAgain = start(CORRECTED);
-  assert.equal(await poisoned, 'faulty-call');
-  assert.equal(await ann('shared.say'), 2);
-  await killAgain();
+  assert.equal(await ann('shared.say', POISON), 'faulty-call');
+  assert.match(text, /shared\.say doesn't return.*Skipped shared\.say/s);
+  assert.equal(await ann('shared.count', POISON), 'faulty-call');
+  writeFileSync(file, hangingWorld(CORRECTED));
+  await waitUntil('the corrected file is in force', () => text.includes('is in force'));
+  assert.deepEqual([await ann('shared.count', POISON), await ann('shared.say', POISON)], [1, 2]);
 });
 
 const onMachines = { skip: whyNoLoopbackMachines || untilNight };
@@ -275,7 +258,7 @@ test(
     const [one, two, three] = machines;
     for (const machine of machines) start(machine);
     await until(one.world, isWhole);
-    const ann = await enter(t, one.world);
+    const [ann, bob] = [await enter(t, one.world), await enter(t, one.world)];
     await waitUntil('the lucky node leads', async () => {
       const { groups } = await until(one.world, allUp);
       const others = groups.filter(({ leader }) => leader !== 'global-3');
@@ -295,13 +278,13 @@ test(
       /global-3 can't be reached.*--accept-loss/,
     );
     await run(two.world, ['feature', 'skip', 'shared.say', '--accept-loss']);
-    assert.equal(await ann('shared.say'), 1);
+    assert.equal(await bob('shared.say'), 1);
 
     start(three);
     await named(one.world, /global-3 has finished shared\.say.*`bluemarble node replace global-3`/);
     await run(one.world, ['node', 'replace', 'global-3']);
     await until(one.world, isWhole);
-    assert.equal(await ann('shared.say'), 2);
+    assert.equal(await bob('shared.say'), 2);
     await Promise.all(machines.map((machine) => machine.stop()));
   },
 );
@@ -312,7 +295,7 @@ test("a region's copy that finished a call and missed its skip starts empty", on
   const [one, , three] = machines;
   for (const machine of machines) start(machine);
   await until(one.world, isWhole);
-  const ann = await enter(t, one.world);
+  const [ann, bob] = [await enter(t, one.world), await enter(t, one.world)];
   await promote(one.world, 'west', 'spare');
   const poisoned = ann('local.say', POISON);
   await named(one.world, /west, east: local\.say/);
@@ -320,11 +303,11 @@ test("a region's copy that finished a call and missed its skip starts empty", on
   await three.stop();
   await run(one.world, ['feature', 'skip', 'local.say', '--accept-loss']);
   await poisoned;
-  assert.equal(await ann('local.say'), 1);
+  assert.equal(await bob('local.say'), 1);
 
   start(three);
   await until(one.world, isWhole);
   await promote(one.world, 'west', 'spare');
-  assert.equal(await ann('local.say'), 2);
+  assert.equal(await bob('local.say'), 2);
   await Promise.all(machines.map((machine) => machine.stop()));
 });

@@ -89,10 +89,7 @@ test(
   async (t) => {
     const { world, file, ann } = await begin(t);
     for (const call of ['local.say', 'shared.say']) {
-      const poisoned = ann(call, POISON);
-      await until(world, (view) => troublesOf(view).some((text) => text.includes(`skip ${call}`)));
-      await run(world, 'feature', 'skip', call);
-      assert.equal(await poisoned, 'faulty-call');
+      assert.equal(await ann(call, POISON), 'faulty-call');
       await untilWhole(world);
     }
     writeFileSync(file, hangingWorld(CORRECTED));

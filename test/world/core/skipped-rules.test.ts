@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { MARK, MARK_COUNT, skipInReads, skipKey, watchRules } from '../../../src/base/running-rule.ts';
+import { PREVIOUS_REVISION, REVISE, REVISION } from '../../../src/world/core/revision.ts';
+import { DUE_ROWS, MARK, MARK_COUNT, skipInReads, skipKey, watchRules } from '../../../src/base/running-rule.ts';
 import { feature, holdings, t, table, takes, world } from '../../../src/index.ts';
 import { simulate } from '../../../src/sim/simulate/index.ts';
 import type { Skip } from '../../../src/wire/status/hangs.ts';
@@ -359,16 +360,23 @@ function watchdog(): () => Omit<Skip, 'isOff'> {
 const called = { name: 'hall.called', args: integer(0, 9) };
 
 /** Returns a log whose rules note their runs. `loseEntry` skips the latest run, and takes its entry back. */
-function hall() {
+function hall(foundingRevision = REVISION) {
   const look = watchdog();
   const [runs, skips]: [Skip[], Skip[]] = [[], []];
   const run = (): void => void runs.push({ ...look(), isOff: false });
-  const rules = feature('regional', { words: table({ id: t.id }) })
-    .commands({ say: run })
+  const rules = feature('regional', { bells: table({ id: t.id, at: t.time }) })
+    .commands({ say: run, wind: ({ bells, now }) => bells.insert({ at: now + 500 }).id })
+    .at('bells.at', ({ bells }, { id }) => void [bells.delete(id), run()])
     .onEvent(called, run);
   const features = world({ hall: rules }, DEMO_GOODS).filter(({ name }) => name === 'hall');
   const versions = features.map((each) => versionOfFeature(each, 'faulty'));
-  const registry = { ...onlyThese(features), founding: versions, wanted: versions, skips: () => skips };
+  const registry = {
+    ...onlyThese(features),
+    founding: versions,
+    wanted: versions,
+    foundingRevision,
+    skips: () => skips,
+  };
   const log = new AskedGroup(features, HERE, () => createVersionedMachine(registry, HERE).machine);
   const before = log.machine.snapshot();
   const loseEntry = (): void => {
@@ -382,14 +390,47 @@ function hall() {
   return { log, runs, loseEntry };
 }
 
-test("a client's retry doesn't hang again although the skipped entry is lost, and its next call runs", () => {
+test("a client's retry doesn't hang again although the skipped entry is lost, and neither does that player's next call", () => {
   const { log, runs, loseEntry } = hall();
   const command = log.command(7, 'hall.say', null);
   log.apply(command);
   loseEntry();
   const answer = log.answer('hall.say', log.apply(command));
   assert.deepEqual([answer.kind === 'rejected' && answer.reason, runs.length], ['faulty-call', 0]);
-  assert.deepEqual([log.ask(7, 'hall.say').kind, runs.length], ['done', 1]);
+  assert.deepEqual([log.ask(7, 'hall.say').kind, runs.length], ['rejected', 0]);
+  assert.deepEqual([log.ask(8, 'hall.say').kind, runs.length], ['done', 1]);
+});
+
+test("beside the previous release, a skip holds only for its call, because that release would run the player's next", () => {
+  const { log, loseEntry } = hall(PREVIOUS_REVISION);
+  log.ask(7, 'hall.say');
+  loseEntry();
+  assert.equal(log.ask(7, 'hall.say').kind, 'done');
+  log.apply(REVISE);
+  log.apply(log.machine.opening?.() ?? assert.fail('the log wants no entry'));
+  assert.equal(log.ask(7, 'hall.say').kind, 'rejected');
+});
+
+test('a timer that hangs for one row goes on for the others', () => {
+  const { log, runs, loseEntry } = hall();
+  const ring = (): unknown => {
+    log.ask(8, 'hall.wind');
+    log.ask(8, 'hall.wind');
+    log.timeMs += 1_000;
+    return log.ask(8, 'hall.say').kind;
+  };
+  ring();
+  assert.deepEqual(
+    runs.map(({ sender }) => sender === DUE_ROWS),
+    [true, true, false],
+  );
+  runs.length = 1;
+  loseEntry();
+  assert.equal(ring(), 'done');
+  assert.deepEqual(
+    runs.map(({ sender, number }) => sender === DUE_ROWS && number),
+    [2, false],
+  );
 });
 
 test("an event that comes again doesn't hang again although the skipped entry is lost, and the next one runs", () => {

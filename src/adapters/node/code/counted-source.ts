@@ -4,6 +4,10 @@
 // It only inserts text within lines. Stack traces get their places corrected, also those of compiled modules.
 import type { LoadFnOutput } from 'node:module';
 import { fileURLToPath } from 'node:url';
+import { getHeapStatistics } from 'node:v8';
+import { fitToHeap } from '../../../base/rule-memory.ts';
+import { install } from '../../../base/sealing/guard.ts';
+import { sizeGuards } from '../../../base/size-guards.ts';
 import { countBytes, countStep, countWaitingStep } from '../../../base/step-budget.ts';
 import { testedValue } from '../../../base/untestable.ts';
 import { SIZE_COUNTERS } from '../../../base/value-sizes.ts';
@@ -52,12 +56,12 @@ export type CountSteps = (url: string, loaded: LoadFnOutput, isCounted?: boolean
 /** By the name that a module has in stack traces. */
 const inserted = new Map<string, readonly Insertion[]>();
 const origins = new Map<string, WrittenSource>();
-let areStacksCorrected = false;
+let isProcessPrepared = false;
 
 /** Call it before you register a load hook, because it loads the parser. Worlds without a studio's code never do. */
 export function stepCounter(scope?: MarkScope): CountSteps {
-  if (!areStacksCorrected) correctStacks();
-  areStacksCorrected = true;
+  if (!isProcessPrepared) prepareProcess();
+  isProcessPrepared = true;
   loadParser();
   Object.defineProperty(globalThis, COUNTER, { value: countStep, configurable: true });
   Object.defineProperty(globalThis, BYTE_COUNTER, { value: countBytes, configurable: true });
@@ -81,6 +85,12 @@ export function stepCounter(scope?: MarkScope): CountSteps {
     const map = isDebugged ? sourceMapComment(url, text, insertions, origin) : '';
     return { ...loaded, source: text.slice(0, insertions[0]?.index) + pieces.join('') + (marks?.closing ?? '') + map };
   };
+}
+
+function prepareProcess(): void {
+  correctStacks();
+  fitToHeap(getHeapStatistics().heap_size_limit);
+  install(sizeGuards());
 }
 
 /** Call it for a module that was freed. */
@@ -131,7 +141,8 @@ function insertionsIn(tree: object | undefined): readonly Insertion[] {
     for (const each of ofStatements) insertions.push(each);
   }
   const closings = checked.map(closingOf).reverse();
-  const openings = checked.map((each) => openingOf(each, statementStarts.has(each.node.loc.start.index)));
+  // Only the outermost check begins its statement.
+  const openings = checked.map((each) => openingOf(each, statementStarts.delete(each.node.loc.start.index)));
   // The sort is stable, so a check's brackets end up inside all other text at the same place.
   return [...closings, ...insertions, ...openings].sort((one, other) => one.index - other.index);
 }

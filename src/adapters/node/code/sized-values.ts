@@ -4,6 +4,7 @@
 // Logs replay by these lists. Change one only together with the revision (`world/core/revision.ts`).
 import type { SizeKind } from '../../../base/value-sizes.ts';
 import { addedElementsOf, addsElements, quoteOf } from './added-elements.ts';
+import { growingValuesOf, joinedIn, joinsLargeValues } from './growing-values.ts';
 import { storedBy, withoutWrappers } from './stored-values.ts';
 import type { SyntaxNode } from './syntax-node.ts';
 
@@ -36,7 +37,7 @@ export function sizedValuesOf(node: SyntaxNode): readonly SizedValue[] {
       return kind === undefined ? [] : { node: each, kind };
     });
   const added = addedElementsOf(node, (each) => /^list/.test(kindOf(each) ?? '') && each.type === 'CallExpression');
-  return [...sizedArguments(node), ...added.map(asSpread), ...doubledText(node), ...made];
+  return [...sizedArguments(node), ...added.map(asSpread), ...doubledText(node), ...growingValuesOf(node), ...made];
 }
 
 function asSpread(added: Omit<SizedValue, 'kind'>): SizedValue {
@@ -56,6 +57,7 @@ function sizedArguments({ callee, arguments: given = [] }: SyntaxNode): readonly
     nodes.filter(({ type }) => type !== 'SpreadElement').map((node) => ({ node, kind }));
   const [name, method] = [quoteOf(callee) ?? '', callee?.property?.name];
   if (name === 'structuredClone' || method === 'structuredClone') return as('deep');
+  if (name === 'JSON.stringify') return as('printed');
   if (name === 'Object.assign') return as('object', given.slice(1).filter(mayBeLarge));
   if (name === 'JSON.parse' || name.startsWith('Buffer.alloc')) return as('length');
   if (method === 'apply' && addsElements(callee?.object)) return as('list', given.slice(1, 2));
@@ -75,14 +77,6 @@ function doubledText({ type, operator, left, right }: SyntaxNode): readonly Size
   const name = quoteOf(left);
   const uses = name === undefined ? 0 : joinedIn(right).filter((each) => quoteOf(each) === name).length;
   return uses >= (operator === '=' ? 2 : 1) ? [{ node: right, kind: 'text' }] : [];
-}
-
-function joinedIn(given: SyntaxNode | undefined): readonly SyntaxNode[] {
-  if (given === undefined) return [];
-  const node = withoutWrappers(given);
-  const isSum = node.type === 'BinaryExpression' && node.operator === '+';
-  const parts = isSum ? [node.left, node.right] : node.type === 'TemplateLiteral' ? node.expressions : undefined;
-  return parts?.flatMap(joinedIn) ?? [node];
 }
 
 /** Lists the expressions whose values end up in this one's. */
@@ -114,6 +108,9 @@ function kindOf(node: SyntaxNode): SizeKind | undefined {
     case 'CallExpression':
     case 'OptionalCallExpression':
       return kindOfCall(node);
+    case 'BinaryExpression':
+    case 'TemplateLiteral':
+      return joinsLargeValues(node) ? 'grown' : undefined;
     default:
       return undefined;
   }

@@ -87,7 +87,7 @@ class QueryLimit implements QueryRunner {
     }
     throw new Error(
       `${call} didn't finish in time, so this node refuses it for a few seconds. ` +
-        'Look for a regular expression that backtracks, and publish a fix',
+        'Look for a slow built-in function, and publish a fix',
     );
   }
 }

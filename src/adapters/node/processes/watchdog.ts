@@ -4,14 +4,12 @@
 // The note is written early, because a full heap ends the process without warning.
 import { isMainThread, Worker } from 'node:worker_threads';
 import { readable } from '../../../base/errors.ts';
-import { MARK, MARK_COUNT, NO_CALLER, watchRules } from '../../../base/running-rule.ts';
+import { DUE_ROWS, MARK, MARK_COUNT, NO_CALLER, watchRules } from '../../../base/running-rule.ts';
 import { type Hang, hangSchema, type RuleRun } from '../../../wire/status/hangs.ts';
 import { hasFile, readJson, removeFile } from '../files/process-files.ts';
 
 /** Backups leave out files with this ending. */
 const NOTE = 'running-rule.tmp';
-/** Stands for the rule's name in the advice of `announceHangs`. */
-export const HANGING_RULE = '{rule}';
 const LOOK_EVERY_MS = 100;
 /** The thread rests while no studio's rule runs. It still looks this often, because BlueMarble's own code may hang. */
 const REST_MS = 2_000;
@@ -19,6 +17,7 @@ const REST_MS = 2_000;
 const USE = { quiet: 0, used: 1, resting: 2 } as const;
 const SLOW_MS = 1_000;
 const ANNOUNCE_MS = 3_000;
+const RESTART_MS = 5_000;
 const ORPHAN_MS_MAX = 3_000;
 /** Holds about 30,000 names. A rule beyond that goes unnamed. Unused pages take no memory. */
 const NAME_BYTES_MAX: number = 1024 * 1024;
@@ -29,18 +28,23 @@ const NAME_BYTES_MAX: number = 1024 * 1024;
  */
 const THREAD = `
 const { renameSync, rmSync, writeFileSync, writeSync } = process.getBuiltinModule('node:fs');
-const { marks, names, use, file, advice, MARK, supervisor } = process.getBuiltinModule('node:worker_threads').workerData;
+const { marks, names, use, file, advice, MARK, supervisor, restarts } = process.getBuiltinModule('node:worker_threads').workerData;
 const never = new Int32Array(new SharedArrayBuffer(4));
+let usedBefore;
 function write(forMs) {
   const now = Object.fromEntries(Object.entries(MARK).map(([name, place]) => [name, marks[place]]));
   const { log, index, term, timeMs, sender, number, player, event } = now;
   const [rule, code] = [now.rule, now.code].map((at) => Buffer.from(names.slice(at, names.indexOf(0, at))).toString());
   if (advice !== undefined && forMs === ${ANNOUNCE_MS} && rule !== '')
-    writeSync(2, rule + " doesn't return. " + advice.replace('${HANGING_RULE}', () => rule) + '\\n');
-  const isRecurring = index > 0 && event === 0 && (player === ${NO_CALLER} || now.call !== now.rule);
+    writeSync(2, rule + " doesn't return. " + advice + '\\n');
+  const isRecurring = index > 0 && event === 0 && sender !== ${DUE_ROWS} && (player === ${NO_CALLER} || now.call !== now.rule);
   const run = { log, index, term, timeMs, sender, number, rule, player: Math.max(0, player), event, code };
   writeFileSync(file + '.tmp', JSON.stringify({ ...run, isRecurring, forMs, hasEnded: false }));
   renameSync(file + '.tmp', file);
+  // A rule that waits at a breakpoint uses no processor.
+  if (forMs === ${LOOK_EVERY_MS}) usedBefore = process.cpuUsage();
+  const isBusy = process.cpuUsage(usedBefore).user / 1000 > ${SLOW_MS} + forMs / 20;
+  if (restarts && forMs >= ${RESTART_MS} && rule !== '' && isBusy) process.kill(process.pid, 'SIGUSR2');
 }
 function wait(isRunning) {
   if (!isRunning && Atomics.compareExchange(use, 0, ${USE.quiet}, ${USE.resting}) !== ${USE.used})
@@ -75,14 +79,21 @@ export function startWatchdog(folder: string, finished: (entry: EntryName) => vo
   startWatching({ file: `${folder}/${NOTE}`, supervisor }, finished);
 }
 
-/** Like `startWatchdog`, for a process without a supervisor. It also prints a hanging rule's name, and then `advice`. */
-export function announceHangs(folder: string, advice: string, finished: (entry: EntryName) => void): void {
+interface Announcing {
+  /** It follows the hanging rule's name. */
+  readonly advice: string;
+  /** The watchdog then ends the process by SIGUSR2, so that its launcher starts it again. */
+  readonly restarts: boolean;
+}
+
+/** Like `startWatchdog`, for a process without a supervisor. It also prints a hanging rule's name. */
+export function announceHangs(folder: string, task: Announcing, finished: (entry: EntryName) => void): void {
   removeHang(folder);
-  startWatching({ file: `${folder}/${NOTE}`, advice }, finished);
+  startWatching({ file: `${folder}/${NOTE}`, ...task }, finished);
 }
 
 function startWatching(
-  task: { readonly file: string; readonly supervisor?: number | undefined; readonly advice?: string },
+  task: { readonly file: string; readonly supervisor?: number | undefined } & Partial<Announcing>,
   finished: (entry: EntryName) => void,
 ): void {
   const marks = new Float64Array(new SharedArrayBuffer(MARK_COUNT * Float64Array.BYTES_PER_ELEMENT));

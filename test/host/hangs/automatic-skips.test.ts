@@ -1,0 +1,82 @@
+import assert from 'node:assert/strict';
+import test, { type TestContext } from 'node:test';
+import { DUE_ROWS } from '../../../src/base/running-rule.ts';
+import { AutomaticSkips } from '../../../src/host/hangs/automatic-skips.ts';
+import { MachineSkips } from '../../../src/host/hangs/machine-skips.ts';
+import { SkipDesk } from '../../../src/host/hangs/skip-desk.ts';
+import { skippedRules } from '../../../src/host/status/hanging-rules.ts';
+import type { Hang } from '../../../src/wire/status/hangs.ts';
+import { smallTopology } from '../../support/small-topology.ts';
+import { studioFolder } from '../../support/studio-folder.ts';
+
+const topology = smallTopology({ basePort: 7_400, gateways: 0 });
+const ENTRY = { log: 2, index: 9, term: 1, timeMs: 5, sender: 4, number: 1, player: 7, event: 0 };
+const HANG: Hang = { ...ENTRY, rule: 'smith.melt', code: 'faulty', isRecurring: false, forMs: 5_000, hasEnded: false };
+const UNLOGGED = { log: 0, index: 0, sender: 0, number: 0 };
+
+/** Returns a supervisor with these nodes. `hangs` reports one hang to it. */
+function supervisor(t: TestContext, nodes = topology.nodes.map(({ name }) => name)) {
+  const [lines, time] = [[] as string[], { nowMs: 0, looks: 0 }];
+  let hang = HANG;
+  const here = new MachineSkips({
+    folder: studioFolder(t),
+    topology: () => topology,
+    hangs: { facts: nodes.map((name) => ({ name })), forget() {} },
+    nodeControl: () => undefined,
+  });
+  const world = (): never => ({ topology, own: { digest: 'faulty' } }) as never;
+  const event = (line: string): void => void lines.push(line);
+  const view = async (): Promise<never> => ((time.looks += 1), { nodes: [{ hang }] }) as never;
+  const desk = new SkipDesk({ here, world, view, event });
+  const skips = new AutomaticSkips({ here, desk, world, event, clock: { monotonicMs: () => time.nowMs } });
+  const hangs = (more: Partial<Hang>, isFatal = false) => skips.consider((hang = { ...HANG, ...more }), isFatal);
+  return { here, lines, time, hangs };
+}
+
+const KINDS: Readonly<Record<string, (cause: number) => Partial<Hang>>> = {
+  command: (player) => ({ player, sender: player, index: player }),
+  timer: (number) => ({ player: 0, sender: DUE_ROWS, number, index: number }),
+  handler: (number) => ({ player: 0, event: 1, number, index: number }),
+  query: (player) => ({ ...UNLOGGED, log: 2, player }),
+  'convergent command or schema': (player) => ({ ...UNLOGGED, player }),
+  'convergent handler': (event) => ({ ...UNLOGGED, player: 0, event }),
+};
+
+for (const [kind, hangOf] of Object.entries(KINDS)) {
+  test(`a ${kind} is skipped after five seconds or the end of its node, and its fourth cause turns it off`, async (t) => {
+    const { here, lines, hangs } = supervisor(t);
+    await hangs({ ...hangOf(1), forMs: 4_000 });
+    await hangs({ ...hangOf(1), forMs: 100, hasEnded: true });
+    assert.equal(here.all.length, 0);
+    await hangs(hangOf(1));
+    await hangs({ ...hangOf(2), forMs: 100, hasEnded: true }, true);
+    await hangs(hangOf(3));
+    assert.deepEqual([here.all.length, here.all.some(({ isOff }) => isOff)], [3, false]);
+    await hangs(hangOf(4));
+    assert.match(lines.at(-1) ?? '', /^Skipped smith\.melt.*fails every time/);
+  });
+}
+
+test("one player's call that hangs in several entries turns nothing off, and `status` names it until a publish", async (t) => {
+  const { here, hangs } = supervisor(t);
+  for (let index = 1; index <= 5; index++) await hangs({ index });
+  assert.deepEqual([here.all.length, here.all.some(({ isOff }) => isOff)], [5, false]);
+  assert.match(skippedRules(topology, here.all, 'faulty')[0]?.text ?? '', /fails for this player/);
+  assert.deepEqual(skippedRules(topology, here.all, 'corrected'), []);
+});
+
+test('a large save gets more time, and a full heap never turns it off', async (t) => {
+  const { here, hangs } = supervisor(t);
+  const save = { ...UNLOGGED, player: 0, rule: 'board.save' };
+  await hangs({ ...save, forMs: 29_000, hasEnded: true }, true);
+  assert.equal(here.all.length, 0);
+  await hangs({ ...save, forMs: 30_000 });
+  assert.equal(here.all.length, 1);
+});
+
+test('an entry that a missing copy may have finished is not skipped, and the supervisor says so once', async (t) => {
+  const { here, lines, time, hangs } = supervisor(t, ['global-1', 'global-2']);
+  for (; time.nowMs <= 10_000; time.nowMs += 1_000) await hangs({});
+  assert.deepEqual([here.all.length, lines.length, time.looks], [0, 1, 2]);
+  assert.match(lines[0] ?? '', /global-3 can't be reached/);
+});
