@@ -4,17 +4,17 @@
 // Logs replay by these figures. Change one only together with the revision (`world/core/revision.ts`).
 import { stackFrom } from './errors.ts';
 import { countsAsFormer } from './rule-memory.ts';
-import { countKeptBytes, countsSizes, countSteps, needBytes } from './step-budget.ts';
+import { countBytes, countKeptBytes, countsSizes, countSteps, needBytes } from './step-budget.ts';
 
 /**
  * `length` is the argument that says how long a new list will be, and `deep` is the argument of a deep copy.
  * A `listing` may consist of new pairs, and `pieces` of new texts. `spread` has the elements that a list gains.
  * `printed` is the argument of `JSON.stringify`. `grown` is a sum or a product, which may be a text or a BigInt.
- * `base`, `exponent` and `shift` are the operands of `**` and `<<`.
+ * `written` is the short text of a value such as a number. `base`, `exponent` and `shift` are the operands of `**` and `<<`.
  */
 export type SizeKind =
   | ('length' | 'deep' | 'list' | 'listing' | 'pieces' | 'spread' | 'text' | 'object')
-  | ('printed' | 'grown' | 'base' | 'exponent' | 'shift');
+  | ('printed' | 'written' | 'grown' | 'base' | 'exponent' | 'shift');
 
 type Counter = <Value>(value: Value) => Value;
 
@@ -22,7 +22,7 @@ export const BYTES_OF = { character: 2, element: 8, entry: 32, object: 48, pair:
 /** V8 stores an object with more fields as a hash table. */
 const PLAIN_FIELDS_MAX = 128;
 /** A list of an asked length must leave room for what it becomes in the same step, such as a `Set`. */
-const ROOM_PER_ELEMENT = 20;
+const ROOM_PER_ELEMENT = 32;
 /** A BigInt of up to this many bits costs nothing. */
 const SMALL_BITS = 4_096;
 /** V8 needs about a second to print a BigInt of this size. */
@@ -44,6 +44,7 @@ export const SIZE_COUNTERS: Readonly<Record<SizeKind, Counter>> = {
   text: counterOf(bytesOfText),
   object: counterOf((object) => bytesOfFields(Object.keys(object ?? {}).length)),
   printed: checkPrinted,
+  written: countWritten,
   grown: countGrown,
   base: (value) => (base = value),
   exponent: countExponent,
@@ -62,6 +63,11 @@ function countLength<Value>(asked: Value): Value {
 function checkPrinted<Value>(value: Value): Value {
   if (typeof value === 'object' && countsSizes() && !countsAsFormer) needBytes(bytesWithin(value), checkPrinted);
   return value;
+}
+
+function countWritten<Value>(text: Value): Value {
+  if (!countsAsFormer) countBytes(BYTES_OF.object);
+  return text;
 }
 
 /** A joined text shares its parts until something reads it, so there is still time. */

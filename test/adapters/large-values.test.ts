@@ -16,13 +16,14 @@ const SEALED = { name: 'rule', player: 0, isSealed: true, nowMs: () => 0, random
 
 /** Each is the body of a rule, with a number `n` that needs more than the small budget. */
 const GREEDY: Readonly<Record<string, number>> = {
-  'return Array.from({ length: n }, () => ({ eyes: 3, bonus: 0 })).length': 300_000,
+  'return Array.from({ length: n }, () => ({ eyes: 3, bonus: 0 })).length': 240_000,
   'return new Set(Array(n).keys()).size': 900_000,
   'return new Float64Array(n).length': 1e9,
   'const { from } = Array; return from({ length: String(n) }).length': 1e9,
   'const list = []; list.length = n; return list.fill(0).length': 1e9,
   'const list = []; list[n] = 1; return list.join().length': 1e9,
   'const all = []; for (let at = 0; at < n; at++) all.push({ at }); return all.length': 1e6,
+  'const all = []; for (let at = 0; at < n; at++) all[at] = at.toString(2); return all.length': 5e5,
   'return word.repeat(n).length': 1e7,
   "return word['padEnd'](n).length": 1e8,
   'return word.padStart(n, word).length': 1e8,

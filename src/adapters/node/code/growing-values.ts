@@ -26,7 +26,7 @@ export function growingValuesOf(node: SyntaxNode): readonly GrowingValue[] {
       each && joinsLargeValues(each) ? { node: each, kind: 'grown' } : [],
     );
   if (left === undefined || right === undefined || !/^(?:\*\*|<<)=?$/.test(operator) || endsOpenly(right)) return [];
-  if (left.type === 'NumericLiteral' || right.type === 'NumericLiteral') return [];
+  if (hasNumber(left) || hasNumber(right)) return [];
   if (operator.startsWith('<<')) return [{ node: right, kind: 'shift' }];
   const exponent = { node: right, kind: 'exponent' } as const;
   return operator === '**' ? [{ node: left, kind: 'base' }, exponent] : [{ node: right, kind: 'shift' }];
@@ -50,7 +50,7 @@ export function joinedIn(given: SyntaxNode | undefined): readonly SyntaxNode[] {
 function enlargesItself({ type, operator, left, right }: SyntaxNode): boolean {
   if (type !== 'AssignmentExpression' || right === undefined || endsOpenly(right)) return false;
   if (operator === '+=') return joinedIn(right).some(mayBeLarge);
-  if (operator === '*=' || operator === '**=') return right.type !== 'NumericLiteral';
+  if (operator === '*=' || operator === '**=') return !hasNumber(right);
   const name = left?.type === 'Identifier' ? left.name : undefined;
   const isProduct = operator === '=' && right.operator === '*';
   return isProduct && name !== undefined && [right.left, right.right].some((each) => quoteOf(each) === name);
@@ -59,6 +59,14 @@ function enlargesItself({ type, operator, left, right }: SyntaxNode): boolean {
 /** Any other operator of a binary expression gives a number or a boolean. */
 function mayBeLarge({ type }: SyntaxNode): boolean {
   return !SMALL.test(type) && type !== 'BinaryExpression';
+}
+
+/** An operator can't mix a number with a BigInt. */
+function hasNumber(given: SyntaxNode | undefined): boolean {
+  const node = given && withoutWrappers(given);
+  return (
+    node?.type === 'NumericLiteral' || (node?.type === 'BinaryExpression' && [node.left, node.right].some(hasNumber))
+  );
 }
 
 function endsOpenly(node: SyntaxNode | null | undefined): boolean {

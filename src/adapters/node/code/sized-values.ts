@@ -17,6 +17,7 @@ const LIST_FUNCTION = /^(?:Object\.(?:keys|values)|Reflect\.ownKeys|Buffer\.from
 const LISTING_FUNCTION = /^(?:Object\.entries|\w*Array\.from|\w*\.toArray)$/;
 const TEXT_METHOD =
   /^(?:join|repeat|padStart|padEnd|replace|replaceAll|stringify|normalize|decode|fromCharCode|fromCodePoint|to(?:Locale)?(?:Upper|Lower)Case)$/;
+const WRITING_METHOD = /^to(?:(?:Locale|ISO)?String|Fixed|Precision)$/;
 const TEXT_FUNCTION = /^(?:btoa|atob|(?:en|de)codeURI(?:Component)?)$/;
 const SIZED_CLASS = /^(?:Array|ArrayBuffer|(?:Big)?(?:Int|Uint|Float)\d+(?:Clamped)?Array)$/;
 const COLLECTION = /^(?:Map|Set)$/;
@@ -131,5 +132,6 @@ function kindOfCall({ callee, arguments: given }: SyntaxNode): SizeKind | undefi
   if (method === 'fromEntries' || (name === 'Object.assign' && hasSpread(given))) return 'object';
   // These return the list that they were called on.
   if (/^(?:sort|reverse|fill)$/.test(method) && callee?.object !== undefined) return kindOf(callee.object);
+  if (WRITING_METHOD.test(method) || callee?.name === 'String') return 'written';
   return TEXT_METHOD.test(method) || TEXT_FUNCTION.test(callee?.name ?? '') ? 'text' : undefined;
 }
