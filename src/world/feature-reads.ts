@@ -13,7 +13,7 @@ import { ELSEWHERE } from '../wire/economy/journeys.ts';
 import { SHARD_COUNT, shardCountReply } from '../wire/economy/shard-count.ts';
 import { FIND_PERSONAL } from '../wire/personal.ts';
 import { FIND_PLAYED } from '../wire/accounts/played.ts';
-import { PREVIEW } from '../wire/calls/preview.ts';
+import { isTry, PREVIEW } from '../wire/calls/preview.ts';
 import { trafficOf, hasRowsUnderWay } from './rows/rows-under-way.ts';
 import { isOwnFeature } from './core/stock-mark.ts';
 import { AWAKE } from './core/duties.ts';
@@ -27,6 +27,7 @@ import type { RunningFeature, RunningFeatures } from './core/running-features.ts
 import { playedReply } from './personal/find-played.ts';
 import { personalReply } from './personal/find-rows.ts';
 import { holdersIn } from './personal/retired-rows.ts';
+import { movedGoodsReply } from './rows/moved-goods.ts';
 import { previewOf } from './rows/preview.ts';
 import { goodsOfRemoved } from './changes/removed-goods.ts';
 import { argsOf, mayAsk, readable, refusal, replyOf, valueReply } from './core/replies.ts';
@@ -115,8 +116,10 @@ export class FeatureReads {
   #read(query: QueryEnvelope, index: number, timeMs: number): Uint8Array {
     const { work } = this.#o;
     const parts = this.#o.parts();
-    if (query.call === PREVIEW)
-      return previewOf(query, { work, parts, scopes: this.#o.scopes().all, index: index + 1, timeMs });
+    if (isTry(query.call)) {
+      const log = { work, parts, scopes: this.#o.scopes().all, index: index + 1, timeMs };
+      return query.call === PREVIEW ? previewOf(query, log) : movedGoodsReply(query, log);
+    }
     if (query.call === FIND_PERSONAL)
       return personalReply(query, holdersIn(parts, this.#o.rules), index, trafficOf(parts.all));
     if (query.call === FIND_ROWS) return searchReply(query, parts.all, index);

@@ -1,11 +1,17 @@
 // Describes a preview: the effects that a call would have. The log applies none of them.
 import { shape } from './call-shape.ts';
 import type { Fact, Move } from '../staff/audit-log.ts';
+import { MOVED_GOODS } from '../staff/moved-goods.ts';
 import { COMMAND_BYTES_MAX } from './command.ts';
 import { octets, type Schema } from '../schema.ts';
 
 /** No feature has such a call. */
 export const PREVIEW = '$preview';
+
+/** Whether this query runs a command and takes it back. It may then touch any row. */
+export function isTry(query: string): boolean {
+  return query === PREVIEW || query === MOVED_GOODS;
+}
 
 export interface Preview<Value = unknown> {
   readonly outcome:

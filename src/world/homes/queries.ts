@@ -2,7 +2,7 @@
 //
 // A query writes no entry, so it can't borrow. `services/calls/slot-queries.ts` does that for it.
 import type { QueryEnvelope } from '../../wire/calls/command.ts';
-import { PREVIEW } from '../../wire/calls/preview.ts';
+import { isTry } from '../../wire/calls/preview.ts';
 import { callerOf } from '../../wire/calls/query-caller.ts';
 import { type QueryWay, wayReply } from '../../wire/economy/query-ways.ts';
 import { isSilent } from './letters.ts';
@@ -21,7 +21,7 @@ export function readGuarded(
 ): Uint8Array {
   const feature = shard.guarded(query.call.split('.')[0] ?? '')?.feature;
   const searched = shard.isHub ? searchedBy(query) : [];
-  if (feature === undefined && query.call !== PREVIEW && searched.length === 0) return read();
+  if (feature === undefined && !isTry(query.call) && searched.length === 0) return read();
   const needs = new Needs();
   const { player: caller, call } = callerOf(query);
   const isPerRealm = caller > 0 && shard.perRealm.has(call);

@@ -16,22 +16,18 @@ import type { RollbackScope } from '../core/rollback-scope.ts';
 /** A longer answer fits no frame, and would end the node that sends it. */
 const SHOWN_BYTES_MAX: number = FRAME_BYTES_MAX / 2;
 
-/** `index`: of the entry that it would be. */
+export interface PreviewedLog {
+  readonly work: EntryWork;
+  readonly parts: RunningFeatures;
+  readonly scopes: readonly RollbackScope[];
+  /** The command would become this entry. */
+  readonly index: number;
+  readonly timeMs: number;
+}
+
 export function previewOf(
   { player, args }: QueryEnvelope,
-  {
-    work,
-    parts,
-    scopes,
-    index,
-    timeMs,
-  }: {
-    readonly work: EntryWork;
-    readonly parts: RunningFeatures;
-    readonly scopes: readonly RollbackScope[];
-    readonly index: number;
-    readonly timeMs: number;
-  },
+  { work, parts, scopes, index, timeMs }: PreviewedLog,
 ): Uint8Array {
   const bytes = argsOf(previewCall.args, args);
   const command = bytes instanceof Error ? undefined : readable(bytes, decodeCommand);

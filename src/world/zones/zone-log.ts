@@ -7,7 +7,7 @@ import type { TileOwners } from '../../base/zone-tiles.ts';
 import type { Applied, Notice } from '../../protocols/state-machine.ts';
 import type { CommandEnvelope, QueryEnvelope } from '../../wire/calls/command.ts';
 import { FIND_PERSONAL, type RowEdit } from '../../wire/personal.ts';
-import { PREVIEW } from '../../wire/calls/preview.ts';
+import { isTry } from '../../wire/calls/preview.ts';
 import { ZONES } from '../../wire/zones/zones.ts';
 import { type FeatureRegistry, versionOfFeature } from '../core/feature-versions.ts';
 import type { Command, Feature, Surroundings } from '../core/feature.ts';
@@ -162,7 +162,7 @@ export class ZoneLog implements ZoneHooks {
     const absent = call === FIND_PERSONAL ? absentPlayer(this.zone, args) : undefined;
     if (absent !== undefined) return replyFor(undefined, index, String(absent));
     const found = this.zone.parts.query(call);
-    if (call !== PREVIEW && (found === undefined || !this.zone.zoned.includes(found.part))) return read();
+    if (!isTry(call) && (found === undefined || !this.zone.zoned.includes(found.part))) return read();
     const isInternal = found?.call.by === 'service' && (call.includes('$') || !isOwnFeature(found.part.feature));
     return runQuery(this.zone, this.#watch, { query, read, isInternal }, index);
   }
