@@ -4,7 +4,7 @@ import { bucketAddress } from '../adapters/buckets/address.ts';
 import { newBackupKey } from '../adapters/buckets/backup-key.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
-import { parseLongSpan } from '../host/core/duration.ts';
+import { parseSpan } from '../base/typed-amounts.ts';
 import { printResult } from '../host/core/lines.ts';
 import { DEFAULT_LOSS_MS, KEEP_MS_MAX, KEEP_MS_MIN, LOSS_MS_MAX } from '../services/topology/backup-plan.ts';
 import { type AskOptions, duration, EXIT_HELP, folder, withData, withJson } from './options.ts';
@@ -156,13 +156,13 @@ async function runOnce(into: string, { data, check, json: isJson }: BackupOption
 }
 
 function loss(text: string): number {
-  const lossMs = parseLongSpan(text) ?? 0;
+  const lossMs = parseSpan(text) ?? 0;
   if (lossMs >= DEFAULT_LOSS_MS && lossMs <= LOSS_MS_MAX) return lossMs;
   throw new InvalidArgumentError('It must be a span from 10s to 2m, such as 30s.');
 }
 
 function retention(text: string): number {
-  const keepMs = parseLongSpan(text) ?? 0;
+  const keepMs = parseSpan(text) ?? 0;
   if (keepMs >= KEEP_MS_MIN && keepMs <= KEEP_MS_MAX) return keepMs;
   throw new InvalidArgumentError('It must be a span from 1m to 3650d, such as 12h or 30d.');
 }

@@ -2,7 +2,7 @@
 import { type Command, InvalidArgumentError } from 'commander';
 import { systemClock as clock } from '../adapters/node/clock.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
-import { parseLongSpan } from '../host/core/duration.ts';
+import { parseSpanOrGood } from '../base/typed-amounts.ts';
 import { spellingOf } from './command-tree.ts';
 import { type AskOptions, EXIT_HELP, wholeNumber, withData, withJson } from './options.ts';
 
@@ -161,8 +161,7 @@ function reasoned(command: Command, example: string, why: string): Command {
 
 /** Milliseconds. An option can't be `null`. */
 function span(text: string): number {
-  if (text === 'good') return Infinity;
-  const spanMs = parseLongSpan(text);
+  const spanMs = parseSpanOrGood(text);
   if (spanMs !== undefined && spanMs >= 1_000) return spanMs;
   throw new InvalidArgumentError('It must be a time such as 30m, 12h or 7d, or `good`.');
 }

@@ -3,13 +3,15 @@ import { type Command, InvalidArgumentError } from 'commander';
 import { systemClock as clock } from '../adapters/node/clock.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
+import { parseStacks } from '../base/typed-amounts.ts';
 import type { Stacks } from '../wire/economy/goods.ts';
-import { type AskOptions, EXIT_HELP, wholeNumber, withData, withJson } from './options.ts';
+import { type AskOptions, EXIT_HELP, refuseUnused, wholeNumber, withData, withJson } from './options.ts';
 
 const GOLD_MAX = 1_000_000_000;
 const DAYS_MAX = 365;
 const ITEMS_MAX = 10;
 const STACKS_MAX = 16;
+const CONTENT = ['--column', '--gold', '--items', '--stacks', '--text', '--days'];
 
 interface GiftOptions extends AskOptions {
   readonly to?: string;
@@ -64,6 +66,9 @@ Examples:
 ${EXIT_HELP}`,
     )
     .action(async (options: GiftOptions) => {
+      if (options.withdraw !== undefined)
+        refuseUnused(command, ['--to', ...CONTENT], '--withdraw ends the whole gift.');
+      if (options.to === undefined) refuseUnused(command, CONTENT, 'Name the players with --to.');
       process.exitCode = await runGift(options);
     });
 }
@@ -94,20 +99,16 @@ async function runGift({
   return sendGift({ ...rest, items, to: to ?? '', why }, options, ports);
 }
 
-function counts(text: string): Stacks {
-  const stacks = text.split(',').map((each) => {
-    const [, kind = '', count = '0'] = /^(.+)=\s*(\d+)\s*$/.exec(each) ?? [];
-    return { kind: kind.trim(), count: Number(count) };
-  });
-  const isValid = stacks.every(({ kind, count }) => kind !== '' && count >= 1 && count <= GOLD_MAX);
-  const isDistinct = new Set(stacks.map(({ kind }) => kind)).size === stacks.length;
-  if (isValid && isDistinct && stacks.length <= STACKS_MAX) return stacks;
+/** A repeated option adds to the earlier ones. */
+function counts(text: string, before: Stacks = []): Stacks {
+  const stacks = parseStacks([...before.map(({ kind, count }) => `${kind}=${count}`), text].join(', '));
+  if (stacks?.every(({ count }) => count <= GOLD_MAX) === true && stacks.length <= STACKS_MAX) return stacks;
   throw new InvalidArgumentError(`Write 1 to ${STACKS_MAX} different kinds, each with its count: gems=50,flask=3.`);
 }
 
 /** The same kind may come twice. */
-function kinds(text: string): readonly string[] {
-  const all = text.split(',').map((kind) => kind.trim());
+function kinds(text: string, before: readonly string[] = []): readonly string[] {
+  const all = [...before, ...text.split(',').map((kind) => kind.trim())];
   if (all.length <= ITEMS_MAX && !all.includes('')) return all;
   throw new InvalidArgumentError(`Write 1 to ${ITEMS_MAX} kinds separated by commas: lantern,rope.`);
 }

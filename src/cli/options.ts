@@ -3,8 +3,10 @@
 // Each refusal says what would be right.
 import { resolve } from 'node:path';
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import { hostFault } from '../base/host.ts';
+import { parseWhole } from '../base/typed-amounts.ts';
 import { parseDuration } from '../host/core/duration.ts';
 import { momentOf, type PastTime } from '../host/core/past-time.ts';
 import type { Question } from '../host/supervisor/questions.ts';
@@ -57,8 +59,8 @@ export async function askWorld(question: Question, { data, json: isJson }: AskOp
 /** A reader of whole numbers from `min` to `max`. */
 export function wholeNumber(min: number, max: number): (text: string) => number {
   return (text) => {
-    const value = Number(text);
-    if (/^\d+$/.test(text) && value >= min && value <= max) return value;
+    const value = parseWhole(text);
+    if (value !== undefined && value >= min && value <= max) return value;
     throw new InvalidArgumentError(`It must be a whole number from ${min} to ${max}.`);
   };
 }
@@ -67,7 +69,7 @@ export function wholeNumber(min: number, max: number): (text: string) => number 
 export function duration(text: string): number {
   const durationMs = parseDuration(text);
   if (durationMs !== undefined) return durationMs;
-  throw new InvalidArgumentError('It must be a span such as 500ms, 30s, 5m or 2h.');
+  throw new InvalidArgumentError('It must be a span such as 500ms, 30s, 5m or 2h, and at most 24d.');
 }
 
 /** Reads the value of `--at`. */
@@ -111,6 +113,14 @@ export function names(text: string): readonly string[] {
   const each = text.split(',').map((name) => name.trim());
   if (each.every((name) => name !== '') && new Set(each).size === each.length) return each;
   throw new InvalidArgumentError('Write names separated by commas, each once: global-1,eu.');
+}
+
+/** Refuses each of these options that the user has typed, because the command would ignore it. */
+export function refuseUnused(command: Command, flags: readonly string[], advice: string): void {
+  const typed = command.options.find(
+    (option) => flags.includes(option.long ?? '') && command.getOptionValueSource(option.attributeName()) === 'cli',
+  );
+  if (typed !== undefined) throw new StartError(`${typed.long} has no effect here, so nothing was done. ${advice}`);
 }
 
 /** Bytes, by a number and a unit. */

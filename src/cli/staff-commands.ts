@@ -4,7 +4,16 @@ import { systemClock as clock } from '../adapters/node/clock.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import { type StaffRole, staffRoles } from '../wire/staff/staff-calls.ts';
-import { type AskOptions, collected, EXIT_HELP, names, wholeNumber, withData, withJson } from './options.ts';
+import {
+  type AskOptions,
+  collected,
+  EXIT_HELP,
+  names,
+  refuseUnused,
+  wholeNumber,
+  withData,
+  withJson,
+} from './options.ts';
 
 const AMOUNT_MAX = 1_000_000_000;
 const DAYS_MAX = 3_650;
@@ -76,7 +85,10 @@ async function act(
   action: 'add' | 'remove' | 'keep' | undefined,
   name: string | undefined,
   { data: folder, json: isJson, role, player: players, days, goldADay, itemsADay }: StaffOptions,
+  command: Command,
 ): Promise<void> {
+  const rights = ['--role', '--player', '--gold-a-day', '--items-a-day', '--days'];
+  if (action !== 'add') refuseUnused(command, rights, "To change a person's rights, remove them and add them again.");
   const { addPerson, listPeople, removePerson } = await import('../host/staff/staff.ts');
   const { keepKeys } = await import('../host/staff/paused-keys.ts');
   const [options, ports] = [

@@ -1,9 +1,14 @@
 // `bluemarble world undo`: follows an exploit, and takes back what it has made.
 import type { Command } from 'commander';
 import { systemClock as clock } from '../adapters/node/clock.ts';
+import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import type { PlanAction } from '../host/staff/undo/plan-commands.ts';
-import { type AskOptions, duration, EXIT_HELP, wholeNumber, withData, withJson } from './options.ts';
+import { type AskOptions, duration, EXIT_HELP, refuseUnused, wholeNumber, withData, withJson } from './options.ts';
+
+/** These options describe an exploit, and the others work on its plan. */
+const CAUSE = ['--from', '--to', '--rightful', '--once', '--item', '--entries'];
+const ACTIONS = ['--judge', '--hold', '--do', '--give-back'];
 
 interface UndoOptions extends AskOptions {
   readonly from?: string;
@@ -64,6 +69,8 @@ ${EXIT_HELP}`,
       const ports = { terminal: openTerminal(), clock };
       const options = { folder, isJson };
       const plan = /^\d{1,15}$/.exec(subject ?? '')?.[0];
+      if (plan === undefined) refuseUnused(command, ACTIONS, "It needs a plan's number, as in `world undo 3`.");
+      else refuseUnused(command, CAUSE, 'To change a plan, make a new one.');
       if (plan !== undefined) {
         const { workOnPlan } = await import('../host/staff/undo/plan-commands.ts');
         process.exitCode = await workOnPlan(Number(plan), planActionOf(request), options, ports);
@@ -86,6 +93,10 @@ function planActionOf({
   why,
   text,
 }: Omit<UndoOptions, 'data' | 'json'>): PlanAction {
+  if ([judge, giveBack, forMs, preview, does].filter((each) => each !== undefined && each !== false).length > 1)
+    throw new StartError(
+      'Nothing was done. Use only one of --judge, --hold, --preview, --do and --give-back at a time.',
+    );
   if (judge !== undefined) return { kind: 'judge', verdicts: judge };
   if (giveBack !== undefined) return { kind: 'give-back', name: giveBack, why };
   if (forMs !== undefined) return { kind: 'hold', forMs, text };

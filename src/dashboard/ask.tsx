@@ -4,7 +4,8 @@ import { useState } from 'preact/hooks';
 import type { Place } from '../wire/calls/calls.ts';
 import type { Form } from '../wire/schema.ts';
 import type { CallFacts } from '../wire/page/watch.ts';
-import { areStacks, type Field, fieldsOf, hintOf, type Typed, valueOf } from './forms.ts';
+import { type Field, fieldsOf, hintOf, orSentence, type Typed, valueOf } from './forms.ts';
+import { areStacks, isSpan } from './typed-values.ts';
 
 export interface AskProps {
   readonly calls: readonly CallFacts[];
@@ -17,13 +18,15 @@ export interface AskProps {
 
 export function Ask({ calls, near, place, onAsk }: AskProps): JSX.Element {
   const [name, setName] = useState('');
+  const [refusal, setRefusal] = useState('');
   const call = calls.find((each) => each.name === name);
   const features = [...Map.groupBy(calls, (each) => each.name.slice(0, each.name.lastIndexOf('.')))];
   const ask = (event: TargetedEvent<HTMLFormElement>): void => {
     event.preventDefault();
     if (call === undefined) return;
-    const args = valueOf(argsOf(call), typedIn(event.currentTarget));
-    onAsk(call.name, call.isSurveyed ? { ...(args as object), at: place } : args);
+    const args = orSentence(() => valueOf(argsOf(call), typedIn(event.currentTarget)));
+    setRefusal('value' in args ? '' : args.sentence);
+    if ('value' in args) onAsk(call.name, call.isSurveyed ? { ...(args.value as object), at: place } : args.value);
   };
   return (
     <form class="ask" onSubmit={ask}>
@@ -53,6 +56,7 @@ export function Ask({ calls, near, place, onAsk }: AskProps): JSX.Element {
             ))}
           </datalist>
           <button type="submit">Ask</button>
+          {refusal !== '' && <output class="bad">{refusal}</output>}
         </>
       )}
     </form>
@@ -70,7 +74,7 @@ export function typedIn(form: HTMLFormElement): Typed {
 }
 
 export function Input({ field: { path, form, fallback } }: { readonly field: Field }): JSX.Element {
-  const words = form.kind === 'word' ? form.words : form.kind === 'flag' ? ['true', 'false'] : undefined;
+  const words = choicesOf(form);
   return (
     <label>
       {path === '' ? 'arguments' : path}
@@ -79,20 +83,28 @@ export function Input({ field: { path, form, fallback } }: { readonly field: Fie
           name={path}
           placeholder={
             fallback === undefined || areStacks(form)
-              ? hintOf(form)
+              ? hintOf(form, path)
               : `${Array.isArray(fallback) && fallback.length === 0 ? 'none' : JSON.stringify(fallback)} if left out`
           }
-          inputMode={form.kind === 'integer' ? 'numeric' : 'text'}
+          inputMode={form.kind === 'integer' && !isSpan(path) ? 'numeric' : 'text'}
           list="near"
           autocomplete="off"
         />
       ) : (
         <select name={path}>
-          {words.map((word) => (
+          {/* A list starts at its first option, which must be the default. */}
+          {(fallback === undefined ? words : [...new Set([String(fallback ?? ''), ...words])]).map((word) => (
             <option key={word}>{word}</option>
           ))}
         </select>
       )}
     </label>
   );
+}
+
+function choicesOf(form: Field['form']): readonly string[] | undefined {
+  if (form.kind !== 'optional')
+    return form.kind === 'word' ? form.words : form.kind === 'flag' ? ['true', 'false'] : undefined;
+  const words = choicesOf(form.of);
+  return words && ['', ...words];
 }

@@ -12,6 +12,8 @@ export interface DrillProps {
   /** Whether there are processes to cut off: a world that is being written runs in one. */
   readonly hasServers: boolean;
   readonly hasGlobe: boolean;
+  /** The page shows an earlier moment, and an order would hit the present world. */
+  readonly isPast: boolean;
   readonly view: WorldView | undefined;
   /** Nodes by the data centre that they stand in. */
   readonly centres: readonly Centre[];
@@ -70,7 +72,7 @@ export function Drills(props: DrillProps): JSX.Element {
               ))}
             </>
           ) : (
-            <Key onKey={props.onKey} />
+            <Key onKey={props.onKey} answer={answer} />
           )}
         </div>
       )}
@@ -93,7 +95,7 @@ export function Drills(props: DrillProps): JSX.Element {
 }
 
 /** For who came by the address that only watches. */
-function Key({ onKey }: Pick<DrillProps, 'onKey'>): JSX.Element {
+function Key({ onKey, answer }: Pick<DrillProps, 'onKey' | 'answer'>): JSX.Element {
   const use = (event: TargetedEvent<HTMLFormElement>): void => {
     event.preventDefault();
     onKey(String(new FormData(event.currentTarget).get('key') ?? ''));
@@ -108,6 +110,9 @@ function Key({ onKey }: Pick<DrillProps, 'onKey'>): JSX.Element {
         <input name="key" type="password" autocomplete="off" required />
       </label>
       <button type="submit">Use it</button>
+      <p class="bad" role="status">
+        {answer}
+      </p>
     </form>
   );
 }

@@ -3,10 +3,10 @@
 // `page.tsx` shows it to whoever has the operator's key. What players wrote into rows is text here, whatever is in it.
 import type { JSX, TargetedEvent } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import type { Outcome } from '../base/errors.ts';
+import { type Outcome, rejected } from '../base/errors.ts';
 import type { ShownCall, ShownFeature, ShownTable } from '../wire/calls/world-description.ts';
 import { Input, typedIn } from './ask.tsx';
-import { fieldsOf, valueOf } from './forms.ts';
+import { fieldsOf, orSentence, valueOf } from './forms.ts';
 import {
   type DataTables,
   countText,
@@ -21,7 +21,7 @@ import {
 } from './tables.ts';
 import type { FoundRow } from '../wire/staff/row-search.ts';
 import { RowFinder } from './row-finder.tsx';
-import { RowForm } from './row-form.tsx';
+import { PickedRow } from './row-form.tsx';
 import type { Asking } from './support-words.ts';
 
 const CELL_CHARACTERS_MAX = 80;
@@ -121,6 +121,12 @@ function TableView({ name, feature, table, shown, tables, regions, counts, ask }
   /** It's `undefined` until somebody chooses, or a region has rows. */
   const [place, setPlace] = useState<RowsPlace | undefined>(undefined);
   const [picked, setPicked] = useState<FoundRow | undefined>(undefined);
+  /** Says that the last correction is done. */
+  const [answer, setAnswer] = useState('');
+  const pick = (row: FoundRow | undefined, sentence = ''): void => {
+    setPicked(row);
+    setAnswer(sentence);
+  };
   const full = `${name}.${table}`;
   useEffect(() => {
     tables.watch(full, place ?? {});
@@ -142,7 +148,10 @@ function TableView({ name, feature, table, shown, tables, regions, counts, ask }
           regions={isRegional ? regions : []}
           place={place ?? {}}
           next={found?.next}
-          onPlace={setPlace}
+          onPlace={(next) => {
+            pick(undefined);
+            setPlace(next);
+          }}
         />
       </figcaption>
       <Rows
@@ -151,21 +160,16 @@ function TableView({ name, feature, table, shown, tables, regions, counts, ask }
         columns={[...Object.keys(shown.columns), ...logs]}
         keys={[...shown.key, ...logs]}
         none={noRowsText(read, place)}
-        onPick={(at) => setPicked(found?.rows[at])}
+        onPick={(at) => pick(found?.rows[at])}
       />
       {trouble !== undefined && <p class="bad">{trouble}</p>}
+      {answer !== '' && <p role="status">{answer}</p>}
       {picked !== undefined && (
-        <>
-          <RowForm
-            key={JSON.stringify(picked)}
-            shown={{ ...picked, of: full, isCorrectable: true }}
-            ask={ask}
-            onDone={() => setPicked(undefined)}
-          />
-          <button type="button" onClick={() => setPicked(undefined)}>
-            Close
-          </button>
-        </>
+        <PickedRow
+          shown={{ ...picked, of: full, isCorrectable: true }}
+          ask={ask}
+          onClose={(sentence) => pick(undefined, sentence)}
+        />
       )}
     </figure>
   );
@@ -256,8 +260,10 @@ function CallForm({
   const [isAsking, setAsking] = useState(false);
   const ask = (event: TargetedEvent<HTMLFormElement>): void => {
     event.preventDefault();
+    const args = orSentence(() => valueOf(call.args, typedIn(event.currentTarget)));
+    if ('sentence' in args) return setOutcome(rejected('bad-arguments', args.sentence));
     setAsking(true);
-    void onCall(name, valueOf(call.args, typedIn(event.currentTarget))).then((answer) => {
+    void onCall(name, args.value).then((answer) => {
       setOutcome(answer);
       setAsking(false);
     });

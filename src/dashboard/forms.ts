@@ -1,12 +1,14 @@
 // What a person typed as the arguments of a call: text by the path of its field, turned into the JSON that it means.
 //
-// `ask.tsx` and `features.tsx` make the fields out of the same description. Nothing is judged here: the world says what is wrong with an
-// argument, in a sentence. Pure.
+// `ask.tsx` and `features.tsx` make the fields out of the same description. `typed-values.ts` reads each field. Pure.
+import { InvalidInputError } from '../base/errors.ts';
 import type { OwnCalls } from '../wire/calls/feature-calls.ts';
 import { stockCalls } from '../wire/calls/stock-facts.ts';
 import { placesText } from '../wire/decimals.ts';
 import type { CallFacts } from '../wire/page/watch.ts';
 import type { ShownForm } from '../wire/calls/world-description.ts';
+import type { Row } from './tables.ts';
+import { areStacks, exampleOf, isPlain, isSpan, typedValue } from './typed-values.ts';
 
 /** By path: `give.gold`. Absent: left empty. */
 export type Typed = Readonly<Record<string, string>>;
@@ -33,10 +35,10 @@ export function fieldsOf(form: ShownForm, path: string = '', fallback?: unknown)
   );
 }
 
-/** The arguments; what can't be understood is passed on as text, for the world to refuse. */
+/** Returns the arguments. Throws `InvalidInputError` for a field that it can't read. */
 export function valueOf(form: ShownForm, typed: Typed, path: string = ''): unknown {
   if (form.kind === 'nothing') return null;
-  if (form.kind !== 'object') return read(form, (typed[path] ?? '').trim());
+  if (form.kind !== 'object') return typedValue(form, (typed[path] ?? '').trim(), path);
   return Object.fromEntries(
     Object.entries(form.fields).flatMap(([name, each]) => {
       const place = path === '' ? name : `${path}.${name}`;
@@ -48,7 +50,8 @@ export function valueOf(form: ShownForm, typed: Typed, path: string = ''): unkno
 }
 
 /** What a field says of itself before anything is typed. */
-export function hintOf(form: ShownForm): string {
+export function hintOf(form: ShownForm, path: string = ''): string {
+  if (isSpan(path)) return exampleOf(form, path);
   switch (form.kind) {
     case 'integer':
       return form.max < 1e6 ? `${form.min} to ${form.max}` : 'a whole number';
@@ -75,69 +78,27 @@ export function hintOf(form: ShownForm): string {
   }
 }
 
-function read(form: ShownForm, text: string): unknown {
-  switch (form.kind) {
-    case 'integer':
-    case 'number':
-      return text === '' ? null : Number(text);
-    case 'decimal':
-      return text === '' ? null : Number.isFinite(Number(text)) ? Number(text) : text;
-    case 'flag':
-      return text === 'true';
-    case 'optional':
-      return text === '' ? null : read(form.of, text);
-    case 'list':
-      if (isPlain(form.of)) return text === '' ? [] : text.split(',').map((word) => read(form.of, word.trim()));
-      if (areStacks(form) && /^[^[]/.test(text)) return text.split(',').map(stackIn);
-      return json(text === '' ? '[]' : text);
-    case 'object':
-    case 'record':
-    case 'either':
-    case 'any':
-      return json(text);
-    case 'text':
-    case 'word':
-    case 'nothing':
-      return text;
-    default:
-      return form satisfies never;
-  }
+/** Returns the columns whose text differs from the row. Throws `InvalidInputError`. */
+export function changedColumns(row: Row, columns: Readonly<Record<string, ShownForm>>, typed: Typed): Row {
+  const changed = Object.entries(columns).flatMap(([name, form]) => {
+    const text = typed[name];
+    return text === undefined || text === columnText(row[name]) ? [] : [[name, typedValue(form, text, name)] as const];
+  });
+  return Object.fromEntries(changed);
 }
 
-/** Whether the form is a list of `{ kind, count }`. People type that as in `bluemarble player gift --stacks`. */
-export function areStacks(form: ShownForm): boolean {
-  return form.kind === 'list' && form.of.kind === 'object' && Object.keys(form.of.fields).join() === 'kind,count';
+/** Returns a column's value as its field shows it. A field drops line breaks, which must not count as a change. */
+export function columnText(value: unknown): string {
+  if (value === null || value === undefined) return '';
+  return typeof value === 'string' ? value.replaceAll(/[\r\n]/g, '') : JSON.stringify(value);
 }
 
-function stackIn(text: string): unknown {
-  const [, kind, count] = /^\s*(.+?)\s*=\s*(\d+)\s*$/.exec(text) ?? [];
-  return kind === undefined ? text : { kind, count: Number(count) };
-}
-
-function isPlain({ kind }: ShownForm): boolean {
-  switch (kind) {
-    case 'integer':
-    case 'text':
-    case 'word':
-      return true;
-    case 'decimal':
-    case 'number':
-    case 'flag':
-    case 'nothing':
-    case 'list':
-    case 'optional':
-    case 'object':
-    case 'record':
-    case 'either':
-    case 'any':
-      return false;
-  }
-}
-
-function json(text: string): unknown {
+/** Returns what `read` returns, or the sentence with which it refuses a field. */
+export function orSentence<Value>(read: () => Value): { readonly value: Value } | { readonly sentence: string } {
   try {
-    return JSON.parse(text);
-  } catch {
-    return text;
+    return { value: read() };
+  } catch (cause) {
+    if (cause instanceof InvalidInputError) return { sentence: cause.message };
+    throw cause;
   }
 }

@@ -288,13 +288,14 @@ function Row({
 
 function NodeButtons({
   node,
-  drills: { onOrder },
+  drills: { onOrder, isPast },
 }: {
   readonly node: NodeView | undefined;
   readonly drills: DrillProps;
 }): JSX.Element {
   if (node === undefined) return <></>;
   const { name, condition } = node;
+  if (isPast) return condition === 'up' ? <></> : <em class="acts">{conditionOf(node)}</em>;
   const button = (kind: 'kill' | 'pause' | 'resume' | 'restart', word: string): JSX.Element => (
     <button key={kind} type="button" onClick={() => onOrder({ kind, nodes: [name] })} aria-label={`${word} ${name}`}>
       {word}

@@ -45,7 +45,10 @@ const lately = new Story('the last minutes');
 let replay: Replay | undefined;
 /** The world as it is, or as it was at the moment that is shown. */
 let shown = model;
-const operator = new Operator();
+const operator = new Operator(() => {
+  choose(drill);
+  say('This key is wrong, or has ended. `npx bluemarble world dashboard` prints an address with the right one.');
+});
 const build = document.querySelector<HTMLMetaElement>('meta[name=build]')?.content ?? '';
 const panels = document.querySelector('#panels');
 /** As `bluemarble replay` prints it: there is a story, and no world. */
@@ -210,6 +213,7 @@ async function openGlobe(facts: WorldFacts): Promise<void> {
 function goTo(atMs: number, story: Story = replay?.story ?? lately): void {
   if (story === lately && atMs >= Date.now() - NOW_MS) return goNow();
   if (replay?.story === story) return replay.seek(atMs);
+  choose(undefined);
   replay?.end();
   replay = new Replay(story, atMs, {
     shows(then, deeds, atThen) {
@@ -395,6 +399,7 @@ function drillsShown(regions: readonly string[]): DrillProps {
   const realms = look?.view.realms?.filter(({ nodes }) => nodes.length > 0);
   return {
     hasGlobe: facts?.hasMaps !== true,
+    isPast: replay !== undefined,
     hasServers: facts?.isOneProcess !== true,
     view: look?.view,
     centres: realms?.map(({ realm: name, nodes }) => ({ name, nodes })) ?? centresOf(facts?.nodes ?? [], regions),
@@ -488,6 +493,11 @@ addEventListener('keydown', (event) => {
   if (event.key === 'Escape') choose(undefined);
   const isForWalking = event.target instanceof HTMLElement && event.target.closest('#lens, #map') !== null;
   if (isForWalking && player.key(event.key, true)) event.preventDefault();
+});
+// A browser doesn't load a page again for an address that differs only behind its `#`.
+addEventListener('hashchange', () => {
+  operator.takeKeyFromAddress();
+  choose(drill);
 });
 addEventListener('keyup', ({ key }) => player.key(key, false));
 addEventListener('blur', () => player.rest());

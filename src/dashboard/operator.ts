@@ -27,7 +27,22 @@ type AnswerTo<Question> = Question extends SupportQuestion
     : TablesAnswer;
 
 export class Operator {
-  #key: string | undefined = keyFromAddress() ?? sessionStorage.getItem(STORED) ?? undefined;
+  #key: string | undefined = sessionStorage.getItem(STORED) ?? undefined;
+  readonly #onWrongKey: () => void;
+
+  /** `onWrongKey` is called when the world has refused the key, which is then forgotten. */
+  constructor(onWrongKey: () => void) {
+    this.#onWrongKey = onWrongKey;
+    this.takeKeyFromAddress();
+  }
+
+  /** Uses the key behind the `#` of the page's address, if it has one. */
+  takeKeyFromAddress(): void {
+    const key = location.hash.slice(1);
+    if (key === '') return;
+    history.replaceState(null, '', location.pathname + location.search);
+    this.useKey(key);
+  }
 
   get mayOrder(): boolean {
     return this.#key !== undefined;
@@ -35,10 +50,13 @@ export class Operator {
 
   /** As the page's address has it, or the address itself. */
   useKey(text: string): void {
-    const key = text.trim().split('#').at(-1) ?? '';
+    // A header can't carry other characters, and the world must get the wrong key to refuse it.
+    const key = (text.trim().split('#').at(-1) ?? '').replaceAll(/[^!-~]/g, '?');
     this.#key = key === '' ? undefined : key;
     if (key === '') sessionStorage.removeItem(STORED);
     else sessionStorage.setItem(STORED, key);
+    // Any question shows whether the key is right.
+    void this.ask({ kind: 'editable-columns' });
   }
 
   /** One sentence: what was done, or why not. */
@@ -56,26 +74,22 @@ export class Operator {
   }
 
   async #post(question: Order | Asked): Promise<object | undefined> {
+    const key = this.#key;
     try {
       const answer = await fetch('/v1/operate', {
         method: 'POST',
-        headers: { authorization: `Bearer ${this.#key}`, 'content-type': 'application/json' },
+        headers: { authorization: `Bearer ${key}`, 'content-type': 'application/json' },
         body: JSON.stringify(question),
       });
-      if (answer.status === 401) this.useKey('');
+      if (answer.status === 401 && key === this.#key) {
+        this.useKey('');
+        this.#onWrongKey();
+      }
       return (await answer.json()) as object;
     } catch {
       return undefined;
     }
   }
-}
-
-function keyFromAddress(): string | undefined {
-  const key = location.hash.slice(1);
-  if (key === '') return undefined;
-  history.replaceState(null, '', location.pathname + location.search);
-  sessionStorage.setItem(STORED, key);
-  return key;
 }
 
 /** Reads the supervisor's `Answer`, or its server's refusal. */

@@ -16,14 +16,15 @@ interface HistoryProps {
   readonly ask: Asking;
 }
 
-export function PlayerHistory({ id, ask }: Omit<HistoryProps, 'of'>): JSX.Element {
+/** An open history is read again when `turn` changes, so that a gift shows at once. */
+export function PlayerHistory({ id, turn, ask }: Omit<HistoryProps, 'of'> & { readonly turn: number }): JSX.Element {
   const [isOpen, setOpen] = useState(false);
   return (
     <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
       <summary>
         <b>history</b> <span>of goods and staff calls</span>
       </summary>
-      {isOpen && <History of="player" id={id} ask={ask} />}
+      {isOpen && <History key={turn} of="player" id={id} ask={ask} />}
     </details>
   );
 }

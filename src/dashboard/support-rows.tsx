@@ -4,9 +4,9 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { OPEN_REQUESTS } from '../wire/events/requests.ts';
-import type { ShownRow, SupportAnswer } from '../wire/staff/support-questions.ts';
+import type { EditableColumns, ShownRow, SupportAnswer } from '../wire/staff/support-questions.ts';
 import { Rows } from './features.tsx';
-import { RowForm } from './row-form.tsx';
+import { RowForm, useEditableColumns } from './row-form.tsx';
 import { Ranks, WaitingRequests } from './support-standing.tsx';
 import type { Correcting } from './support-words.ts';
 
@@ -18,6 +18,7 @@ export function OtherRows({ player, ask, onDone }: Correcting): JSX.Element {
     const answer = await ask({ kind: 'rows-about', player });
     setFound(answer?.kind === 'rows-about' ? answer : { kind: 'rows-about', rows: [], isWhole: false });
   };
+  const columnsOf = useEditableColumns(ask, found !== undefined);
   const { rows = [], isWhole = true } = found ?? {};
   const tables = [
     ...Map.groupBy(
@@ -43,16 +44,38 @@ export function OtherRows({ player, ask, onDone }: Correcting): JSX.Element {
           <figcaption>
             <b>{table}</b>
           </figcaption>
-          {some[0]?.isCorrectable === true ? (
-            some.map((row) => (
-              <RowForm key={JSON.stringify(row.key)} shown={row} ask={ask} onDone={() => (void read(), onDone())} />
-            ))
-          ) : (
-            <Plain rows={some} />
-          )}
+          <TableRows
+            rows={some}
+            columns={some[0]?.isCorrectable === true ? columnsOf(some[0].of) : ''}
+            ask={ask}
+            onDone={() => (void read(), onDone())}
+          />
         </figure>
       ))}
     </details>
+  );
+}
+
+interface TableRowsProps extends Omit<Correcting, 'player'> {
+  readonly rows: readonly ShownRow[];
+  readonly columns: EditableColumns;
+}
+
+/** Shows a form for each row only if a correction can work. */
+function TableRows({ rows, columns, ...correcting }: TableRowsProps): JSX.Element {
+  if (typeof columns !== 'string')
+    return (
+      <>
+        {rows.map((row) => (
+          <RowForm key={JSON.stringify(row.key)} shown={row} columns={columns} {...correcting} />
+        ))}
+      </>
+    );
+  return (
+    <>
+      <Plain rows={rows} />
+      {columns !== '' && <p class="soft">{columns}</p>}
+    </>
   );
 }
 

@@ -3,7 +3,7 @@
 // `page.tsx` shows it to whoever has the operator's key. Each correction is tried first: the page says what would change, and only then takes the
 // reason. What people wrote is text here, whatever is in it.
 import type { ComponentChildren, JSX, TargetedEvent } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { type AccountCharacters, CHARACTERS } from '../wire/accounts/character-calls.ts';
 import type { Form } from '../wire/schema.ts';
 import { presenceText } from '../wire/staff/presence-text.ts';
@@ -16,7 +16,7 @@ import type {
 } from '../wire/staff/support-questions.ts';
 import { Input, typedIn } from './ask.tsx';
 import { Rows } from './features.tsx';
-import { fieldsOf, valueOf } from './forms.ts';
+import { fieldsOf, orSentence, valueOf } from './forms.ts';
 import { Reports } from './reports.tsx';
 import { Characters } from './support-characters.tsx';
 import { Goods, isItemsView } from './support-goods.tsx';
@@ -44,13 +44,16 @@ export function Support({ mayLook, whom, hasReports, ask, onFind }: SupportProps
   const [calls, setCalls] = useState<readonly ShownStaffCall[]>([]);
   /** Counts corrections: after each the player is read anew. */
   const [turn, setTurn] = useState(0);
+  /** A correction may change the player's name, so later reads go by their number. */
+  const number = useRef<number | undefined>(undefined);
+  number.current = found?.shown?.player ?? number.current;
   useEffect(() => {
     let isLatest = true;
     if (mayLook && whom !== '') {
       void ask({ kind: 'staff-calls' }).then(
         (answer) => isLatest && answer?.kind === 'staff-calls' && setCalls(answer.calls),
       );
-      void ask({ kind: 'player', text: whom }).then(
+      void ask({ kind: 'player', text: number.current === undefined ? whom : `#${number.current}` }).then(
         (answer) => isLatest && setFound(answer?.kind === 'player' ? answer : { kind: 'player', isAway: true }),
       );
     }
@@ -75,6 +78,7 @@ export function Support({ mayLook, whom, hasReports, ask, onFind }: SupportProps
           key={shown.player}
           shown={shown}
           calls={calls}
+          turn={turn}
           ask={ask}
           onFind={onFind}
           onDone={() => setTurn(turn + 1)}
@@ -126,10 +130,12 @@ function Others({
 
 interface PlayerProps extends Omit<Correcting, 'player'>, Pick<SupportProps, 'onFind'> {
   readonly shown: ShownPlayer;
+  /** Counts the corrections. */
+  readonly turn: number;
   readonly calls: readonly ShownStaffCall[];
 }
 
-function PlayerView({ shown, calls, ask, onDone, onFind }: PlayerProps): JSX.Element {
+function PlayerView({ shown, calls, turn, ask, onDone, onFind }: PlayerProps): JSX.Element {
   const { player, name, logIn, sections } = shown;
   const known = new Set(sections.map(({ of }) => of));
   const others = [
@@ -154,7 +160,7 @@ function PlayerView({ shown, calls, ask, onDone, onFind }: PlayerProps): JSX.Ele
           <SectionValue section={section} player={player} ask={ask} onFind={onFind} />
         </SectionView>
       ))}
-      <PlayerHistory id={player} ask={ask} />
+      <PlayerHistory id={player} turn={turn} ask={ask} />
       <OtherRows {...correcting} />
       {others.map(([feature, some]) => (
         <SectionView key={feature} section={{ title: feature, of: feature, words: '' }} calls={some} {...correcting} />
@@ -241,7 +247,9 @@ function Correction({ call, player, ask, onDone }: Correcting & { readonly call:
   };
   const tryOut = async (event: TargetedEvent<HTMLFormElement>): Promise<void> => {
     event.preventDefault();
-    const args = { ...(valueOf(withoutPlayer(call.args), typedIn(event.currentTarget)) as object), player };
+    const typed = orSentence(() => valueOf(withoutPlayer(call.args), typedIn(event.currentTarget)));
+    if ('sentence' in typed) return setAnswer(typed.sentence);
+    const args = { ...(typed.value as object), player };
     const said = await make(args, '');
     setAnswer(said === undefined ? 'The world does not answer.' : '');
     setTrial(said && { args, said, id: crypto.randomUUID() });

@@ -123,7 +123,9 @@ function Figures({ of }: { readonly of: readonly Figure[] }): JSX.Element {
 }
 
 function Audits({ title, of }: { readonly title: string; readonly of: readonly AuditFact[] }): JSX.Element {
-  const figures = of.flatMap(({ log, call, value }) => {
+  // Nodes answer in any order, and the rows must keep their places.
+  const sorted = of.toSorted((a, b) => a.call.localeCompare(b.call) || a.log.localeCompare(b.log));
+  const figures = sorted.flatMap(({ log, call, value }) => {
     return leavesOf(value).map(([path, leaf]) => ({
       name: [call, path, of.some((other) => other.call === call && other.log !== log) ? `(${log})` : '']
         .filter(Boolean)

@@ -2,12 +2,13 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { knownCalls } from '../../src/client/known-calls.ts';
-import { callsToName, fieldsOf, hintOf, valueOf } from '../../src/dashboard/forms.ts';
+import { callsToName, changedColumns, fieldsOf, hintOf, valueOf } from '../../src/dashboard/forms.ts';
 import { factsOf } from '../../src/host/page/page-facts.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { makeOffer } from '../../src/system/trade.ts';
 import { stacksSchema } from '../../src/wire/economy/goods.ts';
 import { formOf, type Schema } from '../../src/wire/schema.ts';
+import type { ShownForm } from '../../src/wire/calls/world-description.ts';
 import { stockFeatures } from '../../src/presets/registry.ts';
 import { topology } from '../support/world-views.ts';
 
@@ -35,9 +36,46 @@ test('a field that has a default may be left empty, and then the world fills it 
   assert.deepEqual(valueOf(star, { note: '3', stars: '0' }), { note: 3, stars: 0 });
 });
 
-test('what is left empty or makes no sense is passed on for the world to refuse', () => {
-  assert.throws(() => makeOffer.args.parse(valueOf(form, {}), 'args'), /args\.to must be an integer/);
-  assert.throws(() => makeOffer.args.parse(valueOf(form, { to: 'mia' }), 'args'), /args\.to must be an integer/);
+test("a field that can't be read is refused, and never becomes null, zero or false", () => {
+  assert.throws(() => valueOf(form, {}), /to is empty/);
+  assert.throws(() => valueOf(form, { to: 'mia' }), /to can't be "mia"/);
+  const whole = { kind: 'integer', min: 0, max: 1e9 } as const;
+  const slips: readonly (readonly [ShownForm, string])[] = [
+    ...['1d', '1.000', '1,00', '0x10', '1e999', '5k'].map((text) => [whole, text] as const),
+    [{ kind: 'number' }, '1,5'],
+    [{ kind: 'flag' }, 'yes'],
+    [{ kind: 'list', of: whole, max: 9 }, '1,000'],
+    [{ kind: 'list', of: whole, max: 9 }, '1,,2'],
+    [{ kind: 'list', of: whole, max: 9 }, '[1e999]'],
+  ];
+  for (const [of, text] of slips)
+    assert.throws(() => valueOf({ kind: 'optional', of }, { '': text }), /can't be/, text);
+  assert.equal(valueOf(whole, { '': '1,000' }), 1_000);
+});
+
+test('a sanction lasts for good only if staff type that', () => {
+  const forMs = { kind: 'optional', of: { kind: 'integer', min: 1_000, max: 1e15 } } as const;
+  const typed = (text: string): unknown => valueOf({ kind: 'object', fields: { forMs } }, { forMs: text });
+  assert.deepEqual(['1d', '2 hours', '60000', 'good'].map(typed), [
+    { forMs: 86_400_000 },
+    { forMs: 7_200_000 },
+    { forMs: 60_000 },
+    { forMs: null },
+  ]);
+  for (const text of ['', 'null', '1 month', '1M', '0d', 'Infinity']) assert.throws(() => typed(text), /12h or 7d/);
+});
+
+test("a corrected column gets a value of the column's own kind", () => {
+  const name = { kind: 'text', min: 0, max: 9 } as const;
+  const columns = { name, title: { kind: 'optional', of: name }, xp: { kind: 'integer', min: 0, max: 1e9 } } as const;
+  const row = { id: 1, name: 'a\nb', title: 'Sir', xp: 5 };
+  assert.deepEqual(changedColumns(row, columns, { id: '2', name: 'ab', title: '', xp: '1,000' }), {
+    title: null,
+    xp: 1_000,
+  });
+  assert.deepEqual(changedColumns(row, columns, { name: 'null', title: 'null' }), { name: 'null', title: null });
+  assert.deepEqual(changedColumns({ ...row, title: null }, columns, { title: '12' }), { title: '12' });
+  assert.throws(() => changedColumns(row, columns, { xp: '' }), /xp is empty/);
 });
 
 test("a studio's description that does not say what it takes is asked for as JSON", () => {
@@ -65,10 +103,10 @@ test("the page's player can make every call that the page shows", () => {
   assert.ok(calls.some(({ name }) => name === 'wilds.strike'));
 });
 
-test('staff type stacks as kind=count or as JSON, and the world refuses anything else', () => {
+test('staff type stacks as kind=count or as JSON, and anything else is refused', () => {
   const typed = (text: string): unknown => stacksSchema.parse(valueOf(formOf(stacksSchema), { '': text }), 'stacks');
   const gems = { kind: 'gems', count: 50 };
   assert.deepEqual(typed('gems=50, flask = 3'), [gems, { kind: 'flask', count: 3 }]);
   assert.deepEqual([typed(JSON.stringify([gems])), typed('')], [[gems], []]);
-  assert.throws(() => typed('gems'), /stacks/);
+  assert.throws(() => typed('gems'), /gems=50/);
 });

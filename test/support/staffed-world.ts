@@ -150,10 +150,15 @@ export class StaffedWorld {
   }
 
   /** Adds a lead who owns these players. */
-  async keyOfLead(name: string, players: readonly number[]): Promise<string> {
+  keyOfLead(name: string, players: readonly number[]): Promise<string> {
+    return this.keyOf(name, { role: 'lead', players });
+  }
+
+  /** Adds a person or a program. Their daily limits are 0, unless `rights` has others. */
+  async keyOf(name: string, rights: object): Promise<string> {
     const { number: keyNumber, text } = makeCallerKey(this.#secrets, { bytes: (count) => new Uint8Array(count) }, name);
     const limits = { goldADay: 0, itemsADay: 0, callsAMinute: 60, endsAtMs: this.seed.clock.wallMs() + 3_600_000 };
-    await this.valueOf('staff.addCaller', { name, role: 'lead', may: [], keyNumber, players, ...limits });
+    await this.valueOf('staff.addCaller', { name, may: [], keyNumber, ...limits, ...rights });
     return text;
   }
 

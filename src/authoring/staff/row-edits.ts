@@ -6,6 +6,7 @@ import { personalMarks } from '../../wire/columns.ts';
 import { exactDecimals } from '../../wire/decimals.ts';
 import type { PersonalMark } from '../../wire/personal-marks.ts';
 import { formOf } from '../../wire/schema.ts';
+import type { EditableColumns } from '../../wire/staff/support-questions.ts';
 import type { Correctable, Correction } from '../../world/rows/corrections.ts';
 import { type Table, isTable } from '../core/table.ts';
 import type { SomeParts } from '../core/some-part.ts';
@@ -15,6 +16,7 @@ export function correctable(parts: SomeParts, plans: Correctable['plans']): Corr
   return {
     plans,
     editFault: (edit) => editFaultIn(parts, edit),
+    editableColumns: (table) => editableColumns(parts, table),
     playersIn: (table, row) => playersIn(parts, table, row),
   };
 }
@@ -29,9 +31,8 @@ export function editFaultIn(parts: SomeParts, { table: name, before, set, nowMs 
   );
   if (unseen !== undefined) return `"was" has all columns of the row as it was seen, and ${unseen[0]} is missing`;
   const { check } = table;
-  if (check === undefined && Object.values(parts).some((part) => isCapability(part) && part.of === 'holdings')) {
-    return `rows of ${name} may promise gold or items: its author can say by checkedBy(…) which changes are safe`;
-  }
+  const unchecked = uncheckedGoods(parts, name);
+  if (unchecked !== undefined) return unchecked;
   for (const [column, value] of Object.entries(set ?? {})) {
     const { kept, traits } = table.columns[column]?.['~column'] ?? {};
     if (kept === undefined || traits === undefined) return `${name} has no column ${column}`;
@@ -47,6 +48,20 @@ export function editFaultIn(parts: SomeParts, { table: name, before, set, nowMs 
     if (traits.includes('time') && value !== null && Number(value) <= nowMs) return `${column} has to be in the future`;
   }
   return check?.(before as never, (set === null ? undefined : { ...before, ...set }) as never) ?? undefined;
+}
+
+/** Returns a sentence if the table's rows may stand for goods, and nothing checks a correction. */
+function uncheckedGoods(parts: SomeParts, name: string): string | undefined {
+  const hasGoods = Object.values(parts).some((part) => isCapability(part) && part.of === 'holdings');
+  if (!hasGoods || tableIn(parts, name)?.check !== undefined) return undefined;
+  return `rows of ${name} may promise gold or items: its author can say by checkedBy(…) which changes are safe`;
+}
+
+function editableColumns(parts: SomeParts, name: string): EditableColumns {
+  const forms = Object.entries(tableIn(parts, name)?.columns ?? {}).flatMap(([each, { '~column': column }]) =>
+    column.traits.some((trait) => ['key', 'auto', 'bag'].includes(trait)) ? [] : [[each, formOf(column.kept)] as const],
+  );
+  return uncheckedGoods(parts, name) ?? Object.fromEntries(forms);
 }
 
 /** Whom a row is about, by its columns. */

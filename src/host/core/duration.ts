@@ -1,6 +1,7 @@
 // Spans of time as people write and read them: `500ms`, `30s`, `5m`, `2h`.
 //
-// The CLI reads its options with it, the screen and the report write with it.
+// The CLI reads its timers with it, the screen and the report write with it.
+import { parseSpan } from '../../base/typed-amounts.ts';
 
 /** The longest that a timer of this runtime can wait, about 24 days. */
 const DURATION_MS_MAX = 2_147_483_647;
@@ -14,17 +15,8 @@ const UNITS_MS: ReadonlyMap<string, number> = new Map([
 
 /** Milliseconds, at least 1; `undefined` when the text is no such span or beyond 24 days. */
 export function parseDuration(text: string): number | undefined {
-  const match = /^(\d{1,9}(?:\.\d{1,3})?)(ms|s|m|h)$/.exec(text);
-  const unitMs = UNITS_MS.get(match?.[2] ?? '');
-  if (unitMs === undefined) return undefined;
-  const durationMs = Math.round(Number(match?.[1]) * unitMs);
-  return durationMs >= 1 && durationMs <= DURATION_MS_MAX ? durationMs : undefined;
-}
-
-/** Works like `parseDuration`, and also reads whole days, such as `30d`. No timer can wait for the result. */
-export function parseLongSpan(text: string): number | undefined {
-  const days = /^(\d{1,5})d$/.exec(text)?.[1];
-  return days === undefined ? parseDuration(text) : Number(days) * DAY_MS;
+  const durationMs = parseSpan(text);
+  return durationMs !== undefined && durationMs <= DURATION_MS_MAX ? durationMs : undefined;
 }
 
 /** Writes a span in its largest whole unit, such as `7d` or `90m`. */

@@ -2,10 +2,9 @@
 //
 // `world undo` and every `--at` use it. A time without a date means its latest occurrence. A time without a zone is in
 // UTC, like every time that BlueMarble prints.
-import { parseDuration } from './duration.ts';
+import { parseSpan } from '../../base/typed-amounts.ts';
 
 const DAY_MS = 86_400_000;
-const DAYS = /^(\d{1,4})d$/;
 export const CLOCK: RegExp = /^([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d))?$/;
 const DATE = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d{1,3})?)?))? ?(Z|[+-]\d\d:\d\d)?$/;
 
@@ -17,8 +16,7 @@ export interface PastTime {
 
 /** Returns Unix milliseconds, or `undefined` if the text is no such time. */
 export function momentOf(written: string, nowMs: number): number | undefined {
-  const span = written.replace(/ ago$/, '');
-  const agoMs = DAYS.test(span) ? Number.parseInt(span) * DAY_MS : parseDuration(span);
+  const agoMs = parseSpan(written.replace(/ ago$/, ''));
   if (agoMs !== undefined) return nowMs - agoMs;
   const text = written.replace(/ UTC$/, '');
   const [, hours, minutes, seconds = 0] = CLOCK.exec(text) ?? [];

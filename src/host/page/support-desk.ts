@@ -22,6 +22,8 @@ import type { World } from '../core/world-folder.ts';
 import { historyShown } from './history-desk.ts';
 import { caseShown, reportsShown } from './report-desk.ts';
 import { correctionOf } from '../staff/rows/row-commands.ts';
+import type { Correctable } from '../../world/rows/corrections.ts';
+import { sanctionPreview } from './sanction-preview.ts';
 
 /** For each log. A page of a table without an index of players covers 5,000 rows, so this covers a million. */
 const PAGES_MAX = 250;
@@ -44,6 +46,7 @@ export function answerSupport(question: unknown, desk: SupportDesk): Promise<Sup
   if (asked.kind === 'reports') return reportsShown(desk.world(), desk.clock);
   if (asked.kind === 'case') return caseShown(Number(asked.case), desk.world(), desk.clock);
   if (asked.kind === 'staff-calls') return Promise.resolve({ kind: 'staff-calls', calls: staffCalls(desk) });
+  if (asked.kind === 'editable-columns') return Promise.resolve(editableColumns(desk));
   if (asked.kind === 'rows-about') return rowsAbout(Number(asked.player), desk);
   if (asked.kind === 'history')
     return historyShown(
@@ -108,6 +111,16 @@ async function correctRow(
   return { kind: 'staff-call', outcome: await callWorld(world(), asked, clock), changes: [] };
 }
 
+function editableColumns({ own }: SupportDesk): SupportAnswer {
+  const tables = studioFeatures(own()).flatMap((feature: Feature & Partial<Correctable>) =>
+    [...(feature.plans?.keys() ?? [])].flatMap((table) => {
+      const columns = feature.editableColumns?.(table);
+      return columns === undefined ? [] : [[`${feature.name}.${table}`, columns] as const];
+    }),
+  );
+  return { kind: 'editable-columns', tables: Object.fromEntries(tables) };
+}
+
 /** Those that name a player, in the order of the features. */
 function staffCalls({ world, own }: SupportDesk): readonly ShownStaffCall[] {
   const calls = [...groupCalls(world().topology, worldFeatures(own())).values()].map(withRight);
@@ -136,5 +149,6 @@ async function makeCall(
   const outcome = await callAsOperator(world(), isPreview ? request : { ...request, id: String(id) }, clock);
   if (!isPreview || outcome.kind !== 'done') return { kind: 'staff-call', outcome, changes: [] };
   const preview = outcome.value as Preview;
-  return { kind: 'staff-call', outcome: preview.outcome, changes: changesIn(preview) };
+  const sanction = await sanctionPreview({ call: request.call, args }, preview, { world: world(), clock });
+  return sanction ?? { kind: 'staff-call', outcome: preview.outcome, changes: changesIn(preview) };
 }

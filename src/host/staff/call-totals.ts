@@ -5,6 +5,7 @@ import { waitingArgs } from './calls.ts';
 import { count, grouped } from '../core/lines.ts';
 import { andStacks, stacksField } from './stacks-text.ts';
 import type { Stacks } from '../../wire/economy/goods.ts';
+import { type Amounts, largerOf } from '../../wire/staff/moved-goods.ts';
 
 export interface CallTotals {
   readonly gold: number;
@@ -33,6 +34,13 @@ export async function totalsOf(
     return { gold: gold * players, items: items * players, players, ...stacksField(all) };
   }
   return { gold, items, players: playersIn(args).length, ...stacksField(stacks) };
+}
+
+/** Adds the goods that a try has moved, and that the arguments don't name. Units of stacks then count as items. */
+export function withMoved(totals: CallTotals, moved: Amounts | undefined): CallTotals {
+  if (moved === undefined) return totals;
+  const units = (totals.stacks ?? []).reduce((sum, stack) => sum + stack.count, 0);
+  return { ...totals, ...largerOf(totals, { ...moved, items: moved.items - units }) };
 }
 
 /** `900,000 gold, 40 items, 1 player` */

@@ -11,6 +11,7 @@ import { type Terminal, userName } from '../../adapters/node/terminal.ts';
 import { gatewayKeyOf, loadWholeKey } from '../../adapters/node/keys/world-key.ts';
 import { toBase64Url } from '../../base/base64url.ts';
 import { atHost } from '../../base/host.ts';
+import { parseJson } from '../../base/typed-amounts.ts';
 import { rejected } from '../../base/errors.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { issueKey, KEY_CALLS_MAX, KEY_NAME_MAX } from '../../services/outside/service-key.ts';
@@ -88,7 +89,7 @@ export async function makeCall(
 ): Promise<number> {
   const world = worldIn(folder, terminal);
   if (world === undefined) return EXIT_NOT_DONE;
-  if (!isJsonText(request.args)) {
+  if (request.args !== undefined && parseJson(request.args) === undefined) {
     terminal.note(`The arguments are no JSON: write them as '{"player":7,"gold":50}'.\n`);
     return EXIT_USAGE;
   }
@@ -313,14 +314,6 @@ export async function serviceKeyOf(
     return issueKey(openSecrets(loadWholeKey(`${folder}/${KEY_FILE}`)), key, saltsIn(folder), systemEntropy);
   const { name, endsAtMs, calls = null } = key;
   return String(await relayedValue(folder, { kind: 'relay-service-key', name, endsAtMs, calls }, NEAR_MS_MAX));
-}
-
-function isJsonText(text: string | undefined): boolean {
-  try {
-    return text === undefined || JSON.parse(text) !== undefined;
-  } catch {
-    return false;
-  }
 }
 
 /** A placeholder for a world whose folder is on another computer. */

@@ -39,6 +39,7 @@ import type {
   RowSearch,
   RowsRestore,
 } from '../../wire/staff/row-search.ts';
+import type { Amounts } from '../../wire/staff/moved-goods.ts';
 
 /** Bytes travel as base64url. */
 type Json<Value> =
@@ -119,7 +120,11 @@ interface OtherCalls {
 }
 
 /** A call that waits for a second person. Gateways add the whole `args` once the world's last node is upgraded. */
-export type WaitingCall = FeatureCalls['staff.waiting']['value'][number] & { readonly args?: unknown };
+export type WaitingCall = FeatureCalls['staff.waiting']['value'][number] & {
+  readonly args?: unknown;
+  /** A try of the call has moved these goods. */
+  readonly moved?: Amounts;
+};
 
 export type OperatorCalls = Omit<FeatureCalls, keyof OtherCalls> & PlayerCalls & OtherCalls;
 export type CallName = keyof OperatorCalls;

@@ -1,23 +1,26 @@
 // Reads from a call's arguments how much it gives, and whom it acts on.
 //
-// Gateways count that against daily limits, and `bluemarble access confirm` shows it to the second person.
+// Gateways count at least that against daily limits (`goods-meter.ts` may find more), and
+// `bluemarble access confirm` shows it to the second person.
 import { shortened } from '../../base/shortened.ts';
 import type { Stack, Stacks } from '../../wire/economy/goods.ts';
 import { SHOWN_ARGS_MAX } from '../../wire/staff/staff-calls.ts';
-/** Above every limit a day, and far below what a number holds. */
-const AMOUNT_MAX = 1e12;
+import { AMOUNT_MAX, type Amounts, sumOf } from '../../wire/staff/moved-goods.ts';
+
+/** Its arguments name the goods for each player. */
+const OPEN_GIFT = 'gifts.open';
 
 /**
  * Returns what a call counts against the daily limits. Each unit of a stack counts as much as an item. Without a
  * catalogue, a studio's argument `stacks` means something else, and doesn't count.
  */
-export function countedAgainstLimits(
-  args: unknown,
-  hasStacks: boolean,
-): { readonly gold: number; readonly items: number } {
-  const { gold, items } = givenAway(args);
-  if (!hasStacks) return { gold, items };
-  return { gold, items: stacksIn(args).reduce((sum, { count }) => Math.min(AMOUNT_MAX, sum + count), items) };
+export function countedAgainstLimits(call: string, args: unknown, hasStacks: boolean): Amounts {
+  const stacks = hasStacks ? stacksIn(args).map(({ count }) => ({ gold: 0, items: count })) : [];
+  const { players } = (args ?? {}) as Readonly<Record<string, unknown>>;
+  return sumOf(
+    [givenAway(args), ...stacks],
+    call === OPEN_GIFT && typeof players === 'number' ? Math.max(1, players) : 1,
+  );
 }
 
 /** Reads the argument `stacks`, as a list of `kind` and `count`, or as counts by kind. */

@@ -28,11 +28,14 @@ import { isZone, namedRegions } from '../topology/growth.ts';
 import type { RegionPlan } from '../topology/topology.ts';
 import { countedAgainstLimits, playersIn, shownArgsOf } from './amounts.ts';
 import { type CallerKey, ProvenKeys, readCallerKey } from './caller-key.ts';
+import { largerOf } from '../../wire/staff/moved-goods.ts';
+import { GoodsMeter, needsMeter } from './goods-meter.ts';
 import { PROOFS_OF, withAddressHidden } from './hidden-addresses.ts';
 import { Looks } from './looks.ts';
 import { isForPrograms, leastRole, mayMake, OPERATOR, rightOf, roleToLook, withRight } from './permissions.ts';
 import { type RowCalls, withoutHiddenColumns } from './row-calls.ts';
 import { explained, faultIn, refused, whyNot } from './refusals.ts';
+import { withSanctionSpan } from './sanction-spans.ts';
 import { readKey, type ServiceKey } from './service-key.ts';
 import { StaffCalls, type StaffCallsOptions } from './staff-calls.ts';
 import { APPROVE, WaitingGuard } from './waiting-guard.ts';
@@ -119,6 +122,7 @@ export class OutsideCalls {
   readonly #staff: StaffCalls;
   readonly #looks: Looks;
   readonly #waiting: WaitingGuard;
+  readonly #meter: GoodsMeter;
   readonly #paces = new CallPaces();
   readonly #proven = new ProvenKeys();
 
@@ -126,7 +130,12 @@ export class OutsideCalls {
     this.#o = options;
     this.#staff = new StaffCalls(options);
     this.#looks = new Looks(options);
-    this.#waiting = new WaitingGuard(this.#staff, (name, args) => this.#stockQuery(name, args));
+    this.#meter = new GoodsMeter({
+      ask: (...sent) => this.#send(...sent),
+      isRegion: (log) => this.#o.regions.some(({ number }) => number === log),
+      hubOf: (log) => (this.#o.homes?.().includes(log) === true ? (this.#o.calls.find(HOLDINGS)?.group ?? log) : log),
+    });
+    this.#waiting = new WaitingGuard(this.#staff, (...asked) => this.#stockQuery(...asked));
   }
 
   async ask(asked: OutsideCall): Promise<StaffAnswer> {
@@ -246,7 +255,7 @@ export class OutsideCalls {
   }
 
   async #confirm(staffCall: number, caller: StaffCaller, asked: OutsideCall): Promise<StaffAnswer> {
-    const refusal = await this.#waiting.refusalOfConfirming(staffCall);
+    const refusal = await this.#waiting.refusalOfConfirming(staffCall, this.#o.clock.wallMs());
     if (refusal === undefined)
       return explained(await followConfirmed(staffCall, (hop) => this.#staff.confirm(hop, caller)), caller.by);
     if (refusal.kind !== 'rejected') return refusal;
@@ -255,11 +264,11 @@ export class OutsideCalls {
   }
 
   /** A studio's own feature may have the name of a stock one, and other rules. */
-  async #stockQuery(name: string, given: object | null): Promise<Outcome<unknown>> {
+  async #stockQuery(name: string, given: object | null, player = 0): Promise<Outcome<unknown>> {
     const call = this.#o.calls.find(name);
     if (call?.group === undefined || isOwnFeature(call.feature)) return refused('unknown-call', name);
     const args = encodeWith(call.args, call.args.parse(given, 'args'));
-    return this.#send(call, call.group, encodeQuery({ player: 0, call: name, args }));
+    return this.#send(call, call.group, encodeQuery({ player, call: name, args }));
   }
 
   /** By an older key, which says itself what it opens. */
@@ -311,7 +320,9 @@ export class OutsideCalls {
       readBagLists(call, { shards: this.#o.shardsWithBags?.() ?? [], ask, search }) ??
       readOwnedRows(call, given, { shards: this.#o.homes?.() ?? [], ask, search });
     const answer = await (ofAllShards ?? ask(log));
-    return call.name === WAITING && answer.kind === 'done' ? this.#staff.withWholeArgs(answer.value) : answer;
+    return call.name === WAITING && answer.kind === 'done'
+      ? this.#staff.withWholeArgs(answer.value, this.#meter)
+      : answer;
   }
 
   /** Only the roles that may export a player's data read their address. */
@@ -389,7 +400,7 @@ export class OutsideCalls {
     const log = call.group ?? this.#o.regions.find(({ name }) => name === asked.region)?.number;
     if (log === undefined) return refused('bad-arguments', this.#regionsOf(asked));
     try {
-      const given = signed(call, asked.args, by);
+      const given = withSanctionSpan(call, signed(call, asked.args, by));
       const surveyed = call.isSurveyed === true ? this.#o.survey(given, call.args) : given;
       const parsed = parseArgs(call.args, surveyed, call.name, 0);
       const fault = this.#o.rows?.faultIn(call.name, parsed);
@@ -397,7 +408,7 @@ export class OutsideCalls {
       return {
         log,
         args: encodeWith(call.args, parsed),
-        ...countedAgainstLimits(parsed, this.#hasStacks()),
+        ...countedAgainstLimits(call.name, parsed, this.#hasStacks()),
         players: this.#o.rows?.playersIn(call, parsed) ?? playersIn(parsed),
       };
     } catch (cause) {
@@ -448,11 +459,18 @@ export class OutsideCalls {
       return refused('bad-arguments', `these rows name over ${PLAYERS_MAX} players. Split the call`);
     const players = await this.#recordedPlayers(rest.players, call.name);
     if (players.kind !== 'done') return players;
+    // The world's key has no limits. No rule runs for a key that may not make the call.
+    const isMetered = rest.keyNumber !== 0 && needsMeter(call);
+    const barred = isMetered ? await this.#barred(o, asked, call) : undefined;
+    if (barred !== undefined) return barred;
+    const moved = isMetered ? await this.#meter.measure(call, log, args) : done(rest);
+    if (moved.kind !== 'done') return moved;
     const shownArgs = shownArgsOf(withoutHiddenColumns(call, asked.args));
     const mayBeOwn = rest.keyNumber !== 0 && this.#o.rows?.omitsPlayers(call, asked.args) === true;
     const needsSecond = call.needsSecond === true || rest.players.length > PLAYERS_MAX || mayBeOwn;
     const wanted = {
       ...rest,
+      ...largerOf(rest, moved.value),
       log,
       args,
       shownArgs,

@@ -28,6 +28,7 @@ import {
 import type { GroupCall, GroupCalls } from '../calls/group-calls.ts';
 import type { RewindGuard } from '../log-ins/rewind-guard.ts';
 import type { RegionPlan } from '../topology/topology.ts';
+import type { GoodsMeter } from './goods-meter.ts';
 import { rowCallNamed } from './row-calls.ts';
 
 /** Most calls are done by then. */
@@ -104,13 +105,17 @@ export class StaffCalls {
     return this.#outcomeOf(() => this.#ask('confirm', confirmCall, { staffCall, by, keyNumber }));
   }
 
-  /** Adds `args` to each call of the list that `staff.waiting` returned. */
-  async withWholeArgs(list: unknown): Promise<StaffAnswer> {
+  /** Adds `args` to each call of the list that `staff.waiting` returned. A call for a group also gets `moved`. */
+  async withWholeArgs(list: unknown, meter: GoodsMeter): Promise<StaffAnswer> {
     if (!this.isThere) return done(list);
     const whole = (list as readonly Pick<StaffOutcome, 'staffCall' | 'call'>[]).map(async (each) => {
-      const held = await this.heldArgs(each);
-      const args = held.kind === 'done' ? held.value : undefined;
-      return args === undefined ? each : { ...each, args };
+      const held = await this.#ask('held', heldCall, { staffCall: each.staffCall });
+      const args = held.kind === 'done' ? decoded(this.#named(each.call)?.args, held.value.args) : undefined;
+      if (held.kind !== 'done' || args === undefined) return each;
+      const call = this.#o.calls.find(each.call);
+      const moved = call?.group === undefined ? undefined : await meter.measure(call, call.group, held.value.args);
+      const hasGoods = moved?.kind === 'done' && moved.value.gold + moved.value.items > 0;
+      return { ...each, args, ...(hasGoods ? { moved: moved.value } : {}) };
     });
     return done(await Promise.all(whole));
   }

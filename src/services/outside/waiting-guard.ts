@@ -4,6 +4,7 @@
 // another log than staff calls.
 // 1. The receivers of a gift don't change while a call that sends it is open.
 // 2. Nobody approves a plan of `world undo` that would take the same gains as another one.
+// 3. Nobody confirms an erasure that would postpone an earlier one.
 // A call first waits, is then under way, and is then done. We look in that order, so we miss none that moves on meanwhile.
 import { type Outcome, rejected } from '../../base/errors.ts';
 import type { SentGift } from '../../system/gifts.ts';
@@ -16,10 +17,12 @@ import type { StaffCalls } from './staff-calls.ts';
 
 export const APPROVE = 'undo.approve';
 const OPEN_GIFT = 'gifts.open';
+const ERASE = 'erasures.erase';
+const DAY_MS = 86_400_000;
 const UNANSWERED: StaffAnswer = { kind: 'unavailable', retryAfterMs: 250 };
 
 /** Asks a query of a stock feature. It's refused if the world has no such feature. */
-export type StockQuery = (name: string, args: object | null) => Promise<Outcome<unknown>>;
+export type StockQuery = (name: string, args: object | null, player?: number) => Promise<Outcome<unknown>>;
 
 /** A call that isn't done yet. It has a `staffCall` while it waits, and none once it's under way. */
 interface OpenCall<Args> {
@@ -64,11 +67,12 @@ export class WaitingGuard {
     return all.find((each) => each.gift === gift && !each.isOpen)?.gift;
   }
 
-  /** Refuses the approval of a plan that overlaps another one. The call then still waits. */
-  async refusalOfConfirming(staffCall: number): Promise<StaffAnswer | undefined> {
+  /** Refuses the approval of a plan that overlaps another one, and a later erasure. The call then still waits. */
+  async refusalOfConfirming(staffCall: number, nowMs: number): Promise<StaffAnswer | undefined> {
     if (!this.#staff.isThere) return undefined;
     const found = await this.#staff.find(staffCall);
     if (found.kind !== 'done') return unlessRefused(found);
+    if (found.value.call === ERASE && found.value.state === 'waiting') return this.#postponing(found.value, nowMs);
     if (found.value.call !== APPROVE || found.value.state !== 'waiting') return undefined;
     const approvals = await this.#openCalls<Approval>(APPROVE);
     if (approvals === undefined) return UNANSWERED;
@@ -76,6 +80,21 @@ export class WaitingGuard {
     return plans.kind === 'done'
       ? overlapOf(staffCall, approvals, plans.value as readonly Plan[])
       : unlessRefused(plans);
+  }
+
+  /** The log's rule replaces the time of an earlier erasure, which may have a legal deadline. */
+  async #postponing(waiting: StaffOutcome, nowMs: number): Promise<StaffAnswer | undefined> {
+    const held = await this.#staff.heldArgs(waiting);
+    if (held.kind !== 'done') return unlessRefused(held);
+    const { player, days = 0 } = (held.value ?? {}) as { readonly player?: number; readonly days?: number };
+    const earlier = await this.#query('erasures.mine', null, player);
+    if (earlier.kind !== 'done') return unlessRefused(earlier);
+    const { dueAtMs = 0 } = (earlier.value ?? {}) as { readonly dueAtMs?: number };
+    if (dueAtMs <= nowMs || dueAtMs > nowMs + days * DAY_MS) return undefined;
+    return refused(
+      'not-allowed',
+      `this would postpone the erasure of player ${player}. End the call with \`bluemarble access decline ${waiting.staffCall} --why …\``,
+    );
   }
 
   /** Returns `undefined` if the log doesn't answer. */

@@ -2,6 +2,7 @@
 //
 // Gateways answer `$find-rows` from all logs that may have the table. Each feature of a studio has the two commands.
 import { InvalidInputError } from '../../base/errors.ts';
+import { parseJson, parseWhole } from '../../base/typed-amounts.ts';
 import { shape } from '../calls/call-shape.ts';
 import { COMMAND_BYTES_MAX } from '../calls/command.ts';
 import { checkedFields, checkedKey, checkedKeyOrColumns, isObject } from '../json-checks.ts';
@@ -151,9 +152,7 @@ export function typedValues(
 
 /** Returns the text itself if it's no JSON. Its column then says what is wrong. */
 export function jsonOrText(typed: string): unknown {
-  try {
-    return JSON.parse(typed);
-  } catch {
-    return typed;
-  }
+  // Some countries write a thousand as `1.000`.
+  const value = /^-?[1-9]\d{0,2}\.000$/.test(typed) ? undefined : (parseWhole(typed) ?? parseJson(typed));
+  return value === undefined ? typed : value;
 }

@@ -96,6 +96,9 @@ export interface ShownMessage extends ListedPlayer {
   readonly isMeant: boolean;
 }
 
+/** The forms of a table's columns that staff can change, or why they can't correct its rows. */
+export type EditableColumns = Readonly<Record<string, Form>> | string;
+
 export type SupportQuestion =
   /** What waits for staff. */
   | { readonly kind: 'reports' }
@@ -113,6 +116,7 @@ export type SupportQuestion =
       readonly id: string;
     }
   | { readonly kind: 'staff-calls' }
+  | { readonly kind: 'editable-columns' }
   /** `id`: the same for a repeat. Without it, it is only said what the call would do. */
   | {
       readonly kind: 'staff-call';
@@ -156,6 +160,8 @@ export type SupportAnswer =
       readonly count: number;
       readonly notes: readonly string[];
     }
+  /** `tables` has the studio's tables, by `feature.table`. */
+  | { readonly kind: 'editable-columns'; readonly tables: Readonly<Record<string, EditableColumns>> }
   | { readonly kind: 'staff-calls'; readonly calls: readonly ShownStaffCall[] }
   /** `changes`: a line for each thing that would change. */
   | { readonly kind: 'staff-call'; readonly outcome: StaffAnswer; readonly changes: readonly string[] };

@@ -2,6 +2,7 @@
 //
 // `authoring` makes such features. Gateways ask before they have a log change a row.
 import type { RestoredRow } from '../../wire/staff/row-search.ts';
+import type { EditableColumns } from '../../wire/staff/support-questions.ts';
 import type { Feature } from '../core/feature.ts';
 import type { Fields, Plan } from '../tables/plan.ts';
 
@@ -32,6 +33,7 @@ export interface Correctable {
   readonly plans: ReadonlyMap<string, Plan<Fields>>;
   /** Why a row can't be changed so, in a sentence; `undefined` if it can. */
   editFault(correction: Correction): string | undefined;
+  editableColumns(table: string): EditableColumns;
   /** Whom a row is about: nobody corrects rows of their own players. */
   playersIn(table: string, row: Correction['before']): readonly number[];
 }

@@ -8,10 +8,11 @@ test('a span is a number with a unit', () => {
   assert.equal(parseDuration('30s'), 30_000);
   assert.equal(parseDuration('1.5m'), 90_000);
   assert.equal(parseDuration('2h'), 7_200_000);
+  assert.equal(parseDuration('2d'), 172_800_000);
 });
 
 test('anything else is no span', () => {
-  for (const text of ['', '30', 's', '-1s', '0s', '0.0001ms', '1e3s', '30 s', '5d', '999999h']) {
+  for (const text of ['', '30', 's', '-1s', '0s', '0.0001ms', '1e3s', '30 x', '25d', '999999h']) {
     assert.equal(parseDuration(text), undefined, text);
   }
 });

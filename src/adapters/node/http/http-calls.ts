@@ -22,6 +22,7 @@ import {
   type StaffAnswer,
   statusOfRefusal,
 } from '../../../wire/staff/outside-call.ts';
+import { parseWhole } from '../../../base/typed-amounts.ts';
 
 const DAY_MS = 86_400_000;
 /** Of a reason, and of a name. */
@@ -123,6 +124,18 @@ const WRONG_ID: Unreadable = {
   error: `the header Idempotency-Key must have 1 to ${ID_LENGTH_MAX} characters`,
 };
 
+const isPositive = (text: string): boolean => (parseWhole(text) ?? 0) > 0;
+/** Any other word is refused, because a misspelled `preview` would make the real call. */
+const QUERY_WORDS: ReadonlyMap<string, (text: string) => boolean> = new Map([
+  ['why', () => true],
+  ['region', () => true],
+  ['by', () => true],
+  ['preview', (text: string) => ['', '1', 'true'].includes(text)],
+  ['confirms', isPositive],
+  ['as', isPositive],
+]);
+const QUERY_HELP = 'It takes why, region, by, preview=1, and a number in confirms or as';
+
 /** Reads a call with a service key, or an operator's. Its body has only the arguments, and its query has the rest. */
 async function readServiceCall(request: IncomingMessage, call: string): Promise<OutsideCall | Unreadable> {
   const id = idOf(request);
@@ -131,8 +144,11 @@ async function readServiceCall(request: IncomingMessage, call: string): Promise<
   if (isCallerKey(key)) return { code: 403, error: `this key is for POST ${CALLS_PATH}${call}` };
   const args = await jsonOf(request, ARGS_BYTES_MAX);
   if (args === undefined) return { code: 400, error: `the body must be JSON of ${ARGS_BYTES_MAX} bytes at most` };
-  const [, query = ''] = (request.url ?? '').split('?', 2);
-  return { call, args: args.value, key, id: id ?? randomUUID(), ...saidIn(new URLSearchParams(query)) };
+  const query = (request.url ?? '').replace(/^[^?]*/, '');
+  const words = new URLSearchParams(query);
+  const wrong = [...words].find(([name, text]) => QUERY_WORDS.get(name)?.(text) !== true);
+  if (wrong !== undefined) return { code: 400, error: `the query can't have "${cut(wrong.join('='))}". ${QUERY_HELP}` };
+  return { call, args: args.value, key, id: id ?? randomUUID(), ...saidIn(words) };
 }
 
 /** `null` for one that is none. */
@@ -200,10 +216,7 @@ function cut(value: unknown): string {
 /** What a call says besides its arguments. */
 function saidIn(query: URLSearchParams): Pick<OutsideCall, 'region' | 'why' | 'by' | 'isPreview' | 'confirms' | 'as'> {
   const said = (name: string): string | undefined => (query.has(name) ? cut(query.get(name)) : undefined);
-  const numberIn = (name: string): number | undefined => {
-    const number = Number(query.get(name));
-    return Number.isSafeInteger(number) && number > 0 ? number : undefined;
-  };
+  const numberIn = (name: string): number | undefined => parseWhole(query.get(name) ?? '');
   const [confirms, as, by] = [numberIn('confirms'), numberIn('as'), said('by')];
   return {
     ...{

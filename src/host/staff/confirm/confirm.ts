@@ -7,7 +7,7 @@ import { rejected } from '../../../base/errors.ts';
 import type { StaffAnswer } from '../../../wire/staff/outside-call.ts';
 import { AUTHOR_REMOVED } from '../../../wire/staff/staff-calls.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../../core/commands.ts';
-import { type CallTotals, totalsOf, totalsText } from '../call-totals.ts';
+import { type CallTotals, totalsOf, totalsText, withMoved } from '../call-totals.ts';
 import { callAsOperator, callOrReport, callWorld, sentenceOf, waitingArgs, worldIn } from '../calls.ts';
 import type { WaitingCall } from '../operator-calls.ts';
 import { whyNotToErase } from '../earlier-erasure.ts';
@@ -89,7 +89,7 @@ async function reviewed(
   try {
     const lossesOf = (plan: number) => new SavedPlans(world, ports.clock).losses(plan);
     const mayHaveStacks = world.stock === undefined || hasStacks(world.stock['holdings']);
-    return { ...shown, totals: await totalsOf(call, args, lossesOf, mayHaveStacks) };
+    return { ...shown, totals: withMoved(await totalsOf(call, args, lossesOf, mayHaveStacks), waiting.moved) };
   } catch (cause) {
     if (cause instanceof NotDone) return { ...shown, totals: null };
     throw cause;

@@ -72,6 +72,13 @@ export async function correctRow(
   const found = world && (await firstRows(world, request, { where, after: null, max: 2 }, ports));
   const only = found && onlyRow(table, found, ports);
   if (world === undefined || found === undefined || only === undefined) return EXIT_NOT_DONE;
+  const unclear = found.texts.find((column) => to?.includes(`${column}=null`));
+  if (unclear !== undefined) {
+    ports.terminal.note(
+      `Nothing was changed. For no text, write ${unclear}:=null. For the word, write '${unclear}:="null"'.\n`,
+    );
+    return EXIT_USAGE;
+  }
   const set = to && typedValues(to, (text, column) => (found.texts.includes(column) ? text : jsonOrText(text)));
   const made = await callOrReport(world, { ...correctionOf(table, only, set), why }, ports, (reason, detail) => {
     if (reason === NOT_CORRECTABLE || reason === CHANGED_SINCE)

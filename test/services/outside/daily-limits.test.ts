@@ -1,0 +1,84 @@
+// A key's daily limits count the goods that its calls move, whatever their arguments are called.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { call, event, feature, holdings, t, table, world as studioWorld } from 'bluemarble';
+import { countedAgainstLimits } from '../../../src/services/outside/amounts.ts';
+import type { StaffAnswer } from '../../../src/wire/staff/outside-call.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
+import { StaffedWorld } from '../../support/staffed-world.ts';
+
+const goods = holdings.with({ kinds: [{ kind: 'sword' }], currencies: ['gems'] });
+const order = { takes: { buyer: t.player }, role: 'support' } as const;
+
+const shop = feature('linearizable', {
+  goods,
+  receipts: table({ id: t.id }),
+  won: event({ winner: t.player }),
+}).commandsBy('operator', {
+  pack: call(order, ({ goods: held, receipts }, { buyer }) => {
+    receipts.insert({});
+    held.give(buyer, 'gems', { count: 1_100 });
+  }),
+  purse: call(order, ({ goods: held }, { buyer }) => void held.earn(buyer, 600)),
+  raffle: call(order, ({ send }, { buyer }) => {
+    for (let prize = 0; prize < 100; prize++) send('won', { winner: buyer });
+  }),
+  note: call(order, ({ receipts }) => void receipts.insert({})),
+});
+const prizes = feature('linearizable', { goods }).on(
+  shop,
+  'won',
+  ({ goods: held }, { winner }) => void held.give(winner, 'gems', { count: 2 }),
+);
+const fair = feature('regional', { goods })
+  .reported('given', {}, () => {})
+  .commandsBy('operator', {
+    prize: call(order, ({ goods: held }, { buyer }) => {
+      held.give(buyer, 'gems', { count: 30 }).reportTo('given');
+      held.earn(buyer, 7).reportTo('given');
+    }),
+  });
+const own = studioWorld(
+  { shop, prizes, fair },
+  { stock: [], newPlayers: { gold: 0, items: [] } },
+) as readonly Feature[];
+const CALLS = ['shop.pack', 'shop.purse', 'shop.raffle', 'shop.note', 'fair.prize'];
+
+const reasonOf = (answer: StaffAnswer): string => (answer.kind === 'rejected' ? answer.reason : answer.kind);
+
+for (const shards of [1, 3]) {
+  test(`a key can't give more than its limits by a studio's own calls, with ${shards} shard(s)`, async (context) => {
+    const world = await StaffedWorld.open(context, own, shards);
+    const players = [await world.enter(), await world.enter(), await world.enter()];
+    const program = { role: 'program', may: CALLS };
+    const none = await world.keyOf('none', program);
+    const some = await world.keyOf('some', { ...program, goldADay: 1_000, itemsADay: 1_400 });
+    const make = async (key: string, name: string, more = {}, { player } = players[1] ?? assert.fail()) =>
+      reasonOf(await world.ask(name, { buyer: player }, { key, region: 'eu', ...more }));
+
+    for (const player of players) {
+      const reasons = [];
+      for (const name of CALLS) reasons.push(await make(none, name, {}, player));
+      assert.deepEqual(reasons, ['over-limit', 'over-limit', 'over-limit', 'done', 'over-limit']);
+      assert.partialDeepStrictEqual(await world.valueOf('holdings.of', { player: player.player }), { gold: 0 });
+    }
+
+    for (const name of CALLS) assert.equal(await make(some, name, { id: name }), 'done', name);
+    assert.equal(await make(some, 'shop.pack', { id: 'shop.pack' }), 'done', 'a repeat counts once');
+    assert.deepEqual([await make(some, 'shop.pack'), await make(some, 'shop.purse')], ['over-limit', 'over-limit']);
+    assert.partialDeepStrictEqual(await world.valueOf('staff.callers', { programs: true }), [
+      { name: 'none', goldToday: 0, itemsToday: 0 },
+      { name: 'some', goldToday: 607, itemsToday: 1_330 },
+    ]);
+
+    assert.equal(await make(await world.keyOf('mara', { role: 'support' }), 'shop.pack'), 'waiting');
+    assert.partialDeepStrictEqual(await world.valueOf('staff.waiting', { after: 0 }), [
+      { call: 'shop.pack', moved: { gold: 0, items: 1_100 } },
+    ]);
+  });
+}
+
+test('a gift counts once for each of its players', () => {
+  const gift = { gift: 1, players: 40, gold: 5, items: ['sword'], stacks: [{ kind: 'gems', count: 2 }] };
+  assert.deepEqual(countedAgainstLimits('gifts.open', gift, true), { gold: 200, items: 120 });
+});
