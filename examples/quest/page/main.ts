@@ -11,6 +11,7 @@ import { showKillButton } from './panels/kill-button.ts';
 import { showLadder } from './panels/ladder.ts';
 import { showParty } from './panels/party.ts';
 import { showRealms } from './panels/realms.ts';
+import { showSanctions } from './panels/sanctions.ts';
 import { showSignposts } from './panels/signposts.ts';
 import { showSmallMap } from './panels/small-map.ts';
 import { enterGame, sayRetrying } from './panels/title.ts';
@@ -28,6 +29,7 @@ import { Stage } from './view/stage.ts';
 
 /** After a pause, such as in a hidden tab, the hero doesn't catch up. */
 const FRAME_MS_MAX = 250;
+const BANNED_RETRY_MS = 2_000;
 
 const stage = new Stage(partOf('art', HTMLCanvasElement), partOf('labels', HTMLCanvasElement));
 const titleScene = backdrop();
@@ -44,6 +46,7 @@ const game = new Game(await enterGame());
 const sight = new Sight(game);
 const orders = new Orders(game);
 showWindows();
+showSanctions(game);
 for (const show of [showVitals, showBag, showVendor, showAuction, showParty, showLadder, showChat]) show(game);
 const followers = [
   showSmallMap(game, orders),
@@ -53,9 +56,19 @@ const followers = [
   () => drawOthersVitals(game),
 ];
 
-// The world remembers where the hero stood, even in a dungeon.
-const entered = await untilDecided(() => game.me.position.enter(), sayRetrying);
+/** The world remembers where the hero stood, even in a dungeon. A banned hero enters once the ban has ended. */
+async function enterWorld() {
+  for (;;) {
+    const outcome = await untilDecided(() => game.me.position.enter(), sayRetrying);
+    if (outcome.kind !== 'rejected' || String(outcome.reason) !== 'player-banned') return outcome;
+    part('title-status').textContent = sentenceFor(outcome);
+    await new Promise((resolve) => setTimeout(resolve, BANNED_RETRY_MS));
+  }
+}
+
+const entered = await enterWorld();
 if (entered.kind === 'done') {
+  game.me.position.on((event) => event.kind === 'out' && void game.act(enterWorld()));
   const steering = listen(game, orders, stage);
   showRealms(game, orders);
   showKillButton(game);

@@ -12,6 +12,7 @@ import { describeRealm } from './realms.ts';
 const BEGINNINGS = ['Ar', 'Bel', 'Cal', 'Dor', 'El', 'Fen', 'Gal', 'Ivo', 'Lor', 'Mar', 'Ros', 'Tam', 'Wil'] as const;
 const MIDDLES = ['', 'a', 'an', 'e', 'en', 'i', 'o', 'or'] as const;
 const ENDINGS = ['bert', 'dric', 'la', 'lin', 'mir', 'na', 'ra', 'ric', 'win', 'wyn'] as const;
+const KEEPS_NAME: readonly string[] = ['has-a-name', 'player-muted', 'player-banned'];
 
 /** Resolves once the player is logged in and has a name. A returning player skips the form. */
 export function enterGame(): Promise<Me> {
@@ -65,7 +66,8 @@ async function logIn(heroName: string): Promise<Me | string> {
   if (entered.kind !== 'done') return sentenceFor(entered);
   const me = entered.value;
   const claimed = await untilDecided(() => me.names.claim({ name: heroName }), sayRetrying);
-  if (claimed.kind === 'done' || (claimed.kind === 'rejected' && claimed.reason === 'has-a-name')) {
+  // A muted or banned player can't claim a name, and keeps the one that they have.
+  if (claimed.kind === 'done' || (claimed.kind === 'rejected' && KEEPS_NAME.includes(claimed.reason))) {
     localStorage.setItem('quest.hero', heroName);
     return me;
   }

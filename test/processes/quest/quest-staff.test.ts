@@ -1,0 +1,140 @@
+// Staff act on a player of the example game in the dashboard, and the player's page shows it.
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import test from 'node:test';
+import type { Locator, Page } from 'playwright-core';
+import { openGamePage } from '../../../src/adapters/node/http/game-page.ts';
+import { openWindow, withoutBrowser } from '../../support/browser.ts';
+import { untilNight } from '../../support/nightly.ts';
+import { addressOf, insist } from '../../support/page-player.ts';
+import { urlOf } from '../../support/players.ts';
+import { GAME, openGame, picture, press, sees } from '../../support/quest-page.ts';
+import { allUp, until, type Up, upSixNodes } from '../../support/real-world.ts';
+import { waitUntil } from '../../support/wait-until.ts';
+
+/** Fills the form of a staff call, and asks for its preview. */
+async function preview(desk: Page, call: string, fields: Readonly<Record<string, string>>): Promise<Locator> {
+  const form = desk.locator('.correction', { has: desk.locator('button', { hasText: new RegExp(`^${call} …`) }) });
+  if (await form.isHidden()) await form.locator('xpath=../summary').click();
+  for (const [name, text] of Object.entries(fields)) await form.locator(`[name=${name}]`).fill(text);
+  await form.getByRole('button').first().click();
+  return form;
+}
+
+async function confirm(form: Locator): Promise<void> {
+  await form.getByPlaceholder('ticket 812').fill('ticket 1');
+  await form.getByRole('button', { name: 'Do it' }).click();
+}
+
+async function make(desk: Page, call: string, fields: Readonly<Record<string, string>> = {}): Promise<void> {
+  const form = await preview(desk, call, fields);
+  await confirm(form);
+  await form.getByText(/^Done/).waitFor();
+}
+
+async function useKey(desk: Page, address: string): Promise<void> {
+  await desk.getByRole('button', { name: 'Cut', exact: true }).click();
+  await desk.locator('[name=key]').fill('wrong');
+  await desk.getByRole('button', { name: 'Use it' }).click();
+  await desk.getByText('This key is wrong').waitFor();
+  await desk.keyboard.press('Escape');
+  await desk.goto(address);
+}
+
+async function sanction(world: Up, desk: Page, game: Page): Promise<void> {
+  await (await preview(desk, 'mute', { reason: 'spam' })).getByText('forMs is empty').waitFor();
+  await make(desk, 'mute', { forMs: 'good' });
+  await sees(game, 'sanctions', 'You are muted for good: spam');
+  await (await preview(desk, 'mute', { forMs: '1m' })).getByText('To shorten it, use "replace"').waitFor();
+  await game.reload();
+  await sees(game, 'hint', /\w/);
+  await game.getByLabel('Your appeal').fill('It was my cat.');
+  await picture(game, 'muted');
+  await press(game, 'Appeal');
+  await sees(game, 'sanctions', 'Your appeal waits');
+  await make(desk, 'unmute');
+
+  await make(desk, 'ban', { reason: 'bot', forMs: '1d' });
+  await sees(game, 'sanctions', /^You are banned until .*: bot/);
+  await until(world, ({ regions }) => regions.every(({ players }) => players === 0));
+  await make(desk, 'unban');
+  await game.locator('#sanctions:empty').waitFor({ state: 'attached' });
+}
+
+async function correctRows(desk: Page): Promise<void> {
+  await desk.getByRole('tab', { name: 'Features' }).click();
+  const fighters = desk.locator('figure', { has: desk.locator('figcaption b:text-is("fighters")') });
+  const correct = () => fighters.getByRole('button', { name: 'Correct' }).first().click();
+  await correct();
+  await fighters.locator('[name=hp]').fill('5,000');
+  await confirm(fighters);
+  await fighters.getByText(/hp can be \d+ at most/).waitFor();
+  await fighters.getByLabel('Find rows').press('Enter');
+  await fighters.locator('[name=hp]').waitFor({ state: 'detached' });
+  for (const [text, shown] of [
+    ['axe', 'axe'],
+    ['', 'empty'],
+  ] as const) {
+    await correct();
+    await fighters.locator('[name=armor]').fill(text);
+    await fighters.getByText(`becomes ${shown}`).waitFor();
+    await confirm(fighters);
+    await fighters.getByText(/^Done/).waitFor();
+    await fighters.locator('td:text-is("axe")').waitFor({ state: text === '' ? 'detached' : 'visible' });
+  }
+  assert.equal(await fighters.locator('td:text-is("null")').count(), 0);
+}
+
+test(
+  'staff and the player both see what a sanction or a correction does',
+  { skip: untilNight || withoutBrowser },
+  async (t) => {
+    const { world, basePort } = await upSixNodes(t, '--world', join(GAME, 'world.ts'));
+    await until(world, allUp);
+    const served = await openGamePage({ folder: join(GAME, 'page'), port: 0, gateways: () => urlOf(basePort + 4) });
+    t.after(() => served.close());
+    const { page: game, errors } = await openGame(t, served.address);
+    await game.setViewportSize({ width: 390, height: 700 });
+    await game.locator('#hero-name').fill('Ada');
+    await press(game, 'Play');
+    await sees(game, 'hint', /\w/);
+    await game.evaluate("document.querySelectorAll('#crash, #cut').forEach((part) => (part.hidden = false))");
+    const [realm, hint, crash] = await Promise.all(
+      ['#realm', '#hint', '#crash'].map((id) => game.locator(id).boundingBox()),
+    );
+    await picture(game, 'phone');
+    assert.ok(realm && hint && realm.y + realm.height <= hint.y, 'the hint leaves the button of realms free');
+    assert.ok(crash && hint.y + hint.height <= crash.y, 'the hint leaves the kill button free');
+
+    const address = await addressOf(world);
+    const { page: desk } = await openWindow(game.context().browser() ?? assert.fail(), address.replace(/#.*/, ''));
+    await desk.setViewportSize({ width: 1_000, height: 700 });
+    await useKey(desk, address);
+    const search = desk.getByRole('searchbox', { name: 'Find a player' });
+    await search.fill('Ada');
+    await insist(() => search.press('Enter'), desk.getByRole('region', { name: /^Player/ }));
+    await desk.getByText('of goods and staff calls').click();
+    await make(desk, 'give', { gold: '1,000' });
+    await desk
+      .getByRole('log')
+      .getByText(/1,?000 gold/)
+      .waitFor();
+    await make(desk, 'assign', { name: 'Bea' });
+    await desk.getByRole('heading', { name: /^Bea player/ }).waitFor();
+
+    await sanction(world, desk, game);
+    await until(world, ({ regions }) => regions.some(({ players }) => players === 1));
+    await correctRows(desk);
+
+    await desk.getByRole('tab', { name: 'Health' }).click();
+    const kills = desk.locator('button[aria-label^=Kill]');
+    await kills.first().waitFor({ state: 'attached' });
+    await desk.getByLabel('Go through time').press('Home');
+    await waitUntil('the past has no button that kills', async () => (await kills.count()) === 0);
+    // A ban closes the socket, perhaps just before the page sends a step.
+    assert.deepEqual(
+      errors.filter((error) => !error.startsWith('WebSocket is already in CLOSING')),
+      [],
+    );
+  },
+);
