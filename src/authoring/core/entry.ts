@@ -27,7 +27,7 @@ import { chargeRule } from './rule-shares.ts';
 import { STORAGE_USED_UP } from '../../world/core/share-service.ts';
 import { ruleUse } from '../../world/tables/rule-use.ts';
 import { EntryStandIn } from './rule-stand-ins.ts';
-import { type Reach, type Seen, sightWithin, withCheckedPlaces, type CheckPlace } from './sight.ts';
+import { type Reach, type Seen, sightWithin, withCheckedPlaces, type CheckPlace, type IsGone } from './sight.ts';
 import { divisionIn } from '../../world/core/event-division.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { movesOf } from '../../world/core/entry-moves.ts';
@@ -244,6 +244,8 @@ export class Call implements CallUnderWay {
   correctPlaces: ((entry: Entry) => Entry) | undefined;
   /** Throws for a place that lies in no channel. Only a world with channels has it. */
   checkPlace: CheckPlace | undefined;
+  /** Only a world with maps has it. */
+  isGone: IsGone | undefined;
   /** In a world with maps, it stamps the places in a value that leaves the log. */
   stampPlaces: ((form: Form, value: unknown) => unknown) | undefined;
   /** Only a regional feature has a guard. */
@@ -278,7 +280,7 @@ export class Call implements CallUnderWay {
       origin: undefined,
       here: undefined,
       ...(this.#refusesStandsAt ? {} : { standsAt: undefined }),
-      ...(this.checkPlace === undefined ? sight : withCheckedPlaces(sight, this.checkPlace)),
+      ...(this.isGone === undefined ? sight : withCheckedPlaces(sight, this.isGone, this.checkPlace)),
       tellRegion,
       tellNear,
       trySend,
@@ -460,6 +462,7 @@ export class Call implements CallUnderWay {
   ): void => {
     const { name, valueOf } = this.#runningRule().pushes(push);
     addSteps(STEPS_OF.message);
+    if (this.isGone?.(around) === true) return;
     if (typeof around === 'object') this.checkPlace?.('tellNear()', around);
     const call = { around, movedTo: this.#movedTo?.get(around), metres, push: name, value: valueOf(value), options };
     this.#runningEntry().tellRegion(NEAR_PUSH, checkedNearPush(call, this.#runningEntry()));

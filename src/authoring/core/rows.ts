@@ -16,6 +16,7 @@ import type { PartOfRows, Table } from '../../world/tables/table.ts';
 import { watching } from '../../world/tables/table-reader.ts';
 import { rowsNear } from './near-rows.ts';
 import { needsRanking, type RangeOptions, Ranking, type RankOptions } from './ranking.ts';
+import type { IsGone } from './sight.ts';
 import { nullKeyError } from './table.ts';
 import type { LatLon } from '../../base/earth.ts';
 import type { ListedRows } from '../../world/partitions/realm-rows.ts';
@@ -58,6 +59,7 @@ export class ReadRows {
   declare checkPlace: ((place: unknown) => void) | undefined;
   /** In a world with maps, it returns the written columns with places that can't lead to a later instance. */
   declare keepPlaces: ((written: Row) => Row) | undefined;
+  declare isGone: IsGone | undefined;
   protected readonly table: Table<Row>;
   protected readonly keys: readonly string[];
   /** Explains to an author why a write fails. */
@@ -293,6 +295,7 @@ export class WrittenRows extends ReadRows {
   near(place: Spot, metres: number): readonly Row[] {
     if (this.#place === undefined)
       throw new InvalidInputError(`rows of ${this.table.name} stand nowhere: add a column t.place`);
+    if (this.isGone?.(place) === true) return [];
     this.checkPlace?.(place);
     this.watch?.looksAround(placeAt(place, this.#following.nowMs()), metres);
     return this.listed(rowsNear(this.table, this.#place, { place, metres, nowMs: this.#following.nowMs() }));

@@ -153,15 +153,20 @@ export function sightWithin(reach: Reach, entry: () => Seen, moved: Moved): Omit
 /** Throws if no player can stand at the place. `who` names the method that got it. */
 export type CheckPlace = (who: string, place: unknown) => void;
 
-export function withCheckedPlaces(sight: Omit<OwnSight, 'standsAt'>, check: CheckPlace): typeof sight {
+/** Returns true for a saved place of a map that has closed. Nobody and nothing is near it. */
+export type IsGone = (place: unknown) => boolean;
+
+export function withCheckedPlaces(sight: Omit<OwnSight, 'standsAt'>, isGone: IsGone, check?: CheckPlace): typeof sight {
   return {
     ...sight,
     near(place, metres) {
-      check('near()', place);
+      if (isGone(place)) return [];
+      check?.('near()', place);
       return sight.near(place, metres);
     },
     isNear(place, metres) {
-      check('isNear()', place);
+      if (isGone(place)) return false;
+      check?.('isNear()', place);
       return sight.isNear(place, metres);
     },
   };

@@ -3,7 +3,6 @@
 // `rule-maps.ts` checks the places of its methods, and `world-maps.ts` adds the other checks to each regional feature.
 import type { LatLon } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
-import { isStamped } from '../../world/maps/place-stamps.ts';
 import type { Plots } from '../../world/maps/plots.ts';
 import type { NewState } from '../core/state-extension.ts';
 import { mayKeepOriginal, placedColumnsOf } from './placed-columns.ts';
@@ -12,8 +11,7 @@ import { mayKeepOriginal, placedColumnsOf } from './placed-columns.ts';
 export function mustBeOnChannel({ register }: Plots, who: string, ...places: readonly unknown[]): void {
   for (const place of places) {
     const map = place ? register.at(place as LatLon) : undefined;
-    // The world itself has put a stamped place there, when its channel closed.
-    if (map?.isOriginal !== true || isStamped(place as LatLon)) continue;
+    if (map?.isOriginal !== true) continue;
     throw new InvalidInputError(
       `${who} got a place of maps.get('${map.name}'), but that map has channels, so no player is there: ` +
         'take the place from maps.of(player), or from the map of .opened',

@@ -20,6 +20,7 @@ const formsWithPlaces = new WeakMap<Form, boolean>();
 export function stampSavedPlaces(register: PlotRegister, { tables, call }: NewState): void {
   const stamp: Change = (place) => stamped(register, place, call.nowMs);
   call.stampPlaces = (form, value) => withPlaces(form, value, stamp);
+  call.isGone = (place) => isOutdated(register, place as Spot | undefined);
   for (const { table, views } of tables) {
     const changes = changesFor(register, table, stamp);
     if (changes.length === 0) continue;
@@ -31,7 +32,7 @@ export function stampSavedPlaces(register: PlotRegister, { tables, call }: NewSt
       }
       return row;
     };
-    for (const view of views) view.keepPlaces = keepPlaces;
+    for (const view of views) Object.assign(view, { keepPlaces, isGone: call.isGone });
   }
 }
 

@@ -43,6 +43,7 @@ const withPlace: QuerySight = ({ call }, asked, context, run) => {
     return (call.correctPlaces?.(entry as Entry) ?? entry).at;
   };
   const isNear: OwnSight['isNear'] = (place, metres) => {
+    if (call.isGone?.(place) === true) return false;
     call.checkPlace?.('isNear()', place);
     return standsNear(standsAt(), place, metres, asked.nowMs);
   };

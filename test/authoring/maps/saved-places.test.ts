@@ -71,6 +71,11 @@ function worldWith(options: { readonly channels?: { readonly town: number }; rea
       if (!place || call.maps.distance(call.standsAt, place) < 1) return reject('no-way');
       call.move(call.player, place);
     },
+    mark: ({ flags, standsAt: place }) => (place ? void flags.insert({ place }) : reject('away')),
+    lookBack: takes({ of: t.player }, ({ diaries, flags, isNear }, { of }) => {
+      const place = diaries.get(of)?.camp.at;
+      return place ? { flags: flags.near(place, 5).length, isNear: isNear(place, 5) } : reject('unsaved');
+    }),
     where: ({ standsAt }) => standsAt ?? null,
   });
   return world({ herald, bank, field }, { topology: 'small', stock: [] });
@@ -120,6 +125,9 @@ test("a place of an instance leads there while it's open, and never into the nex
     );
     assert.deepEqual([ann.position.map?.id, ann.position.point], [run, SPOT], from);
   }
+  await ann.field.mark().orThrow();
+  const of = ann.session.player;
+  assert.deepEqual(await ann.field.lookBack({ of }).orThrow(), { flags: 1, isNear: true });
   await play(game, () => ann.field.close());
   for (let left = PLOT_COUNT - FIRST_INSTANCE_PLOT - 1; left > 0; left -= 500)
     await play(game, () => bob.field.usePlots({ count: Math.min(500, left) }));
@@ -129,6 +137,8 @@ test("a place of an instance leads there while it's open, and never into the nex
   await mustLeadNowhere(ann, STORES);
   await play(game, () => ann.field.plant());
   assert.deepEqual(bob.position.things, []);
+  await bob.field.mark().orThrow();
+  assert.deepEqual(await bob.field.lookBack({ of }).orThrow(), { flags: 0, isNear: false });
   await assert.rejects(async () => await ann.field.recall({ from: 'event', isForced: true }), /on no open map/);
 });
 
