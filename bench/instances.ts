@@ -93,7 +93,7 @@ class Region {
   #timeMs = 1_800_000_000_000;
 
   open(count: number): void {
-    for (let hero = 1; hero <= count; hero++) this.#apply(commandOf(1, this.#index + 1, 'field.descend', { hero }));
+    for (let hero = 1; hero <= count; hero++) this.#apply(commandOf(hero, this.#index + 1, 'field.descend', { hero }));
     this.mustHave(count);
   }
 
