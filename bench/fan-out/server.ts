@@ -122,7 +122,7 @@ async function openRegion(): Promise<Opened> {
     entropy: { bytes: randomBytes },
     sender: new MailSender({ clock, logger, mailer: () => undefined }),
   };
-  const accounts = new Accounts({ cache, calls, secrets, clock, region: whole.name, mailing });
+  const accounts = new Accounts({ cache, calls, secrets, clock, region: () => whole.name, mailing });
   const spaces = new Spaces({ self, clock, logger, sender, regions, isLand: () => true });
   const { presences } = spaces;
   const standsIn = (player: PlayerId): string | undefined => presences.regionOf(player)?.name;

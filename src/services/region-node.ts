@@ -432,11 +432,8 @@ function openAccounts(
     room: setting.playerRoom,
     leavesUnplaced: () => placesPlayers(setting.topology),
     // Clients send regional calls there until their player has entered. A publish may bring maps.
-    get region() {
-      return (
-        mapsRegionOf({ topology: setting.topology, features: featuresNow(setting) }, setting.node)?.name ?? parts.home()
-      );
-    },
+    region: () =>
+      mapsRegionOf({ topology: setting.topology, features: featuresNow(setting) }, setting.node)?.name ?? parts.home(),
   });
 }
 

@@ -19,8 +19,8 @@ const UNKNOWN: GroupRefusal & CommonRefusal = 'unknown-call';
 
 export interface AccountLogOptions extends RewindGuardOptions {
   readonly secrets: Secrets;
-  /** The gateway's own. */
-  readonly region: string;
+  /** Names the region of players without a position. A publish or a new realm may change it. */
+  readonly region: () => string;
   readonly shards?: Pick<KnownShards, 'calls'> | undefined;
   /** With realms, `realm-door.ts` finds each session's home. */
   leavesUnplaced?(): boolean;
@@ -125,7 +125,10 @@ export class AccountLog {
       isHome: shards?.hasHomes === true,
       isUnplaced,
     });
-    return { ...opened, value: { player, session, expiresAtMs, token, region: this.#o.region, isGuest, isRemembered } };
+    return {
+      ...opened,
+      value: { player, session, expiresAtMs, token, region: this.#o.region(), isGuest, isRemembered },
+    };
   }
 
   /**
@@ -150,7 +153,7 @@ export class AccountLog {
     const facts = this.factsIn(token);
     if (facts === undefined || this.#namesLostHome(token, facts)) return undefined;
     const { player, session, expiresAtMs, isGuest = false } = facts;
-    return { player, session, expiresAtMs, token, region: this.#o.region, isGuest, isRemembered: false };
+    return { player, session, expiresAtMs, token, region: this.#o.region(), isGuest, isRemembered: false };
   }
 
   /** A session that a restore has kept may have travelled to a later realm. Its player would wait for that one for good. */
