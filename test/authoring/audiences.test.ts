@@ -29,7 +29,9 @@ const clans = feature('linearizable', {
 });
 const parts = {
   members: mirror(clans, 'members'),
-  traps: table({ id: t.id, place: t.place, kind: t.text(32).seen, clan: t.text(16).optional }).shownTo('clan'),
+  traps: table({ id: t.id, place: t.place, kind: t.text(32).seen, clan: t.text(16).optional }).shownTo('clan', {
+    ifNull: 'everybody',
+  }),
   drops: table({ id: t.id, place: t.place, kind: t.text(32).seen, owners: t.list(t.player, 4) }).shownTo('owners'),
   looks: table({ player: t.player.key, kind: t.text(32).seen, isCloaked: t.flag }),
 };

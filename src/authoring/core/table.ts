@@ -43,6 +43,8 @@ export interface Table<Row = unknown, Key = unknown, Free = unknown, Found = unk
   readonly audience?: string;
   /** The megabytes that one player may add, which `storageShare` sets. */
   readonly shareMb?: number;
+  /** Whether everybody sees a row whose audience is `null`, which `shownTo` sets. */
+  readonly isPublicIfNull?: boolean;
   readonly [SHAPE]?: [Row, Key, Free, Found, Marks];
   /** Names the table's former name in its feature. The table keeps its rows. */
   was(name: string): Table<Row, Key, Free, Found, Marks>;
@@ -78,10 +80,13 @@ export interface Table<Row = unknown, Key = unknown, Free = unknown, Found = unk
    */
   zonedBy(column: Extract<keyof Row, string>, options?: { readonly of: string }): Table<Row, Key, Free, Found, Marks>;
   /**
-   * Shows each row only to the audience in this column: a `t.player`, a group's name, or a list of either. `null` means
-   * everybody, and `[]` nobody. A feature's `.sight` says which groups a player belongs to.
+   * Shows each row only to the audience in this column: a `t.player`, a group's name, or a list of either. Nobody sees
+   * a row with `[]` or `null`, unless you pass `{ ifNull: 'everybody' }`. A feature's `.sight` names a player's groups.
    */
-  shownTo(column: Extract<keyof Row, string>): Table<Row, Key, Free, Found, Marks>;
+  shownTo(
+    column: Extract<keyof Row, string>,
+    options?: { readonly ifNull: 'everybody' },
+  ): Table<Row, Key, Free, Found, Marks>;
   /**
    * Lets one player's commands add this many megabytes to the table, instead of 32. The share also refills that much
    * faster. Beyond it, a command that adds rows gets `storage-used-up`. The CRDT store ignores it.
@@ -126,7 +131,17 @@ export function table<C extends Columns>(
 function described(
   facts: Pick<
     Table,
-    'columns' | 'formerly' | 'found' | 'compound' | 'check' | 'returning' | 'zoned' | 'shareMb' | 'owner' | 'audience'
+    | 'columns'
+    | 'formerly'
+    | 'found'
+    | 'compound'
+    | 'check'
+    | 'returning'
+    | 'zoned'
+    | 'owner'
+    | 'audience'
+    | 'isPublicIfNull'
+    | 'shareMb'
   >,
 ): Table<never, never, never, never, never> {
   return {
@@ -141,7 +156,8 @@ function described(
         check: (before, after) => withinBudget('checkedBy', () => check(before, after)),
         returning: returning && ((row) => withinBudget('checkedBy', returning, row)),
       }),
-    shownTo: (audience) => described({ ...facts, audience: String(audience) }),
+    shownTo: (audience, options) =>
+      described({ ...facts, audience: String(audience), isPublicIfNull: options?.ifNull === 'everybody' }),
     storageShare: (megabytes) => described({ ...facts, shareMb: mustBeShare(megabytes) }),
     ownedBy: (owner) => described({ ...facts, owner: String(owner) }),
     zonedBy: (column, options) => described({ ...facts, zoned: { column, of: options?.of } }),

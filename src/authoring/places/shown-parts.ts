@@ -27,6 +27,8 @@ interface ShownTable {
   readonly columns: readonly string[];
   /** This column says who sees a row. */
   readonly audience: string | undefined;
+  /** These players see a row without an audience. `null` means everybody. */
+  readonly ifNull: Audience | null;
 }
 
 export class ShownParts {
@@ -110,7 +112,7 @@ function keyIn(table: Stored, key: Parameters<Stored['factOf']>[0]): unknown {
   return table.factOf(key, undefined).key;
 }
 
-function shownRow({ of, place, columns, audience }: ShownTable, key: unknown, row: Row | undefined): ShownRow {
+function shownRow({ of, place, columns, audience, ifNull }: ShownTable, key: unknown, row: Row | undefined): ShownRow {
   const at = row?.[place] as Spot | number | null | undefined;
   const shown = {
     of,
@@ -119,7 +121,7 @@ function shownRow({ of, place, columns, audience }: ShownTable, key: unknown, ro
     row: Object.fromEntries(columns.map((name) => [name, row?.[name] ?? null])),
   };
   if (audience === undefined) return shown;
-  const to = (row?.[audience] ?? null) as Audience | Audience[number] | null;
+  const to = (row === undefined ? null : (row[audience] ?? ifNull)) as Audience | Audience[number] | null;
   return { ...shown, shownTo: typeof to === 'object' ? to : [to] };
 }
 
@@ -143,7 +145,8 @@ function shownTable(of: string, table: Table): ShownTable | undefined {
       `what players see of a row has at most ${SEEN_ROW_MAX} characters, and one of ${of} can have ${characters}: make texts shorter, or show fewer columns`,
     );
   }
-  return { of, place, isOfPlayers: having(table, 'place').length === 0, columns, audience: table.audience };
+  const [isOfPlayers, ifNull] = [having(table, 'place').length === 0, table.isPublicIfNull === true ? null : []];
+  return { of, place, isOfPlayers, columns, audience: table.audience, ifNull };
 }
 
 /** A row with a player for its key is where the player is. */
