@@ -8,6 +8,7 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import { copiedId } from '../../services/backup/backup-id.ts';
 import { withBackup } from '../../services/topology/backup-plan.ts';
 import { rewindToBackup } from '../../services/topology/rewind.ts';
+import { refuseUnstorable } from '../core/topology-file.ts';
 import { editedOffline } from '../core/logged-topology.ts';
 import { findWorld, TOPOLOGY_FILE } from '../core/world-folder.ts';
 import { WORLD_FILE } from '../core/world-format.ts';
@@ -31,6 +32,7 @@ export function noteRewind(folder: string, takenAtMs: number, suffix: string): v
     ...editedOffline(world.topology, withBackup(copy, undefined)),
     rewind: { ...rewind, id: rewind.id + suffix, keepsKeys },
   };
+  refuseUnstorable(topology);
   publishJson(folder, TOPOLOGY_FILE, topology);
   publishJson(folder, WORLD_FILE, { ...(file.value as object), topology });
 }

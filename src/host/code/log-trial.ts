@@ -9,7 +9,12 @@ import { factsOf } from '../../services/counts/audit-facts.ts';
 import { heldByRemoved } from '../../services/counts/held-goods-fact.ts';
 import { applyFirstCommands, replay } from '../../services/restore/past-log.ts';
 import type { HeldByFeature } from '../../wire/economy/held-goods.ts';
-import { type FeatureRegistry, type FeatureVersions, isSameRule } from '../../world/core/feature-versions.ts';
+import {
+  FEATURES_MAX,
+  type FeatureRegistry,
+  type FeatureVersions,
+  isSameRule,
+} from '../../world/core/feature-versions.ts';
 import type { Feature, Surroundings } from '../../world/core/feature.ts';
 import { holdings } from '../../system/holdings.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../world/group-machine.ts';
@@ -18,6 +23,8 @@ import type { LostValues } from '../../world/tables/renaming.ts';
 import { REVISE } from '../../world/core/revision.ts';
 import { trialRefusal } from '../../world/ledger/catalogue-change.ts';
 import { rollbackObstacles } from './rollback-obstacles.ts';
+
+const TOO_MANY: string = `a log keeps ${FEATURES_MAX} features with its removed ones. Add tables and calls to a feature that the world has`;
 
 /** A feature's stored state: its size, and the results of its operator queries that take no arguments. */
 export interface FeatureStateSummary {
@@ -105,7 +112,7 @@ export function tryLog(log: LogToTry): LogTrial | undefined {
     machine.apply({ index: end.index + 2, timeMs: end.timeMs, command });
     if (refusal !== undefined) throw new ChangeRefused(refusal);
   };
-  mustFitGoods(first, book);
+  mustFitLog(first, book);
   // The change may correct a `save` that fails.
   const former = unlessUnsaved(() => first.machine.snapshot());
   const before = keptIn(first, rules, end.timeMs);
@@ -154,8 +161,10 @@ function finishChores(machine: VersionedMachine): void {
   if (chores !== undefined) atOnce(chores);
 }
 
-function mustFitGoods({ parts }: VersionedMachine, rules: FeatureRegistry): void {
-  const refusal = trialRefusal(parts(), rules);
+function mustFitLog({ parts, featureVersions }: VersionedMachine, rules: FeatureRegistry): void {
+  // Removed features stay in a log's list, so only the log knows how long that gets.
+  const names = new Set([...featureVersions(), ...(rules.wanted ?? [])].map(({ name }) => name));
+  const refusal = names.size > FEATURES_MAX ? TOO_MANY : trialRefusal(parts(), rules);
   if (refusal !== undefined) throw new ChangeRefused(refusal);
 }
 

@@ -17,6 +17,7 @@ import {
   withSettingsOf,
 } from '../../services/topology/file-edits.ts';
 import { predatesRestore, withHistory } from '../../services/topology/lineage.ts';
+import { storageFaults } from '../../services/topology/storage-faults.ts';
 import { withAllFeatures } from '../../presets/world-topology.ts';
 import { addressFaults, soundTopology, validateTopology } from '../../services/topology/topology-rules.ts';
 import {
@@ -77,6 +78,12 @@ export function readWorldTopology(file: string, own: readonly Feature[]): Topolo
 /** As it stands there, whatever features it names. Throws `StartError` as `readTopology` does. */
 export function readPlaces(file: string): Topology {
   return read(file, parseTopology);
+}
+
+/** Throws `StartError` if a reader would refuse the topology. Call it before you write one. */
+export function refuseUnstorable(topology: Topology): void {
+  const [fault] = storageFaults(topology);
+  if (fault !== undefined) throw new StartError(`${fault} Nothing was written.`);
 }
 
 function read(file: string, judge: (json: unknown) => Topology): Topology {

@@ -26,7 +26,7 @@ import { editedOffline } from './logged-topology.ts';
 import { shardsOf, withShards } from '../../services/topology/shards.ts';
 import { validateTopology } from '../../services/topology/topology-rules.ts';
 import { worldFeatures } from '../../presets/registry.ts';
-import { asGrown, asNew, movedBy, type OwnTopology } from './topology-file.ts';
+import { asGrown, asNew, movedBy, type OwnTopology, refuseUnstorable } from './topology-file.ts';
 import {
   codeFolder,
   FORMER_MAX,
@@ -178,7 +178,8 @@ function planHistoryLimit(former: World | undefined, o: WorldPlanOptions): numbe
 }
 
 /**
- * Saves the world and its code in the folder, where nodes and later starts find them.
+ * Saves the world and its code in the folder, where nodes and later starts find them. It throws `StartError` and writes
+ * nothing if they couldn't read it.
  *
  * Two files can't change in one step. So `world.json` first announces the new topology as `next`.
  * After a crash, the next start can then distinguish a half-finished save from an operator's edit.
@@ -195,6 +196,7 @@ export function saveWorld({
   regionHistoryBytes,
   inForce: known = [],
 }: World): void {
+  refuseUnstorable(topology);
   keepOutOfGit(folder, [...GENERATED_NAMES, ...topology.nodes.map(({ name }) => name)]);
   if (worldFile !== undefined) keepCode(folder, worldFile);
   keepOwnEngine(folder);

@@ -4,6 +4,7 @@
 // features, and a line for each change. It refuses a change that would lose data or can't be migrated.
 import { withOwnFeatures } from '../../services/topology/own-features.ts';
 import { shardsOf } from '../../services/topology/shards.ts';
+import { storageFaults } from '../../services/topology/storage-faults.ts';
 import { withZoneFeatures } from '../../services/topology/zone-features.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../../services/topology/topology.ts';
 import { shardsForbidden } from '../../world/findings/findings.ts';
@@ -49,7 +50,8 @@ export function planFeatureChange(
   if (forbidden !== undefined) return forbidden;
   const lines = [...change.featureLines(), ...change.codeLines()];
   const topology = lines.length === 0 ? world.topology : change.topology();
-  return { lines, topology, logs: change.logsOf(topology) };
+  const [unstorable] = lines.length === 0 ? [] : storageFaults(topology);
+  return unstorable ?? { lines, topology, logs: change.logsOf(topology) };
 }
 
 /** Returns a sentence for each of the world's features that the file lacks. A missing file lacks all of them. */

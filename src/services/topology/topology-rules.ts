@@ -16,6 +16,7 @@ import { copyChangeFaults } from './copy-change-faults.ts';
 import { namedRegions } from './growth.ts';
 import { mayBeLeftOut } from './own-features.ts';
 import { isSealed } from './rewind.ts';
+import { crowdedLogFaults } from './storage-faults.ts';
 import { siteFaults } from './site-faults.ts';
 import { findNode, type GroupPlan, parseTopology, type RegionPlan, type Topology } from './topology.ts';
 import { canHold, canHoldGroups } from '../../wire/topology/node-kinds.ts';
@@ -46,6 +47,7 @@ export function validateTopology(topology: Topology, features: readonly Feature[
   const promising = (promise: PromiseKind): readonly Feature[] =>
     features.filter((feature) => feature.promise === promise);
   return [
+    ...crowdedLogFaults(topology),
     ...nameFaults(topology),
     ...combinedFaults(topology),
     ...numberFaults(topology),

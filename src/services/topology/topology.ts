@@ -10,7 +10,7 @@ import { COPY_DEFAULTS } from '../../protocols/primary/state.ts';
 import type { Foundation } from '../../wire/topology/placement.ts';
 import { integer, list, nullable, object, oneOf, type Schema, text } from '../../wire/schema.ts';
 import { LOG_NUMBER_MAX, LOGS_MAX, NODES_MAX } from '../../wire/topology/topology-calls.ts';
-import { type FeatureVersions, featureVersions } from '../../world/core/feature-versions.ts';
+import { FEATURES_MAX, type FeatureVersions, featureVersions } from '../../world/core/feature-versions.ts';
 import type { BackupPlan } from './backup-plan.ts';
 import { type Engines, engines } from './engines.ts';
 import type { Network } from './network.ts';
@@ -25,7 +25,7 @@ import type { RealmPlan } from '../../wire/topology/realms.ts';
 
 const DEGREE = 10_000_000;
 export const HALF_GLOBE: number = 180 * DEGREE;
-/** Of each list in a group or region. */
+/** Limits each list of nodes in a group or region. */
 const LIST_MAX = 64;
 const RETIRED_MAX = 10_000;
 /** Shorter ticks than 50 a second, or longer ones than a second, serve nobody. */
@@ -372,7 +372,7 @@ const topology: Schema<Omit<Topology, 'rewind'> & { readonly rewind: Rewind | nu
       name,
       members: list(node, LIST_MAX),
       founders: list(node, LIST_MAX),
-      features: list(text(1, 32), LIST_MAX),
+      features: list(text(1, 32), FEATURES_MAX),
       began: featureVersions,
       reads,
       leaseDriftPerMille: integer(0, LEASE_DRIFT_PER_MILLE_MAX),
@@ -387,7 +387,7 @@ const topology: Schema<Omit<Topology, 'rewind'> & { readonly rewind: Rewind | nu
       westLon: meridian,
       eastLon: meridian,
       copies: list(node, LIST_MAX),
-      features: list(text(1, 32), LIST_MAX),
+      features: list(text(1, 32), FEATURES_MAX),
       began: featureVersions,
       tickMs: integer(TICK_MS_MIN, TICK_MS_MAX),
       sightMetres: integer(SIGHT_METRES_MIN, SIGHT_METRES_MAX),

@@ -12,8 +12,10 @@ import type { LostValues } from '../tables/renaming.ts';
 import type { Skip } from '../../wire/status/hangs.ts';
 import { traitsOf } from './stock-mark.ts';
 
-/** More than any log holds. */
-const FEATURES_MAX = 256;
+/** A log lists this many features, with its removed ones and its marks. */
+export const FEATURES_MAX = 512;
+/** A topology gives a log this many features. A plan with that many still fits into one entry. */
+export const LOG_FEATURES_MAX = 240;
 export const RULES_CHANGE = 'rules.change';
 
 /** Marks a log with the wide session limits. Each mark's name is longer than that of a studio's feature may be. */

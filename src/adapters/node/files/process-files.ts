@@ -98,10 +98,14 @@ export function setAside(folder: string, name: string, aside: string): boolean {
 
 /**
  * Publishes a JSON file, readable by its owner only unless `mode` says so, durable when this returns. Throws `StartError` when the
- * disk does not take it; the former file is as it was then.
+ * disk does not take it, or `readJson` wouldn't; the former file is as it was then.
  */
 export function publishJson(folder: string, name: string, value: unknown, mode: number = 0o600): string {
-  return publishPieces(folder, name, [`${JSON.stringify(value, null, 2)}\n`], mode);
+  const bytes = Buffer.from(`${JSON.stringify(value, null, 2)}\n`);
+  if (bytes.length <= FILE_BYTES_MAX) return publishPieces(folder, name, [bytes], mode);
+  throw new StartError(
+    `${join(folder, name)} wasn't written, because no start could read over ${FILE_BYTES_MAX} bytes.`,
+  );
 }
 
 /** Works like `publishJson`, for text that is ready. */

@@ -21,8 +21,6 @@ import type { Difference } from './row-differences.ts';
 
 const PREVIEWS = 'row-previews';
 const PREVIEW_FILE = 'preview.json';
-/** This holds about five million rows. */
-const FILE_BYTES_MAX: number = 256 * 1024 * 1024;
 /** These are 96 bits. */
 const DIGEST_LENGTH = 16;
 /** A preview stays this long after it was made, or last sent a change. */
@@ -103,7 +101,7 @@ export class SavedPreview {
   }
 
   #read(name: string): unknown {
-    const found = readJson(this.#folder, name, FILE_BYTES_MAX);
+    const found = readJson(this.#folder, name);
     if ('value' in found) return found.value;
     throw new StartError(
       `${this.#folder}/${name} can't be read, so nothing was changed. Previews last a day. Make a new one with --at.`,
