@@ -72,7 +72,6 @@ export {
   type Impossible,
   type Merged,
   type Reading,
-  type Removed,
   removed,
   type Rows,
   type Table,
@@ -128,7 +127,7 @@ export {
   seedTopology,
   type Topology,
 } from './services/topology/topology.ts';
-export { type Column, type Columns, t } from './wire/columns.ts';
+export { type Column, type Columns, type Removed, t } from './wire/columns.ts';
 export type { Mail, Mailer, MailMeans } from './wire/accounts/email.ts';
 export type { IssuerLogIn, LogIns, StoreLogIn } from './wire/accounts/log-ins.ts';
 export type { Call, FeatureOffer, Offering, Rejection } from './wire/calls/offer.ts';

@@ -38,6 +38,7 @@ import {
   type WorldOptions,
 } from './options/world-options.ts';
 import { refuseKindTables } from './options/refuse-kind-tables.ts';
+import { refuseUnownedTexts } from './core/written-texts.ts';
 import { refuseOwners } from './homes/refuse-owners.ts';
 import { refuseBags } from './bags/refuse-bags.ts';
 import { bagStaffCalls } from './bags/bag-staff.ts';
@@ -184,6 +185,7 @@ function featureOf(name: string, feature: SomeFeature, o: WholeWorld): Feature {
   refuseTravelRules(name, plan);
   refuseKindTables(name, plan);
   refuseOwners(name, plan);
+  refuseUnownedTexts(name, plan);
   refuseBags(name, o.maps === undefined ? plan : { ...plan, maps: o.maps });
   const isMerging = guarantee === 'convergent' || guarantee === 'tunable';
   if (isMerging && Object.values(plan.callers).some((caller) => caller !== 'player')) {

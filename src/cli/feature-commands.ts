@@ -28,6 +28,9 @@ import {
 } from './options.ts';
 import type { TwinTestOptions } from './twin-test.ts';
 
+const PUBLISH_BEGUN =
+  'Stopped after the trials had passed. The publish has begun, so the world may run the file already. Run the same command to finish it.';
+
 /** As `client/world-addresses.ts` reads it. */
 const VARIABLE = 'BLUEMARBLE_URL';
 /** As `host/core/world-folder.ts` writes it; that would load the whole world. */
@@ -240,10 +243,17 @@ ${EXIT_HELP}`,
         const rehearse = (change: ChangeToTry, read: WorldFile): Promise<readonly string[]> =>
           rehearseChange(change, trials, read);
         const { withWorldState } = await import('../host/publish/far-publish.ts');
-        const ports = { terminal, clock, exit: () => process.exit(EXIT_INTERRUPTED) };
+        // Other listeners first end the project's tests, and delete copies of the state.
+        const ports = { terminal, clock, exit: () => queueMicrotask(() => process.exit(EXIT_INTERRUPTED)) };
+        let interrupted = 'Stopped. Nothing was published.';
+        const begins = (): void => void (interrupted = PUBLISH_BEGUN);
+        const stopListening = terminal.onStop(() => {
+          note(interrupted);
+          ports.exit();
+        });
         process.exitCode = await withWorldState(data, ports, (state, send) =>
-          publishFile({ folder: state, file, isDryRun, isJson, trialMs, rehearse, send }, ports),
-        );
+          publishFile({ folder: state, file, isDryRun, isJson, trialMs, rehearse, send, begins }, ports),
+        ).finally(stopListening);
       },
     );
 }

@@ -27,6 +27,8 @@ import { SavedCode } from '../services/topology/saved-code.ts';
 import { logFeaturesOf, type NodePlan, type Topology } from '../services/topology/topology.ts';
 import { findOtherVersion, worldFeatures } from '../presets/registry.ts';
 import type { Fault } from '../world/core/entry-work.ts';
+import type { LostValues } from '../world/tables/renaming.ts';
+import { unnamedLosses } from '../presets/changes/unnamed-losses.ts';
 import { contentOf, type DevFolder, devTopology, type Save } from './dev-folder.ts';
 
 const LOOK_MS = 5;
@@ -54,6 +56,8 @@ export class DevWorld {
   /** The contents of all files that were in force in this run: an author may take a change back. */
   readonly #former = new Set<string>();
   #inForce: Save | undefined;
+  /** The logs have found these losses since the last save began. */
+  #lost: LostValues[] = [];
 
   constructor(options: DevWorldOptions) {
     this.#o = options;
@@ -108,7 +112,9 @@ export class DevWorld {
    */
   async take(read: WorldFile): Promise<void> {
     const before = this.#inForce;
-    const save = this.#changeTo(this.#o.folder.named(read), this.#former.has(contentOf(read)));
+    const isWayBack = this.#former.has(contentOf(read));
+    const save = this.#changeTo(this.#o.folder.named(read), isWayBack);
+    if (before !== undefined && !isWayBack) await this.#refuseLosses(before, save);
     await this.#decideBy(save);
     const why = this.#code.refusal;
     if (why === undefined || before === undefined) {
@@ -143,6 +149,17 @@ export class DevWorld {
     return { file, topology: { ...changeInPlace(world, file, wasInForce).topology } };
   }
 
+  /** Throws `StartError` if the save lacks a column that has values. The logs count them while they prepare for it. */
+  async #refuseLosses(before: Save, { file, topology }: Save): Promise<void> {
+    this.#lost = [];
+    this.#code.expect(file.digest, logFeaturesOf(topology));
+    await Promise.all(Array.from(this.#nodes.values(), (node) => node.prepare()));
+    const refusal = unnamedLosses(this.#lost, before.file.features, file);
+    if (refusal === undefined) return;
+    this.#code.expect(before.file.digest, logFeaturesOf(before.topology));
+    throw new StartError(refusal);
+  }
+
   /** Resolves once all logs have the rules of this save, or one has refused them. */
   async #decideBy(save: Save): Promise<void> {
     const { digest } = save.file;
@@ -160,7 +177,7 @@ export class DevWorld {
 
   #start({ topology, file }: Save): void {
     const studio = {
-      ...this.#code.begin(),
+      ...this.#code.begin((lost) => this.#lost.push(...lost)),
       engines: formerEngines(this.#o.folder.path, file.digest),
       logIns: (digest: string) => this.#o.folder.logInsOf(digest),
       skips: () => this.#o.folder.skips(),

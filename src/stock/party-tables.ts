@@ -9,7 +9,7 @@ import { PARTY_MEMBERS_MAX, type PartySizes, QUEUE_NAME_MAX } from './party-opti
 import { removed } from '../authoring/core/table.ts';
 
 export const playerList = t.list(t.player, PARTY_MEMBERS_MAX);
-export const queueName = t.text(1, QUEUE_NAME_MAX);
+export const queueName = t.text(1, QUEUE_NAME_MAX).kept;
 
 const onlyDeleted = (_before: unknown, after: unknown): string | undefined =>
   after === undefined ? undefined : 'staff can only delete this row';

@@ -46,6 +46,16 @@ export interface ColumnFacts<Value = unknown> {
   readonly personal: PersonalMark | undefined;
   /** The fields of its object, or of the objects in its list. */
   readonly fields?: Columns | undefined;
+  /** The column of the values in its list or set. */
+  readonly each?: AnyColumn | undefined;
+  /** It's a `t.text`, so a player may have written it. */
+  readonly isFreeText?: boolean | undefined;
+  /** Its texts stay after an erasure. */
+  readonly isKept?: boolean | undefined;
+  /** This column of its row or object names the player who wrote its texts. */
+  readonly author?: string | undefined;
+  /** Names the fields in it that are `removed`, as `field` or `field.field`. */
+  readonly removedFields?: readonly string[] | undefined;
   /** A bag column gives each new row a bag with this many places. */
   readonly bagSize?: number;
   /** These four are the options of `goods.bag()`. */
@@ -81,10 +91,7 @@ export interface Column<Value = unknown, Traits extends Trait = never> {
   readonly seen: Column<Value, Traits | 'seen'>;
   /** Makes a `t.flag` a door: while it's true, the row closes its tile, or its object's tiles. It's also `.seen`. */
   readonly blocks: Column<Value, Traits | 'seen' | 'blocks'>;
-  /**
-   * Marks a text that is blanked when its player is erased, like `t.visibleText`. The text belongs to the row's first
-   * player.
-   */
+  /** Marks any text as one that its player's erasure blanks. A `t.text` or `t.visibleText` in a table needs no mark. */
   readonly personal: Column<Value, Traits>;
   /** Marks a text that stays when its player is erased, such as the reason for a ban. */
   readonly kept: Column<Value, Traits>;
@@ -96,9 +103,20 @@ export interface Column<Value = unknown, Traits extends Trait = never> {
   readonly optional: Column<Value | null, Traits | 'optional'>;
   /** Sets the value that the column has if you leave it out. Rows that are older than the column get it, too. */
   default(value: Value): Column<Value, Traits | 'default'>;
+  /** Names the `t.player` column whose player wrote this text. A row with several players needs it, for erasures. */
+  writtenBy(column: string): Column<Value, Traits>;
   /** Names the column's former name. Rows that were saved under that name keep their values. */
   was(name: string): Column<Value, Traits>;
 }
+
+/** The type of `removed`, which marks a table, a column or a field whose values a publish deletes. */
+export interface Removed extends Column<never> {
+  readonly kind: 'removed';
+}
+/** The values of these columns, without the removed ones. */
+export type KeptValues<C extends Columns> = {
+  [Name in keyof C as C[Name] extends Removed ? never : Name]: ValueOf<C[Name]>;
+};
 
 export type Validated<Value> = { readonly value: Value } | { readonly issues: readonly { readonly message: string }[] };
 
@@ -195,7 +213,7 @@ const REFINEMENTS: PropertyDescriptorMap = {
   personal: refinement(({ personal, kept }) => ({
     personal: { ...withheldMark(personal), kind: 'text', blank: blankOf(kept) },
   })),
-  kept: refinement(({ personal }) => ({ personal: withheldMark(personal) })),
+  kept: refinement(({ personal }) => ({ personal: withheldMark(personal), isKept: true })),
   unexported: refinement(({ personal }) => ({
     personal: { ...(personal ?? { kind: 'other' }), isWithheld: true, isUnexported: true },
   })),
@@ -231,6 +249,7 @@ function described(target: object, facts: ColumnFacts): object {
         return column(schema, { ...facts, traits: [...traits, 'default'], initial });
       },
     },
+    writtenBy: { value: (author: string) => column(schema, { ...facts, author: String(author) }) },
     was: { value: (formerly: string) => column(schema, { ...facts, formerly }) },
   });
 }
@@ -254,7 +273,7 @@ function refuseDecimals(kept: Schema<unknown>, use: string, advice: string): voi
 }
 
 /** The shortest text that such a column can have. */
-function blankOf(kept: Schema<unknown>): string | null {
+export function blankOf(kept: Schema<unknown>): string | null {
   const form = formOf(kept);
   if (form.kind === 'optional') return null;
   if (form.kind !== 'text') throw new InvalidInputError('only a text can be .personal: players are named by t.player');
@@ -294,8 +313,12 @@ export const t = {
     formerly: undefined,
     personal: undefined,
   }) as WholeColumn,
-  /** A text. `t.text(max)` allows up to `max` characters, and `t.text(min, max)` also sets a minimum. */
-  text: ((...bounds: readonly number[]) => column(text(bounds.at(-2) ?? 0, bounds.at(-1) ?? 0))) as TextColumn,
+  /**
+   * A text. `t.text(max)` allows up to `max` characters, and `t.text(min, max)` also sets a minimum. An erasure of its
+   * row's player blanks it, unless it's `.kept`.
+   */
+  text: ((...bounds: readonly number[]) =>
+    column(text(bounds.at(-2) ?? 0, bounds.at(-1) ?? 0), { isFreeText: true })) as TextColumn,
   /** An identifier in your rules, such as a quest's name. It has 1 to `max` characters: a to z, and hyphens. See also `t.identifier`. */
   slug: (max: number): Column<string> => column(text(1, max, /^[a-z-]+$/, 'a-z and -'), { kept: text(1, max) }),
   /** A designer's key, such as `Iron_Sword2` or `mod:ore/tin`. It has 1 to `max` ASCII letters, digits, and `_ - . : /`. */
@@ -334,6 +357,7 @@ export const t = {
       kept: distinct(list(of['~column'].kept, SET_MAX)),
       traits: ['set', 'default'],
       initial: [],
+      each: of,
       personal: listMark(of),
     });
   },
@@ -345,6 +369,7 @@ export const t = {
   distinct: <Value extends string | number>(of: Column<Value>, max: number): Column<readonly Value[]> =>
     column(distinct(list(of['~column'].schema, max)), {
       kept: distinct(list(of['~column'].kept, max)),
+      each: of,
       personal: listMark(of),
     }),
   /** A list of up to `max` values. */
@@ -352,17 +377,36 @@ export const t = {
     column(list(of['~column'].schema, max), {
       kept: list(of['~column'].kept, max),
       personal: listMark(of),
+      each: of,
       fields: of['~column'].fields,
+      removedFields: of['~column'].removedFields,
     }),
   /** An object with these fields. */
-  object: <C extends Columns>(fields: C): Column<ObjectOf<C>> =>
-    column(schemaOf(fields), { kept: keptSchema(fields), personal: markOfFields(personalMarks(fields)), fields }),
+  object: <C extends Columns>(given: C): Column<Readonly<KeptValues<C>>> => {
+    const { columns: fields, removed: removedFields } = withoutRemoved(given);
+    const facts = { kept: keptSchema(fields), personal: markOfFields(personalMarks(fields)), fields, removedFields };
+    return column(schemaOf(fields), facts) as Column<unknown> as Column<Readonly<KeptValues<C>>>;
+  },
   /**
    * A number with 1 to 9 decimal places, stored exactly. `t.decimal(2)` allows 0 or more, and `t.decimal(2, 0, 1)` sets
    * bounds. A rule's value is rounded to these places, and a player's must fit them.
    */
   decimal: decimal as DecimalColumn,
 };
+
+/** Returns the columns that stay, and the paths of all removed columns and fields. */
+export function withoutRemoved(given: Columns): { readonly columns: Columns; readonly removed: readonly string[] } {
+  // Node runs world files without checking their types, so a value may be anything.
+  const isRemoved = (each: AnyColumn): boolean => (each as Partial<Removed> | null)?.kind === 'removed';
+  const all = Object.entries(given);
+  const removed = all.flatMap(([name, each]) =>
+    isRemoved(each) ? [name] : (each?.['~column']?.removedFields ?? []).map((path) => `${name}.${path}`),
+  );
+  return {
+    columns: removed.length === 0 ? given : Object.fromEntries(all.filter(([, each]) => !isRemoved(each))),
+    removed,
+  };
+}
 
 function listMark({ '~column': { personal } }: Pick<AnyColumn, '~column'>): PersonalMark | undefined {
   return personal && { kind: 'list', of: personal };

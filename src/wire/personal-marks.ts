@@ -7,6 +7,8 @@ export type PersonalMark = {
   readonly isWithheld?: boolean;
   /** Every export leaves it out. */
   readonly isUnexported?: boolean;
+  /** The player in this column has written the texts. Without it, the row's first player has. */
+  readonly by?: string;
 } & (
   | { readonly kind: 'player' | 'other' }
   /** `blank`: what stands there once its player is erased. */
@@ -31,6 +33,12 @@ export function markOfFields(marks: Readonly<Record<string, PersonalMark | undef
 export function namesPlayers(mark: PersonalMark): boolean {
   if (mark.kind === 'fields') return Object.values(mark.of).some(namesPlayers);
   return mark.kind === 'list' ? namesPlayers(mark.of) : mark.kind === 'player';
+}
+
+/** Names the texts of a table whose rows name no player. They belong to the player whose command wrote them. */
+export function unownedTexts(marks: PersonalMarks): readonly string[] {
+  if (Object.values(marks).some(({ kind }) => kind === 'player')) return [];
+  return Object.keys(marks).filter((name) => marks[name]?.kind === 'text');
 }
 
 /** Returns whether such a value, or a part of it, is withheld or unexported. */
@@ -70,7 +78,8 @@ export function blankedIn(marks: PersonalMarks, row: Values, player: number, out
   const owner = ownerOf(marks, row) ?? outer;
   const changes: Record<string, unknown> = {};
   for (const [name, mark] of Object.entries(marks)) {
-    const value = blanked(mark, row[name], { player, owner });
+    const author = mark.by === undefined ? owner : (row[mark.by] as number | undefined);
+    const value = blanked(mark, row[name], { player, owner: author });
     if (value !== row[name]) changes[name] = value;
   }
   return changes;

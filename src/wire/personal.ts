@@ -156,6 +156,8 @@ export interface WrittenColumns {
   readonly marks: PersonalMarks;
   /** Rows of an erased player go as a whole, with their key. */
   readonly areDeleted?: boolean;
+  /** Names all columns of a studio's table. An older line may have others, whose texts then go too. */
+  readonly known?: readonly string[];
 }
 
 /** The players who are erased by a line. */

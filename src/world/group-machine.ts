@@ -500,7 +500,7 @@ class FeatureMachine implements StateMachine {
     let reply = this.#scopes.apply(this.#work, step, edits) ?? elsewhere;
     enterCall('', 0, 0);
     if (edits !== undefined) {
-      const rest = finishEdits(edits, this.#parts, this.#rules);
+      const rest = finishEdits(edits, this.#parts, this.#rules, this.#revision);
       [this.#parts, this.#factsBefore] = [rest.parts, rest.facts];
       reply = valueReply(editRows.value, done({ edited: this.#scopes.edited + rest.edited }), index);
     }
@@ -676,7 +676,7 @@ class FeatureMachine implements StateMachine {
     this.#factsBefore = before.factsOfRows();
     try {
       checkStockChange(to, before, this.#rules, this.#here);
-      const next = change.build(order, { number: this.#here.number, here: this.#here });
+      const next = change.build(order, { number: this.#here.number, here: this.#here, revision: this.#revision });
       this.#division.checkChange(before, next);
       checkMapEdits(before, next, this.#rules);
       checkReachableBags(before, next);

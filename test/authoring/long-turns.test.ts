@@ -127,7 +127,7 @@ test('a rename copies overdue rows only if it concerns their timer, and refuses 
   state.undoLog.commit();
   const handOver = { needed: new Map(), former: { feature: first, state } };
   assert.throws(() => handedOver(debts('dueAt', 'gold'), handOver), /overdue .* Publish without the rename/);
-  const next = handedOver(debts('endsAt', 'price'), handOver).state as FeatureState;
+  const next = handedOver(debts('endsAt', 'price'), handOver) as FeatureState;
   assert.equal(next.hidden?.again.size, MOVED_RETRIES_MAX + 1);
   assert.equal(next.hidden.again.oldest, state.hidden?.again.oldest, 'the very same row');
 });

@@ -107,8 +107,8 @@ test('a change names each column, field and table whose values go', () => {
   const log = begun({ xp: t.int, stats: t.object({ wit: t.int, luck: t.int }) }, { xp: 1, stats: { wit: 2, luck: 3 } });
   log.publish(heroes({ stats: t.object({ wit: t.int }) }));
   assert.deepEqual(log.lost, [
-    { kind: 'column', name: 'hero.heroes.xp', rows: 1 },
-    { kind: 'column', name: 'hero.heroes.stats.luck', rows: 1 },
+    { kind: 'hidden', name: 'hero.heroes.xp', rows: 1 },
+    { kind: 'hidden', name: 'hero.heroes.stats.luck', rows: 1 },
   ]);
   assertRow(log, { stats: { wit: 2 } });
   log.publish(world({ hero: feature('linearizable', { heroes: removed }) }));

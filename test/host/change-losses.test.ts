@@ -1,10 +1,11 @@
 // `publish` and `status` name the values that a change takes away, and the goods that it leaves locked.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { feature, t, table, world } from 'bluemarble';
+import { feature, removed, t, table, world } from 'bluemarble';
 import { lossLines } from '../../src/host/publish/change-trial.ts';
-import { hiddenValueLines } from '../../src/host/code/hidden-values.ts';
+import { unnamedLosses } from '../../src/presets/changes/unnamed-losses.ts';
 import type { LogTrial } from '../../src/host/code/log-trial.ts';
+import { exportedFeatures } from '../../src/presets/exported-features.ts';
 import { strandedGoods } from '../../src/host/status/removed-goods.ts';
 import type { GroupAudit } from '../../src/wire/status/status.ts';
 
@@ -15,7 +16,7 @@ test('a deleted column is named once, with its rows in all regions', () => {
   const lost = [{ kind: 'column', name: 'camp.fires.heat', rows: 2 }] as const;
   const lines = lossLines(['eu', 'asia'].map((log) => ({ ...NOTHING, log, lost })));
   assert.equal(lines.length, 1);
-  assert.match(lines.join(), /deletes the values of camp\.fires\.heat in 4 rows.*\.was\('heat'\)/);
+  assert.match(lines.join(), /deletes the values of camp\.fires\.heat in 4 rows/);
 });
 
 test('a removed feature is named with its goods, or with the lack of a record', () => {
@@ -36,11 +37,27 @@ test('status names held goods until the farthest copy has released them', () => 
   assert.deepEqual(strandedGoods([holding, copy(6, {})]), []);
 });
 
-test('a renamed column of a convergent feature is named, since its values stay behind', () => {
-  const before = world({ polls: feature('convergent', { votes: table({ poll: t.int.key, yes: t.counter }) }) });
-  const after = world({
-    polls: feature('convergent', { votes: table({ poll: t.int.key, ayes: t.counter.was('yes') }) }),
-  });
-  assert.match(hiddenValueLines(before, after).join(), /^This change hides the values of polls\.votes\.yes\./);
-  assert.deepEqual(hiddenValueLines(before, before), []);
+function polls(parts: object, guarantee: 'convergent' | 'tunable' = 'convergent') {
+  return exportedFeatures(world({ polls: feature(guarantee, parts as never) }));
+}
+
+test("a new file can't lack a table or column of the CRDT store, or change its type", () => {
+  const votes = (columns: object) => ({ votes: table({ poll: t.int.key, ...columns }) });
+  for (const guarantee of ['convergent', 'tunable'] as const) {
+    const before = polls(votes({ yes: t.counter, no: t.counter, topic: t.text(9) }), guarantee);
+    const refusal = (parts: object) => unnamedLosses([], before, { features: polls(parts, guarantee) });
+    const rest = { no: t.counter, topic: t.text(20) };
+    assert.match(
+      refusal(votes({ ayes: t.counter.was('yes'), ...rest })) ?? '',
+      /lacks polls\.votes\.yes\..*`yes: removed`$/,
+    );
+    assert.match(refusal({ ballots: votes(rest).votes }) ?? '', /^the file lacks polls\.votes\..*`votes: removed`$/);
+    assert.match(refusal(votes({ ...rest, yes: t.int })) ?? '', /^polls\.votes\.yes gets another type/);
+    assert.match(refusal(votes({ ...rest, yes: t.counter, topic: t.list(t.int, 2) })) ?? '', /topic gets another type/);
+    assert.match(refusal(votes({ yes: removed, no: removed, topic: t.text(9) })) ?? '', /^polls\.votes gets/);
+    assert.equal(refusal(votes({ yes: removed, ...rest, more: t.int })), undefined);
+    assert.equal(refusal({ votes: removed }), undefined);
+    assert.match(unnamedLosses([], before, { features: [] }) ?? '', /retired = \['polls'\]/);
+    assert.equal(unnamedLosses([], before, { features: [], retired: ['polls'] }), undefined);
+  }
 });

@@ -49,7 +49,7 @@ test('each table without a safe partition gets a sentence that says what to writ
     [table({ id: t.id, place: t.place.optional }), /remove \.optional/],
     [table({ player: t.player.key, name: t.text(8).unique }).zonedBy('player'), /"name" unique/],
     [table({ player: t.player.key, xp: t.int }).index({ board: ['xp', 'player'] }), /move the ranking/],
-    [table({ name: t.text(8).key, owner: t.player }).zonedBy('owner'), /add \.key to "owner"/],
+    [table({ name: t.text(8).key.kept, owner: t.player }).zonedBy('owner'), /add \.key to "owner"/],
     [table({ player: t.player.key, place: t.place.seen }).zonedBy('player'), /write \.zonedBy\('place'\)/],
     [table({ thing: t.int.key }).zonedBy('thing'), /no t\.place and no t\.player/],
     [table({ thing: t.int.key }).zonedBy('thing', { of: 'thngs' }), /belongs to "thngs"/],

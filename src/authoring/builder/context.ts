@@ -11,7 +11,8 @@ import type { Positions } from '../core/positions.ts';
 import type { Event, Push, ToldValue } from '../core/push.ts';
 import type { Ask } from '../requests/request-types.ts';
 import type { OwnSight, Sight } from '../core/sight.ts';
-import type { Impossible, Merged, Removed, Rows, Table, ToRead } from '../core/table.ts';
+import type { Removed } from '../../wire/columns.ts';
+import type { Impossible, Merged, Rows, Table, ToRead } from '../core/table.ts';
 import type { Effect, EffectStarter } from '../effects/effect.ts';
 import type { Merging, Other, PartsThatAre } from '../core/plan.ts';
 

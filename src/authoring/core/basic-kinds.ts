@@ -8,7 +8,8 @@ import type { PartKind } from './part-kind.ts';
 import type { SomeFeature } from './plan.ts';
 import type { Positions } from './positions.ts';
 import type { Event, Push } from './push.ts';
-import { having, type Removed, type Table } from './table.ts';
+import type { Removed } from '../../wire/columns.ts';
+import { having, type Table } from './table.ts';
 
 export const tableKind: PartKind<Table> = {
   name: 'table',

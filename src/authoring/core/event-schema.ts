@@ -6,11 +6,11 @@
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { noteLimit } from '../../base/reached-limits.ts';
-import { type Columns, keptSchema, personalMarks } from '../../wire/columns.ts';
+import { type Columns, keptSchema } from '../../wire/columns.ts';
 import { hasDecimals, storedDecimals } from '../../wire/decimals.ts';
 import { EVENT_BYTES_MAX, type PersonalEvent } from '../../wire/events/events.ts';
-import { markOfFields } from '../../wire/personal-marks.ts';
 import { decodeWith, formOf, type Schema } from '../../wire/schema.ts';
+import { declaredMarks, erasedMarks } from './written-texts.ts';
 
 /** Values by position never begin with these bytes: no number, length, flag or place does. */
 const BY_NAME: Uint8Array = new Uint8Array(12).fill(0xff);
@@ -44,9 +44,11 @@ export function personalEvent(columns: Columns): PersonalEvent {
       column,
     ]);
   });
-  const mark = markOfFields(personalMarks(Object.fromEntries(known) as Columns));
+  const all = Object.fromEntries(known) as Columns;
   return {
-    marks: mark?.kind === 'fields' ? mark.of : {},
+    marks: declaredMarks(all),
+    erased: erasedMarks({ columns: all }),
+    columns: Object.keys(all),
     byName(bytes) {
       const values = sentByName(bytes);
       return values && { values, bytesOf: writtenByName };

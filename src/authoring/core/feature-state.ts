@@ -11,6 +11,7 @@ import type { NeededStates } from '../../world/core/feature.ts';
 import { createHeldTable, type HeldTable } from '../../world/goods/held-rows.ts';
 import { idIn } from '../../wire/economy/journeys.ts';
 import { createTable, type TablesState } from '../../world/tables/of-tables.ts';
+import type { Hiding } from '../../world/tables/hidden-values.ts';
 import type { Fields, Plan } from '../../world/tables/plan.ts';
 import type { Table as Stored } from '../../world/tables/table.ts';
 import { UndoLog } from '../../world/tables/undo-log.ts';
@@ -26,13 +27,14 @@ import {
   TimedRows,
 } from './due-rows.ts';
 import { Call } from './entry.ts';
-import { aliasesOf, formerColumnNames, type HiddenTables } from './hidden-names.ts';
+import { aliasesOf, formerColumnNames, type HiddenTables, keptHiding } from './hidden-names.ts';
 import { type FeaturePlan, isPerRealm, type SavedTable, type SavedState } from './plan.ts';
 import { type Following, ReadRows, type Row, WrittenRows } from './rows.ts';
 import { lostNumbers } from '../../world/rewinds/lost-numbers.ts';
 import type { Described } from './described.ts';
 import { kindOf, type PartRows } from './part-kind.ts';
 import type { Reach } from './sight.ts';
+import { writerNotes } from './written-texts.ts';
 import type { TablePlans } from './table-plans.ts';
 import type { OwnTable, NewState, StateExtension } from './state-extension.ts';
 
@@ -62,6 +64,8 @@ export interface FeatureState extends TablesState {
   readonly deletedRows: RowChanges;
   /** The counters of `t.id`, and the progress of timers. A feature with `.savedAs()` has none. */
   readonly hidden: HiddenTables | undefined;
+  /** Says which columns a row loses if it arrives from a log with the former rules. */
+  readonly hidingOf: (table: string) => Hiding | undefined;
   /** Records the goods that the feature has set aside. Only a studio's feature with `holdings` has it. */
   readonly held: HeldTable | undefined;
 }
@@ -116,6 +120,7 @@ export function createState(feature: Described, needed: NeededStates, options: S
     watched,
     deletedRows,
     hidden,
+    hidingOf: (table) => keptHiding(hidden, table),
     held,
   };
   return Object.assign(own, ...extensionFields) as FeatureState;
@@ -204,6 +209,11 @@ function withHiddenTables(
   const followingOf = (own: OwnTable): Following => {
     const { part, stored } = own;
     const isTimed = columns.some((column) => column.table === stored);
+    const noteWriter = writerNotes(stored, call);
+    const written: Following['written'] = (key, former, row) => {
+      if (isTimed) due.written(stored, key, { former, row });
+      noteWriter?.(key, former, row);
+    };
     return {
       filler: extensions.map((each) => each.fillerOf?.(own, call, reached)).find((filler) => filler !== undefined),
       nextId() {
@@ -217,7 +227,7 @@ function withHiddenTables(
       },
       nowMs: () => call.nowMs,
       needsWholeKey: true,
-      written: isTimed ? (key, former, row) => due.written(stored, key, { former, row }) : undefined,
+      written: isTimed || noteWriter !== undefined ? written : undefined,
       deleted: () => undefined,
     };
   };

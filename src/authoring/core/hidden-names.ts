@@ -5,6 +5,7 @@
 // The former state never changes: a log that refuses the new rules goes on with it.
 import { InvalidInputError } from '../../base/errors.ts';
 import { END_OF_PASS, type HeldTable } from '../../world/goods/held-rows.ts';
+import type { Hiding } from '../../world/tables/hidden-values.ts';
 import type { MovedNames, Renaming } from '../../world/tables/renaming.ts';
 import type { Table } from '../../world/tables/table.ts';
 import type { AgainRow, ReachedRow } from './due-rows.ts';
@@ -14,6 +15,10 @@ import type { Table as TablePart } from './table.ts';
 export const NAME_MAX = 256;
 /** Begins the name of a row in `reached` that lists earlier names. No table's name begins so. */
 export const EARLIER = '$was ';
+/** Begins the name of a row in `reached` that says what the last change has hidden. The next change deletes it. */
+const HIDING = `${EARLIER}hidden in `;
+/** A row's key has at most this many characters as JSON. */
+export const KEY_MAX = 65_536;
 /** A rename copies the rows to try again in one turn, and one entry may change only twice as many. */
 export const MOVED_RETRIES_MAX = 50_000;
 
@@ -61,8 +66,23 @@ export function renamingOf(): Renaming<WithHidden> {
       if (hidden === undefined || former === undefined) return;
       moveReached(hidden.reached, former, names);
       moveAgain(hidden.again, former, names);
+      for (const [table, hiding] of names.hidings ?? []) keepHiding(hidden.reached, table, hiding);
     },
   };
+}
+
+/** Rows that are on their way from another log still have the former columns. So the last change leaves a note for them. */
+function keepHiding(reached: Table<ReachedRow>, table: string, hiding: Hiding): void {
+  // JSON can't hold the function that hides a layer's tiles.
+  const dropped = hiding.dropped.filter(({ hide }) => hide === undefined);
+  const [name, key] = [HIDING + table, JSON.stringify({ ...hiding, dropped })];
+  if (dropped.length > 0 && name.length <= NAME_MAX && key.length <= KEY_MAX) reached.insert({ name, count: 0, key });
+}
+
+/** Returns what the last change has hidden of a table, or `undefined` if it has hidden nothing. */
+export function keptHiding(hidden: HiddenTables | undefined, table: string): Hiding | undefined {
+  const row = hidden?.reached.get(HIDING + table);
+  return row && (JSON.parse(row.key) as Hiding);
 }
 
 function moveReached(

@@ -248,7 +248,7 @@ export interface Following {
   nowMs(): number;
   /** Whether `put` refuses a row without its key before the columns are checked. Replayed logs need the same error. */
   readonly needsWholeKey?: true;
-  /** It's absent unless the table has a timer. */
+  /** It's absent unless the table has a timer, or notes who writes its texts. */
   readonly written?: ((key: Value, former: Row | undefined, row: Row) => void) | undefined;
   deleted(row: Row): void;
   readonly filler?: RowFiller | undefined;

@@ -11,8 +11,9 @@ import { heldPlan } from '../../world/goods/held-rows.ts';
 import { isScanned } from '../../world/personal/naming-columns.ts';
 import type { Fields, InnerFields, Plan } from '../../world/tables/plan.ts';
 import { STORAGE_SHARE_BYTES } from '../../world/tables/player-shares.ts';
+import { erasedMarks, isAuthors } from './written-texts.ts';
 import { mustAllowIndexes } from './compound-indexes.ts';
-import { NAME_MAX } from './hidden-names.ts';
+import { KEY_MAX, NAME_MAX } from './hidden-names.ts';
 import type { FeaturePlan, SavedTable } from './plan.ts';
 import { cellsOf, NEAR } from './near-rows.ts';
 import type { Row } from './rows.ts';
@@ -25,8 +26,6 @@ import { timeless } from './rule-stand-ins.ts';
 
 /** Raise it if the hidden tables change, or the way in which values are written. */
 const FORMAT = 1;
-/** A row's key has at most this many characters as JSON. */
-const KEY_MAX = 65_536;
 const MAX: number = Number.MAX_SAFE_INTEGER;
 
 export interface PlannedTable {
@@ -56,6 +55,7 @@ export class TablePlans {
       const usual = {
         ...withIndexes(tablePlan(`${name}.${part}`, withTimelessIndexes(table, plan)), table),
         ...archivedColumns(part, table, plan),
+        ...(isAuthors(name, plan, part) && { erased: erasedMarks(table) }),
         ...former(part, table.formerly),
         isFrozen: plan.isStock !== true,
         isOrdered: plan.isStock !== true || isScanned(tablePlan(part, table)),
@@ -121,7 +121,10 @@ export class TablePlans {
   }
 }
 
-export function tablePlan(name: string, { columns, found, compound, owner, shareMb }: Table): Plan<Fields> {
+export function tablePlan(
+  name: string,
+  { columns, removedColumns, found, compound, owner, shareMb }: Table,
+): Plan<Fields> {
   const having = (...traits: readonly Trait[]): readonly string[] =>
     Object.keys(columns).filter((each) => traits.some((trait) => columns[each]?.['~column'].traits.includes(trait)));
   const facts = Object.entries(columns).map(([column, { '~column': fact }]) => [column, fact] as const);
@@ -149,6 +152,7 @@ export function tablePlan(name: string, { columns, found, compound, owner, share
     isOrdered: true,
     defaults: Object.fromEntries(defaults) as Row,
     was: Object.fromEntries(was) as Readonly<Record<string, string>>,
+    ...(removedColumns.length === 0 ? {} : { removedColumns }),
     inner: Object.fromEntries(facts.map(([column, { fields }]) => [column, innerFields(fields)])),
     ...(personal?.kind === 'fields' ? { personal: personal.of } : {}),
   };

@@ -4,7 +4,16 @@
 // messages show plain rows. `Marks` are names with their trait, such as `time:endsAt`.
 import { InvalidInputError } from '../../base/errors.ts';
 import { withinBudget } from '../../base/step-budget.ts';
-import { type Columns, type Named, type Shown, t, type Trait, type ValueOf } from '../../wire/columns.ts';
+import {
+  type Columns,
+  type Named,
+  type Removed,
+  type Shown,
+  t,
+  type Trait,
+  type ValueOf,
+  withoutRemoved,
+} from '../../wire/columns.ts';
 import type { Spot } from '../../wire/spot.ts';
 import {
   type CompoundIndexes,
@@ -25,6 +34,8 @@ export interface Table<Row = unknown, Key = unknown, Free = unknown, Found = unk
   readonly kind: 'table';
   /** The table's columns, by name. */
   readonly columns: Columns;
+  /** Names the columns and fields that are `removed`. */
+  readonly removedColumns: readonly string[];
   /** The table's former name, which `was` sets. */
   readonly formerly: string | undefined;
   /** The computed indexes, which `foundBy` sets. */
@@ -115,23 +126,24 @@ const NO_KEY = 'a table needs a key: write .key behind a column, or t.id for a n
 export function table<C extends Columns>(
   columns: [Named<C, 'key'>] extends [never] ? typeof NO_KEY : C,
 ): Table<
-  { [Name in keyof C]: ValueOf<C[Name]> },
+  { [Name in keyof C as C[Name] extends Removed ? never : Name]: ValueOf<C[Name]> },
   Named<C, 'key'>,
   Named<C, 'optional' | 'default'>,
   Named<C, 'index' | 'time'>,
   MarkOf<C, 'auto' | 'bag' | 'unique' | 'time' | 'counter' | 'set' | 'place' | 'seen'>
 > {
-  const given = mustBeColumns(columns);
+  const { columns: given, removed: removedColumns } = keptColumns(columns);
   if (!Object.values(given).some((column) => column['~column'].traits.includes('key'))) {
     throw new InvalidInputError(`${NO_KEY}. This one has the columns ${Object.keys(given).join(', ')}`);
   }
-  return described({ columns: given, formerly: undefined, found: {}, compound: {}, check: undefined });
+  return described({ columns: given, removedColumns, formerly: undefined, found: {}, compound: {}, check: undefined });
 }
 
 function described(
   facts: Pick<
     Table,
     | 'columns'
+    | 'removedColumns'
     | 'formerly'
     | 'found'
     | 'compound'
@@ -179,12 +191,8 @@ function budgeted(found: Finding): Finding {
   );
 }
 
-/** The type of `removed`, which marks a table that a feature no longer has. */
-export interface Removed {
-  readonly kind: 'removed';
-}
-/** Deletes a table with all its rows. Put it in the table's place among the feature's parts: `lots: removed`. */
-export const removed: Removed = { kind: 'removed' };
+/** Deletes a table, a column or a field with all its values. Put it in the place of that: `lots: removed`. */
+export const removed: Removed = { kind: 'removed' } as Removed;
 
 type IsOne<Name, All = Name> = Name extends unknown ? ([All] extends [Name] ? true : false) : never;
 /** The value of the key column, or an object with the values of all key columns. */
@@ -382,6 +390,17 @@ export function mustBeColumns(given: unknown): Columns {
     if (!isColumn) throw new InvalidInputError(`"${name}" is no column: t has ${Object.keys(t).join(', ')}`);
   }
   return given as Columns;
+}
+
+/** Works like `mustBeColumns`, and allows `removed` among them. */
+export function keptColumns(given: unknown): ReturnType<typeof withoutRemoved> {
+  const kept = withoutRemoved(typeof given === 'object' && given !== null ? (given as Columns) : mustBeColumns(given));
+  return { ...kept, columns: mustBeColumns(kept.columns) };
+}
+
+/** Returns the column that `zonedBy` names. Its value says where a row lives. */
+export function anchorOf({ zoned }: Partial<Table>): string | undefined {
+  return zoned?.column;
 }
 
 /** Returns the names of a table's columns that have this trait. */

@@ -2,9 +2,10 @@
 //
 // Both carry JSON, so they outlast a publish. Their marks let exports and erasures read that JSON.
 import { InvalidInputError } from '../../base/errors.ts';
-import { type Columns, personalMarks } from '../../wire/columns.ts';
+import type { Columns } from '../../wire/columns.ts';
 import type { EventShape } from '../../wire/events/events.ts';
-import { markOfFields, type PersonalMark, type PersonalMarks } from '../../wire/personal-marks.ts';
+import { declaredMarks } from '../core/written-texts.ts';
+import type { PersonalMark, PersonalMarks } from '../../wire/personal-marks.ts';
 import type { Schema } from '../../wire/schema.ts';
 import { type EffectOutcome, EFFECTS } from '../../world/sagas/effects.ts';
 import { anything } from '../core/answer.ts';
@@ -40,13 +41,8 @@ export function finished(effect: string): EventShape<Finished> {
   return { name: effect, args: anything as Schema<Finished>, isShared: true };
 }
 
-function marksOf(columns: Columns): PersonalMarks {
-  const mark = markOfFields(personalMarks(columns));
-  return mark?.kind === 'fields' ? mark.of : {};
-}
-
 export function workMarks(takes: Columns, returns: Columns): WorkMarks {
-  return { takes: marksOf(takes), returns: marksOf(returns) };
+  return { takes: declaredMarks(takes), returns: declaredMarks(returns) };
 }
 
 export function fieldsMark(of: PersonalMarks): PersonalMark {

@@ -239,7 +239,7 @@ export class EffectQueue {
 
   /** Newer code may have marked more fields, and may have made the result. The start's first player stays the owner. */
   #marksOf({ effect, marks }: OpenEffect): PersonalMarks {
-    const { takes, returns } = this.#effects.get(effect)?.marks ?? NO_MARKS;
+    const { takes, returns } = this.#effects.get(effect)?.erased ?? NO_MARKS;
     const added = Object.entries(takes).filter(([field]) => !Object.hasOwn(marks.takes, field));
     return {
       ...openPlan.personal,

@@ -97,7 +97,7 @@ function handlerOf(name: string, effect: DescribedEffect, run: FinishedRun | und
   };
   const shape = {
     ...finished(name),
-    personal: { marks: { ...effect.marks.takes, $outcome: outcomeMark(effect.marks.returns) } },
+    personal: { marks: { ...effect.erased.takes, $outcome: outcomeMark(effect.erased.returns) } },
     isUnderstood: (event: unknown) => canRead(() => read(event)),
   };
   const described = shapeOfPart({ columns: effect.takes }, { $outcome: outcomeForm(effect.returns) });

@@ -8,6 +8,7 @@ import { nothing } from '../../wire/schema.ts';
 import type { EffectLimits, EffectOutcome, EffectTry, KnownEffect, RetryAfter } from '../../world/sagas/effects.ts';
 import { readerOf } from '../core/event-schema.ts';
 import { mustBeColumns } from '../core/table.ts';
+import { erasedMarks } from '../core/written-texts.ts';
 import { type WorkMarks, workMarks } from './effect-events.ts';
 
 declare const TYPES: unique symbol;
@@ -49,7 +50,10 @@ export interface Effect<Given = unknown, Input = unknown, Value = unknown, Reaso
 export interface DescribedEffect extends KnownEffect {
   readonly takes: Columns;
   readonly returns: Columns;
+  /** Each start stores these marks. */
   readonly marks: WorkMarks;
+  /** These also have each `t.text`. */
+  readonly erased: WorkMarks;
   /** `readInput` reads a stored input, and `readResult` a computed result. These two read the other cases. */
   readComputedInput(given: unknown): unknown;
   readStoredResult(given: unknown): unknown;
@@ -104,6 +108,7 @@ export function effect<
     takes,
     returns,
     marks: workMarks(takes, returns),
+    erased: { takes: erasedMarks({ columns: takes }), returns: erasedMarks({ columns: returns }) },
     refuses: wordsIn(options.refuses, 'refuses'),
     secrets: wordsIn(options.secrets, 'secrets'),
     result: options.returns === undefined ? nothing : keptSchema(returns),

@@ -25,7 +25,7 @@ import type { Effects } from './effect.ts';
 const OUTSIDE_STEP = { home: 0, began: null, session: 0, number: 0, answeredBelow: 0 } as const;
 
 export function effectsFeature(effects: Effects): Feature<EffectQueue> & HasEffects {
-  const inputs = Object.fromEntries(Array.from(effects, ([name, { marks }]) => [name, fieldsMark(marks.takes)]));
+  const inputs = Object.fromEntries(Array.from(effects, ([name, { erased }]) => [name, fieldsMark(erased.takes)]));
   const start = {
     ...started,
     personal: { marks: { input: fieldsMark(inputs) } },

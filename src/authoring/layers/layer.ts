@@ -16,15 +16,17 @@ import {
   type Columns,
   type Named,
   type ObjectOf,
+  type Removed,
   type SaidOf,
   t,
   type ValueOf,
 } from '../../wire/columns.ts';
 import { formOf } from '../../wire/schema.ts';
+import { hiddenTiles } from '../../world/layers/layer-edits.ts';
 import { packedSchema, packValues } from '../../world/layers/packed-values.ts';
 import { indexIn, misfit, type TileField, TileForm } from '../../world/layers/tile-form.ts';
 import { unawaited } from '../core/rule.ts';
-import { mustBeColumns, type Table, table } from '../core/table.ts';
+import { keptColumns, type Table, table } from '../core/table.ts';
 import type { Layer, LayerOptions } from './layer-api.ts';
 
 const COLUMNS_MAX = 8;
@@ -34,6 +36,7 @@ const WORD_LENGTH_MAX = 64;
 const NAME = /^[a-z]\w{0,63}$/i;
 const STOPS = { steps: STOPS_STEPS, sight: STOPS_SIGHT } as const;
 
+type Kept<C extends Columns> = { [Name in keyof C as C[Name] extends Removed ? never : Name]: C[Name] };
 type Options = LayerOptions<Record<string, unknown>, unknown>;
 
 /**
@@ -42,10 +45,11 @@ type Options = LayerOptions<Record<string, unknown>, unknown>;
  */
 export function layer<C extends Columns>(
   columns: C,
-  options?: NoInfer<LayerOptions<ObjectOf<C>, SaidOf<C>>>,
-): Layer<{ [Name in keyof C]: ValueOf<C[Name]> }, Named<C, 'seen'>> {
-  const given = Object.entries(mustBeColumns(columns));
-  const { generate, blocks, on } = checkedOptions(options ?? {}, Object.keys(columns));
+  options?: NoInfer<LayerOptions<ObjectOf<Kept<C>>, SaidOf<Kept<C>>>>,
+): Layer<{ [Name in keyof C as C[Name] extends Removed ? never : Name]: ValueOf<C[Name]> }, Named<C, 'seen'>> {
+  const kept = keptColumns(columns).columns;
+  const given = Object.entries(kept);
+  const { generate, blocks, on } = checkedOptions(options ?? {}, Object.keys(kept));
   const fields = given.map(([name, each]) => fieldOf(name, each['~column'], blocks));
   const bits = fields.reduce((sum, { column }) => sum + bitsOf(column), 0);
   const open = fields.find(({ initial }) => initial === undefined);
@@ -71,10 +75,14 @@ function editsTable(fields: readonly TileField[], columns: Columns): Table {
   const packed = fields.map(({ column, initial }) => {
     const formerly = columns[column.name]?.['~column'].formerly;
     const forAll = initial === undefined ? undefined : packValues(column, [initial]);
-    return [column.name, columnOf(packedSchema(column), { formerly, initial: forAll })] as const;
+    return [
+      column.name,
+      columnOf({ ...packedSchema(column), ...hiddenTiles(column) }, { formerly, initial: forAll }),
+    ] as const;
   });
+  const gone = Object.entries(columns).filter(([name]) => !fields.some(({ column }) => column.name === name));
   const own = { $key: t.int.key, $place: t.place, $tiles: columnOf(packedSchema()) };
-  return table({ ...own, ...Object.fromEntries(packed) }).zonedBy('$place');
+  return table({ ...own, ...Object.fromEntries([...packed, ...gone]) } as typeof own).zonedBy('$place');
 }
 
 /** Node runs world files without checking their types. */

@@ -7,7 +7,9 @@ import { addReadSteps, addSteps, STEPS_OF } from '../../base/step-budget.ts';
 import { mustFitStore, storedKey, valueOfKey } from './merged-columns.ts';
 import { needsRanking, type RangeOptions } from '../core/ranking.ts';
 import { type Finding, nullKeyError, type PartOfRows, type Table } from '../core/table.ts';
-import type { GMap } from '../../protocols/crdt/or-map.ts';
+import { declaredMarks, erasedMarks } from '../core/written-texts.ts';
+import type { GMap, Kind } from '../../protocols/crdt/or-map.ts';
+import type { StructType } from '../../protocols/crdt/struct.ts';
 import {
   type AnyKind,
   type Fields,
@@ -21,15 +23,15 @@ import {
   structOf,
 } from '../../protocols/crdt/index.ts';
 import type { Key, Value } from '../../protocols/crdt/scalars.ts';
-import { type AnyColumn, type Columns, personalMarks, type Trait, validated } from '../../wire/columns.ts';
-import { blankedIn, isAbout, markOfFields, type PersonalMarks, readableBy } from '../../wire/personal-marks.ts';
+import { type AnyColumn, type Columns, type Trait, validated } from '../../wire/columns.ts';
+import { blankedIn, isAbout, type PersonalMarks, readableBy } from '../../wire/personal-marks.ts';
 import { soughtIn } from '../../wire/decimals.ts';
 import { formOf } from '../../wire/schema.ts';
 import { compoundKey } from '../../world/tables/compound-key.ts';
 import { required } from '../../world/tables/inner-values.ts';
 
 /** A field of every row, so that a row exists of which nothing but the key was said. */
-const EXISTS = '$';
+export const EXISTS = '$';
 
 type Row = Readonly<Record<string, unknown>>;
 type Rows = GMap<Struct<Fields>, Key> | ORMap<Struct<Fields>, Key>;
@@ -45,15 +47,20 @@ interface MergedTableOptions extends Pick<Table, 'columns' | 'found'> {
   readonly rows: unknown;
   /** Missing in a query. */
   readonly changer?: Changer | undefined;
+  /** A stock feature marks each text that an erasure blanks. */
+  readonly isStock?: boolean | undefined;
 }
 
 export function mergedType(columns: Columns): AnyKind<unknown> {
+  const row = mergedRow(columns);
+  return row.isPermanent === true ? gmapOf(row) : mapOf(row as Kind<unknown>);
+}
+
+export function mergedRow(columns: Columns): StructType<Fields> & AnyKind<Struct<Fields>> {
   const fields = valuesIn(columns).map(([name, column]) => {
     return [name, hasTrait(column, 'counter') ? PNCounter : hasTrait(column, 'set') ? ORSet : LWWRegister] as const;
   });
-  const all = { ...Object.fromEntries(fields), [EXISTS]: LWWRegister };
-  const hasCounters = fields.some(([, field]) => field === PNCounter);
-  return hasCounters ? gmapOf(structOf(all as Fields)) : mapOf(structOf(all as Record<string, typeof LWWRegister>));
+  return structOf({ ...Object.fromEntries(fields), [EXISTS]: LWWRegister } as Fields);
 }
 
 export class MergedTable {
@@ -63,6 +70,7 @@ export class MergedTable {
   readonly #found: Finding;
   readonly #keys: readonly string[];
   readonly #changer: Changer | undefined;
+  readonly #isStock: boolean;
 
   constructor(o: MergedTableOptions) {
     this.#name = o.name;
@@ -71,6 +79,7 @@ export class MergedTable {
     this.#found = o.found;
     this.#keys = Object.keys(o.columns).filter((name) => hasTrait(o.columns[name], 'key'));
     this.#changer = o.changer;
+    this.#isStock = o.isStock === true;
   }
 
   get count(): number {
@@ -215,12 +224,12 @@ export class MergedTable {
       .map((row) => readableBy(marks, row, player));
   }
 
-  /** Blanks what a player wrote. */
-  erase(player: number): void {
+  /** Blanks what a player wrote, in all columns or in the chosen ones. */
+  erase(player: number, isChosen: (column: string) => boolean = () => true): void {
     const marks = this.#marks;
     for (const row of this.#inOrder()) {
       const changes = blankedIn(marks, row, player);
-      const names = Object.keys(changes);
+      const names = Object.keys(changes).filter(isChosen);
       const isKey = names.some((name) => this.#keys.includes(name));
       if (isKey && this.#rows instanceof ORMap) this.delete(row);
       else if (names.length > 0)
@@ -232,8 +241,7 @@ export class MergedTable {
   }
 
   get #marks(): PersonalMarks {
-    const mark = markOfFields(personalMarks(this.#columns));
-    return mark?.kind === 'fields' ? mark.of : {};
+    return this.#isStock ? declaredMarks(this.#columns) : erasedMarks({ columns: this.#columns });
   }
 
   #refuseRanking(): never {

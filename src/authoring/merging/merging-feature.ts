@@ -36,6 +36,7 @@ import {
   type RowSearch,
 } from '../../wire/staff/row-search.ts';
 import { correctMerged, searchMerged } from './merged-staff.ts';
+import { tableFieldsOf } from './table-fields.ts';
 import { tablePlan } from '../core/table-plans.ts';
 import { correctable } from '../staff/row-edits.ts';
 
@@ -45,7 +46,7 @@ interface View {
 }
 
 export function mergingFeature(name: string, promise: ConvergentPromise, plan: FeaturePlan): ConvergentFeature<View> {
-  const { type, opened, personal } = keptBy(name, plan);
+  const { type, opened, personal, tableFields } = keptBy(name, plan);
   const place = { name, plan, opened, pushes: sentPushes(name, plan.parts) };
   const commands = Object.entries(plan.commands).map(([call, run]) => [call, commandOf(place, call, run)]);
   const queries = Object.entries(plan.queries).map(([call, run]) => [call, queryOf(place, call, run)]);
@@ -74,6 +75,7 @@ export function mergingFeature(name: string, promise: ConvergentPromise, plan: F
   return {
     ...feature,
     ...staff.rules,
+    tableFields,
     pushes: pushesOf(plan.parts),
     shownTables: tablesShown(plan.parts, 'nobody'),
     rowsIn: (view, table) => (opened(view)[table] as MergedTable).all(),
@@ -118,14 +120,14 @@ function finding(name: string, personal: PersonalCopy<View>): Query<View> {
   return query('player', findMerged, read) as Query<View>;
 }
 
-interface Kept {
+interface Kept extends Pick<ConvergentFeature, 'tableFields'> {
   readonly personal: PersonalCopy<View>;
   readonly type: AnyKind<View>;
   opened(view: View, changer?: Changer): Readonly<Record<string, unknown>>;
 }
 
 /** A convergent type of the author's, or else a struct of merged tables. */
-function keptBy(feature: string, { parts, guarantee }: FeaturePlan): Kept {
+function keptBy(feature: string, { parts, guarantee, isStock }: FeaturePlan): Kept {
   const named = Object.entries(parts);
   const own = named.find((each): each is [string, Crdt<View>] => each[1].kind === 'crdt');
   const tables = named.filter((each): each is [string, Table] => each[1].kind === 'table');
@@ -133,8 +135,13 @@ function keptBy(feature: string, { parts, guarantee }: FeaturePlan): Kept {
   if (own === undefined) {
     for (const [part, { columns }] of tables) mustBeMergeable(`${feature}.${part}`, columns);
     const type = structOf(Object.fromEntries(tables.map(([part, { columns }]) => [part, mergedType(columns)])));
-    const open: Kept['opened'] = (view, changer) => openTables(tables, view as Struct<Fields>, changer);
-    return { type, opened: open, personal: personalTables(open) };
+    const open: Kept['opened'] = (view, changer) => openTables(tables, view as Struct<Fields>, { changer, isStock });
+    return {
+      type,
+      opened: open,
+      personal: personalTables(open),
+      tableFields: isStock === true ? undefined : tableFieldsOf(parts, tables),
+    };
   }
   const [name, { type, personal = { rows: () => [], erase() {} } }] = own;
   const [beside] = named.filter(([part, { kind }]) => part !== name && (kind === 'crdt' || kind === 'table'));
@@ -156,12 +163,12 @@ function personalTables(open: Kept['opened']): PersonalCopy<View> {
 function openTables(
   tables: readonly (readonly [string, Table])[],
   state: Struct<Fields>,
-  changer: Changer | undefined,
+  how: { readonly changer: Changer | undefined; readonly isStock: boolean | undefined },
 ): Readonly<Record<string, unknown>> {
   return Object.fromEntries(
     tables.map(([name, { columns, found }]) => [
       name,
-      new MergedTable({ name, columns, found, rows: state.at(name), changer }),
+      new MergedTable({ name, columns, found, rows: state.at(name), ...how }),
     ]),
   );
 }

@@ -25,7 +25,7 @@ export function withNoteMarks<Args extends Pick<OrderOutcome, 'by' | 'report'>>(
   const marks: Record<string, PersonalMark> = { player: { kind: 'player' }, note: UNKNOWN };
   for (const { feature, formerly = feature, name, values } of rules)
     for (const each of [formerly, feature])
-      marks[`${each}.${name}`] = { kind: 'fields', of: personalEvent(values).marks };
+      marks[`${each}.${name}`] = { kind: 'fields', of: personalEvent(values).erased ?? {} };
   const byName: PersonalEvent['byName'] = (bytes) => {
     const sent = decodeWith(event.args, bytes);
     const [{ player }, { report }] = [sent.by, sent];

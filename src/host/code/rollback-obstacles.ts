@@ -29,9 +29,12 @@ export function rollbackObstacles(
   });
 }
 
-function tableObstacles({ table, source: changed, columns }: TablePair): readonly string[] {
+function tableObstacles({ table, source: changed, columns, dropped = [] }: TablePair): readonly string[] {
   if (columnFaults(changed.plan, table.plan, columns).length > 0) return [`${changed.name} has rows`];
-  return columns.flatMap(({ name, source, fits, schema }) => {
+  const stuck = dropped
+    .filter(({ fate }) => fate === 'stuck')
+    .map(({ from }) => `${changed.name}.${from.join('.')} has values`);
+  const misfits = columns.flatMap(({ name, source, fits, schema }) => {
     if (source === undefined) return [];
     const path = `${changed.name}.${source}`;
     // The values of a studio's own type always count as unsure, even if the type is the same.
@@ -42,4 +45,5 @@ function tableObstacles({ table, source: changed, columns }: TablePair): readonl
       ...(wasUnique ? [`two rows have the same ${path}`] : []),
     ];
   });
+  return [...stuck, ...misfits];
 }

@@ -16,6 +16,8 @@ import { logRules, type WorldCode } from '../../services/topology/log-rules.ts';
 import { shardsOf } from '../../services/topology/shards.ts';
 import { surroundingsOf } from '../../services/topology/surroundings.ts';
 import { type GroupPlan, type Topology } from '../../services/topology/topology.ts';
+import type { NamedFeatures } from '../../presets/changes/former-world.ts';
+import { hiddenInStore } from '../../presets/changes/unnamed-losses.ts';
 import { stockFeatures, worldFeatures } from '../../presets/registry.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import { holdersIn } from '../../world/changes/removed-stock.ts';
@@ -349,9 +351,16 @@ export function logLines({ log, entry, waitMs, features }: LogTrial, loadPauseMs
   ];
 }
 
-/** Names the values that a change deletes, and the goods that it leaves locked. */
+/** Names the values that a change deletes or hides, and the goods that it leaves locked. */
 export function lossLines(logs: readonly LogTrial[]): readonly string[] {
   return [...deletedLines(logs), ...heldLines(logs)];
+}
+
+/** Names what a rollback hides in the CRDT store. */
+export function hiddenInStoreLines(former: readonly Feature[], next: NamedFeatures): readonly string[] {
+  return hiddenInStore(former, next).map(
+    ({ name }) => `This change hides the values of ${name}. The newer file shows them again.`,
+  );
 }
 
 /** Sums the rows over all logs. */
@@ -364,9 +373,15 @@ function deletedLines(logs: readonly LogTrial[]): readonly string[] {
   ].map(([name, all]) => {
     const count = all.reduce((sum, { rows }) => sum + rows, 0);
     const rows = count === 1 ? '1 row' : `${grouped(count)} rows`;
-    return all[0]?.kind === 'table'
-      ? `This change deletes the table ${name} with its ${rows}. The previous file won't bring them back.`
-      : `This change deletes the values of ${name} in ${rows}. If you renamed it, write .was('${name.split('.').at(-1)}') behind the new name.`;
+    switch (all[0]?.kind) {
+      case 'table':
+        return `This change deletes the table ${name} with its ${rows}. The previous file won't bring them back.`;
+      case 'column':
+        return `This change deletes the values of ${name} in ${rows}. The previous file won't bring them back.`;
+      case 'hidden':
+      case undefined:
+        return `This change hides the values of ${name} in ${rows}. A file with that column shows them again.`;
+    }
   });
 }
 

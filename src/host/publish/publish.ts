@@ -10,10 +10,18 @@ import { holdersIn } from '../../world/changes/removed-stock.ts';
 import { includesStock } from '../../world/core/stock-mark.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../core/commands.ts';
 import { ask, refuse } from '../control/ask-supervisor.ts';
-import { type ChangeToTry, logLines, lossLines, refusalOf, tryChange, withAllShards } from './change-trial.ts';
+import {
+  type ChangeToTry,
+  hiddenInStoreLines,
+  logLines,
+  lossLines,
+  refusalOf,
+  tryChange,
+  withAllShards,
+} from './change-trial.ts';
 import { isSameFiles, readAsInWorld } from '../code/known-files.ts';
-import { hiddenValueLines } from '../code/hidden-values.ts';
 import { refuseRenamedLogIns } from '../core/renamed-log-ins.ts';
+import { unnamedLosses } from '../../presets/changes/unnamed-losses.ts';
 import { keepCode, keptFile, remembered } from '../core/kept-code.ts';
 import { printResult } from '../core/lines.ts';
 import { catalogueChanges, catalogueLines } from '../code/catalogue-change.ts';
@@ -55,6 +63,8 @@ export interface PublishOptions extends AskOptions {
   readonly file: string;
   readonly isDryRun: boolean;
   readonly trialMs: number | undefined;
+  /** Called when the trials have passed. From then on, the world may take the file even if this command ends. */
+  readonly begins?: (() => void) | undefined;
   /** Gives the kept code to a remote world. Throws `StartError`. */
   readonly send?: ((digest: string) => Promise<void>) | undefined;
   /** Tests the change further after its trial has passed. Returns lines to print, or throws `StartError`. */
@@ -96,9 +106,9 @@ export async function publishFile(options: PublishOptions, ports: CommandPorts):
       `This world had ${file} before. Publishing it again takes later changes back:\n${changes.map((line) => `  ${line}\n`).join('')}`,
     );
   }
-  const change = { world, read, topology, logs: changing, view: status.view };
+  const change = { world, read, topology, logs: changing, view: status.view, isWayBack };
   const { logs, rehearsed, rollback } = await runTrials(change, options, ports);
-  const losses = [...lossLines(logs), ...hiddenValueLines(former, read.features)];
+  const losses = [...lossLines(logs), ...hiddenInStoreLines(former, read)];
   const notify = (published?: Published): void => {
     const lines =
       changes.length === 0
@@ -162,11 +172,13 @@ interface PlannedChange extends Pick<ChangeToTry, 'topology' | 'logs'> {
   readonly world: World;
   readonly read: WorldFile;
   readonly view: WorldView;
+  /** Whether the world has had this file. */
+  readonly isWayBack: boolean;
 }
 
 /** Runs all trials, and warns if the change can't be rolled back. Throws `StartError` if a trial fails. */
 async function runTrials(
-  { world, read, view, ...change }: PlannedChange,
+  { world, read, view, isWayBack, ...change }: PlannedChange,
   { folder, file, isDryRun, trialMs: limitMs, rehearse }: PublishOptions,
   { terminal, clock }: PublishPorts,
 ): Promise<{ readonly logs: readonly LogTrial[]; readonly rehearsed: readonly string[]; readonly rollback: Rollback }> {
@@ -174,7 +186,9 @@ async function runTrials(
   const toTry = { ...change, folder, own: { file, digest: read.digest }, ends: logEnds(view) };
   const tryOnRows = async (tried: ChangeToTry): Promise<readonly LogTrial[]> => {
     const { logs, refusal } = await tryChange(tried, { clock, limitMs });
-    if (refusal !== undefined) throw new StartError(refusalOf(refusal));
+    const lost = logs.flatMap((log) => log.lost);
+    const why = refusal ?? (isWayBack ? undefined : unnamedLosses(lost, formerFeaturesOf(world), read));
+    if (why !== undefined) throw new StartError(refusalOf(why));
     return logs;
   };
   const planned = planRollback(world, read, change.topology);
@@ -205,11 +219,12 @@ async function loadInSupervisor(digest: string, { folder }: AskOptions): Promise
 /** Returns the supervisor's last answer. That is `later` if the time ran out. */
 async function askUntilDecided(
   code: { readonly file: string; readonly digest: string; readonly over: string },
-  options: AskOptions,
+  options: AskOptions & Pick<PublishOptions, 'begins'>,
   { terminal, clock }: PublishPorts,
 ): ReturnType<typeof ask> {
   let endMs = clock.monotonicMs() + PUBLISH_MS_MAX;
   const said = new Set<string>();
+  options.begins?.();
   for (let fewestLeft = Infinity; ;) {
     const answer = await ask(options, { kind: 'publish', ...code }, terminal);
     if (answer?.kind !== 'published' || answer.published.kind !== 'later' || clock.monotonicMs() >= endMs)

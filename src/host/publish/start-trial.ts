@@ -3,6 +3,9 @@
 // `up.ts` calls it. After a refusal, the folder is as it was, so the world's former release can still run it.
 import { logsOf } from '../../services/changes/unfinished-changes.ts';
 import { firstStartLines } from '../code/first-start.ts';
+import { unnamedLosses } from '../../presets/changes/unnamed-losses.ts';
+import { isSameFiles } from '../code/known-files.ts';
+import { formerFeaturesOf } from './publishing.ts';
 import { keepCode } from '../core/kept-code.ts';
 import { planChange } from '../core/world-change.ts';
 import type { World } from '../core/world-folder.ts';
@@ -48,15 +51,30 @@ export async function tryStart(
   { former, world, toTry }: { readonly former: World | undefined; readonly world: World } & Pick<StartTrial, 'toTry'>,
   options: Parameters<typeof tryChange>[1],
 ): Promise<TriedStart> {
-  if (toTry === undefined) return { logs: [], upgradeLines: [], error: undefined };
   // The first release kept no code, and the former engine loads only kept code.
-  if (world.file?.code?.formerLevel !== undefined) keepCode(world.folder, world.file);
-  const trial = await tryChange(toTry, options);
-  const { refusal, hasFormer } = trial;
+  if (toTry !== undefined && world.file?.code?.formerLevel !== undefined) keepCode(world.folder, world.file);
+  const trial: ChangeTrial = toTry === undefined ? { logs: [] } : await tryChange(toTry, options);
+  const { refusal = lossesOf(former, world, trial), hasFormer } = trial;
   const isChange = world.file?.digest !== former?.own?.digest;
   const error = refusal && (isChange || isMarkedUpgraded(world.folder) ? refusalOf(refusal) : notTakenOver(refusal));
   const isFirst = hasFormer === true && refusal === undefined;
-  return { ...trial, error, upgradeLines: isFirst ? firstStartLines({ ...world, own: former?.own }) : [] };
+  return { ...trial, refusal, error, upgradeLines: isFirst ? firstStartLines({ ...world, own: former?.own }) : [] };
+}
+
+/** A file that the world runs or has run may hide values. */
+function lossesOf(former: World | undefined, { folder, file }: World, { logs }: ChangeTrial): string | undefined {
+  if (former?.own === undefined || file === undefined) return undefined;
+  const had = [
+    former.own.digest,
+    ...(former.inForce ?? []),
+    ...(former.published ? [former.published.own.digest] : []),
+  ];
+  if (had.some((digest) => isSameFiles(folder, file, digest))) return undefined;
+  return unnamedLosses(
+    logs.flatMap(({ lost }) => lost),
+    formerFeaturesOf(former),
+    file,
+  );
 }
 
 function notTakenOver(refusal: string): string {

@@ -21,6 +21,8 @@ export interface CodedFeatures {
 export class LiveFeatures implements LiveCode {
   /** Set it just before `want`. */
   publish: KnownPublish | undefined;
+  /** Set it before a log opens. */
+  loses: LiveCode['loses'];
   #now: CodedFeatures;
   /** By the number of the log. */
   readonly #versionsByLog = new Map<number, FeatureVersions>();

@@ -100,6 +100,8 @@ export interface LiveCode {
   watch(changed: () => void): void;
   /** Hears of each change that a log refuses, as `Rulebook.refused` does. */
   refused(sentence: string, rules?: FeatureVersions): void;
+  /** See `FeatureRegistry.loses`. Only `dev` listens, because a publish has its trial. */
+  readonly loses?: FeatureRegistry['loses'];
 }
 
 /** The code that a node runs. */
@@ -202,6 +204,7 @@ export function logRules(
       (studio?.live?.skips ?? studio?.skips?.())?.filter(
         ({ log, family }) => log === plan.number || family === familyOf(plan),
       ),
+    loses: studio?.live?.loses,
     allBy: (code) => studio?.featuresOf?.(code),
     allKept: (event) => studio?.allKept?.(event) ?? [],
     ...listener,

@@ -7,7 +7,7 @@ import type { FeatureVersion } from '../../world/core/feature-versions.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import { featureThatReads } from '../../world/core/former-layouts.ts';
 import { LiveFeatures } from './live-features.ts';
-import type { StudioCode } from './log-rules.ts';
+import type { LiveCode, StudioCode } from './log-rules.ts';
 import type { LogFeatures } from './topology.ts';
 
 /** Returns a version of a stock feature that the current save lacks. */
@@ -38,6 +38,11 @@ export class SavedCode {
     return features;
   }
 
+  /** Logs that prepare now do so for this save. */
+  expect(save: string, logs: LogFeatures): void {
+    this.#live?.expect({ features: this.featuresOf(save), digest: save, logs });
+  }
+
   /** All logs are to be decided by this save, and to have these features. */
   want(save: string, logs: LogFeatures = new Map()): void {
     this.#now = save;
@@ -50,8 +55,9 @@ export class SavedCode {
   }
 
   /** For nodes that start now, with the save that is wanted. */
-  begin(): StudioCode {
+  begin(loses?: LiveCode['loses']): StudioCode {
     this.#live = new LiveFeatures(this.featuresOf(this.#now), this.#now);
+    this.#live.loses = loses;
     const former = (wanted: FeatureVersion): Feature | undefined =>
       wanted.code === ''
         ? this.#findStock(wanted.name, wanted.version)

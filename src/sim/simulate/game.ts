@@ -166,6 +166,7 @@ export class SimulatedGame implements Growth {
   readonly #beganMs: number;
   /** The studio's features that decide now. */
   #published: NamedFeatures;
+  readonly #earlier: (readonly Feature[])[] = [];
   #publishes = 0;
   #isPublishing = false;
   #isNoting = false;
@@ -482,9 +483,15 @@ export class SimulatedGame implements Growth {
     if (needsRegions(features) && !this.#hasRegions)
       throw new ChangeError('refused', 'The changed world needs regions. Write simulate(world, { regions: true }).');
     const next = { file: 'the published world', features, retired, digest: `published-${++this.#publishes}` };
-    const logs = planPublish(this.#judged.cluster, { former: this.#published, next, saved: this.#code });
+    const logs = planPublish(this.#judged.cluster, {
+      former: this.#published,
+      next,
+      saved: this.#code,
+      earlier: this.#earlier,
+    });
     if (logs instanceof ChangeError) throw this.#story.addTo(logs);
     if (this.#warns) this.#warnOfCode(features);
+    this.#earlier.push(this.#published.features);
     [this.#published, this.#isPublishing] = [next, true];
     await this.become(features, next.digest, logs).finally(() => (this.#isPublishing = false));
     return this;

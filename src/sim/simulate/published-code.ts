@@ -10,6 +10,10 @@ import { logRules, type WorldCode } from '../../services/topology/log-rules.ts';
 import { SavedCode } from '../../services/topology/saved-code.ts';
 import { surroundingsOf } from '../../services/topology/surroundings.ts';
 import { type LogFeatures, logFeaturesOf, type Topology } from '../../services/topology/topology.ts';
+import { unnamedLosses } from '../../presets/changes/unnamed-losses.ts';
+import { isConvergent } from '../../world/convergent/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
+import type { LostValues } from '../../world/tables/renaming.ts';
 import { createVersionedMachine } from '../../world/group-machine.ts';
 import { trialRefusal } from '../../world/ledger/catalogue-change.ts';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -27,10 +31,12 @@ export interface Publish {
   readonly next: NamedFeatures;
   /** All code that the logs have had. */
   readonly saved: SavedCode;
+  /** The features of each file that the world has had. */
+  readonly earlier: readonly (readonly Feature[])[];
 }
 
 /** Returns the features that each log is to have, or the reason against the change. */
-export function planPublish(cluster: Cluster, { former, next, saved }: Publish): LogFeatures | ChangeError {
+export function planPublish(cluster: Cluster, { former, next, saved, earlier }: Publish): LogFeatures | ChangeError {
   const stored = { folder: 'this test', own: remembered(former), stock: todaysStock(former.features) };
   const change = planFeatureChange({ ...stored, topology: cluster.world.topology }, next);
   if (typeof change === 'string') return new ChangeError('refused', `Nothing was published. ${change}`);
@@ -39,12 +45,23 @@ export function planPublish(cluster: Cluster, { former, next, saved }: Publish):
   const tried = new SavedCode(findOtherVersion, (digest) => saved.featuresOf(digest));
   tried.keep(next.digest, features);
   tried.want(next.digest);
-  const code = { features, studio: tried.begin() };
+  const lost: LostValues[] = [];
+  const code = { features, studio: tried.begin((each) => lost.push(...each)) };
   for (const log of logsOf(topology).filter(({ name }) => change.logs.includes(name))) {
     const refusal = refusalOf(cluster, log, topology, code);
     if (refusal !== undefined) return new ChangeError('refused', `Nothing was published. In ${log.name}, ${refusal}`);
   }
-  return logFeaturesOf(topology);
+  const isWayBack = earlier.some((each) => layoutOf(each) === layoutOf(next.features));
+  const losses = isWayBack ? undefined : unnamedLosses(lost, former.features, next);
+  return losses === undefined
+    ? logFeaturesOf(topology)
+    : new ChangeError('refused', `Nothing was published. ${losses}`);
+}
+
+/** A test has no files to compare. So a world counts as an earlier one if it stores the same tables and columns. */
+function layoutOf(features: readonly Feature[]): string {
+  const typesOf = (feature: Feature) => [...((isConvergent(feature) && feature.tableFields?.types) || [])];
+  return JSON.stringify(features.map((feature) => [feature.name, feature.version, typesOf(feature)]));
 }
 
 function refusalOf(cluster: Cluster, log: LogPlan, topology: Topology, code: WorldCode): string | undefined {

@@ -32,6 +32,10 @@ export interface EventShape<Args> {
 
 export interface PersonalEvent {
   readonly marks: PersonalMarks;
+  /** If a studio's feature takes the event, erasures go by these marks. They also have each `t.text`. */
+  readonly erased?: PersonalMarks;
+  /** Names all columns that this code knows. A sender with other code may have sent more. */
+  readonly columns?: readonly string[];
   /** Reads values that were sent by name, even if `args` can't. Returns `undefined` for other bytes. */
   byName?(bytes: Uint8Array): { readonly values: EventValues; bytesOf(values: EventValues): Uint8Array } | undefined;
 }

@@ -11,7 +11,9 @@ import type { Feature, NeededStates } from '../core/feature.ts';
 import { mustKeepMaps } from '../maps/maps-change.ts';
 import { changedColumns } from '../tables/changed-columns.ts';
 import { type MatchedTables, matchTables, type NamedTables } from '../tables/matched-tables.ts';
-import type { LostValues } from '../tables/renaming.ts';
+import type { Hiding } from '../tables/hidden-values.ts';
+import { hidingOf, rowsWithValues } from '../tables/dropped-values.ts';
+import { type LostValues, unnamedLossText } from '../tables/renaming.ts';
 import type { Table } from '../tables/table.ts';
 import { mustKeepBags } from '../ledger/bag-changes.ts';
 
@@ -24,6 +26,8 @@ export interface FormerState {
 export interface HandOver {
   readonly needed: NeededStates;
   readonly former: FormerState;
+  /** Hears which values the change takes away. Counting them reads all rows of their tables. */
+  readonly loses?: ((lost: readonly LostValues[]) => void) | undefined;
 }
 
 /** Whether both keep their state in tables, and nobody wrote a migration. */
@@ -32,17 +36,21 @@ export function isHandedOver(from: Feature, to: Feature): boolean {
 }
 
 /** Throws `InvalidInputError` with a sentence for the author where the rows don't fit. */
-export function handedOver(
-  feature: Feature,
-  handOver: HandOver,
-): { readonly state: unknown; readonly lost: readonly LostValues[] } {
-  const { needed, former } = handOver;
+export function handedOver(feature: Feature, handOver: HandOver, keepsValues: boolean = true): unknown {
+  const { needed, former, loses } = handOver;
   mustKeepGoods(feature, former);
   const state = feature.create(needed);
   const matched = match({ feature, state }, former);
   if (matched.faults.length > 0) throw new InvalidInputError(matched.faults.join('. '));
   mustKeepBags(former, matched);
-  for (const { table, source, columns } of matched.pairs) table.takeOver(source, columns);
+  const isHiding = keepsValues && isAuthors(feature);
+  if (isHiding) mustKeepValues(matched);
+  if (isAuthors(feature)) loses?.(lostValues(matched));
+  const hidings = new Map<string, Hiding>();
+  for (const { table, source, columns, dropped } of matched.pairs) {
+    if (isHiding && dropped !== undefined) hidings.set(table.name, hidingOf([source.plan, table.plan], dropped));
+    table.takeOver(source, columns, hidings.get(table.name));
+  }
   mustKeepMaps(former.feature, state);
   const left = matched.left.filter(({ size }) => size > 0);
   for (const { name: full, size } of left) {
@@ -54,11 +62,34 @@ export function handedOver(
     );
   }
   if (followsRenames(feature, former.feature)) {
-    feature.renaming?.follow(state, former.state, matched);
+    feature.renaming?.follow(state, former.state, { ...matched, hidings });
     feature.undoLog?.(state).commit();
   }
-  const lostTables = left.map(({ name, size }): LostValues => ({ kind: 'table', name, rows: size }));
-  return { state, lost: [...lostTables, ...matched.lostColumns] };
+  return state;
+}
+
+/** The features that `world()` adds keep copies and work of their own, which no author can name. */
+function isAuthors({ name }: Feature): boolean {
+  return !name.startsWith('$');
+}
+
+/** Values that can't be hidden go only if the file says so, even in a rollback. */
+function mustKeepValues({ pairs }: MatchedTables): void {
+  for (const { source, dropped = [] } of pairs) {
+    const stuck = dropped.find((each) => each.fate === 'stuck' && rowsWithValues(source, each, 1) > 0);
+    if (stuck !== undefined) throw new InvalidInputError(unnamedLossText([source.name, ...stuck.from].join('.')));
+  }
+}
+
+function lostValues({ left, pairs }: MatchedTables): readonly LostValues[] {
+  const columns = pairs.flatMap(({ source, dropped = [] }) =>
+    dropped.map((each): LostValues => {
+      const [name, rows] = [[source.name, ...each.from].join('.'), rowsWithValues(source, each)];
+      return { kind: each.fate === 'removed' ? 'column' : 'hidden', name, rows };
+    }),
+  );
+  const tables = left.map(({ name, size }): LostValues => ({ kind: 'table', name, rows: size }));
+  return [...tables, ...columns].filter(({ rows }) => rows > 0);
 }
 
 /** Without `holdings`, neither a rule nor an operator could free the goods. A hand-written feature can, without a record. */
@@ -76,8 +107,9 @@ function mustKeepGoods(next: Feature, { feature: { name, goods }, state }: Forme
 
 /** What can be done before the rows go over, for each table that has something. */
 export function preparations(feature: Feature, handOver: HandOver): readonly Generator<undefined, undefined>[] {
-  const { pairs } = match({ feature, state: feature.create(handOver.needed) }, handOver.former);
-  return pairs.flatMap(({ table, source, columns }) => source.preparing(table, columns) ?? []);
+  const matched = match({ feature, state: feature.create(handOver.needed) }, handOver.former);
+  if (isAuthors(feature)) handOver.loses?.(lostValues(matched));
+  return matched.pairs.flatMap(({ table, source, columns }) => source.preparing(table, columns) ?? []);
 }
 
 /** What is left to do behind a change: rows that nobody has touched since have former columns. */
@@ -106,7 +138,7 @@ function matchByName(next: FormerState, former: FormerState): MatchedTables {
     return source === undefined ? [] : [{ table, source, columns: changedColumns(source.plan, table.plan) }];
   });
   const left = tablesOf(former).filter((table) => !pairs.some(({ source }) => source === table));
-  return { pairs, left, moves: new Map(), earlier: new Map(), lostColumns: [], faults: [] };
+  return { pairs, left, moves: new Map(), earlier: new Map(), faults: [] };
 }
 
 function authorsTables(part: FormerState): NamedTables {

@@ -14,6 +14,7 @@ import {
 import type { Feature, NeededStates, Surroundings } from '../core/feature.ts';
 import { handedOver, isHandedOver, preparations } from './handed-over.ts';
 import { catalogueRefusal, recordCatalogue } from '../ledger/catalogue-change.ts';
+import { REVISION, revisionHas } from '../core/revision.ts';
 import { SagaStates } from '../sagas/saga-states.ts';
 import { DisabledFeature } from '../core/disabled-feature.ts';
 import { continueBags } from '../ledger/bag-changes.ts';
@@ -63,7 +64,10 @@ export class NextFeatures {
    * Returns the features under the next rules, from the position `since` on. Both sets share the unchanged features.
    * Throws `RulesRefused`, and then changes nothing.
    */
-  build(since: number, o: { readonly number: number; readonly here?: Surroundings }): RunningFeatures {
+  build(
+    since: number,
+    o: { readonly number: number; readonly here?: Surroundings; readonly revision?: number },
+  ): RunningFeatures {
     const to = this.#to;
     const states = new Map<string, unknown>();
     const successors = this.#successors();
@@ -76,7 +80,7 @@ export class NextFeatures {
               feature,
               featureVersion,
               since,
-              state: this.#stateFor(feature, { former, states }),
+              state: this.#stateFor(feature, { former, states, revision: o.revision ?? REVISION }),
             }
           : former;
       states.set(featureVersion.name, part.state);
@@ -97,7 +101,8 @@ export class NextFeatures {
       const needed = neededBy(feature, states);
       states.set(featureVersion.name, former === undefined || isRenewed ? feature.create(needed) : former.state);
       if (former === undefined) return this.#preparationsOfReturn(feature, { needed, states });
-      return isRenewed && isHandedOver(former.feature, feature) ? preparations(feature, { needed, former }) : [];
+      const handOver = { needed, former, loses: this.#rules.loses };
+      return isRenewed && isHandedOver(former.feature, feature) ? preparations(feature, handOver) : [];
     });
   }
 
@@ -109,9 +114,10 @@ export class NextFeatures {
     const slept = this.#disabledAs(feature);
     const before = slept?.codeIn(this.#rules);
     if (slept === undefined || before === undefined || !isHandedOver(before, feature)) return [];
+    const { loses } = this.#rules;
     const waking = function* (): Chore {
       const state = yield* slept.load(before, o.states);
-      for (const chore of preparations(feature, { ...o, former: { feature: before, state } })) yield* chore;
+      for (const chore of preparations(feature, { ...o, former: { feature: before, state }, loses })) yield* chore;
       return undefined;
     };
     return [waking()];
@@ -165,6 +171,7 @@ export class NextFeatures {
     o: {
       readonly former: RunningFeature | undefined;
       readonly states: ReadonlyMap<string, unknown>;
+      readonly revision: number;
     },
   ): unknown {
     const needed = neededBy(feature, o.states);
@@ -177,10 +184,8 @@ export class NextFeatures {
         : new Map(this.#before.all.map(({ featureVersion, state }) => [featureVersion.name, state]));
     if (isHandedOver(before, feature)) {
       const state = 'bytes' in former ? former.wake(before, own) : former.state;
-      const handOver = { needed, former: { feature: before, state } };
-      const next = refusing(() => handedOver(feature, handOver));
-      this.#rules.loses?.(next.lost);
-      return next.state;
+      const handOver = { needed, former: { feature: before, state }, loses: this.#rules.loses };
+      return refusing(() => handedOver(feature, handOver, revisionHas(o.revision, 'hidden-values')));
     }
     const bytes = 'bytes' in former ? former.bytes : refusing(() => savedFor(feature, former));
     const state = carried(feature, needed, {

@@ -34,6 +34,20 @@ export interface ConvergentFeature<View = unknown> extends Feature<View> {
   readonly type: AnyKind<View>;
   /** Returns all rows of a table, for `bluemarble replay`. BlueMarble fills it in for features with tables. */
   rowsIn?(view: View, table: string): readonly Readonly<Record<string, unknown>>[];
+  /** BlueMarble fills it in for features with tables. */
+  readonly tableFields?: TableFields | undefined;
+}
+
+/** Says where the store keeps a feature's tables. A place names one column of one table, with the types of both. */
+export interface TableFields {
+  /** Has a text for each `table` and `table.column`. Its values stay visible while that text stays the same. */
+  readonly types: ReadonlyMap<string, string>;
+  /** Names the tables and columns that are `removed`. */
+  readonly removed: readonly string[];
+  /** Returns those of the places that this code lacks. By default, it looks at all that the state uses. */
+  unknownIn(state: State, places?: ReadonlySet<string>): ReadonlySet<string>;
+  /** Blanks what a player wrote in these places. */
+  erase(state: State, places: ReadonlySet<string>, by: { readonly player: number; readonly replica: number }): void;
 }
 
 /** The target of a reliable call (`errand`): a command for services, in a feature that has a log. */

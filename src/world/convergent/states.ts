@@ -46,6 +46,7 @@ import { PlayerShares, STORE_SHARE_BYTES } from '../tables/player-shares.ts';
 import { LocalLimits } from '../core/step-limits.ts';
 import { DecimalTarget, ERRANDS, TaskOutbox, TooManyTasks, UnfitTarget, UnlistedTarget } from './outbox-tasks.ts';
 import type { ConvergentFeature, UpdateContext, UpdateEventContext } from './feature.ts';
+import { erasingHidden } from './hidden-erasure.ts';
 import { type Holding, Holdings } from './holdings.ts';
 import { featureAsked, isAboutPlayers, mergedReply } from './personal-rows.ts';
 import { decodeRecord, encodeRecord, encodeUpdate, type StoreRecord } from './records.ts';
@@ -529,7 +530,8 @@ export class ConvergentStates implements StateMachine {
     const part = retired ?? this.#holdings.awake.get(feature);
     const calls = part?.feature[kind];
     if (part === undefined || calls === undefined || !Object.hasOwn(calls, word)) return undefined;
-    return { part, call: calls[word] as ConvergentFeature[Kind][string] };
+    const call = word === ERASE_PLAYER ? erasingHidden(part, this.#formerCode) : calls[word];
+    return { part, call: call as ConvergentFeature[Kind][string] };
   }
 
   *#saving(): Slices {

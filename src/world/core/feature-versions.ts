@@ -106,8 +106,8 @@ export interface FeatureRegistry {
   crowded?(isHeldBack: boolean): void;
   /** Told when other rules are in force, from this place of the log on. */
   changed?(since: number): void;
-  /** Hears what a change of rules deletes, even if a later feature then refuses the change. */
-  loses?(lost: readonly LostValues[]): void;
+  /** Hears what a coming or present change of rules takes away, even if the log then refuses the change. */
+  readonly loses?: ((lost: readonly LostValues[]) => void) | undefined;
   /** Returns what operators have skipped in this log's family. A skip of its own entry comes only with a restart. */
   skips?(): readonly Skip[] | undefined;
   /** `skipped` is called whenever `skips` may have more. */

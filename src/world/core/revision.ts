@@ -44,6 +44,10 @@ export const FIRST_REVISIONS = {
   'lasting-places': 3,
   /** A rule's patterns and large values count, its log has a budget of memory, and a skip holds for a player or a row. */
   'bounded-rules': 3,
+  /** A change of rules hides the values of a missing column. It's refused if it can neither hide nor delete them. */
+  'hidden-values': 3,
+  /** An erasure tells the audit log of each `t.text` of a studio, and of its author. Rows note their writers. */
+  'all-texts-erased': 3,
 } as const;
 
 export type RevisedBehaviour = keyof typeof FIRST_REVISIONS;

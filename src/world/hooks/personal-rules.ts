@@ -14,6 +14,8 @@ export interface PersonalRules<State = unknown> {
   readonly tables?: Readonly<Record<string, PersonalTable>>;
   /** Returns the player's rows that no marks find. */
   rowsOf?(player: number, state: State, tables: ReadonlyMap<string, Table>): readonly PersonalRow[];
+  /** No command runs in a retired feature. So this returns rows whose edits do the work of `beforeErasing`. */
+  retiredRowsOf?(player: number, tables: ReadonlyMap<string, Table>): readonly PersonalRow[];
   /** Edits a row that is in no table. Returns `false` if there is no such row. `log` is the log's name. */
   edit?(state: State, edit: RowEdit, log: string): boolean;
   /** Describes the players' texts in the audit log that come from no table, by the name of their facts. */

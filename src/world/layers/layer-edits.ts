@@ -7,8 +7,9 @@
 import { octetsOf, octetText } from '../../base/bytes.ts';
 import type { LatLon } from '../../base/earth.ts';
 import type { Point } from '../../base/tile-grid.ts';
-import type { LayerColumn } from '../../base/tile-layers.ts';
+import type { LayerColumn, TileValue } from '../../base/tile-layers.ts';
 import { cornerOf, type MapOnPlot } from '../terrain/plot-grid.ts';
+import { type HiddenAs, hiddenIn, type HiddenValue } from '../tables/hidden-values.ts';
 import type { Table } from '../tables/table.ts';
 import {
   numberAt,
@@ -54,6 +55,24 @@ export function editedTilesIn(table: Table): number | undefined {
   let tiles = 0;
   for (const row of table) tiles += (row as EditsRow).$tiles.length / OFFSET_BYTES;
   return tiles;
+}
+
+/** A hidden column keeps the offsets of its tiles, because its row may gain and lose tiles until it returns. */
+export function hiddenTiles(column: LayerColumn): HiddenAs {
+  const offsetsIn = (tiles: string): readonly number[] =>
+    Array.from({ length: tiles.length / OFFSET_BYTES }, (_, at) => numberAt(tiles, at * OFFSET_BYTES, OFFSET_BYTES));
+  return {
+    hide: (packed, row) => [row['$tiles'], packed],
+    show(hidden, row, initial) {
+      const [tiles, packed] = hidden as readonly [string, string];
+      const known = new Map(offsetsIn(tiles).map((offset, at) => [offset, valueAt(packed, at)]));
+      const other = typeof initial === 'string' ? valueAt(initial, 0) : undefined;
+      const values = offsetsIn(row['$tiles'] as string).map((offset) => known.get(offset) ?? other);
+      return values.every((value) => indexIn(column, value) >= 0)
+        ? packValues(column, values as TileValue[])
+        : undefined;
+    },
+  };
 }
 
 export class LayerEdits {
@@ -119,15 +138,18 @@ export class LayerEdits {
     }
   }
 
-  #store(row: EditsRow): void {
-    if (row.$tiles.length > ROW_TILES_MAX * OFFSET_BYTES) return this.#split(row);
+  /** A new half gets the `hidden` values of the row that it's split from. */
+  #store(row: EditsRow, hidden: readonly HiddenValue[] = []): void {
+    if (row.$tiles.length > ROW_TILES_MAX * OFFSET_BYTES) return this.#split(row, hidden);
     // An empty half is written too. That ties its later edits to the split, so a restore keeps both.
     this.#rows.put(row);
     if (row.$tiles === '') this.#rows.delete(row.$key);
+    else if (hidden.length > 0) this.#rows.setHidden(row.$key, hidden);
   }
 
-  #split(row: EditsRow): void {
+  #split(row: EditsRow, inherited: readonly HiddenValue[]): void {
     const { $key, $place, $tiles } = row;
+    const hidden = [...inherited, ...hiddenIn(this.#rows.peek('$key', $key)[0] ?? {})];
     const number = $key % BLOCK_KEYS;
     const depth = 32 - Math.clz32(number);
     const { at, count } = search(row, ((2 * number + 1) << (OFFSET_BITS - depth)) - (1 << OFFSET_BITS));
@@ -137,6 +159,7 @@ export class LayerEdits {
       const half = { $key: key, $place, $tiles: offsets };
       this.#store(
         this.#filled(half, (column) => packValues(column, unpackValues(textIn(row, column), count).slice(from, to))),
+        hidden,
       );
     };
     storeHalf($key + number, 0, at);

@@ -3,6 +3,8 @@
 // `table-zoning.ts` calls it. Names are matched as a publish matches them: `tables/matched-names.ts`.
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
+import { returningAt } from '../tables/dropped-values.ts';
+import { hiddenAfter, type HiddenValue, type Hiding, withHidden, withReturned } from '../tables/hidden-values.ts';
 import { matchNames } from '../tables/matched-names.ts';
 import type { Fields, InnerFields, Plan } from '../tables/plan.ts';
 import type { AnyRow } from '../tables/row-form.ts';
@@ -19,6 +21,8 @@ export interface CarriedValues {
   readonly renames?: Renames | undefined;
   /** The table's former name in the sender's code. */
   readonly was?: string | undefined;
+  /** It's absent unless the row has hidden values. */
+  readonly hidden?: readonly HiddenValue[] | undefined;
 }
 
 /** Returns a table's columns in the form of an object's fields. */
@@ -57,6 +61,31 @@ export function converted({ row, timers = {}, renames }: CarriedValues, fields: 
   return {
     row: convertedValue(row, renames, fields) as AnyRow,
     timers: Object.fromEntries(moved.map(([name, source]) => [name, timers[source] ?? null])),
+  };
+}
+
+/** Gives the columns that the sender lacks their hidden values, and hides those of `hiding`. `row` is the converted one. */
+export function withCarriedHidden(
+  { row: sent, renames, hidden = [] }: CarriedValues,
+  row: AnyRow,
+  plan: Plan<Fields>,
+  hiding: Hiding | undefined,
+): { readonly row: AnyRow; readonly hidden: readonly HiddenValue[] } {
+  if (hidden.length === 0 && hiding === undefined) return { row, hidden };
+  const sources = sourcesOf(sent, renames, fieldsOf(plan));
+  const returned = Object.entries(plan.columns)
+    .filter(([name]) => !sources.has(name))
+    .map(([name, schema]) => ({
+      name,
+      ...withReturned({ schema, returning: returningAt(plan, [name]) }, row[name], row, hidden),
+    }));
+  return {
+    row: { ...row, ...Object.fromEntries(returned.map(({ name, value }) => [name, value])) },
+    hidden: hiddenAfter(
+      withHidden(sent, hidden),
+      hiding ?? { dropped: [], marks: {}, removed: plan.removedColumns ?? [] },
+      returned.flatMap(({ taken }) => taken),
+    ),
   };
 }
 

@@ -7,6 +7,7 @@ import type { LatLon } from '../../base/earth.ts';
 import { isInside, TILE_SHIFT_MIN, tileAt, type ZoneTile } from '../../base/zone-tiles.ts';
 import { hasDecimals, storedDecimals } from '../../wire/decimals.ts';
 import { type Form, formOf } from '../../wire/schema.ts';
+import { hiddenIn, type Hiding } from '../tables/hidden-values.ts';
 import { type Fields, type InnerFields, keyName, type Plan } from '../tables/plan.ts';
 import type { AnyRow } from '../tables/row-form.ts';
 import type { GroupOf, RowGroups } from '../tables/row-groups.ts';
@@ -22,6 +23,7 @@ import {
   fieldsOf,
   hasSameFields,
   renamesIn,
+  withCarriedHidden,
 } from './carried-values.ts';
 import type { CarriedRow, Partition, Portion, Zoning } from './zoning.ts';
 
@@ -49,6 +51,8 @@ export interface ZonedState {
   readonly undoLog: UndoLog;
   readonly tables: readonly Table[];
   readonly timers?: MovingTimers | undefined;
+  /** Returns what the last change of rules has hidden of a table. */
+  readonly hidingOf?: ((table: string) => Hiding | undefined) | undefined;
   /** Returns a place on the map that has this object, or `undefined` if that map is gone. */
   readonly placeOfObject?: ((id: number) => LatLon | undefined) | undefined;
 }
@@ -132,7 +136,8 @@ export class TableZoning<State extends ZonedState> implements Zoning<State> {
     const values = decodeCarried(bytes);
     const table = values && this.#tableFor(name, values.was);
     if (values === undefined || table === undefined) return `the row ${key} of ${name} fits no table of this code`;
-    const { row, timers } = converted(values, table.fields);
+    const { row: shown, timers } = converted(values, table.fields);
+    const { row, hidden } = withCarriedHidden(values, shown, table.plan, state.hidingOf?.(table.plan.name));
     const stored = storedIn(state, table);
     let inserted: AnyRow;
     try {
@@ -143,6 +148,7 @@ export class TableZoning<State extends ZonedState> implements Zoning<State> {
       if (state.undoLog.isTorn) throw cause;
       return `the row ${key} of ${name} doesn't fit: ${cause instanceof Error ? cause.message : String(cause)}`;
     }
+    if (hidden.length > 0) stored.setHidden(stored.keyOf(inserted), hidden);
     state.timers?.arrive(stored, inserted, timers);
     return undefined;
   }
@@ -258,7 +264,8 @@ function liesIn(place: LatLon | undefined, tile: ZoneTile): boolean {
 function takeRow(state: ZonedState, table: KnownTable, row: AnyRow, anchor?: Anchor): CarriedRow {
   const stored = storedIn(state, table);
   const key = stored.keyOf(row);
-  const bytes = encodeCarried({ row, timers: state.timers?.leave(stored, row), ...table.names });
+  const hidden = hiddenIn(row).length === 0 ? undefined : hiddenIn(row);
+  const bytes = encodeCarried({ row, timers: state.timers?.leave(stored, row), ...table.names, hidden });
   stored.delete(key);
   return { table: table.name, key: keyText(key), ...(anchor === undefined ? {} : { anchor }), bytes };
 }

@@ -33,14 +33,21 @@ export function tablesOf({ feature, state }: HeldFeature): readonly Table[] {
 }
 
 /** A studio's copy of a stock feature has the same tables, so their rules apply to the copy too. */
-export function markedTablesOf(part: HeldFeature): readonly MarkedTable[] {
+export function markedTablesOf(part: HeldFeature, hasAllTexts: boolean = true): readonly MarkedTable[] {
   const declared = part.feature.stockTraits?.personal?.tables;
-  return tablesOf(part).map((table) => ({ table, marks: table.plan.personal ?? {}, ...declared?.[table.name] }));
+  return tablesOf(part).map((table) => ({
+    table,
+    marks: (hasAllTexts ? table.plan.erased : undefined) ?? table.plan.personal ?? {},
+    ...declared?.[table.name],
+  }));
 }
 
 /** Returns a function that lists a player's rows that no marks find. */
 export function unmarkedRowsIn(part: HeldFeature): (player: number) => readonly PersonalRow[] {
   const rules = personalRulesOf(part);
   const tables = new Map(tablesOf(part).map((table) => [table.name, table]));
-  return (player) => rules.rowsOf?.(player, part.state, tables) ?? [];
+  return (player) => [
+    ...(rules.rowsOf?.(player, part.state, tables) ?? []),
+    ...((part.isRetired === true ? rules.retiredRowsOf?.(player, tables) : undefined) ?? []),
+  ];
 }

@@ -12,6 +12,7 @@ import type { Value } from '../tables/slots.ts';
 import { argsOf, mayCommand } from '../core/replies.ts';
 import { type HeldFeature, personalRulesOf, tablesOf } from './declared-rows.ts';
 import { editSkipped, keepsEvents, SKIPPED_ROWS } from './skipped-rows.ts';
+import { eraseHiddenValues, HIDDEN_BY } from './hidden-rows.ts';
 import { writtenColumns } from './written-columns.ts';
 import { HOMES } from '../../wire/economy/homes.ts';
 
@@ -25,9 +26,13 @@ export function editsIn(command: CommandEnvelope): readonly RowEdit[] | undefine
 }
 
 /** An edit of nothing: the log has no row of the player any more, and its audit log says so. */
-export function erasuresIn(edits: readonly RowEdit[], parts: () => readonly HeldFeature[]): readonly Fact[] {
+export function erasuresIn(
+  edits: readonly RowEdit[],
+  parts: () => readonly HeldFeature[],
+  revision?: number,
+): readonly Fact[] {
   return edits.flatMap(({ of, key }) =>
-    of === ERASED && typeof key === 'number' ? [{ of, key, row: writtenColumns(parts()) }] : [],
+    of === ERASED && typeof key === 'number' ? [{ of, key, row: writtenColumns(parts(), revision) }] : [],
   );
 }
 
@@ -51,6 +56,7 @@ export function editRow(part: HeldFeature, edit: RowEdit, log: string): boolean 
   if (row === undefined || !isStill(row, edit.was)) return false;
   if (edit.set === null) return table.delete(key);
   try {
+    if (Object.hasOwn(edit.set, HIDDEN_BY)) return eraseHiddenValues(table, key, Number(edit.set[HIDDEN_BY]));
     return table.update(key, edit.set) !== row;
   } catch (cause) {
     // Tables look at all of it before they change anything.

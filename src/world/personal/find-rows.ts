@@ -12,7 +12,8 @@ import { argsOf, mayAsk, refusal, valueReply } from '../core/replies.ts';
 import { keyName, keysOf } from '../tables/plan.ts';
 import type { Value } from '../tables/slots.ts';
 import type { Table } from '../tables/table.ts';
-import { type HeldFeature, type MarkedTable, markedTablesOf, unmarkedRowsIn } from './declared-rows.ts';
+import { type HeldFeature, type MarkedTable, markedTablesOf, tablesOf, unmarkedRowsIn } from './declared-rows.ts';
+import { HIDDEN_BY, hiddenRows } from './hidden-rows.ts';
 import { isScanned, namingColumns } from './naming-columns.ts';
 import { CHARACTERS_MAX, type FoundRows, lengthOf, pageOf, ROWS_MAX, type Source } from './pages.ts';
 import { SKIPPED_ROWS, skippedRowsOf } from './skipped-rows.ts';
@@ -23,6 +24,8 @@ import { bagNumber, isBag, playerOfBag } from '../../wire/economy/bags.ts';
 export const READ_MAX = 5_000;
 /** Stands before the name of a removed feature's table, in an edit. */
 export const RETIRED = '$retired/';
+
+const NO_ROWS: FoundRows = { rows: [], next: null };
 
 type Row = Readonly<Record<string, unknown>>;
 
@@ -79,6 +82,11 @@ function sourcesOf(part: HeldFeature, player: number): readonly Source[] {
     ...markedTablesOf(part).flatMap((table) =>
       sourceIn(table, player, (found, row) => [adapt(found, row), ...ownBagRows(part, table.table, row, player)]),
     ),
+    ...tablesOf(part).map((table): Source => ({
+      of: `${table.name}.${HIDDEN_BY}`,
+      read: (after) =>
+        table.mayHide ? scanned(table, after, (row) => hiddenRows(table, row, player).map(marked)) : NO_ROWS,
+    })),
   ];
 }
 

@@ -44,6 +44,7 @@ export function finishEdits(
   edits: readonly RowEdit[],
   before: RunningFeatures,
   rules: Rules,
+  revision: number,
 ): { readonly parts: RunningFeatures; readonly edited: number; readonly facts: readonly Fact[] } {
   const meant = edits.flatMap((edit) =>
     edit.of.startsWith(RETIRED) ? [{ ...edit, of: edit.of.slice(RETIRED.length) }] : [],
@@ -64,7 +65,7 @@ export function finishEdits(
     parts = parts.withDisabled(next);
   }
   const plans = (): readonly HeldFeature[] => before.disabled.flatMap((each) => emptyOf(each, before, rules));
-  return { parts, edited, facts: [...facts, ...erasuresIn(edits, () => [...plans(), ...before.all])] };
+  return { parts, edited, facts: [...facts, ...erasuresIn(edits, () => [...plans(), ...before.all], revision)] };
 }
 
 /** The audit log needs only the columns of a removed feature, so empty tables do. */

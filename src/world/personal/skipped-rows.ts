@@ -10,13 +10,11 @@ import { type EventShape, openEvent } from '../../wire/events/events.ts';
 import { blankedIn, isAbout, type PersonalMarks, readableBy } from '../../wire/personal-marks.ts';
 import type { PersonalRow, RowEdit, RowValues } from '../../wire/personal.ts';
 import { decodeWith, encodeWith } from '../../wire/schema.ts';
-import { isOwnFeature } from '../core/stock-mark.ts';
 import { EVENTS, type EventState } from '../core/events.ts';
 import { goodsBrought, goodsWanted } from '../shards/events.ts';
 import { itemVersionOf } from '../shards/item-events.ts';
-import { markedStockEvent } from './stock-events.ts';
+import { asWrittenBy, EventShapes } from './event-shapes.ts';
 import type { HeldFeature } from './declared-rows.ts';
-import type { Feature } from '../core/feature.ts';
 
 /** No table of a feature can have this name. */
 export const SKIPPED_ROWS = `${EVENTS}.$skipped`;
@@ -30,6 +28,7 @@ const CARRIERS: readonly string[] = [goodsWanted, goodsBrought].flatMap((event: 
 interface MarkedEvent {
   readonly marks: PersonalMarks;
   readonly values: RowValues;
+  readonly isStudios: boolean;
   /** Returns the whole event with other values. */
   bodyOf(values: RowValues): Uint8Array;
 }
@@ -44,7 +43,7 @@ export function skippedRowsOf(holders: readonly HeldFeature[], player: number): 
     if (!isAbout(opened.marks, opened.values, player)) return [];
     const { marks, values } = opened;
     const shown = { of: SKIPPED_ROWS, key: id, row: { event, values: readableBy(marks, values, player) } };
-    const changes = blankedIn(marks, values, player);
+    const changes = blankedIn(opened.isStudios ? asWrittenBy(player, marks, values) : marks, values, player);
     if (Object.keys(changes).length === 0) return [shown];
     const blanked = toBase64Url(opened.bodyOf({ ...values, ...changes }));
     return [{ ...shown, erased: { was: { sum: crc32c(body) }, set: { body: blanked } } }];
@@ -63,31 +62,14 @@ export function openedSkipped(holders: readonly HeldFeature[]): readonly OpenedE
   const state = holders.find(keepsEvents)?.state as EventState | undefined;
   const skipped = [...(state?.skipped.all ?? [])];
   if (skipped.length === 0) return [];
-  const shapes = shapesIn(holders);
+  const shapes = new EventShapes(
+    holders.map(({ feature }) => feature),
+    holders.find(keepsEvents)?.allKept,
+  );
   return skipped.flatMap(({ id, event, body }) => {
     const opened = openMarked(shapes, body);
     return opened === undefined ? [] : [{ id, event, body, opened }];
   });
-}
-
-type Shapes = (name: string) => EventShape<unknown> | undefined;
-
-/** A publish may have removed an event's handler or effect. The newest kept code that takes the event then describes it. */
-function shapesIn(holders: readonly HeldFeature[]): Shapes {
-  const known = new Map<string, ReturnType<Shapes>>();
-  const [present, allKept] = [holders.map(({ feature }) => feature), holders.find(keepsEvents)?.allKept];
-  return (name) => {
-    if (!known.has(name)) known.set(name, shapeAmong(present, name) ?? shapeAmong(allKept?.(name) ?? [], name));
-    return known.get(name);
-  };
-}
-
-function shapeAmong(features: Iterable<Feature>, name: string): ReturnType<Shapes> {
-  for (const feature of features) {
-    const event = feature.events?.find((taker) => taker.event.name === name)?.event;
-    if (event !== undefined) return isOwnFeature(feature) ? event : markedStockEvent(event);
-  }
-  return undefined;
 }
 
 /** Returns whether the event has changed. IDs are used again, so the edit also has a checksum of the former bytes. */
@@ -101,10 +83,10 @@ export function editSkipped({ state }: HeldFeature, { key, was, set }: RowEdit):
 }
 
 /** Returns `undefined` for an event that no shape with marks can read. */
-function openMarked(shapes: Shapes, body: Uint8Array): MarkedEvent | undefined {
+function openMarked(shapes: EventShapes, body: Uint8Array): MarkedEvent | undefined {
   try {
     const { name, args: reader } = openEvent(body);
-    const { args, personal } = shapes(name) ?? {};
+    const { args, personal } = shapes.first(name) ?? {};
     if (args === undefined || personal === undefined) return undefined;
     const bytes = reader.rawView(reader.remaining);
     const { values, bytesOf } = personal.byName?.(bytes) ?? {
@@ -112,7 +94,7 @@ function openMarked(shapes: Shapes, body: Uint8Array): MarkedEvent | undefined {
       bytesOf: (changed: RowValues) => encodeWith(args, changed),
     };
     const bodyOf = (changed: RowValues): Uint8Array => new ByteWriter().text(name).raw(bytesOf(changed)).finish();
-    const opened = { marks: personal.marks, values, bodyOf };
+    const opened = { marks: shapes.marksOf(name, values), values, bodyOf, isStudios: personal.erased !== undefined };
     return CARRIERS.includes(name) ? withCarried(opened, shapes) : opened;
   } catch (cause) {
     if (cause instanceof InvalidInputError) return undefined;
@@ -120,12 +102,13 @@ function openMarked(shapes: Shapes, body: Uint8Array): MarkedEvent | undefined {
   }
 }
 
-function withCarried(carrier: MarkedEvent, shapes: Shapes): MarkedEvent {
+function withCarried(carrier: MarkedEvent, shapes: EventShapes): MarkedEvent {
   const bytes = carrier.values['event'];
   const carried = bytes instanceof Uint8Array ? openMarked(shapes, bytes) : undefined;
   if (carried === undefined) return carrier;
   return {
     marks: { ...carrier.marks, event: { kind: 'fields', of: carried.marks } },
+    isStudios: false,
     values: { ...carrier.values, event: carried.values },
     bodyOf: (values) => carrier.bodyOf({ ...values, event: carried.bodyOf(values['event'] as RowValues) }),
   };

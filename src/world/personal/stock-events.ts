@@ -14,5 +14,7 @@ export function markedStockEvent(event: EventShape<unknown>): EventShape<unknown
   const form = formOf(event.args);
   const named = NAMING.filter((name) => form.kind === 'object' && Object.hasOwn(form.fields, name));
   const marks: PersonalMarks = Object.fromEntries(named.map((name) => [name, PLAYER_MARK]));
-  return { ...event, personal: { ...event.personal, marks: { ...marks, ...event.personal?.marks } } };
+  // A stock feature marks each text that an erasure blanks.
+  const { erased: _erased, columns: _columns, ...personal } = event.personal ?? {};
+  return { ...event, personal: { ...personal, marks: { ...marks, ...event.personal?.marks } } };
 }

@@ -5,6 +5,7 @@
 import { type Form, formOf, type Schema } from '../../wire/schema.ts';
 import { type Column, columnsOf, deepFrozen, valueIn } from './row-form.ts';
 import { compoundKey, indexedValue } from './compound-key.ts';
+import { hiddenAfter, hiddenIn, type Hiding, type ReturningPath, withHidden, withReturned } from './hidden-values.ts';
 import { type Convert, required } from './inner-values.ts';
 import { compoundName, compoundsOf, type Fields, keyName, keysOf, type Plan } from './plan.ts';
 import type { Value } from './slots.ts';
@@ -26,6 +27,8 @@ export interface ChangedColumn extends Column {
   readonly conversion?: string;
   /** Whether a value must pass the check of an insert. Else it only has to survive a save. */
   readonly isParsed?: boolean;
+  /** It's absent unless the column or some of its fields are new. */
+  readonly returning?: readonly ReturningPath[] | undefined;
 }
 
 type AnyRow = Readonly<Record<string, unknown>>;
@@ -59,7 +62,13 @@ export function columnsFrom(
 }
 
 /** The value that a former row has in a column of the new plan. */
-export function valueOf({ source, initial, parts, combined, convert }: ChangedColumn, row: AnyRow): unknown {
+export function valueOf(column: ChangedColumn, row: AnyRow): unknown {
+  const value = shownValueOf(column, row);
+  if (column.returning === undefined || hiddenIn(row).length === 0) return value;
+  return deepFrozen(withReturned(column, value, row).value);
+}
+
+function shownValueOf({ source, initial, parts, combined, convert }: ChangedColumn, row: AnyRow): unknown {
   if (combined !== undefined) return indexedValue(combined.map((column) => valueOf(column, row) as Value));
   if (parts !== undefined) return compoundKey(row, parts);
   if (source === undefined) return initial;
@@ -76,12 +85,18 @@ export function indexable(columns: readonly ChangedColumn[], plan: Plan<Fields>)
       name,
       source: sources.length === names.length ? compoundName(sources) : undefined,
       // With a new column, this tells two prepared indexes apart.
-      initial: combined.map(({ source, initial }) => [source, initial]),
+      initial: combined.map(originOf),
+      returning: undefined,
       fits: 'all',
       combined,
     };
   });
   return [...withKey(columns, plan), ...compounds];
+}
+
+/** It's equal for two columns that get equal values from the same rows. */
+export function originOf({ source, initial, returning, schema }: ChangedColumn): string {
+  return source ?? JSON.stringify([initial, returning, returning && schema.form]);
 }
 
 /** The columns, and behind them the key if several of them make it. */
@@ -103,19 +118,27 @@ export function areSameRows(from: Plan<Fields>, columns: readonly ChangedColumn[
 }
 
 /** What makes a former row one of the new plan; `blank`: what its rows are made of. */
-export function changedRow(columns: readonly ChangedColumn[], blank: AnyRow): (row: object) => object {
+export function changedRow(columns: readonly ChangedColumn[], blank: AnyRow, hiding?: Hiding): (row: object) => object {
   return (row) => {
     const next: Record<string, unknown> = { ...blank };
     for (const column of columns) next[column.name] = valueOf(column, row as AnyRow);
-    return next;
+    const hidden = hiddenIn(row);
+    if (hiding === undefined || hiding.dropped.length + hidden.length === 0) return next;
+    const taken = columns.flatMap((column) =>
+      column.returning === undefined
+        ? []
+        : withReturned(column, shownValueOf(column, row as AnyRow), row as AnyRow).taken,
+    );
+    return withHidden(next, hiddenAfter(row as AnyRow, hiding, taken));
   };
 }
 
-/** Why no row can go over, whatever is in it: sentences for the author. */
+/** Why no row can go over: sentences for the author. A new column needs no default if all `rows` have hidden values for it. */
 export function columnFaults(
   from: Plan<Fields>,
   to: Plan<Fields>,
   columns: readonly ChangedColumn[],
+  rows: Iterable<object> = [{}],
 ): readonly string[] {
   const keys = keysOf(to).map((key) => columns.find(({ name }) => name === key)?.source ?? key);
   if (keys.join('/') !== keyName(from)) {
@@ -123,8 +146,10 @@ export function columnFaults(
       `${from.name} had the key "${keyName(from)}", and has the key "${keyName(to)}" now: a key stays, so give the new table another name`,
     ];
   }
-  return columns.flatMap(({ name, path, source, initial, fits, schema }) => {
-    if (source === undefined && initial === undefined) {
+  return columns.flatMap((column) => {
+    const { name, path, source, initial, fits, schema } = column;
+    const lacksValue = (row: object): boolean => valueOf(column, row as AnyRow) === undefined;
+    if (source === undefined && initial === undefined && Iterator.from(rows).some(lacksValue)) {
       return [
         `${path} is new, and the rows that are there have no value for it: say which one, with ${name}: ….default(value)`,
       ];
@@ -152,7 +177,7 @@ const KINDS: Readonly<Record<Form['kind'], string>> = {
   any: 'of its own type',
 };
 
-function kindOf(form: Form): string {
+export function kindOf(form: Form): string {
   return KINDS[required(form).kind];
 }
 

@@ -4,7 +4,7 @@
 // a copy that had no time for it does the rest in the entry that changes them. Both come to the same: what stands here depends on
 // the rows alone. Rows in slots below `#built` are in it, and each change of them is heard of; the others follow.
 import { isReadBack } from '../../wire/schema.ts';
-import { type ChangedColumn, indexable, valueOf } from './changed-columns.ts';
+import { type ChangedColumn, indexable, originOf, valueOf } from './changed-columns.ts';
 import { ComingMany, type ComingManyPlan } from './coming-many.ts';
 import { OrderedIndex } from './ordered-index.ts';
 import { type Fields, keyName, ordersOf, type Plan } from './plan.ts';
@@ -61,7 +61,7 @@ export class ComingIndexes {
     const all = indexable(columns, plan);
     for (const column of all) {
       const { name } = column;
-      const from = column.source ?? JSON.stringify(column.initial);
+      const from = originOf(column);
       if (column.fits === 'some')
         this.#all.set(
           `${name} fits ${JSON.stringify([column.schema.form, from, column.conversion, column.isParsed])}`,
@@ -85,7 +85,7 @@ export class ComingIndexes {
       this.#all.set(`${name} ordered ${from} ${of.source}`, inOrderOf(column, of, index));
     }
     this.many = many && new ComingMany(many, rows.turnOf);
-    const sources = columns.map(({ name, source, conversion }) => [name, source, conversion]);
+    const sources = columns.map((column) => [column.name, originOf(column), column.conversion]);
     if (this.many !== undefined) this.#all.set(`many ${JSON.stringify(sources)}`, this.many);
     this.#label = [...this.#all.keys()].join('\n');
   }

@@ -3,9 +3,10 @@
 // `handed-over.ts` calls it. It changes no table, and depends only on the plans and on the names that the former state remembers.
 import { formOf, type Schema } from '../../wire/schema.ts';
 import { type ChangedColumn, columnsFrom } from './changed-columns.ts';
+import { type Dropped, droppedAt, returningAt } from './dropped-values.ts';
 import { converterOf, formerNames, type MatchNotes, type ValueShape } from './inner-values.ts';
 import { type MatchedNames, matchNames } from './matched-names.ts';
-import type { LostValues, MovedNames } from './renaming.ts';
+import type { MovedNames } from './renaming.ts';
 import { deepFrozen } from './row-form.ts';
 import type { Table } from './table.ts';
 
@@ -19,13 +20,14 @@ export interface TablePair {
   readonly table: Table;
   readonly source: Table;
   readonly columns: readonly ChangedColumn[];
+  /** The columns and fields that the table loses. It's absent unless a studio has written the table. */
+  readonly dropped?: readonly Dropped[];
 }
 
 export interface MatchedTables extends MovedNames {
   readonly pairs: readonly TablePair[];
   /** Former tables whose rows nobody takes. */
   readonly left: readonly Table[];
-  readonly lostColumns: readonly LostValues[];
   /** Sentences for the author. With any of them, the rows must not go over. */
   readonly faults: readonly string[];
 }
@@ -51,22 +53,22 @@ export function matchTables(
   const moves = new Map([...names.sources].map(([name, source]) => [source, name]));
   const earlier = new Map(names.earlier);
   const faults = [...names.doubts];
-  const lostColumns: LostValues[] = [];
   const pairs = [...to.tables].flatMap(([name, table]): readonly TablePair[] => {
     const sourceName = names.sources.get(name);
     const source = sourceName === undefined ? undefined : from.tables.get(sourceName);
     if (sourceName === undefined || source === undefined) return [];
     const rows = source.size;
+    const [dropped, added]: [Dropped[], (readonly string[])[]] = [[], []];
     const notes: MatchNotes = {
       earlierNames,
       matched(matched, paths) {
         for (const [each, was] of matched.sources) moves.set(`${paths.from}.${was}`, `${paths.to}.${each}`);
         for (const [each, before] of matched.earlier) earlier.set(`${paths.to}.${each}`, before);
-        if (rows === 0) return;
-        faults.push(...matched.doubts.map((sentence) => `${to.feature}.${sentence}`));
-        for (const each of matched.dropped) {
-          lostColumns.push({ kind: 'column', name: `${from.feature}.${paths.from}.${each}`, rows });
-        }
+        const [outer, next] = [namesBehind(sourceName, paths.from), namesBehind(name, paths.to)];
+        for (const each of matched.dropped)
+          dropped.push(...droppedAt([source.plan, table.plan], { from: [...outer, each], to: [...next, each] }));
+        for (const each of matched.earlier.keys()) if (!matched.sources.has(each)) added.push([...next, each]);
+        if (rows > 0) faults.push(...matched.doubts.map((sentence) => `${to.feature}.${sentence}`));
       },
       lacksDefault(path, field) {
         if (rows === 0) return;
@@ -75,12 +77,22 @@ export function matchTables(
         );
       },
     };
-    return [
-      { table, source, columns: matchColumns({ table: source, path: sourceName }, { table, path: name }, notes) },
-    ];
+    const columns = matchColumns({ table: source, path: sourceName }, { table, path: name }, notes);
+    return [{ table, source, dropped, columns: columns.map((column) => withReturning(column, table, added)) }];
   });
   const left = names.dropped.flatMap((name) => from.tables.get(name) ?? []);
-  return { pairs, left, moves, earlier, lostColumns, faults };
+  return { pairs, left, moves, earlier, faults };
+}
+
+/** Returns the column and the fields in a path that begins with this table's name. */
+function namesBehind(table: string, path: string): readonly string[] {
+  return path.slice(table.length).split('.').slice(1);
+}
+
+/** `added` has the paths of all new columns and fields. */
+function withReturning(column: ChangedColumn, { plan }: Table, added: readonly (readonly string[])[]): ChangedColumn {
+  const returning = added.filter(([name]) => name === column.name).flatMap((path) => returningAt(plan, path));
+  return returning.length === 0 ? column : { ...column, returning };
 }
 
 interface TableAt {

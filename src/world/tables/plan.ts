@@ -72,6 +72,8 @@ export interface Plan<Columns, Key extends keyof Columns = keyof Columns> {
   ranksOf?(table: unknown, row: RowOf<Columns>): readonly RowRank[];
   /** Columns that say something of players: exports and erasures find rows by them. */
   readonly personal?: PersonalMarks;
+  /** Erasures go by these marks in place of `personal`. They also have each `t.text` of a studio, and each author. */
+  readonly erased?: PersonalMarks;
   /** Returns the marks of one row, if rows differ. `personal` must then name a player without an index. */
   personalOf?(row: RowOf<Columns>): PersonalMarks;
   /** What rows have in a column that is younger than they are: constants. */
@@ -79,6 +81,8 @@ export interface Plan<Columns, Key extends keyof Columns = keyof Columns> {
   /** The names that columns had before, and that of the table: their values stay. */
   readonly was?: Partial<Readonly<Record<NameIn<Columns>, string>>>;
   readonly wasNamed?: string;
+  /** The author deletes the values of these columns, and of these fields as `column.field`. */
+  readonly removedColumns?: readonly string[];
   /** The fields of the objects in a column. */
   readonly inner?: Readonly<Record<string, InnerFields | undefined>>;
   /**

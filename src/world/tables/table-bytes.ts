@@ -1,14 +1,22 @@
 // The bytes of a table: its rows in order, column by column, then its timers, where it has any.
 //
 // They are those that features wrote by hand before there were tables, so that the worlds of their time open.
+// Hidden values stand before the rows, and take no bytes while no row has any.
 import { type ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { loadedInSlices, type Loading, savedInSlices, savedTogether, type Slices } from '../../base/slices.ts';
 import type { Schema } from '../../wire/schema.ts';
+import { hiddenIn, type HiddenValue, withHidden } from './hidden-values.ts';
 import type { OrderedIndex } from './ordered-index.ts';
 import { type Fields, keysOf, type Plan } from './plan.ts';
 import type { Value } from './slots.ts';
 
 type Row = Readonly<Record<string, unknown>>;
+
+/** Begins the bytes of a table with hidden values. It reads as an impossible count. */
+const HIDDEN_MARK: Uint8Array = new ByteWriter().varint(2 ** 41).finish();
+
+/** The place of a row among all, and its hidden values. */
+type HiddenOfRow = readonly [place: number, values: readonly HiddenValue[]];
 
 interface SavedColumn {
   readonly name: string;
@@ -34,12 +42,20 @@ export class TableBytes {
     const keys = isSingle ? keysOf(plan) : [];
     const all = Object.entries(columns).flatMap(([name, schema]) => (keys.includes(name) ? [] : [{ name, schema }]));
     this.#first = isSingle ? { ...blank, ...defaults } : undefined;
-    this.#columns = timer === undefined || timer.isInRow === true ? all : all.filter(({ name }) => name !== timer.column);
+    this.#columns =
+      timer === undefined || timer.isInRow === true ? all : all.filter(({ name }) => name !== timer.column);
     this.#blank = blank;
     this.#hasTimers = this.#columns.length < all.length || timer?.isBehind === true;
   }
 
-  save(writer: ByteWriter, rows: Iterable<object> & { readonly size: number }, timers: OrderedIndex | undefined): void {
+  save(
+    writer: ByteWriter,
+    rows: Iterable<object> & { readonly size: number; readonly mayHide: boolean },
+    timers: OrderedIndex | undefined,
+  ): void {
+    const hidden = rows.mayHide ? Array.from(rows).flatMap(hiddenOfRow) : [];
+    if (hidden.length > 0) writer.raw(HIDDEN_MARK).varint(hidden.length);
+    for (const each of hidden) writeHidden(writer, each);
     if (this.#first === undefined) writer.varint(rows.size);
     for (const row of this.#allOf(rows.size, rows)) this.#write(writer, row);
     if (timers === undefined || !this.#hasTimers) return;
@@ -56,13 +72,22 @@ export class TableBytes {
   /** `add` gets each row; a column of times that is saved behind the rows is still `null`. */
   *loadRows(reader: ByteReader, add: (row: Row) => void): Loading<undefined> {
     const columns = this.#columns;
+    const hidden = new Map<number, readonly HiddenValue[]>();
+    if (this.#first === undefined && reader.skipIfNext(HIDDEN_MARK))
+      yield* loadedInSlices(
+        reader,
+        reader.varint(),
+        () => void hidden.set(reader.varint(), JSON.parse(reader.text()) as HiddenValue[]),
+      );
+    let place = 0;
     yield* loadedInSlices(reader, this.#first === undefined ? reader.varint() : 1, () => {
       const row: Record<string, unknown> = { ...(this.#first ?? this.#blank) };
       for (let at = 0; at < columns.length; at++) {
         const { name, schema } = columns[at] as SavedColumn;
         row[name] = schema.decode(reader);
       }
-      add(row);
+      const values = hidden.size === 0 ? undefined : hidden.get(place++);
+      add(values === undefined ? row : withHidden(row, values));
     });
   }
 
@@ -81,9 +106,19 @@ export class TableBytes {
     const rows = snapshot();
     const head = new ByteWriter();
     if (this.#first === undefined) head.varint(rows.size);
-    const parts = yield* savedInSlices(head, this.#allOf(rows.size, rows.rows()), (writer, row) => this.#write(writer, row));
+    const hidden: HiddenOfRow[] = [];
+    let place = 0;
+    const parts = yield* savedInSlices(head, this.#allOf(rows.size, rows.rows()), (writer, row) => {
+      if (hiddenIn(row).length > 0) hidden.push([place, hiddenIn(row)]);
+      place += 1;
+      this.#write(writer, row);
+    });
     rows.end();
-    return parts;
+    if (hidden.length === 0) return parts;
+    return [
+      ...(yield* savedInSlices(new ByteWriter().raw(HIDDEN_MARK).varint(hidden.length), hidden, writeHidden)),
+      ...parts,
+    ];
   }
 
   #allOf(size: number, rows: Iterable<object>): Iterable<object> {
@@ -97,6 +132,14 @@ export class TableBytes {
       schema.encode(writer, (row as Row)[name]);
     }
   }
+}
+
+function hiddenOfRow(row: object, place: number): readonly HiddenOfRow[] {
+  return hiddenIn(row).length === 0 ? [] : [[place, hiddenIn(row)]];
+}
+
+function writeHidden(writer: ByteWriter, [place, values]: HiddenOfRow): void {
+  writer.varint(place).text(JSON.stringify(values));
 }
 
 function* timerSlices(timers: OrderedIndex): Slices {

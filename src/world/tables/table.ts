@@ -15,6 +15,7 @@ import { areSameRows, type ChangedColumn, changedColumns, changedRow, columnFaul
 import { type Column, deepFrozen } from './row-form.ts';
 import { ComingIndexes, type RowSlots } from './coming-indexes.ts';
 import { RowKey } from './compound-key.ts';
+import { hiddenIn, type HiddenValue, type Hiding, withHidden } from './hidden-values.ts';
 import type { Bounds } from './ordered-index.ts';
 import { type Fields, keyName, keysOf, type Plan } from './plan.ts';
 import { type AnyRow, RowForm, shown } from './row-form.ts';
@@ -84,6 +85,8 @@ export class Table<Row extends object = object, Key extends Value = Value> {
   #free: number[] = [];
   /** How many slots were ever used. */
   #slots = 0;
+  /** It's false only if no row has hidden values. Copies may differ in it, so it must decide nothing. */
+  #mayHide = false;
   readonly #followed: FollowedTable;
   readonly #undoable: Undoable;
   readonly #rowIn = (slot: number): Row => this.#pages.row(slot);
@@ -191,7 +194,21 @@ export class Table<Row extends object = object, Key extends Value = Value> {
       const { name, isUnique } = column;
       if (isUnique && row[name] !== before[name]) this.#mustBeFree(column, row[name] as Value);
     }
-    return this.#write(slot, before, row, (this.#isTold ? TOLD : 0) | INDEXED | IN_MANY | RESIZED);
+    const whole = this.#mayHide ? withHidden(row, hiddenIn(before)) : row;
+    return this.#write(slot, before, whole, (this.#isTold ? TOLD : 0) | INDEXED | IN_MANY | RESIZED);
+  }
+
+  /** Whether a search for hidden values can find any. */
+  get mayHide(): boolean {
+    return this.#mayHide;
+  }
+
+  /** Replaces the hidden values of a row. The archive gets the row again, since it may still have those columns. */
+  setHidden(key: Key, hidden: readonly HiddenValue[]): void {
+    const slot = this.#slotToChange(key);
+    const before = this.#pages.row(slot) as AnyRow;
+    this.#mayHide = true;
+    this.#write(slot, before, withHidden(before, hidden), this.#isTold ? TOLD : 0);
   }
 
   /** False when there is no such row. */
@@ -350,6 +367,7 @@ export class Table<Row extends object = object, Key extends Value = Value> {
       if (this.#keys.get(key) >= 0)
         throw new CorruptionError(`${this.name} ${shown(this.#key.shown(key))} is saved twice`);
       const whole = this.#form.isFrozen ? deepFrozen(row) : row;
+      this.#mayHide ||= hiddenIn(row).length > 0;
       this.#put(this.#slots++, key, whole as Row, this.#indexes.manyOf(whole));
     });
     const { column, of = '' } = this.plan.timer ?? {};
@@ -378,12 +396,19 @@ export class Table<Row extends object = object, Key extends Value = Value> {
    * Takes over the rows of a table that former rules made: in memory, and without touching one. `former` is as it was if this
    * throws `InvalidInputError`, with sentences for the author about rows that don't fit. Else nobody may use it any more.
    */
-  takeOver(former: Table, columns: readonly ChangedColumn[] = changedColumns(former.plan, this.plan)): void {
+  takeOver(
+    former: Table,
+    columns: readonly ChangedColumn[] = changedColumns(former.plan, this.plan),
+    hiding?: Hiding,
+  ): void {
     const coming = former.#comingFor(this as unknown as Table, columns);
     atOnce(coming.build());
-    const faults = former.size === 0 ? [] : [...columnFaults(former.plan, this.plan, columns), ...coming.faults()];
+    const faults =
+      former.size === 0 ? [] : [...columnFaults(former.plan, this.plan, columns, former), ...coming.faults()];
     if (faults.length > 0) throw new InvalidInputError(faults.join('. '));
-    const change = areSameRows(former.plan, columns) ? undefined : changedRow(columns, this.#form.blank);
+    const isSame = areSameRows(former.plan, columns) && !(former.#mayHide && (hiding?.removed.length ?? 0) > 0);
+    const change = isSame ? undefined : changedRow(columns, this.#form.blank, hiding);
+    this.#mayHide = former.#mayHide || (hiding?.dropped.length ?? 0) > 0;
     this.#pages = (former.#pages as RowPages<Row>).successor(this.#pages, change);
     this.#order = former.#order.successor(this.#pages as RowPages<object>);
     this.#keys = former.#keys;

@@ -188,8 +188,29 @@ test('a publish keeps edits through new words, names, bounds, columns and genera
   ]);
   set(log, at(3), null);
   assert.equal(log.change(), undefined);
-  assert.partialDeepStrictEqual(log.lost, [{ kind: 'column', name: 'home.land.isWet' }]);
+  assert.partialDeepStrictEqual(log.lost, [{ kind: 'hidden', name: 'home.land.isWet' }]);
   assert.deepEqual(log.call('tiles', [at(0), at(1), at(2)]), [WALL, TREE, GRASS]);
+});
+
+test('a rollback keeps the tiles of a newer column, while their row gains tiles and splits', () => {
+  const wet = layer({ ...COLUMNS, isWet: t.flag.default(false) }, { generate: () => GRASS });
+  const log = new LayeredLog();
+  assert.equal(log.change(wet), undefined);
+  const points = [at(5), at(6), at(200, 200)];
+  for (const [n, point] of points.entries()) set(log, point, { isWet: n !== 1 });
+  assert.equal(log.change(), undefined);
+  log.call(
+    'edit',
+    Array.from({ length: 1_100 }, (_, n) => [at(n % 100, 2 + Math.floor(n / 100)), WALL]),
+  );
+  set(log, at(1), WALL);
+  assert.ok((rowsIn(log) ?? 0) > 2);
+  log.restart();
+  assert.equal(log.change(wet), undefined);
+  assert.partialDeepStrictEqual(
+    log.call('tiles', [at(1), ...points]),
+    [false, true, false, true].map((isWet) => ({ isWet })),
+  );
 });
 
 test('a shifted map moves edits and generated land together, and no publish cuts edits off', () => {

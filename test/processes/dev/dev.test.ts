@@ -255,6 +255,10 @@ test(
     await waitForCall(() => me.waves.mine());
     assert.equal(await me.waves.mine().orThrow(), 31, 'the player can make the new call over the same link');
 
+    save('waves.ts', byTen.replace('count: t.int.index', 'total: t.int.default(0).index'));
+    assert.match((await next('refused')).why, /^waves\.counts\.count has values, and the file lacks it/);
+    assert.equal(await me.waves.mine().orThrow(), 31, 'a forgotten .was loses nothing');
+
     save('waves.ts', byTen.replace('({ counts, player }) => counts.put', '({ counts, player }) => counts.nothing.put'));
     await next('saved');
     await assert.rejects(() => count(), /threw an exception, and nothing was changed/);

@@ -18,11 +18,19 @@ import { smallTopology } from '../../support/small-topology.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 import { isWhole } from '../../support/world-on-machines.ts';
 
-function source({ column = 'level', max = 60, tables = '', kinds = '', props = '', options = '' } = {}): string {
-  return `import { feature, holdings, t, table, takes, world } from 'bluemarble';
+function source({
+  column = 'level',
+  gone = '',
+  max = 60,
+  tables = '',
+  kinds = '',
+  props = '',
+  options = '',
+} = {}): string {
+  return `import { feature, holdings, removed, t, table, takes, world } from 'bluemarble';
 const goods = holdings.with({ kinds: [{ kind: 'sword' }, ${kinds}], props: { bonus: t.int, ${props} } });
 const shop = feature('linearizable', { goods }).commands({ look: takes({}, () => 5, { spends: () => ({}) }) });
-const heroes = table({ player: t.player.key, ${column}: t.int(1, ${max}).default(1) });
+const heroes = table({ player: t.player.key, ${column}: t.int(1, ${max}).default(1), ${gone} });
 const camp = feature('regional', { heroes, ${tables} }).commands({
   train: ({ heroes, player }) => heroes.put({ player, ${column}: 60 }),
 });
@@ -79,7 +87,7 @@ test(
 
     await t.test('each machine names the deleted values, and says that characters are for good', async () => {
       for (const machine of [groups, regions]) {
-        const text = source({ column: 'rank', options: 'characters: 2' });
+        const text = source({ column: 'rank', gone: 'level: removed', options: 'characters: 2' });
         const { losses, logs, err } = await publish(text, '--dry-run --no-simulation', machine);
         assert.match(losses.join(), /deletes the values of camp\.heroes\.level in 1 row/);
         assert.ok(logs.find(({ log }: { log: string }) => log === 'auth').entry > 0);
@@ -117,7 +125,7 @@ test(
     await t.test("an operator's folder tries the change on the copy that it fetches", async () => {
       writeFileSync(join(groups.project, 'world.ts'), source({ column: 'rank' }));
       const said = await groups.run('publish', 'world.ts', '--dry-run', '--no-simulation', '--data', 'keys/operator');
-      assert.match(said.out, /deletes the values of camp\.heroes\.level in 1 row/, said.err);
+      assert.match(said.err, /camp\.heroes\.level has values, and the file lacks it/, said.out);
     });
 
     await t.test('a trial refuses a copy that is behind its log', async () => {

@@ -161,7 +161,7 @@ export class Life {
     const edition = { ...this.edition, ...change };
     const former = { ...codeOf(this.setting, this.edition), file: 'former' };
     const next = { ...codeOf(this.setting, edition), file: 'next', retired: edition.hasFair ? [] : FAIR };
-    const logs = planPublish(this.game.judged.cluster, { former, next, saved: this.#saved });
+    const logs = planPublish(this.game.judged.cluster, { former, next, saved: this.#saved, earlier: [next.features] });
     if (logs instanceof Error) throw logs;
     this.#published.push({ atMs: this.nowMs, edition });
     await this.game.become(next.features, next.digest, logs);

@@ -291,6 +291,24 @@ test('exports and erasures cover the rows of removed stock features', async () =
   assert.doesNotMatch(JSON.stringify([seen(game), exports()]), /secret/i);
 });
 
+test('an erased leader leaves a retired guild, and the last member takes its name along', async () => {
+  const { game } = played();
+  const log = () => game.log(GUILD);
+  const { guild } = valueOf<{ guild: number }>(log().ask(ANN, 'guilds.found', { name: 'Secret Rangers' }));
+  valueOf(log().ask(ANN, 'guilds.invite', { player: BEN }));
+  valueOf(log().ask(BEN, 'guilds.accept', { guild }));
+  const afterErasing = async (player: number): Promise<string> => {
+    assert.deepEqual(game.publish(without(...ALL), ALL), []);
+    const ask: AskLog = async (mode, body) => (mode === 'query' ? reader(log())(body) : log().apply(body));
+    assert.equal(await eraseInLog(player, ask, worldFeatures(without(...ALL))), true);
+    game.restart();
+    assert.deepEqual(game.publish(without()), []);
+    return JSON.stringify(valueOf(log().query(BEN, 'guilds.of', { player: BEN })));
+  };
+  assert.match(await afterErasing(ANN), new RegExp(`Secret Rangers.*"leader":{"player":${BEN}.*"members":1`));
+  assert.doesNotMatch(await afterErasing(BEN), /Secret/);
+});
+
 function byTable(one: { readonly of: string }, other: { readonly of: string }): number {
   return one.of.localeCompare(other.of);
 }

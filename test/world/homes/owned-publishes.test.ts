@@ -66,6 +66,17 @@ test('rows under way follow a rename, a new column and the way back', () => {
   }
 });
 
+test('rows under way keep the values that a rollback hides, and show them when the column returns', () => {
+  const homes = written(owned);
+  const { reads: _reads, ...older } = columns;
+  lend(homes);
+  publish(homes, gameWith(table(older).ownedBy('player')), 'b');
+  assert.equal(homes.play(1, 'diary.read').value.length, 2);
+  lend(homes);
+  publish(homes, gameWith(owned), 'c');
+  assert.deepEqual(homes.play(1, 'diary.read').value, [1, 1]);
+});
+
 test('a removed table strands no slot, and can come back as a shared and then an owned one', () => {
   const homes = written(owned);
   lend(homes);

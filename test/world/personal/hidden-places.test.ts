@@ -191,3 +191,20 @@ for (const [way, { first, next, sender = first, isByPosition }] of Object.entrie
     assert.deepEqual(log.ask(1, 'box.all'), ['- 5', 'from 2 5']);
   });
 }
+
+test("a skipped event loses the erased player's texts in columns that its taker doesn't know", async () => {
+  const newer = { ...sent, remark: t.text(40), helper: t.player };
+  const log = new ChangingLog(post(true));
+  const shape = post(false, newer)[0]?.events?.[0]?.event ?? assert.fail();
+  const events = [1, 2].map((player) => ({
+    number: player,
+    body: encodeEvent(shape, { player, text: 'hello', gold: 5, remark: `remark of ${player}`, helper: 9 }),
+  }));
+  log.serve('events.deliver', deliverEvents, { origin: 5, events });
+  assert.equal(await erase(log, 1), true);
+  log.publish(post(true, newer));
+  assert.deepEqual(
+    [1, 2].map((player) => /remark of/.test(exportOf(log, player))),
+    [false, true],
+  );
+});

@@ -4,21 +4,25 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
+import { feature, t, table, world } from 'bluemarble';
 import { forgetErased, hasErasures } from '../../../src/adapters/node/audit/audit-log-erasures.ts';
 import { auditFileOf } from '../../../src/adapters/node/audit/audit-log-file.ts';
 import { openAuditLog, readAuditLog } from '../../../src/adapters/node/audit/audit-log-file.ts';
 import type { AuditLine } from '../../../src/wire/staff/audit-log.ts';
 import { onlyThese } from '../../../src/world/core/feature-versions.ts';
 import { createVersionedMachine } from '../../../src/world/group-machine.ts';
+import { eraseInLog } from '../../../src/services/erasures/erase-in-log.ts';
+import { EDIT_ROWS, editRows, ERASED } from '../../../src/wire/personal.ts';
+import { ChangingLog } from '../../support/changing-log.ts';
 import { NOWHERE } from '../../support/entry-context.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { erase, played, texts } from '../../support/writing-players.ts';
 
 const DAY_MS = 86_400_000;
 
-test('older files of the audit log forget what an erased player wrote, and keep each move', async (t) => {
+test('older files of the audit log forget what an erased player wrote, and keep each move', async (context) => {
   const folder = mkdtempSync(join(tmpdir(), 'bm-forgetting-'));
-  t.after(() => rmSync(folder, { recursive: true, force: true }));
+  context.after(() => rmSync(folder, { recursive: true, force: true }));
   const wrote = openAuditLog(folder, 'economy', (cause) => assert.fail(String(cause)));
   let last = 0;
   const write = (line: AuditLine): void => {
@@ -72,4 +76,33 @@ test('older files of the audit log forget what an erased player wrote, and keep 
   assert.equal(hasErasures(folder), true);
   assert.deepEqual([...forgetErased(folder)], []);
   assert.deepEqual([hasErasures(folder), saved()], [false, after]);
+});
+
+test('older files forget the texts of columns that a publish has renamed or hidden, and of rows without players', async (context) => {
+  const folder = mkdtempSync(join(tmpdir(), 'bm-forgetting-'));
+  context.after(() => rmSync(folder, { recursive: true, force: true }));
+  const [player, text] = [t.player.key, t.text(40)];
+  const notes = table({ id: t.id, text: t.visibleText(40) });
+  const first = feature('linearizable', { mottos: table({ player, motto: text, story: text }), notes }).commands({
+    write({ mottos, notes, player }) {
+      mottos.put({ player, motto: `motto of ${player}`, story: `story of ${player}` });
+      notes.insert({ text: `note of ${player}` });
+    },
+  });
+  const log = new ChangingLog(world({ book: first }));
+  for (const each of [1, 2]) log.ask(each, 'book.write');
+  log.publish(
+    world({
+      book: feature('linearizable', { notes, lines: table({ player, line: text.was('motto') }).was('mottos') }),
+    }),
+  );
+  await eraseInLog(1, async (mode, body) => (mode === 'query' ? log.read(body) : log.write(body)), []);
+  log.passWithoutEntry(DAY_MS);
+  log.serve(EDIT_ROWS, editRows, [{ of: ERASED, key: 3, was: {}, set: {} }]);
+  const wrote = openAuditLog(folder, 'economy', (cause) => assert.fail(String(cause)));
+  for (const line of log.audited) wrote(line);
+  const saved = (): string => JSON.stringify([...readAuditLog(folder)].map(({ line }) => line));
+  await waitUntil('the file is full', () => hasErasures(folder) && saved().includes('"key":3'));
+  assert.equal([...forgetErased(folder)].length, 1);
+  assert.deepEqual([...new Set(saved().match(/\w+ of \d/g))], ['motto of 2', 'story of 2', 'note of 2']);
 });

@@ -89,3 +89,38 @@ test("a player can't read another player's rows by the store's list", () => {
   const reply = decodeReply(afterWinter().copy.query(encodeQuery({ player: 2, call: FIND_PERSONAL, args }), 0, 0));
   assert.equal(reply.kind === 'rejected' && reply.reason, 'not-allowed');
 });
+
+test('an erasure reaches the tables and columns that a publish has hidden, and leaves kept texts', () => {
+  const player = t.player.key;
+  const notes = feature('convergent', {
+    mottos: table({ player, motto: t.text(60), clan: t.text(60) }),
+    diary: table({ player, text: t.text(60) }),
+  }).commands({
+    write({ mottos, diary, player }) {
+      mottos.put({ player, motto: `motto of ${player}`, clan: `clan of ${player}` });
+      diary.put({ player, text: `diary of ${player}` });
+    },
+  });
+  const before = world({ notes }).filter(isConvergent);
+  const after = world({ notes: feature('convergent', { mottos: table({ player, clan: t.text(60).kept }) }) }).filter(
+    isConvergent,
+  );
+  const store = new AskedCopies(before, 1);
+  for (const each of [1, 2]) store.value(0, each, 'notes.write');
+  const failed = ({ cause }: { readonly cause: unknown }) => assert.fail(String(cause));
+  const copy = new ConvergentStates({
+    features: after,
+    here: NOWHERE,
+    failed,
+    formerCode: () => [...after, ...before],
+  });
+  copy.restore(store.copies[0]?.snapshot() ?? assert.fail());
+  copy.did({ kind: 'life', replica: 2 });
+  copy.decide(serviceCommand({ name: `notes.${ERASE_PLAYER}`, shape: erasePlayer }, { player: 1 }), {
+    index: 1,
+    timeMs: 1,
+  });
+  copy.become(before);
+  const textsOf = (each: number) => exported(rowsAt(copy, each)).match(/\w+ of \d/g);
+  assert.deepEqual([1, 2].map(textsOf), [['clan of 1'], ['motto of 2', 'clan of 2', 'diary of 2']]);
+});

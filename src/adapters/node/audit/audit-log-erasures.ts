@@ -7,7 +7,7 @@ import { existsSync, readFileSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { decodeLines, type Fact, lineHeads } from '../../../wire/staff/audit-log.ts';
 import { EDIT_ROWS, ERASED, type WrittenColumns } from '../../../wire/personal.ts';
-import { blankedIn, isAbout } from '../../../wire/personal-marks.ts';
+import { blankedIn, isAbout, unownedTexts } from '../../../wire/personal-marks.ts';
 import { blankedRecord } from '../../../wire/staff/staff-records.ts';
 import { type FullAuditFile, fullAuditFilesIn, isTrimMark, recordsErasure } from './audit-log-file.ts';
 import { publishFile } from '../files/publish.ts';
@@ -125,6 +125,7 @@ function erasedIn(files: readonly FullAuditFile[], known: ReadonlySet<number>, f
   }
   const words = new Set([...players].map(String));
   for (const thing of things) words.add(thing.slice(GUILDS.length + 1));
+  for (const [table, { marks }] of Object.entries(columns)) if (unownedTexts(marks).length > 0) words.add(table);
   return { players, columns, things, words };
 }
 
@@ -144,17 +145,31 @@ function rewrite(file: string, writtenAtMs: number, erased: Erased): boolean {
 /** Facts are the last of a line, as JSON: spaces take the place of what goes. */
 function blankLine(bytes: Buffer, erased: Erased): boolean {
   if (![...erased.words].some((word) => bytes.includes(word))) return false;
-  const [{ facts } = {}] = decodeLines(bytes);
+  const [{ facts, player = 0 } = {}] = decodeLines(bytes);
   if (facts === undefined) return false;
   const before = Buffer.from(JSON.stringify(facts));
   let end = bytes.length;
   while (bytes[end - 1] === SPACE) end--;
   const start = end - before.length;
-  const after = Buffer.from(JSON.stringify(facts.map((fact) => blankFact(fact, erased))));
+  const after = Buffer.from(
+    JSON.stringify(facts.map((fact) => blankFact(withoutWritten(fact, player, erased), erased))),
+  );
   if (after.equals(before) || after.length > before.length || !bytes.subarray(start, end).equals(before)) return false;
   bytes.fill(SPACE, start).set(after, start);
   setChecksum(bytes);
   return true;
+}
+
+/** A row without players loses its texts from the line on in which an erased player's command has written it. */
+function withoutWritten(fact: Fact, caller: number, { players, columns, things }: Erased): Fact {
+  const { of, key, row } = fact;
+  const texts = unownedTexts(columns[of]?.marks ?? {});
+  if (row === null || texts.length === 0 || columns[of]?.known === undefined) return fact;
+  const thing = `written ${of} ${key}`;
+  if (players.has(caller)) things.add(thing);
+  if (!things.has(thing)) return fact;
+  const blanks = texts.filter((name) => Object.hasOwn(row, name)).map((name) => [name, '']);
+  return { of, key, row: { ...row, ...(Object.fromEntries(blanks) as Row), ...unknownTexts(row, columns[of]) } };
 }
 
 function blankFact(fact: Fact, { players, columns, things, words }: Erased): Fact {
@@ -180,7 +195,8 @@ function blankFact(fact: Fact, { players, columns, things, words }: Erased): Fac
       words.add(JSON.stringify(key).slice(1, -1));
       return gone;
     }
-    const changes = Object.entries(blankedIn(marks, values, player)).filter(
+    const unknown = isAbout(marks, values, player) ? unknownTexts(row, written) : {};
+    const changes = Object.entries({ ...blankedIn(marks, values, player), ...unknown }).filter(
       ([name]) => Object.hasOwn(row, name) && row[name] !== `#${key}`,
     );
     if (changes.length === 0) continue;
@@ -191,6 +207,17 @@ function blankFact(fact: Fact, { players, columns, things, words }: Erased): Fac
     return { of, key, row: { ...row, ...(Object.fromEntries(blank) as Row) } };
   }
   return fact;
+}
+
+/** Returns a blank for each text in a column that the table no longer has. Nothing says who wrote it. */
+function unknownTexts(row: Row, { known }: WrittenColumns): Row {
+  const isUnknown = (name: string): boolean =>
+    known?.includes(name) === false && typeof row[name] === 'string' && row[name] !== '';
+  return Object.fromEntries(
+    Object.keys(row)
+      .filter(isUnknown)
+      .map((name) => [name, '']),
+  );
 }
 
 /** As the log had them: the archive has lists and objects as JSON, and keys beside the row. */

@@ -1,0 +1,48 @@
+// Remembers who wrote each text of a row that names no player, such as a message with only its sender's name.
+//
+// A rule's write notes it among the row's hidden values, and erasures ask here. A note has the text's checksum instead
+// of its column, so it outlasts renames.
+import { crc32c } from '../../base/crc32c.ts';
+
+export interface HiddenValue {
+  /** Names a column, or a field as `column.field`. */
+  readonly path: string;
+  readonly value: unknown;
+  /** An erasure of one of these players deletes the value. */
+  readonly authors: readonly number[];
+}
+
+/** No column has this name. */
+const WRITER = '$writer';
+const encoder = new TextEncoder();
+
+/** Returns the players whose command wrote this value. */
+export function writersOf(text: unknown, hidden: readonly HiddenValue[]): readonly number[] {
+  const notes = typeof text === 'string' ? hidden.filter(isWriterNote) : [];
+  const sum = notes.length === 0 ? 0 : sumOf(text);
+  return notes.flatMap(({ value, authors }) => (value === sum ? authors : []));
+}
+
+/** Returns the hidden values after a player has written the texts `written`. `staying` are the row's other texts. */
+export function withWriter(
+  hidden: readonly HiddenValue[],
+  player: number,
+  { written, staying }: { readonly written: readonly unknown[]; readonly staying: readonly unknown[] },
+): readonly HiddenValue[] {
+  const values = hidden.filter((each) => !isWriterNote(each));
+  const kept = [...staying, ...values.map(({ value }) => value)].map(sumOf);
+  const notes = hidden.filter((each) => isWriterNote(each) && kept.includes(each.value as number));
+  const added = (player > 0 ? written : [])
+    .filter((text) => typeof text === 'string' && !writersOf(text, notes).includes(player))
+    .map((text) => ({ path: WRITER, value: sumOf(text), authors: [player] }));
+  return [...values, ...notes, ...added];
+}
+
+export function isWriterNote({ path }: HiddenValue): boolean {
+  return path === WRITER;
+}
+
+function sumOf(text: unknown): number {
+  const bytes = encoder.encode(String(text));
+  return crc32c(bytes, 0, bytes.length);
+}
