@@ -90,6 +90,7 @@ const AUTHORING_FOLDERS = [
   'places',
   'queries',
   'audiences',
+  'pending',
   'requests',
   'effects',
   'staff',

@@ -38,20 +38,33 @@ import { bagRefusalsOf, catalogueListedBy } from './region-goods/region-part.ts'
 import { withoutBags } from '../wire/economy/bags.ts';
 import { querySight } from './queries/query-sight.ts';
 import { type Described, optionsOf } from './core/described.ts';
+import { askedAgain, pendingCommand, type RunCommand } from './pending/pending-command.ts';
+import { pendingHandler } from './pending/pending-work.ts';
+import { fateOf } from './events/rejected-events.ts';
+import { isRevised } from '../world/core/revision.ts';
 import type { Requests } from './requests/requests.ts';
 
 /** Adds what only the assembly needs to know of a feature. */
 export interface Assembled extends Described {
   /** Some table of the world has a bag. */
   readonly isAmongBags?: boolean;
+  /** Some feature of the world answers requests, or orders goods in a region. */
+  readonly hasOutcomes?: boolean;
   /** It's absent in a world without requests. */
   readonly requests?: Requests | undefined;
   /** Returns the methods that hand-written features find in its state. */
   readonly methods?: ((parts: never) => object) | undefined;
 }
 
+interface WrittenCommand {
+  readonly run: Run;
+  readonly options: RuleOptions;
+  readonly runCommand: RunCommand;
+}
+
 /** Lets a player's command wait for its orders, or have a cost. */
-function withGoods(o: Described, run: Run, options: RuleOptions, bare: Command<FeatureState>): Command<FeatureState> {
+function withGoods(o: Described, written: WrittenCommand, bare: Command<FeatureState>): Command<FeatureState> {
+  const { run, options, runCommand } = written;
   const index = catalogueListedBy(o.plan);
   if (index === undefined) return bare;
   const listsRefusals = run.answered !== undefined;
@@ -62,7 +75,7 @@ function withGoods(o: Described, run: Run, options: RuleOptions, bare: Command<F
     // The player may have left while the economy reserved the cost.
     if (isOutside?.(state, context.player) === true) return rejected(NOT_HERE);
     noteCall(options.at, context.player, args, made.args);
-    return runRule(state, context, options, (given) => run(withoutAsk(given), args));
+    return runCommand(state, context, (given) => run(withoutAsk(given), args));
   };
   return withCost(made, { costs: run.costs, options, apply, index });
 }
@@ -72,16 +85,27 @@ export function commandOf(o: Assembled, call: string, run: Run): Command<Feature
   // Staff take from a player while they hold the player's goods.
   const heedsOwners = usual.heedsOwners && o.plan.callers[call] !== 'operator';
   const options = { ...usual, heedsOwners, answered: run.answered, hasCaller: true };
-  const apply = (state: FeatureState, args: unknown, context: CommandContext): Decision<unknown> =>
-    runRule(state, context, options, (given) => run(given, args));
   const { requests, name: feature, plan } = o;
   const by = plan.callers[call] ?? 'player';
-  const mayAsk = requests !== undefined && plan.guarantee === 'regional' && by === 'player';
-  const asking = mayAsk ? applyAsking({ requests, feature, command: call, run, options }) : undefined;
-  const bare = command(by, shapeFor(o, by, run), asking ?? apply);
+  const mayWait = o.hasOutcomes === true && plan.guarantee === 'regional' && by === 'player';
+  const runCommand: RunCommand = mayWait
+    ? pendingCommand(options, run.keepsRows === true)
+    : (state, context, work) => runRule(state, context, options, work);
+  const written = { run, options, runCommand };
+  const apply = (state: FeatureState, args: unknown, context: CommandContext): Decision<unknown> =>
+    runRule(state, context, options, (given) => run(given, args));
+  const waiting: typeof apply =
+    requests === undefined
+      ? (state, args, context) => runCommand(state, context, (given) => run(given, args))
+      : applyAsking({ ...written, requests, feature, command: call });
+  const bare = command(
+    by,
+    shapeFor(o, by, run),
+    mayWait ? (state, args, context) => askedAgain(waiting(state, args, context), state, context) : apply,
+  );
   const ofBags = run.answered === undefined ? [] : bagRefusalsOf(plan);
   const made = ofBags.length === 0 ? bare : { ...bare, refusals: [...new Set([...bare.refusals, ...ofBags])] };
-  const plainCommand = lookingCommand(options.at, run, withGoods(o, run, options, made));
+  const plainCommand = lookingCommand(options.at, run, withGoods(o, written, made));
   const { spends } = run;
   const brought =
     spends === undefined ? plainCommand : travelling((args) => withinBudget(options.at, spends, args), plainCommand);
@@ -133,17 +157,22 @@ export function takerOf(
   const event = shape ?? o.names.event(from as SomeFeature, name, o.name);
   const options = optionsOf(o, `${o.name} on ${event.name}`);
   const valueShape = described ?? shape?.args ?? shapeOfPart((from as SomeFeature).parts[name]);
+  const isOfStudio = !options.isStock && !o.name.startsWith('$');
+  const runHandler = pendingHandler(o.name, options);
   const plain = taker(event, (state: FeatureState, value, context) => {
     noted.shape = valueShape;
     const travel = spends?.(value) ?? undefined;
     const needsGoods = travel !== undefined && Object.keys(travel).length > 0;
-    if (needsGoods && waitsForSpending({ taker: o.name, event, value }, travel, context)) return;
+    if (needsGoods && waitsForSpending({ taker: o.name, event, value }, travel, context)) return undefined;
     if (by !== undefined) bookedAs(context, by, value as Parameters<typeof bookedAs>[2]);
-    runRule(state, context, options, (given) => run(given, value));
+    const handled = { at: options.at, event, value };
+    const decision = runHandler(state, context, (given) => run(given, value), handled);
     // Nobody repeats an event as a player repeats a call. The log keeps an event that throws.
     // A stock handler must not throw, because that reports a fault of the engine.
     if (state.call.isOutboxFull && !options.isStock)
       throw new InvalidInputError('the event that it sends found no room, because too many wait for another log');
+    const isKept = decision.kind === 'rejected' && isOfStudio && isRevised(context.here, 'rows-taken-back');
+    return isKept ? fateOf(decision, handled, state.call, context) : undefined;
   });
   return owner === undefined ? plain : { ...plain, ownerOf: (value) => ownerIn(value, owner) };
 }

@@ -54,6 +54,7 @@ import { economyLedger, goodsRecordOf } from './goods/held-record.ts';
 import { bagColumns } from './goods/row-bags.ts';
 import { regionOrders } from './region-goods/orders-state.ts';
 import type { StateExtension } from './core/state-extension.ts';
+import { pendingTimers } from './pending/pending-work.ts';
 import { departingHook, hasTravelRules, travelledCommands } from './travel/travel-rules.ts';
 
 const NONE: readonly Fact[] = [];
@@ -157,7 +158,7 @@ function stateMaker(
   ];
   return (needed) => {
     const state = createState(o, needed, { plans, reach: reachOf(o.plan), extensions });
-    return Object.assign(state, o.methods?.(state.reading as never));
+    return Object.assign(state, pendingTimers(state), o.methods?.(state.reading as never));
   };
 }
 

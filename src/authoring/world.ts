@@ -45,7 +45,7 @@ import { bagStaffCalls } from './bags/bag-staff.ts';
 import { guildBagFeatures } from './bags/guild-bags.ts';
 import { changedFeatures } from './changed/changed-feature.ts';
 import { regionGoodsFeatures } from './region-goods/hub/region-goods.ts';
-import { hasBags } from './region-goods/region-part.ts';
+import { hasBags, listsGoods } from './region-goods/region-part.ts';
 import type { Assembled } from './logged-calls.ts';
 import { actingFeature } from './acting-feature.ts';
 import { BAG_STAFF } from '../wire/economy/bags.ts';
@@ -216,6 +216,7 @@ function describedIn(name: string, { parts, '~plan': plan }: SomeFeature, o: Who
     names,
     requests,
     isAmongBags,
+    hasOutcomes: requests !== undefined || Object.values(o.features).some(listsGoods),
     routeOf: (event) => routeTo(takersOf(event), plan, inRealms),
   };
 }

@@ -74,7 +74,7 @@ import type { LogEngines } from './former-log.ts';
 import type { VersionedMachine } from './versioned-machine.ts';
 import { SagaStates } from './sagas/saga-states.ts';
 import type { SanctionList } from './core/sanctions.ts';
-import { argsOf, mayCommand, readable, refusal, valueReply } from './core/replies.ts';
+import { argsOf, mayCommand, readable, refusal, valueReply, waitsForRows } from './core/replies.ts';
 import { SpaceRules } from './space-rules.ts';
 import { shownNotice } from './hooks/shown-rows.ts';
 import { statesOf, type Step } from './core/rollback-scope.ts';
@@ -515,7 +515,7 @@ class FeatureMachine implements StateMachine {
       push: LATE_PUSH,
       value: { ...value, group: this.#here.number },
     }));
-    const own = isUndone ? refusal('too-many-outstanding', index) : reply;
+    const own = isUndone && !waitsForRows(reply) ? refusal('too-many-outstanding', index) : reply;
     return { reply: own, notices: [...notices, ...reported], late: [...late], isUndone };
   }
 

@@ -59,7 +59,6 @@ const forge = parts
     craft: takes(counted, (it, { count }) => it.goods.give(it.player, 'key', { count }), { costs }),
     unlock: takes(counted, () => 'open', { costs: ({ count }) => ({ stacks: { key: count } }) }),
     turn: takes({ id: t.int }, () => 'open', { costs: ({ id }) => ({ items: [{ id, kind: 'key' }] }) }),
-    careless: (it) => void it.goods.take(it.player, { gold: it.ovens.add(1, { runs: 1 }).runs }),
     borrow: (it) => {
       it.goods.earn(it.player, 1);
       return it.ask(bank, 'lend');
@@ -80,7 +79,7 @@ const forge = parts
     reports: ({ reports }) => Array.from(reports.all(), ({ text }) => text),
   })
   .at('ovens.firesAt', smelt)
-  .at('ovens.paysAt', (it) => void it.goods.take(1, { gold: 99 }))
+  .at('ovens.paysAt', (it) => void it.goods.take(1, { gold: 99 }).alone())
   .reported('noted', { name: t.text(9) }, ({ reports }, outcome, { name }) => {
     reports.insert({ text: `${name} ${outcome.kind === 'done' ? 'done' : outcome.reason}` });
   });

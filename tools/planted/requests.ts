@@ -19,8 +19,8 @@ export const inRequests: readonly PlantedFault[] = [
     changes: [
       {
         file: 'authoring/requests/replies-feature.ts',
-        from: `tables: [open, doubtful] as readonly unknown[]`,
-        to: `tables: [doubtful] as readonly unknown[]`,
+        from: `tables = [open, doubtful] as readonly unknown[]`,
+        to: `tables = [doubtful] as readonly unknown[]`,
       },
     ],
   },

@@ -91,6 +91,7 @@ export function call<
       steps: shape.steps,
       costs: shape.costs,
       anyRegion: shape.anyRegion,
+      keepsRows: shape.keepsRows,
       sees,
       max,
       locates,

@@ -134,6 +134,16 @@ export class DueRows implements DueWork, MovingTimers {
     }
   }
 
+  /** Names the columns whose rule has run for the time in this row. */
+  haveRun(table: Table<Row>, row: Row): readonly string[] {
+    const key = table.keyOf(row);
+    return this.#columns.flatMap(({ at, table: own, column }) => {
+      const forMs = row[column] as number | null;
+      if (own !== table || forMs === null || !this.#reached.isPast(at, forMs, key)) return [];
+      return this.#postponed(at, JSON.stringify(key))?.forMs === forMs ? [] : column;
+    });
+  }
+
   leave(table: Table<Row>, row: Row): CarriedTimers | undefined {
     const key = table.keyOf(row);
     const timers = this.#columns.flatMap(({ at, table: own, column }) => {

@@ -98,10 +98,37 @@ export interface RuleGuard {
 /** Runs after a rule has returned. A refusal undoes the rule. */
 type EndCheck = () => Decision<never> | undefined;
 
+/** Says what a command waits for. */
+export interface Outstanding {
+  /** This feature gets the outcomes. */
+  readonly feature: string;
+  readonly outcomes: number;
+  /** A rule without a caller gets this number in place of its command's, and names a player of its orders. */
+  readonly standIn?: { readonly number: number; readonly player: number } | undefined;
+  /** The command has lasting changes, and no rule hears of its outcome. */
+  readonly isHalfDone?: boolean;
+  /** Returns whether a row that the command has deleted must stay deleted. */
+  isForGood?(row: Row | null): boolean;
+}
+
+/** A rule whose rows a later refusal can take back. */
+export interface UndoableRule {
+  /** The author wants the command's changes to stay. */
+  readonly keepsRows: boolean;
+  /** The rule has sent an event, moved a player or changed anything else that is no row of a studio. */
+  readonly hasLastingChanges: boolean;
+  /** The rule's orders or its request set it. */
+  outstanding: Outstanding | undefined;
+}
+
 /** Collects a regional rule's orders for goods, and sends them to the economy if the rule succeeds. */
 export interface PendingOrders {
   /** Says whether the last rule's player waits for an order. */
   readonly isAwaited: boolean;
+  /** Counts the entry's changes to the region's copies of bags. */
+  readonly changed: number;
+  /** Returns the bags that the last rule's orders name. */
+  bags(): readonly number[];
   /** Forgets the orders of the previous rule. */
   begin(): void;
   /** Returns whether the value is one of this rule's orders. */
@@ -251,6 +278,8 @@ export class Call implements CallUnderWay {
   /** Only a regional feature has a guard. */
   guard: RuleGuard | undefined;
   tap: RuleTap | undefined;
+  /** It's set while a rule runs whose rows can wait for the economy's outcome. */
+  undoable: UndoableRule | undefined;
   /** Only a regional feature that lists the goods has `orders` and `onNewBag`. */
   orders: PendingOrders | undefined;
   onNewBag: ((bag: number) => void) | undefined;

@@ -28,7 +28,7 @@ import {
 } from './due-rows.ts';
 import { Call } from './entry.ts';
 import { aliasesOf, formerColumnNames, type HiddenTables, keptHiding } from './hidden-names.ts';
-import { type FeaturePlan, isPerRealm, type SavedTable, type SavedState } from './plan.ts';
+import { type FeaturePlan, isFeature, isPerRealm, type SavedTable, type SavedState } from './plan.ts';
 import { type Following, ReadRows, type Row, WrittenRows } from './rows.ts';
 import { lostNumbers } from '../../world/rewinds/lost-numbers.ts';
 import type { Described } from './described.ts';
@@ -58,6 +58,8 @@ export interface FeatureState extends TablesState {
   readonly othersReading: Context;
   /** The stored parts as the commands of other features get them. */
   readonly lent: Context;
+  /** The feature's rules can write the tables of these states: its own, and those of the features that it lists. */
+  readonly writable: readonly FeatureState[];
   /** Tells live queries how each part of `reading` changes. */
   readonly watched: ReadonlyMap<string, WatchedPart>;
   /** Collects the values that the archive keeps of deleted rows. */
@@ -106,6 +108,9 @@ export function createState(feature: Described, needed: NeededStates, options: S
     created.map(({ stored }) => stored),
     hidden === undefined ? [] : [hidden.reached, hidden.again],
   ];
+  const writable = Object.values(plan.parts)
+    .filter(isFeature)
+    .map((part) => needed.get(feature.names.of(part, name)) as FeatureState);
   const own: FeatureState = {
     undoLog,
     tables: all.flat() as unknown as readonly Stored[],
@@ -117,12 +122,14 @@ export function createState(feature: Described, needed: NeededStates, options: S
     reading,
     othersReading,
     lent: Object.freeze(Object.fromEntries(created.map(({ part }) => [part, parts[part]]))),
+    writable,
     watched,
     deletedRows,
     hidden,
     hidingOf: (table) => keptHiding(hidden, table),
     held,
   };
+  writable.splice(0, writable.length, ...new Set([own, ...writable]));
   return Object.assign(own, ...extensionFields) as FeatureState;
 }
 

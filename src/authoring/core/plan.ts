@@ -27,6 +27,8 @@ export interface Run extends LookOptions {
   readonly anyRegion?: boolean | undefined;
   /** Returns the price of a regional command. */
   readonly costs?: (args: unknown) => unknown;
+  /** A refusal by the economy leaves the command's rows. */
+  readonly keepsRows?: boolean | undefined;
 }
 export type Runs = Readonly<Record<string, Run>>;
 

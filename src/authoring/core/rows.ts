@@ -286,6 +286,18 @@ export class WrittenRows extends ReadRows {
     (rows as WrittenRows).#following.skipIds?.(count);
   }
 
+  static countersOf(rows: WrittenRows): ReadonlySet<string> {
+    return rows.#counters;
+  }
+
+  static hasId(rows: WrittenRows): boolean {
+    return rows.#id !== undefined;
+  }
+
+  static placeIn(rows: WrittenRows, row: Row): Spot | undefined {
+    return (row[rows.#place ?? ''] as Spot | null | undefined) ?? undefined;
+  }
+
   /** Inserts a row with the `t.id` that it once had. The filler treats it as a new row. */
   static insertAsIs(rows: WrittenRows, row: Row): Row {
     return rows.#written(undefined, rows.table.insert(rows.#following.filler?.filled(row, undefined) ?? row));

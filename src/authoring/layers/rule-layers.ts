@@ -22,9 +22,11 @@ import type { Call } from '../core/entry.ts';
 import type { FeaturePlan } from '../core/plan.ts';
 import { ground } from '../zones/rule-ground.ts';
 import type { TileAddress, Tiles } from './layer-api.ts';
+import { tileWrites } from './tile-writes.ts';
 
 interface FoundTile extends Point {
   readonly layers: LaidLayers;
+  readonly map: LaidMap;
 }
 
 /** Shows `$plots` a layer's table. Returns the layer as commands get it, and as queries do. */
@@ -96,13 +98,24 @@ class RuleTiles implements Tiles<Tile> {
     const { name, form } = this.#layer;
     const found = this.#findToWrite(at, 'set');
     const tile = form.tileOf(form.codeOf(name, changes, () => found.layers.codeAt(this.#layer, found.x, found.y)));
-    found.layers.write(this.#layer, found, tile);
+    this.#write(found, tile);
     return tile;
   }
 
   reset(at: TileAddress): boolean {
-    const found = this.#findToWrite(at, 'reset');
-    return found.layers.write(this.#layer, found, undefined);
+    return this.#write(this.#findToWrite(at, 'reset'), undefined);
+  }
+
+  #write(found: FoundTile, tile: Tile | undefined): boolean {
+    const { layers, map, x, y } = found;
+    tileWrites.list?.push({
+      layer: this.#layer.name,
+      at: { map: map.id, x, y },
+      spawn: map.spawn,
+      before: layers.editAt(this.#layer, found) ?? null,
+      after: tile ?? null,
+    });
+    return layers.write(this.#layer, found, tile);
   }
 
   #findToWrite(at: TileAddress, method: string): FoundTile {
@@ -145,7 +158,7 @@ class RuleTiles implements Tiles<Tile> {
     if (x < 0 || y < 0 || x >= width || y >= height) return undefined;
     this.#needEdits(map);
     // Adding 0 turns -0 into 0.
-    return { layers: map.layers, x: Math.floor(x) + 0, y: Math.floor(y) + 0 };
+    return { layers: map.layers, map, x: Math.floor(x) + 0, y: Math.floor(y) + 0 };
   }
 
   /** Another log would see generated tiles in place of the edits, and its own edits would collide with them. */

@@ -42,6 +42,8 @@ export interface Costing<Args, Paid> {
    * `undefined` is an error, because a price list may lack an entry.
    */
   readonly costs?: (args: Args) => Paid;
+  /** Keeps a regional command's changes if the economy refuses its orders or its request, as a cooldown needs. */
+  readonly keepsRows?: boolean;
 }
 
 /** A command without `costs` has none of these refusals. */

@@ -15,7 +15,7 @@ import {
   ORDERS,
   type Refusal,
   reserve,
-  type reserved,
+  reserved,
   settle,
   type settled,
 } from '../../wire/economy/orders.ts';
@@ -31,7 +31,9 @@ import type { Entry, RuleOptions } from '../core/entry.ts';
 import type { FeatureState } from '../core/feature-state.ts';
 import type { Run } from '../core/plan.ts';
 import { TOO_BUSY } from '../core/reject.ts';
-import { answerCommand, partNamed } from '../requests/replies-feature.ts';
+import { partNamed } from '../core/part-named.ts';
+import { WAITS_FOR_ROWS } from '../pending/pending-command.ts';
+import { answerCommand } from '../requests/replies-feature.ts';
 import { decide } from '../core/rule.ts';
 import { type Cost, costRefusals } from './cost-types.ts';
 import {
@@ -54,6 +56,8 @@ import { mustBeStake } from '../goods/goods-arguments.ts';
 
 /** A command waits this long for its reservation. After that, its position data is too old. */
 const RESERVING_MS_MAX = 20_000;
+/** A rule that waits for the rows of another command is tried again after this time. */
+const BLOCKED_MS = 50;
 const SETTLE_AGAIN_MS = 60_000;
 /** Only a loss keeps an outcome away for this long. The region then forgets the command. */
 const ORDERED_MS_MAX = 86_400_000;
@@ -75,6 +79,8 @@ interface Waiting {
   readonly args: string;
   readonly stake: string;
   readonly seen: Pick<Entry, 'at' | 'look'>;
+  /** A `blocked` command keeps the end of its wait here. */
+  readonly untilMs?: number;
 }
 
 /** `apply` runs the rule once the cost is reserved. */
@@ -170,7 +176,7 @@ export function takeReserved(
 ): void {
   state.zoned.follow(context)?.touches(by.player);
   const open = state.costs.get(id);
-  if (open?.stage === 'ordered') return;
+  if (open?.stage === 'ordered' || open?.stage === 'blocked') return;
   if (open?.stage !== 'reserving') {
     if (refusal === null) answerEconomy(settle, { id, by, isPaid: open?.stage === 'paid' }, context);
   } else if (refusal === null) runAndSettle(state, open, context);
@@ -190,6 +196,15 @@ export function pursueCosts(state: OrdersState, context: EntryContext): void {
     const { id, by, stage } = open;
     if (awaitsOrders(open)) {
       state.costs.delete(id);
+      continue;
+    }
+    if (stage === 'blocked') {
+      // Only an event can fetch the rule's rows from other zones.
+      state.costs.update(id, {
+        stage: 'reserving',
+        dueMs: Math.max((JSON.parse(open.kept) as Waiting).untilMs ?? 0, nowMs + 1),
+      });
+      nestedContextOf(context).emitSurely(reserved, { id, by, refusal: null }, context.here.number);
       continue;
     }
     if (stage === 'reserving') {
@@ -215,6 +230,10 @@ function runAndSettle({ costs }: OrdersState, open: OpenCost, context: EntryCont
   } catch (cause) {
     if (zoneHooksOf(context)?.isLacking !== true) within.failed(by.call, cause);
     verdict = refunded(rejected('faulty-call'));
+  }
+  if (verdict.stage === 'blocked') {
+    takeBack();
+    return void costs.update(id, { ...verdict, dueMs: context.nowMs + BLOCKED_MS });
   }
   if (verdict.stage === 'refunded') {
     takeBack();
@@ -244,6 +263,7 @@ function runPaid(open: OpenCost, context: EntryContext): Verdict {
     { kind: 'pay', id: open.id, cost: JSON.parse(stake) } satisfies Payment,
   ];
   const decision = call.paid.apply(state, args, { ...own, payment } as CommandContext);
+  if (decision === WAITS_FOR_ROWS) return blocked(open, context);
   const stage = state.call.orders?.isAwaited === true ? 'ordered' : 'paid';
   return { stage: decision.kind === 'done' ? stage : 'refunded', kept: keptReply({ part, call }, decision) };
 }
@@ -284,6 +304,12 @@ export function withoutAsk(context: object): object {
 
 function refuseAsking(): never {
   throw new InvalidInputError("a command with costs can't ask: let the request take the goods");
+}
+
+/** The command gives up shortly before its time ends, so that its refund leaves at once. */
+function blocked({ kept, dueMs }: OpenCost, { nowMs }: EntryContext): Verdict {
+  if (dueMs - nowMs < RESERVING_MS_MAX / 10) return refunded(rejected(TOO_BUSY));
+  return { stage: 'blocked', kept: JSON.stringify({ ...(JSON.parse(kept) as Waiting), untilMs: dueMs }) };
 }
 
 function refunded(refusal: Refused): Verdict {

@@ -2,7 +2,7 @@
 //
 // `rule-orders.ts` calls it. Source: `docs/internals/goods.md`.
 // 1. The region checks orders between bags itself. Their refusal undoes the rule, with its rows.
-// 2. Only the economy can check a player's goods. So a command with such an order changes no row, or has a report.
+// 2. Only the economy can check a player's goods. A refusal then takes back only rows, so other changes need a report.
 // 3. No report can undo an order that stands alone. So a command with one has only joined orders that the region checks.
 import { type Decision, InvalidInputError, rejected } from '../../base/errors.ts';
 import { BAG_BUSY, bagNumber, isBag } from '../../wire/economy/bags.ts';
@@ -32,6 +32,10 @@ export interface EndedRule {
   readonly by: Caller;
   /** The rule has changed a row, sent an event, moved a player or placed an order that stands alone. */
   readonly hasChanges: boolean;
+  /** Some of those changes would stay after a refusal. */
+  readonly hasLasting: boolean;
+  /** The author wants them to stay. */
+  readonly keepsRows: boolean;
   /** A player waits for the joined orders. */
   readonly isAwaited: boolean;
   readonly payment: Payment | undefined;
@@ -69,7 +73,8 @@ function earlyRefusal(
   const { options, hasChanges, isAwaited } = rule;
   const mustBeSure = options.hasCaller === true && (hasChanges || !isAwaited);
   if (orders.some(({ work }) => namesPlayer(work))) {
-    if (mustBeSure) throw new InvalidInputError(`${options.at} ${isAwaited ? HALF_DONE : UNANSWERED}`);
+    if (mustBeSure && (!isAwaited || (rule.hasLasting && !rule.keepsRows)))
+      throw new InvalidInputError(`${options.at} ${isAwaited ? HALF_DONE : UNANSWERED}`);
     return undefined;
   }
   if (refused !== undefined) {
@@ -97,8 +102,8 @@ function holdRefusal(
 }
 
 const HALF_DONE =
-  "orders a player's goods, and a refusal wouldn't undo the rule's other changes. Take a price with costs. " +
-  "Or add .reportTo('moved', values) to an order, and make or undo those changes in .reported('moved', …)";
+  "orders a player's goods, and a refusal wouldn't take back its events, effects and moves. Take a price with costs. " +
+  "Or add .reportTo('moved', values) to an order, and cause those in .reported('moved', …)";
 const UNPAID =
   'has an order with .alone(), which would happen even if the economy refused the others. ' +
   "Add .alone() to all of them, and take a price with costs. Or place that order in .reported(), once the others are 'done'";
@@ -122,7 +127,7 @@ function send(rule: EndedRule, orders: readonly ReadyOrder[], foresight: Foresig
   if (payment !== undefined) sent.unshift({ work: JSON.stringify(payment), report: null, bags: [] });
   const common = { by, isAwaited, isByStaff: !rule.options.heedsOwners };
   for (const [at, order] of sent.entries()) {
-    const set = { id, at, of: sent.length, hasChanges: rule.hasChanges };
+    const set = { id, at, of: sent.length, hasChanges: rule.hasLasting && !rule.keepsRows };
     if (!sendToEconomy(joined, { ...common, ...order, set }, call.entry)) call.isOutboxFull = true;
   }
 }

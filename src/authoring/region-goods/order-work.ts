@@ -1,7 +1,7 @@
 // Says whom an order names, and carries it out in the economy.
 //
 // `goods-feature.ts` runs it within a rule, so a refusal takes all of that rule's moves back.
-import { bagNumber, isBag } from '../../wire/economy/bags.ts';
+import { bagNumber, isBag, playerOfBag } from '../../wire/economy/bags.ts';
 import type { ItemLedger } from '../../world/ledger/item-ledger.ts';
 import { holderIn, isGift, type Owner } from '../goods/goods-moves.ts';
 import type { CallUnderWay } from '../core/capability.ts';
@@ -31,6 +31,12 @@ export function ownersIn(work: OrderedWork): readonly Owner[] {
 
 export function bagsNamedBy(work: OrderedWork): readonly number[] {
   return [...new Set(ownersIn(work).filter(isBag).map(bagNumber))];
+}
+
+export function playersNamedBy(work: OrderedWork): readonly number[] {
+  return namesPlayer(work)
+    ? ownersIn(work).flatMap((owner) => (isBag(owner) ? (playerOfBag(owner) ?? []) : owner))
+    : [];
 }
 
 /** Goods that leave a player's own bag are that player's gift, which only the economy can judge. */

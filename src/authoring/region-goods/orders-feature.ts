@@ -25,7 +25,11 @@ import { playerTable, TableZoning } from '../../world/partitions/table-zoning.ts
 import { type RuleOptions, runRule } from '../core/entry.ts';
 import type { FeatureState } from '../core/feature-state.ts';
 import type { ReportedRun } from '../core/plan.ts';
-import { answerCommand, partNamed, replyTo } from '../requests/replies-feature.ts';
+import { partNamed } from '../core/part-named.ts';
+import { endOutcome, hearOutcome, pendingTakers, recordIdOf, standInId } from '../pending/outcomes.ts';
+import { pendingPersonal, pendingZoning } from '../pending/pending-rows.ts';
+import { isRevised } from '../../world/core/revision.ts';
+import { answerCommand, replyTo } from '../requests/replies-feature.ts';
 import { checkCopies, sendReviews } from './copied-bags.ts';
 import { doubtOrdered, namesIn, pursueCosts, rejectionOf, takeKeptReply, takeReserved, takeSettled } from './costs.ts';
 import { costsPlan, OrdersState } from './orders-state.ts';
@@ -48,17 +52,17 @@ export function ordersFeature(
   alerts: OrderAlerts,
   ending: EndingCalls,
 ): Feature<OrdersState> {
+  const tables = ofTables(() => new OrdersState(alerts));
+  const released = withLaterTables(tables, ({ later }) => later);
   return vouched<Feature<OrdersState> & HasOrderAlerts>({
-    ...withLaterTables(
-      ofTables(() => new OrdersState(alerts)),
-      ({ later }) => later,
-    ),
+    ...withLaterTables(released, ({ pending }) => pending.tables, 2),
+    stockTraits: { personal: pendingPersonal(ORDERS) },
     '~alerts': alerts,
     name: ORDERS,
     promise: 'regional',
     version: 1,
     needs: [],
-    zoning: new TableZoning([playerTable(costsPlan.name, costsPlan)]),
+    zoning: new TableZoning([playerTable(costsPlan.name, costsPlan), ...pendingZoning(ORDERS)]),
     tables: ({ whole }) => whole.tables,
     commands: {
       ...ending.commands,
@@ -84,6 +88,7 @@ export function ordersFeature(
       }),
       taker(reserved, takeReserved),
       taker(settled, takeSettled),
+      ...pendingTakers<OrdersState>(ORDERS),
     ],
     // oxlint-disable-next-line eslint/max-params -- logs hand the context to those that name it
     advance(state, _nowMs, _tell, _here, context) {
@@ -92,14 +97,17 @@ export function ordersFeature(
       checkCopies(state);
       sendReviews(state, context);
       pursueCosts(state, context);
+      state.pending.expire(context.nowMs);
     },
-    due(state) {
-      if (state.doubts.size + state.ending.size > 0) return 0;
-      const dueMs = Math.min(state.reviews.oldest?.dueMs ?? Infinity, state.costs.first('dueMs')?.dueMs ?? Infinity);
-      return dueMs === Infinity ? undefined : dueMs;
-    },
+    due: dueMsOf,
     [isIdle]: () => true,
   });
+}
+
+function dueMsOf({ doubts, ending, reviews, costs, pending }: OrdersState): number | undefined {
+  if (doubts.size + ending.size > 0) return 0;
+  const dueMs = Math.min(reviews.oldest?.dueMs ?? Infinity, costs.first('dueMs')?.dueMs ?? Infinity, pending.dueMs);
+  return dueMs === Infinity ? undefined : dueMs;
 }
 
 /** If the rule throws, the log keeps the outcome as a skipped event, and the player waits until a retry. */
@@ -113,20 +121,26 @@ function takeOutcome(
   const outcome = (): Decision<null> => (refusal === null ? done(null) : rejectionOf(refusal));
   const part = report === null ? undefined : partNamed(report.feature, context);
   const rule = rules.find(({ feature, name }) => feature === part?.feature.name && name === report?.name);
-  state.zoned.follow(context);
+  const [guard, id] = [state.zoned.follow(context), by.player === 0 ? standInId(by.number, context) : recordIdOf(by)];
+  // The player's partition has the command's earlier rows.
+  if (by.player > 0 && isRevised(context.here, 'rows-taken-back')) guard?.touches(by.player);
   if (rule === undefined || report === null) {
     // The search sends the outcome to the bag's zone, behind the bag's contents.
-    for (const bag of sent.bags.slice(0, 1)) state.find(bag);
+    // A rule without a caller has left its earlier rows in this log.
+    for (const bag of by.player === 0 && isAwaited ? [] : sent.bags.slice(0, 1)) state.find(bag);
   } else {
     const { run, options, read } = rule;
     const own = part?.state as FeatureState;
     const got = { outcome: outcome(), values: JSON.parse(report.note) as unknown };
     noteCall(options.at, by.player, got, new OutcomeShape(() => ({ values: formOfColumns(rule.values) })));
-    runRule(own, context, options, (given) => run(given, got.outcome, read(got.values)));
+    hearOutcome(state, { id, state: own }, context, () => {
+      runRule(own, context, options, (given) => run(given, got.outcome, read(got.values)));
+    });
     if (own.call.isOutboxFull)
       throw new InvalidInputError('the event that it sends found no room, because too many wait for another log');
   }
-  if (!isAwaited) return;
+  endOutcome(state, id, refusal !== null, context);
+  if (!isAwaited || by.player === 0) return;
   const kept = takeKeptReply(state, by, context);
   const answer = refusal?.reason === OTHER_REFUSED ? rejected(refusal.detail) : outcome();
   const reply = (refusal === null ? kept : undefined) ?? replyTo(namesIn(by.call), answer, context);

@@ -25,6 +25,7 @@ import type { AnyRow } from '../../world/tables/row-form.ts';
 import type { Table } from '../../world/tables/table.ts';
 import { UndoLog } from '../../world/tables/undo-log.ts';
 import { keyText } from '../../world/partitions/table-zoning.ts';
+import { PendingRows } from '../pending/pending-rows.ts';
 import { ZonedRules } from '../zones/zoned-rules.ts';
 import type { OrderAlerts } from '../../world/findings/order-alerts.ts';
 import { serialAfter } from '../../world/core/serials.ts';
@@ -86,8 +87,11 @@ const costColumns = {
   id: anyText,
   player: count,
   by: caller,
-  /** A command is `ordered` while it waits for its joined orders. It may have no cost. A loss makes it `doubted`. */
-  stage: oneOf(['reserving', 'paid', 'refunded', 'ordered', 'doubted']),
+  /**
+   * A command is `ordered` while it waits for its joined orders. It may have no cost. A loss makes it `doubted`.
+   * It's `blocked` while its rule waits for the rows of another command.
+   */
+  stage: oneOf(['reserving', 'paid', 'refunded', 'ordered', 'doubted', 'blocked']),
   /** Holds what the rule needs, and after the rule its reply. */
   kept: anyText,
   dueMs: count,
@@ -143,7 +147,8 @@ export class OrdersState {
   );
   /** These tables take no saved bytes while they're empty. */
   readonly later = [this.expected, this.heirs, this.ending] as readonly unknown[] as readonly Table[];
-  readonly whole = { undoLog: this.undoLog, tables: [...this.tables, ...this.later] };
+  readonly pending: PendingRows = new PendingRows(ORDERS, this.undoLog);
+  readonly whole = { undoLog: this.undoLog, tables: [...this.tables, ...this.later, ...this.pending.tables] };
   readonly alerts: OrderAlerts;
 
   constructor(alerts: OrderAlerts) {
@@ -277,8 +282,12 @@ export function sendToEconomy<Args>(event: EventShape<Args>, args: Args, context
 
 /** Names the log's next event to the economy. No other event of the world gets this name, even after a restore. */
 export function nextEventId(context: EntryContext): string {
+  return `${context.here.number}.${nextEventSerial(context)}`;
+}
+
+export function nextEventSerial(context: EntryContext): number {
   const last = eventStateIn(runningFeaturesOf(context))?.outboxes.lastNumber(economyOf(context)) ?? 0;
-  return `${context.here.number}.${serialAfter(last, context.nowMs)}`;
+  return serialAfter(last, context.nowMs);
 }
 
 /** Answers an event of the economy. An answer always finds room. */

@@ -3,32 +3,34 @@
 // `region-part.ts` gives one to the call of each feature that lists the goods.
 // 1. The rule's changes and its orders belong to one entry. So the log keeps both, or neither.
 // 2. `joined-orders.ts` sends them, so the economy does all of them or none.
-// 3. A player gets an order's refusal only if the rule has changed nothing else, or hears of the refusal first.
+// 3. A refusal takes a command's rows back. If the command has other changes, a report must hear of the refusal.
 import { type Decision, InvalidInputError } from '../../base/errors.ts';
 import { addSteps, STEPS_OF } from '../../base/step-budget.ts';
 import { WHY_UNTESTABLE } from '../../base/untestable.ts';
-import { isBag } from '../../wire/economy/bags.ts';
+import { bagNumber, isBag, isBagNumber } from '../../wire/economy/bags.ts';
 import { stackCounts, stackList } from '../../wire/economy/goods.ts';
 import {
   type Caller,
   GOODS_BYTES_MAX,
   NAME_CHARACTERS_MAX,
   NOTE_BYTES_MAX,
+  ORDERS,
   type SentOrder,
 } from '../../wire/economy/orders.ts';
 import { commandIn } from '../../world/ledger/booked.ts';
 import { fittingJson } from '../core/answer.ts';
-import type { Call, Entry, RuleOptions, PendingOrders } from '../core/entry.ts';
+import type { Call, Entry, Outstanding, RuleOptions, PendingOrders } from '../core/entry.ts';
 import type { ItemStake } from '../goods/item-holdings.ts';
 import { wholeStake } from '../goods/ledger-holdings.ts';
 import type { OrderedWork, Payment } from './order-types.ts';
-import type { OrdersState } from './orders-state.ts';
+import { isEmpty, nextEventSerial, type OrdersState } from './orders-state.ts';
+import type { Row } from '../core/rows.ts';
 import { nestedContextOf } from '../../world/core/nested-context.ts';
 import type { CatalogueIndex } from '../../wire/economy/item-catalogue.ts';
 import { movesOf } from '../../world/core/entry-moves.ts';
 import { Foresight } from './foresight.ts';
-import { sendJoined } from './joined-orders.ts';
-import { namesPlayer, ownersIn } from './order-work.ts';
+import { type ReadyOrder, sendJoined } from './joined-orders.ts';
+import { bagsNamedBy, namesPlayer, ownersIn, playersNamedBy } from './order-work.ts';
 import { NO_REFUSAL } from './economy-habits.ts';
 
 /** A rule with more orders might never find room in the outbox. */
@@ -81,6 +83,14 @@ export class RuleOrders implements PendingOrders {
 
   get #hasChangedRows(): boolean {
     return nestedContextOf(this.#call.entry).changed() !== this.#changedBefore;
+  }
+
+  get changed(): number {
+    return this.#state.undoLog.size;
+  }
+
+  bags(): readonly number[] {
+    return [...this.#placed.values()].flatMap(({ work }) => bagsNamedBy(work));
   }
 
   mustAllowRequest(): void {
@@ -142,8 +152,38 @@ export class RuleOrders implements PendingOrders {
     const keepsResult = isAwaited && payment === undefined && (result ?? null) !== null && !this.has(result);
     if (keepsResult && !state.hasRoomFor(by.player)) call.isOutboxFull = true;
     this.isAwaited = isAwaited;
-    const hasChanges = this.#hasChangedRows || this.#moved !== this.#movedBefore || all.some(({ isAlone }) => isAlone);
-    return sendJoined({ state, index: this.#index, call, options, by, hasChanges, isAwaited, payment }, all);
+    const hasAlone = all.some(({ isAlone }) => isAlone);
+    const hasChanges = this.#hasChangedRows || this.#moved !== this.#movedBefore || hasAlone;
+    // An order that stands alone happens in any case, so the rows must stay with it.
+    const standIn = options.hasCaller === true || hasAlone ? undefined : this.#standInFor(all);
+    const undoable = (isAwaited && !hasAlone) || standIn !== undefined ? call.undoable : undefined;
+    const keepsRows = undoable?.keepsRows === true;
+    const hasLasting = undoable === undefined || keepsRows ? hasChanges : undoable.hasLastingChanges;
+    const outcomes = Math.max(1, all.filter(({ report }) => report !== null).length);
+    if (undoable !== undefined)
+      undoable.outstanding = { feature: ORDERS, outcomes, standIn, isForGood: this.#leavesGoods() };
+    const waiting =
+      standIn === undefined ? { by, isAwaited } : { by: { ...by, number: standIn.number }, isAwaited: true };
+    const rule = { state, index: this.#index, call, options, payment, ...waiting };
+    return sendJoined({ ...rule, hasChanges, hasLasting, keepsRows }, all);
+  }
+
+  /** A timer or handler waits for its orders too, if no report hears of them and all its changes can go back. */
+  #standInFor(all: readonly ReadyOrder[]): Outstanding['standIn'] {
+    const { undoable, entry } = this.#call;
+    const player = all.flatMap(({ work }) => playersNamedBy(work)).find((each) => each > 0 && !isBagNumber(each));
+    const mayWait = undoable?.hasLastingChanges === false && all.every(({ report }) => report === null);
+    return mayWait && player !== undefined ? { number: nextEventSerial(entry), player } : undefined;
+  }
+
+  /** A row can't return with its bag. So if the bag has goods, the row stays deleted, and its heir gets them. */
+  #leavesGoods(): (row: Row | null) => boolean {
+    const isFilled = (bag: number): boolean => {
+      const copy = this.#state.copies.get(bag);
+      return copy !== undefined && !isEmpty(copy);
+    };
+    const filled = new Set(this.bags().filter(isFilled));
+    return (row) => Object.values(row ?? {}).some((value) => isBag(value) && filled.has(bagNumber(value)));
   }
 }
 

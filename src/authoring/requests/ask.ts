@@ -3,13 +3,14 @@
 // `logged-calls.ts` builds players' commands with it, in worlds that have requests.
 // The command's changes, the open request and its event belong to one entry. So all of them happen, or none.
 import { type Decision, InvalidInputError } from '../../base/errors.ts';
-import { AWAITS_REPLY } from '../../wire/events/requests.ts';
 import { formOf } from '../../wire/schema.ts';
+import { AWAITS_REPLY, REPLIES } from '../../wire/events/requests.ts';
 import type { CommandContext } from '../../world/core/feature.ts';
-import { type RuleOptions, runRule } from '../core/entry.ts';
+import type { RuleOptions } from '../core/entry.ts';
 import type { FeatureState } from '../core/feature-state.ts';
 import type { Run, SomeFeature } from '../core/plan.ts';
 import { isRejection } from '../core/reject.ts';
+import type { RunCommand } from '../pending/pending-command.ts';
 import { type NewRequest, openRequest } from './replies-feature.ts';
 import { type Requests, writtenArgs } from './requests.ts';
 
@@ -22,13 +23,14 @@ export interface AskingCommand {
   readonly command: string;
   readonly run: Run;
   readonly options: RuleOptions;
+  readonly runCommand: RunCommand;
 }
 
 /** Returns the `apply` of a command that may ask another log. */
 export function applyAsking(
   o: AskingCommand,
 ): (state: FeatureState, args: unknown, context: CommandContext) => Decision<unknown> {
-  const { requests, feature, command, run, options } = o;
+  const { requests, feature, command, run, options, runCommand } = o;
   return (state, args, context) => {
     let asked: NewRequest | undefined;
     const ask = (to: SomeFeature, name: string, given?: unknown): object => {
@@ -43,13 +45,18 @@ export function applyAsking(
       };
       return ASKED;
     };
-    const decision = runRule(state, context, options, (given) => {
+    const decision = runCommand(state, context, (given) => {
       // A part with the name `ask` keeps it.
       const result = run(Object.hasOwn(given, 'ask') ? given : Object.assign(given, { ask }), args);
       if (asked === undefined || isRejection(result)) return result;
       if (result !== ASKED)
         throw new InvalidInputError(`${options.at} must return its ask(…): use .replied() to work with the result`);
       state.call.orders?.mustAllowRequest();
+      const { undoable } = state.call;
+      if (undoable !== undefined) {
+        const isHalfDone = undoable.hasLastingChanges && !requests.isHeard(asked.request, feature);
+        undoable.outstanding = { feature: REPLIES, outcomes: 1, isHalfDone };
+      }
       if (!openRequest(asked, context)) state.call.isOutboxFull = true;
       return null;
     });

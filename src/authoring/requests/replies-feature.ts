@@ -12,7 +12,7 @@ import { type Decision, done, InvalidInputError, invariant, rejected } from '../
 import { playerId } from '../../base/id.ts';
 import { noteCall } from '../../base/rule-call.ts';
 import { decodeReply, encodeReply } from '../../wire/calls/command.ts';
-import { type CommandId, encodeEvent } from '../../wire/events/events.ts';
+import { encodeEvent } from '../../wire/events/events.ts';
 import {
   DOUBTFUL_REQUESTS,
   OPEN_REQUESTS,
@@ -33,12 +33,10 @@ import {
   taker,
 } from '../../world/core/feature.ts';
 import { isIdle, vouched } from '../../world/core/idle-promise.ts';
-import { runningFeaturesOf } from '../../world/core/log-features.ts';
 import { nestedContextOf } from '../../world/core/nested-context.ts';
 import { ANSWERED_EVENTS_MAX } from '../../world/core/outboxes.ts';
-import type { RunningFeature } from '../../world/core/running-features.ts';
 import { type Answer, answered } from '../../world/shards/events.ts';
-import { createTable, ofTables } from '../../world/tables/of-tables.ts';
+import { createTable, ofTables, withLaterTables } from '../../world/tables/of-tables.ts';
 import type { RowOf } from '../../world/tables/plan.ts';
 import type { Table } from '../../world/tables/table.ts';
 import { UndoLog } from '../../world/tables/undo-log.ts';
@@ -48,6 +46,9 @@ import { anything } from '../core/answer.ts';
 import { OutcomeShape } from '../core/argument-shapes.ts';
 import { type RuleOptions, runRule } from '../core/entry.ts';
 import type { FeatureState } from '../core/feature-state.ts';
+import { partNamed } from '../core/part-named.ts';
+import { endOutcome, hearOutcome, pendingTakers, recordIdOf as idOf } from '../pending/outcomes.ts';
+import { pendingPersonal, PendingRows, pendingZoning } from '../pending/pending-rows.ts';
 import type { RepliedRun } from '../core/plan.ts';
 import { TOO_BUSY } from '../core/reject.ts';
 import { type KnownRequest, readArgs, type Requests } from './requests.ts';
@@ -87,6 +88,7 @@ const personal = { player: { kind: 'player' } } as const;
 const openPlan = { name: OPEN_REQUESTS, columns, key: 'id', told: [], isFrozen: false, personal } as const;
 const zoning = new TableZoning([
   { ...playerTable(OPEN_REQUESTS, openPlan), travels: ({ id }) => String(id).startsWith(PASSED) },
+  ...pendingZoning(REPLIES),
 ]);
 
 type Reply = Pick<Answer, 'session' | 'number' | 'reply' | 'isUndone'>;
@@ -109,7 +111,17 @@ function create() {
     undoLog,
   );
   const zoned = new ZonedRules(REPLIES);
-  return { undoLog, tables: [open, doubtful] as readonly unknown[] as readonly Table[], open, doubtful, zoned };
+  const pending = new PendingRows(REPLIES, undoLog);
+  const tables = [open, doubtful] as readonly unknown[] as readonly Table[];
+  return {
+    undoLog,
+    tables,
+    open,
+    doubtful,
+    zoned,
+    pending,
+    whole: { undoLog, tables: [...tables, ...pending.tables] },
+  };
 }
 type State = ReturnType<typeof create>;
 
@@ -132,10 +144,12 @@ export function repliesFeature(
     const outcome = outcomeOf(answer);
     const asker = partNamed(open.feature, context);
     const request = requests.find(open.call);
+    const [id, own] = [idOf(answer), asker?.state as FeatureState];
     for (const rule of open.args === ERASED_ARGS ? [] : rules) {
       if (rule.request === request && rule.feature === asker?.feature.name)
-        runReplied(rule, asker.state as FeatureState, { open, outcome, context });
+        hearOutcome(state, { id, state: own }, context, () => runReplied(rule, own, { open, outcome, context }));
     }
+    endOutcome(state, id, outcome.kind === 'rejected', context);
     const reply = replyTo(open, forCaller(outcome), context);
     const { session, number } = answer;
     answerCommand({ feature: REPLIES, player: open.player, session, number, reply }, context);
@@ -164,17 +178,19 @@ export function repliesFeature(
     if (open !== undefined) finish(state, open, answer, context);
   };
   return vouched<Feature<State>>({
-    ...ofTables<State>(create),
+    ...withLaterTables(ofTables<State>(create), ({ pending }) => pending.tables),
+    stockTraits: { personal: pendingPersonal(REPLIES) },
     name: REPLIES,
     promise: 'regional',
     version: 1,
     needs: askers,
     zoning,
-    tables: ({ tables }) => tables,
+    tables: ({ whole }) => whole.tables,
     commands: { restored: commandBy('service', regionRestored.shape, doubtOpenRequests) },
     queries: {},
-    events: [taker(answered, take), taker(replyPassed, takePassed)],
+    events: [taker(answered, take), taker(replyPassed, takePassed), ...pendingTakers<State>(REPLIES)],
     advance: countDays,
+    due: dueMsOf,
     [isIdle]: () => true,
   });
 }
@@ -215,7 +231,13 @@ function doubtOpenRequests({ open, doubtful }: State, _none: null, { nowMs }: Co
   return done(requests.length);
 }
 
-function countDays({ doubtful }: State, nowMs: number): void {
+function dueMsOf({ doubtful, pending }: State): number | undefined {
+  const dueMs = Math.min(doubtful.dueMs ?? Infinity, pending.dueMs);
+  return dueMs === Infinity ? undefined : dueMs;
+}
+
+function countDays({ doubtful, pending }: State, nowMs: number): void {
+  pending.expire(nowMs);
   for (let row = doubtful.first('nextDayMs'); row && row.nextDayMs <= nowMs; row = doubtful.first('nextDayMs')) {
     if (row.daysLeft === 1) doubtful.delete(row.id);
     else doubtful.update(row.id, { daysLeft: row.daysLeft - 1, nextDayMs: nowMs + DAY_MS });
@@ -243,13 +265,13 @@ export function openRequest({ feature, command, request, args }: NewRequest, con
 }
 
 function outcomeOf({ reply: bytes, isUndone }: Reply): Decision<unknown> {
-  // A shard had no room for the request. The command can't be repeated under its number, because its changes stay.
+  // A shard had no room for the request. The command can't be repeated under its number, because it has run.
   if (isUndone) return rejected(TOO_BUSY);
   const reply = decodeReply(bytes);
   return reply.kind === 'done' ? done(decodeWith(anything, reply.value)) : rejected(reply.reason, reply.detail);
 }
 
-/** Clients take `TOO_BUSY` for a call that hasn't happened. But the asking command has run, and its changes stay. */
+/** Clients take `TOO_BUSY` for a call that hasn't happened. But the asking command has run, and its events stay. */
 function forCaller(outcome: Decision<unknown>): Decision<unknown> {
   const isBusy = outcome.kind === 'rejected' && outcome.reason === TOO_BUSY;
   return isBusy ? rejected('too-busy') : outcome;
@@ -292,14 +314,4 @@ export function replyTo(
     nestedContextOf(context).failed(`${open.feature}.${open.command}`, cause);
     return encodeReply({ ...rejected('already-answered', "it's done, but its result no longer fits the call"), order });
   }
-}
-
-/** A publish may have renamed or removed the feature since it asked. */
-export function partNamed(feature: string, context: Pick<EventContext, 'here'>): RunningFeature | undefined {
-  const parts = runningFeaturesOf(context);
-  return parts.find((part) => part.feature.name === feature) ?? parts.find((part) => part.feature.formerly === feature);
-}
-
-function idOf({ session, number }: CommandId): string {
-  return `${session}.${number}`;
 }

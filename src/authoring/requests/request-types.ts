@@ -34,8 +34,14 @@ export interface Asked<Result> {
   readonly '~asked': Result;
 }
 
-/** Replaces each `Asked` among a command's results with the result of its request. */
-export type Settled<Result> = Result extends Asked<infer Later> ? Later : Result;
+/** Only a request has this mark, and an order doesn't. */
+type AskedOf<Result> = Asked<Result> & { readonly '~request': true };
+
+/** Replaces each `Asked` among a command's results with the result of its request. A shard may turn a request away. */
+export type Settled<Result> =
+  Result extends Asked<infer Later>
+    ? Later | (Result extends { readonly '~request': true } ? Rejection<'too-busy'> : never)
+    : Result;
 
 type ResultOf<Made> = Made extends { readonly result: infer Result } ? Result : never;
 type Given<Made> = Made extends { readonly args: infer Args }
@@ -48,14 +54,14 @@ type Given<Made> = Made extends { readonly args: infer Args }
 
 /**
  * The type of `context.ask`. It makes a request to a linearizable feature, as the calling player. Write
- * `return ask(shop, 'buy', args)`. The command's own changes stay, even if the request is refused.
+ * `return ask(shop, 'buy', args)`. If the request is refused, the command's rows go back.
  */
 export interface Ask {
   <Theirs extends { readonly kind: 'feature' }, Name extends keyof RequestsOf<Theirs>>(
     to: Theirs,
     request: Name,
     ...args: Given<RequestsOf<Theirs>[Name]>
-  ): Asked<ResultOf<RequestsOf<Theirs>[Name]>>;
+  ): AskedOf<ResultOf<RequestsOf<Theirs>[Name]>>;
 }
 
 type ValueOf<Value> = Value extends void | undefined ? null : Value;

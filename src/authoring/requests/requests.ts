@@ -27,6 +27,8 @@ export class Requests {
   readonly #names: Names;
   /** A renamed feature's requests also stand here under its former name, because some may be under way. */
   readonly #byCall = new Map<string, KnownRequest>();
+  /** Has the feature and the request of each `.replied()`. */
+  readonly #heard = new Set<string>();
 
   /** Returns `undefined` for a world without requests. Throws `InvalidInputError` for a wrong use of them. */
   static of(features: Features, names: Names): Requests | undefined {
@@ -37,7 +39,8 @@ export class Requests {
     const requests = new Requests(features, names);
     for (const [name, feature] of using) {
       refuseMisuse(name, feature);
-      for (const { from, request } of feature['~plan'].replied ?? []) requests.named(from, request, name);
+      for (const { from, request } of feature['~plan'].replied ?? [])
+        requests.#heard.add(`${name} ${requests.named(from, request, name).call}`);
     }
     return requests;
   }
@@ -57,6 +60,11 @@ export class Requests {
   /** The names of the features that answer requests. */
   get answering(): readonly string[] {
     return [...new Set(Array.from(this.#byCall.values(), ({ feature }) => feature))];
+  }
+
+  /** Returns whether the feature has a `.replied()` for the request. */
+  isHeard({ call }: KnownRequest, feature: string): boolean {
+    return this.#heard.has(`${feature} ${call}`);
   }
 
   find(call: string): KnownRequest | undefined {

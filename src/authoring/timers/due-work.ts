@@ -4,6 +4,7 @@
 import { refuseNewCode } from '../../base/former-code.ts';
 import { countsAsFormer } from '../../base/rule-memory.ts';
 import { enterRow, leaveRow } from '../../base/running-rule.ts';
+import type { Decision } from '../../base/errors.ts';
 import { StepLimitError } from '../../base/step-budget.ts';
 import { type ArgumentShape, noteCall } from '../../base/rule-call.ts';
 import { shapeOfPart } from '../core/argument-shapes.ts';
@@ -23,7 +24,7 @@ import { type Described, optionsOf } from '../core/described.ts';
 /** One entry runs this many timers, and the next entry goes on. */
 const DUE_PER_ENTRY_MAX = 256;
 /** A row waits this long after its rule has rejected or thrown. */
-const AGAIN_MS = 60_000;
+export const AGAIN_MS = 60_000;
 /** A row that had a reduced budget waits this much longer, so that it doesn't follow the same endless rows again. */
 const APART_MS = 11_000;
 
@@ -57,6 +58,16 @@ interface DueRule extends DueRun {
   /** Its rows travel under this name. */
   readonly table: string;
   readonly rowShape: ArgumentShape;
+}
+
+export interface WithTimerRunner {
+  /** Replaces `runRule` in a feature whose timers can order goods. */
+  readonly runTimer?: (
+    entry: Entry,
+    options: RuleOptions,
+    work: (context: object) => unknown,
+    due: DueRow,
+  ) => Decision<unknown>;
 }
 
 interface DueTask {
@@ -144,7 +155,10 @@ function runDue(state: FeatureState, entry: Entry, { due, rule, work }: DueTask,
   };
   if (!countsAsFormer) enterRow(numberOf(due));
   try {
-    const decision = runRule(state, entry, rule.options, (context) => rule.run(context, due.row));
+    const run = (context: object): unknown => rule.run(context, due.row);
+    // A turn has no second try, because its players have moved on by then.
+    const runTimer = work instanceof DueRows ? (state as WithTimerRunner).runTimer : undefined;
+    const decision = runTimer?.(entry, rule.options, run, due) ?? runRule(state, entry, rule.options, run);
     if (guard?.wasAbsent() === true) return waitForRows();
     if (decision.kind === 'rejected') work.postpone(due, againMs);
     else work.done(due);

@@ -17,6 +17,7 @@ import type { ReadBound } from '../../wire/calls/levels.ts';
 import type { PlayerFrame } from '../../wire/clients/player.ts';
 import { asRepeatOnly, outcomeOfRepeat, staysWithPlayer } from './foreign-commands.ts';
 import type { CallAsk, GroupCall, GroupCalls } from './group-calls.ts';
+import { PENDING_ROWS } from '../../wire/zones/zones.ts';
 import { askZones, isRedirect } from './zone-calls.ts';
 import type { RegionPlan } from '../topology/topology.ts';
 import type { ZoneRouting } from './zone-routing.ts';
@@ -129,15 +130,22 @@ export class RegionCalls {
     return undefined;
   }
 
-  #command({ call, frame, seen, body, settle }: RegionalAsk, { number, name }: RegionPlan): void {
+  #command(ask: RegionalAsk, region: RegionPlan): void {
+    const { call, frame, seen, body, settle } = ask;
+    const { number, name } = region;
     const level = frame.ack ?? call.ack;
+    let mayHaveRun = false;
     this.#o.calls.ask({
       call,
       value: call.value,
       body,
       log: number,
       level,
+      doubted: () => void (mayHaveRun = true),
       settle: (outcome, epoch) => {
+        // The rows are usually free after one round trip to the economy, long before a client would ask again.
+        if (isRedirect(outcome) && outcome.detail === PENDING_ROWS && !mayHaveRun)
+          return this.#askZoned(ask, region, { log: number, clock: this.#o.zones.clock });
         // This gateway hasn't heard of the region's zones yet. The client repeats the command.
         if (isRedirect(outcome)) return settle({ kind: 'uncertain' });
         const place = this.#noted(seen, number, placeOf(outcome, epoch));

@@ -5,6 +5,8 @@
 import type { DueRow } from '../../authoring/core/due-rows.ts';
 import { runRule, type RuleTap } from '../../authoring/core/entry.ts';
 import type { FeatureState } from '../../authoring/core/feature-state.ts';
+import { WAITS_FOR_ROWS } from '../../authoring/pending/pending-command.ts';
+import { PendingRule } from '../../authoring/pending/pending-rule.ts';
 import { type OpenCost, OrdersState } from '../../authoring/region-goods/orders-state.ts';
 import { isEqual } from '../../base/bytes.ts';
 import { type Decision, done, invariant } from '../../base/errors.ts';
@@ -142,8 +144,9 @@ export class DividedLog implements FeatureWatcher {
     const heard = rule.kind === 'query' ? context : this.#watch.heard(choosing(context, choices));
     [this.#now, this.#inner, this.#isWaiting, this.#tell] = [tried, undefined, false, given.tell ?? this.#tell];
     const { perZoneRuns, perRealmRuns } = reach;
+    let decision: Decision<unknown> | undefined;
     this.#watch.run(effects, () => {
-      const decision = rule.run(state, heard);
+      decision = rule.run(state, heard);
       return rule.kind === 'event' ? (this.#inner ?? decision) : decision;
     });
     this.#now = undefined;
@@ -154,6 +157,7 @@ export class DividedLog implements FeatureWatcher {
     const guard = this.#watch.ledger?.guard;
     if (guard instanceof SlotWatch) tried.keptBy = guard.needs?.cause;
     if (rule.kind === 'event' && this.#isWaiting && this.#inner === undefined) return done(null);
+    if (decision === WAITS_FOR_ROWS) return WAITS_FOR_ROWS;
     const place = this.#tries.push(tried) - 1;
     if (effects.decision === undefined) throw effects.cause;
     if (this.#isQuery) return effects.decision;
@@ -172,7 +176,11 @@ export class DividedLog implements FeatureWatcher {
         const due = next;
         next = undefined;
         const kind = due === undefined ? 'other' : entry.look === undefined ? 'timer' : 'turn';
-        const run: Rule['run'] = (own, context) => runRule(own as FeatureState, context, options, work);
+        const keepsRows = state.call.undoable?.keepsRows;
+        const run: Rule['run'] = (own, context) =>
+          keepsRows === undefined
+            ? runRule(own as FeatureState, context, options, work)
+            : new PendingRule(own as FeatureState, context, keepsRows).run(options, work);
         return this.run({ kind, name: options.at, feature, due, run }, state, entry);
       },
     };

@@ -85,8 +85,7 @@ export class EffectWatch {
       emit: (event, args, how) => {
         const isSent = context.emit(event, args, how);
         const routed = event.name === routedEvent.name ? (args as RoutedEvent) : undefined;
-        // Each log names its sets of orders by its own outbox.
-        const compared = event.name === joined.name ? { ...args, set: (args as JoinedOrder).set.at } : args;
+        const compared = event.name === joined.name ? unnamed(args as JoinedOrder) : args;
         if (isSent)
           this.#now?.events.push({ name: event.name, value: routed ? '' : textOf(compared), to: how.to, routed });
         return isSent;
@@ -129,6 +128,11 @@ export class EffectWatch {
     this.#now.found.set(table, rows);
     return result;
   }
+}
+
+/** Each log names its sets of orders, and its waiting timers and handlers, by its own outbox. */
+function unnamed({ by, set, ...order }: JoinedOrder): object {
+  return { ...order, set: set.at, by: by.player > 0 ? by : by.call };
 }
 
 /** Returns whether the rule's changes stay. A command that has asked another log keeps them, too. */

@@ -16,7 +16,7 @@ import type { Table } from '../../world/tables/table.ts';
 import { SANCTIONS } from '../../wire/staff/sanction-calls.ts';
 import { GUILD_COPIES } from '../../wire/economy/guild-bags.ts';
 import { GOODS, ORDERS } from '../../wire/economy/orders.ts';
-import { OrdersState } from '../../authoring/region-goods/orders-state.ts';
+import type { ZonedState } from '../../world/partitions/table-zoning.ts';
 
 /** The rows of these features depend on when messages arrive, at any size. The whole world gets them with each rule. */
 const SURROUNDINGS: ReadonlySet<string> = new Set([
@@ -48,9 +48,7 @@ export function isRepeated(feature: Feature): boolean {
 
 export function surroundingTables(parts: readonly Part[]): readonly Table[] {
   return parts.flatMap(({ feature, state }) =>
-    SURROUNDINGS.has(feature.name)
-      ? (state instanceof OrdersState ? state.whole : (state as Pick<FeatureState, 'tables'>)).tables
-      : [],
+    SURROUNDINGS.has(feature.name) ? ((state as ZonedState).whole ?? (state as ZonedState)).tables : [],
   );
 }
 

@@ -12,6 +12,11 @@ export const DROP_EVENTS = 'events.drop';
 
 /** A log keeps at most this many: 8 MB, if each has the largest size. */
 export const SKIPPED_EVENTS_MAX = 4_096;
+/** Players can cause rejections. So a rejected event joins only a list below this size, and never holds up later events. */
+export const REJECTED_EVENTS_MAX = 1_024;
+/** A log keeps this many events that wait because goods were refused, and this many for one player. */
+export const WAITING_EVENTS_MAX = 65_536;
+export const PLAYER_WAITING_EVENTS_MAX = 2_048;
 
 export interface SkippedCount {
   readonly event: string;

@@ -16,6 +16,8 @@ export const ZONES = '$zones';
 export const ELSEWHERE = 'in-another-zone';
 /** The log didn't run the call, because rows that it needs are under way. The gateway sends it again shortly. */
 export const UNDER_WAY = 'rows-under-way';
+/** With this detail, the rows wait for the outcome of another command. A region without zones gives it too. */
+export const PENDING_ROWS = 'pending';
 
 /** The command needs things of two zones, so no log can run it. Players get this refusal, and sessions keep it. */
 export const ACROSS_ZONES = 'across-zones';

@@ -4,6 +4,7 @@
 // Invariant: each call of `leaveOut` takes more out of the step, so every entry comes to an end.
 import { invariant } from '../../base/errors.ts';
 import type { RowEdit } from '../../wire/personal.ts';
+import { EVENTS } from './events.ts';
 import type { Faults } from './faults.ts';
 import type { Feature } from './feature.ts';
 import type { Step } from './rollback-scope.ts';
@@ -40,7 +41,8 @@ export class Blame {
   leaveOut(step: Step, cause: unknown): void {
     const { faults, report } = this.#o;
     const { advancing, taking, editing, finishing } = this;
-    if (advancing !== undefined) {
+    // The due work of a log's events runs handlers, and each of them fails alone.
+    if (advancing !== undefined && (advancing.name !== EVENTS || taking === undefined)) {
       step.idle = new Set([...step.idle, advancing.name]);
       faults().advanceFailed(advancing.name, step.timeMs);
       report(`${advancing.name}.advance`, cause, faults().idleUntilMs(advancing.name));

@@ -17,6 +17,7 @@ import type { Duties } from './duties.ts';
 import { EntryEffects, EntryMarks, type Mark } from './entry-marks.ts';
 import type { FeatureVersion, FeatureRegistry } from './feature-versions.ts';
 import type { EventState, TakerFailure } from './events.ts';
+import { RejectedEvent } from './skipped-events.ts';
 import type { Faults } from './faults.ts';
 import type { Command, CommandContext, EventTaker, Feature, Surroundings } from './feature.ts';
 import type { LocatedCall, RollbackScope, Step } from './rollback-scope.ts';
@@ -351,16 +352,17 @@ export class EntryWork {
         const [place, outer] = [this.#eventsTaken, this.#blame.taking];
         if (this.#step?.lost.has(place) === true) return failed(...words);
         this.#blame.taking = { event: event.name, place };
+        let result: unknown;
         const isTaken = this.#runOrRollBack(() => {
           this.#noteReach(feature);
           this.#announce(feature, handler, 0);
           noteCall(event.name, 0, words[1], event.args);
-          withinBudget(event.name, () => take(...words));
+          result = withinBudget(event.name, () => take(...words));
         });
         this.#blame.taking = outer;
         if (!isTaken) return failed(...words);
         this.effects.attribution.eventTaken(this.#countTransfers(), name);
-        return undefined;
+        return result instanceof RejectedEvent ? result : undefined;
       },
     };
   }

@@ -8,7 +8,8 @@
 //    origin then keeps it and sends it again.
 // 4. What players filled is no such hindrance: `deliverToFull` gives answers their own room. Senders try
 //    `deliver` first.
-// 5. An event that can't be taken is skipped, and kept for an operator: `skipped-events.ts`.
+// 5. An event that can't be taken is skipped, and kept for an operator: `skipped-events.ts`. If a handler
+//    rejects it because goods were refused, the log tries it again by itself.
 // 6. Several features may take one event, in the log's order. Each fails alone, and only those that failed get it again.
 // 7. In a divided log, a handler may be undone. The division then sends the event on, or runs it later (`division.ts`).
 import { crc32c } from '../../base/crc32c.ts';
@@ -30,11 +31,12 @@ import {
 import { isMirrorEvent } from '../../wire/events/mirrors.ts';
 import { integer } from '../../wire/schema.ts';
 import { wideFormOf } from '../../wire/events/wide-events.ts';
-import { dropEvents, retryEvents, skippedEvents } from '../../wire/events/skipped-events.ts';
+import { dropEvents, retryEvents, SKIPPED_EVENTS_MAX, skippedEvents } from '../../wire/events/skipped-events.ts';
 import { command, type CommandContext, type Emit, type EventContext, type Feature, query } from './feature.ts';
 import { ALWAYS_EVENTS_MAX, ANSWERED_EVENTS_MAX, Outboxes } from './outboxes.ts';
 import { isRevised } from './revision.ts';
-import { type SkippedEvent, SkippedEvents } from './skipped-events.ts';
+import { isIdle, vouched } from './idle-promise.ts';
+import { RejectedEvent, SKIPPED_LAYOUTS, type SkippedEvent, SkippedEvents } from './skipped-events.ts';
 import { createTable } from '../tables/of-tables.ts';
 import type { Table } from '../tables/table.ts';
 import { UndoLog } from '../tables/undo-log.ts';
@@ -74,13 +76,15 @@ interface Taking extends CommandContext, EventContext {
   readonly emitPlainly: Emit;
 }
 
-/** Begins a state with skipped events. Any other state begins with its number of outboxes, which is far lower. */
+/**
+ * A state with skipped events begins with this number, plus the place of its layout in `SKIPPED_LAYOUTS`. Any other state
+ * begins with its number of outboxes, which is far lower.
+ */
 const WITH_SKIPPED: number = 2 ** 30;
-/** Begins it instead, if some skipped events wait for one of their several takers. */
-const WITH_TAKERS: number = WITH_SKIPPED + 1;
+const RETRIED_PER_ENTRY_MAX = 64;
 
 /** `entry-work` wraps each taker, and returns these if it threw. `stock-threw`: no studio's code could have run. */
-export type TakerFailure = 'threw' | 'stock-threw';
+export type TakerFailure = 'threw' | 'stock-threw' | RejectedEvent;
 
 type Addressed = ReturnType<typeof addressedEvent.args.decode>;
 
@@ -101,7 +105,7 @@ export function eventsFeature(number: number, bound: readonly BoundTaker[], isKe
   for (const { event } of bound.map(({ taker }) => taker))
     invariant(event.isShared === true || byName.get(event.name)?.length === 1, 'an event has one taker in a log');
   const takers = { byName, isKeeping };
-  return {
+  return vouched<EventsFeature>({
     name: EVENTS,
     promise: 'regional',
     version: 1,
@@ -123,24 +127,52 @@ export function eventsFeature(number: number, bound: readonly BoundTaker[], isKe
     takeAgain: (state, event, context) =>
       takeAddressed(takers, state, event, takingOf({ takers, state, context }, event.origin)),
     create: emptyState,
-    advance() {},
+    // oxlint-disable-next-line eslint/max-params -- logs hand the context to those that name it
+    advance: (state, _nowMs, _tell, _here, context) =>
+      context && retryWaiting(takers, state, context as CommandContext),
+    due: ({ skipped }) => skipped.dueMs,
+    [isIdle]: () => true,
     undoLog: ({ undoLog }) => undoLog,
     save({ outboxes, cursors, skipped }, writer) {
-      if (skipped.size > 0) skipped.save(writer.varint(skipped.namesTakers ? WITH_TAKERS : WITH_SKIPPED));
+      const { layout } = skipped;
+      if (layout !== undefined) skipped.save(writer.varint(WITH_SKIPPED + SKIPPED_LAYOUTS.indexOf(layout)));
       outboxes.save(writer);
       cursors.save(writer);
     },
     *load(reader) {
       const state = emptyState();
       const first = reader.varint();
-      const hasSkipped = first === WITH_SKIPPED || first === WITH_TAKERS;
-      if (hasSkipped) state.skipped.load(reader, first === WITH_TAKERS);
-      state.outboxes.load(reader, hasSkipped ? reader.varint() : first);
+      const layout = SKIPPED_LAYOUTS[first - WITH_SKIPPED];
+      if (layout !== undefined) state.skipped.load(reader, layout);
+      state.outboxes.load(reader, layout === undefined ? first : reader.varint());
       yield* state.cursors.load(reader);
       state.undoLog.commit();
       return state;
     },
-  };
+  });
+}
+
+function retryWaiting(takers: Takers, state: EventState, context: CommandContext): void {
+  const { outboxes, skipped } = state;
+  // The handler's answer must find room, and so must the event if the handler throws.
+  const canRun = ({ origin }: SkippedEvent): boolean =>
+    outboxes.hasRoom(origin, ALWAYS_EVENTS_MAX) && skipped.size < SKIPPED_EVENTS_MAX / 2;
+  for (let room = RETRIED_PER_ENTRY_MAX, due; room > 0 && (due = skipped.takeDue(context.nowMs, canRun)); room--) {
+    const { taker = '', body, origin } = due;
+    takeAddressed(takers, state, { taker, body }, takingOf({ takers, state, context }, origin));
+  }
+}
+
+/** Keeps an event that a handler has rejected, or reports that it's lost. */
+export function keepRejected(
+  { skipped }: Pick<EventState, 'skipped'>,
+  event: SkippedEvent,
+  rejected: RejectedEvent,
+  context: EventContext,
+): void {
+  if (skipped.keepRejected(event, rejected, context.nowMs)) return;
+  const why = 'a rejected event is lost, because the log keeps too many. Retry or drop the skipped events';
+  nestedContextOf(context).failed(event.event, new InvalidInputError(why));
 }
 
 function deliveryCommands(takers: Takers): Feature<EventState>['commands'] {
@@ -276,7 +308,9 @@ function takeOrKeep(takers: Takers, { skipped }: EventState, body: Uint8Array, c
   for (const bound of all) {
     const failure = take(bound, body, taking);
     if (failure === undefined || (failure !== 'stock-threw' && !keepsSkipped(takers, context))) continue;
-    skipped.keep({ event, origin, body, taker: all.length > 1 ? bound.feature.name : undefined });
+    if (typeof failure === 'object')
+      keepRejected({ skipped }, { event, origin, body, taker: bound.feature.name }, failure, context);
+    else skipped.keep({ event, origin, body, taker: all.length > 1 ? bound.feature.name : undefined });
   }
 }
 
@@ -284,8 +318,10 @@ function takeOrKeep(takers: Takers, { skipped }: EventState, body: Uint8Array, c
 function takeAddressed({ byName }: Takers, { skipped }: EventState, { taker, body }: Addressed, context: Taking): void {
   const event = nameOf(body) ?? '';
   const [bound] = waitingAmong(byName.get(event) ?? [], taker);
-  if (bound !== undefined && take(bound, body, withOneAnswer(context)) === undefined) return;
-  skipped.keep({ event, origin: context.origin, body, taker });
+  const failure = bound === undefined ? 'unread' : take(bound, body, withOneAnswer(context));
+  const kept = { event, origin: context.origin, body, taker };
+  if (typeof failure === 'object') keepRejected({ skipped }, kept, failure, context);
+  else if (failure !== undefined) skipped.keep(kept);
 }
 
 /**
@@ -304,7 +340,7 @@ function takeHere(bound: BoundTaker, body: Uint8Array, context: Taking): TakerFa
     // An event that waits in a divided log, or goes on to another, has no number any more. So its bytes name it.
     enterMessage(LOG_SENDERS + context.origin, crc32c(body));
     const outcome: unknown = bound.taker.take(bound.state(), read.args, context);
-    return outcome === 'threw' || outcome === 'stock-threw' ? outcome : undefined;
+    return outcome === 'threw' || outcome === 'stock-threw' || outcome instanceof RejectedEvent ? outcome : undefined;
   }
   if (read.kind === 'unreadable') {
     const why = `an event that other rules sent was skipped: ${read.why}. Give each new column of an event a default`;

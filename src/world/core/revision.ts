@@ -48,6 +48,8 @@ export const FIRST_REVISIONS = {
   'hidden-values': 3,
   /** An erasure tells the audit log of each `t.text` of a studio, and of its author. Rows note their writers. */
   'all-texts-erased': 3,
+  /** A refusal takes a command's rows back, and a log keeps the events that a handler rejects. */
+  'rows-taken-back': 3,
 } as const;
 
 export type RevisedBehaviour = keyof typeof FIRST_REVISIONS;

@@ -106,6 +106,13 @@ export class LaidLayers implements MapLayers, TileCover {
     return layer.generated.codeAt(this.#generated, x - shift.x, y - shift.y);
   }
 
+  /** Returns `undefined` for a tile without an edit. */
+  editAt(layer: RunningLayer, { x, y }: Point): Tile | undefined {
+    const { shift } = this.#map.blueprint;
+    const code = layer.edits?.codeAt(this.#map, x - shift.x, y - shift.y);
+    return code === undefined ? undefined : layer.form.tileOf(code);
+  }
+
   /** Stores a checked tile, or deletes the edit for `undefined`. Returns whether the tile had an edit. */
   write(layer: RunningLayer, { x, y }: Point, tile: Tile | undefined): boolean {
     const { shift } = this.#map.blueprint;

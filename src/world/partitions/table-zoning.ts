@@ -50,6 +50,8 @@ export interface ZonedTable {
 export interface ZonedState {
   readonly undoLog: UndoLog;
   readonly tables: readonly Table[];
+  /** Has further tables, which the state saves only while they have rows. */
+  readonly whole?: { readonly tables: readonly Table[] };
   readonly timers?: MovingTimers | undefined;
   /** Returns what the last change of rules has hidden of a table. */
   readonly hidingOf?: ((table: string) => Hiding | undefined) | undefined;
@@ -270,8 +272,8 @@ function takeRow(state: ZonedState, table: KnownTable, row: AnyRow, anchor?: Anc
   return { table: table.name, key: keyText(key), ...(anchor === undefined ? {} : { anchor }), bytes };
 }
 
-function storedIn({ tables }: ZonedState, { plan }: ZonedTable): Table<AnyRow> {
-  return tables.find(({ name }) => name === plan.name) as unknown as Table<AnyRow>;
+function storedIn(state: ZonedState, { plan }: ZonedTable): Table<AnyRow> {
+  return (state.whole ?? state).tables.find(({ name }) => name === plan.name) as unknown as Table<AnyRow>;
 }
 
 /** Returns the rows with this value in the column that decides their partition. */

@@ -42,6 +42,14 @@ export interface Undoable {
   readonly table?: KeptTable;
 }
 
+/** A row that the entry under way has written. `before` is absent for a new row, and `after` for a deleted one. */
+export interface WrittenRow {
+  readonly table: string;
+  readonly key: Value;
+  readonly before: AnyRow | undefined;
+  readonly after: AnyRow | undefined;
+}
+
 /** Of each change: the table, the slot, what was there before, and whether it is followed. */
 const STRIDE = 4;
 /** This stands in place of "followed" if the row only comes from another log, or goes to one. */
@@ -177,6 +185,27 @@ export class UndoLog {
         rows.push(rowIn(this.#changes[at + 1] as number) as AnyRow);
     }
     return rows;
+  }
+
+  /** Counts the changes since `mark` returned `from`. */
+  sizeSince(from: number): number {
+    return (this.#count - from) / STRIDE;
+  }
+
+  /** Returns each row that was written since `mark` returned `from`, once, in the order of their first changes. */
+  writtenSince(from: number): readonly WrittenRow[] {
+    const [written, seen] = [new Array<WrittenRow>(), new Map<FollowedTable, Set<Value>>()];
+    for (let at = from; at < this.#count; at += STRIDE) {
+      const { followed, rowIn } = this.#changes[at] as Undoable;
+      if (followed === undefined || rowIn === undefined) continue;
+      const [slot, was] = [this.#changes[at + 1] as number, this.#changes[at + 2]];
+      const [key, keys] = [followed.keyAt(slot), seen.get(followed) ?? new Set<Value>()];
+      if (keys.has(key)) continue;
+      seen.set(followed, keys.add(key));
+      const before = (was === INSERTED ? undefined : was === DELETED ? rowIn(slot) : was) as AnyRow | undefined;
+      written.push({ table: followed.name, key, before, after: followed.get(key) as AnyRow | undefined });
+    }
+    return written;
   }
 
   /** This moment, for `undo`. It is one of the entry under way. */

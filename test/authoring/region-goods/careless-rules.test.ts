@@ -32,17 +32,13 @@ const bank = feature('linearizable', { goods })
   .queries({ peek: takes(named, (it, { from }) => it.goods.of(from[0] as never)?.gold ?? 0) });
 const careless = world({ yard, bank }, CAMP_OPTIONS);
 
-for (const [command, reason] of [
-  ['build', 'faulty-call'],
-  ['buy', 'not-enough-gold'],
-]) {
+for (const command of ['build', 'buy']) {
   test(`a player who can't pay the order that "${command}" returns gets nothing`, () => {
     const logs = new LinkedHomes(careless, 1);
     logs.enter(1, logs.hub);
     const answer = logs.play(1, `yard.${command}`, null, logs.region);
     assert.deepEqual([logs.region.query(0, 'yard.count').value, logs.goodsOf(1).items], [0, []]);
-    assert.equal(reasonOf(answer), reason);
-    if (reason === 'faulty-call') assert.match(String(logs.faults[0]?.cause), /wouldn't undo the rule's other changes/);
+    assert.equal(reasonOf(answer), 'not-enough-gold');
   });
 }
 

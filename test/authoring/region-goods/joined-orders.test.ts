@@ -150,12 +150,9 @@ test('a door takes a key, and no stick', () => {
 
 test('a command that a refusal would leave half done throws, and names the safe form', () => {
   const { logs, play, read, gold } = begin(0);
-  const answers = [play('careless'), play('borrow'), said(logs.region.serve('forge.grant', null))];
-  assert.deepEqual([answers, read(), gold()], [Array(3).fill('faulty-call'), EMPTY, [10, 10]]);
-  assert.match(
-    logs.faults.map(({ cause }) => cause).join(),
-    /add \.reportTo.*order in \.replied.*only a player can wait/,
-  );
+  const answers = [play('borrow'), said(logs.region.serve('forge.grant', null))];
+  assert.deepEqual([answers, read(), gold()], [Array(2).fill('faulty-call'), EMPTY, [10, 10]]);
+  assert.match(logs.faults.map(({ cause }) => cause).join(), /order in \.replied.*only a player can wait/);
 });
 
 test('status counts each refusal once, however many tries and copies it has', () => {

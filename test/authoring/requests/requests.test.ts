@@ -48,7 +48,7 @@ const holds = <_Held extends true>(): void => {};
 type ResultOf<Made> = Made extends Call<unknown, infer Result> ? Result : never;
 type Offer = OfferOf<typeof town>;
 type Bought = ResultOf<Offer['field']['commands']['buy']>;
-holds<Same<Extract<Bought, Rejection<string>>['reason'], 'too-far' | 'not-open' | 'not-enough-gold'>>();
+holds<Same<Extract<Bought, Rejection<string>>['reason'], 'too-far' | 'not-open' | 'not-enough-gold' | 'too-busy'>>();
 holds<Same<Exclude<Bought, Rejection<string>>, { paid: number }>>();
 holds<Same<keyof Offer['shop']['commands'], never>>();
 

@@ -1,0 +1,73 @@
+// Describes the rows and tiles that a rule has changed, and says which later changes must wait for its outcome.
+//
+// A change is plain data, because it waits in a table as JSON, travels between zones and outlives a publish.
+import type { LatLon } from '../../base/earth.ts';
+import type { Value } from '../../world/tables/slots.ts';
+import type { Row } from '../core/rows.ts';
+import type { TileWrite } from '../layers/tile-writes.ts';
+
+interface Changed {
+  readonly feature: string;
+  readonly part: string;
+  /** The row travels between zones with this player. It's 0 for other rows, and for tiles. */
+  readonly owner: number;
+  /** It's `null` for a new row, or for a tile without an edit. */
+  readonly before: Row | null;
+  readonly after: Row | null;
+}
+
+export interface RowChange extends Changed {
+  readonly kind: 'row';
+  readonly key: Value;
+  /** A command has inserted the row only to count in it. So `before` has the defaults, and other rules may count there too. */
+  readonly isTally?: true;
+  /** The timers of these columns had run for the times in `before`. */
+  readonly ran: readonly string[];
+  /** The refused rule was the timer of this column, which then runs again. */
+  readonly due?: string;
+  /** A deleted row stood on this map. */
+  readonly on?: { readonly map: number; readonly place: LatLon };
+}
+
+export interface TileChange extends Changed, Pick<TileWrite, 'at' | 'spawn'> {
+  readonly kind: 'tile';
+}
+
+export type Change = RowChange | TileChange;
+
+/** A handler has taken this event. After a refusal, the event waits for another try. */
+export interface TakenEvent {
+  readonly kind: 'event';
+  readonly event: string;
+  readonly origin: number;
+  readonly taker: string;
+  /** Holds the bytes as `octetText` writes them. */
+  readonly body: string;
+  readonly player: number;
+}
+
+/** Says how a rule has used a row, a tile or a bag. Without `columns`, it has used all of it. */
+export interface Use {
+  readonly subject: string;
+  readonly owner: number;
+  readonly columns?: Readonly<Record<string, 'set' | 'raised' | 'lowered'>>;
+  readonly isTally?: true;
+}
+
+/** Names the row or tile. A report may run under newer code, so the caller passes the present names. */
+export function subjectOf(change: Change, name = `${change.feature}.${change.part}`): string {
+  return `${name} ${JSON.stringify(change.kind === 'row' ? change.key : change.at)}`;
+}
+
+export function useOfBag(bag: number): Use {
+  return { subject: `bag ${bag}`, owner: 0 };
+}
+
+/** Counters add up in any order. But nobody may spend what a refusal could take back. */
+export function mustWait(later: Use, pending: Use): boolean {
+  if (later.columns === undefined || pending.columns === undefined) return true;
+  return Object.entries(later.columns).some(([column, how]) => {
+    const first = Object.hasOwn(pending.columns ?? {}, column) ? pending.columns?.[column] : undefined;
+    return first === 'set' || (first === 'raised' && how === 'lowered');
+  });
+}

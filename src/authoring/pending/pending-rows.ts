@@ -1,0 +1,127 @@
+// Keeps the changes of rules that wait for the economy, and the locks that keep other commands off those rows.
+//
+// `$orders` and `$replies` each have these tables. Source: `docs/internals/goods.md`.
+// 1. A command's record is in its player's partition, and so is the lock on a player's row. All else stays in its log.
+// 2. The tables take no saved bytes while they're empty.
+import type { PersonalRules } from '../../world/hooks/personal-rules.ts';
+import { boolean, integer, list, text } from '../../wire/schema.ts';
+import { playerTable, type ZonedTable } from '../../world/partitions/table-zoning.ts';
+import { createTable } from '../../world/tables/of-tables.ts';
+import type { RowOf } from '../../world/tables/plan.ts';
+import type { Table } from '../../world/tables/table.ts';
+import type { UndoLog } from '../../world/tables/undo-log.ts';
+import type { Change, TakenEvent, Use } from './changes.ts';
+
+/** One command can keep this many rows and tiles for its outcome. */
+export const PENDING_CHANGES_MAX = 4_096;
+/** A lost outcome, or a report that throws, blocks a row for no longer than this. */
+const LOCKED_MS_MAX = 600_000;
+/** An operator has this long to retry a report that threw. */
+const KEPT_MS_MAX: number = 8 * 86_400_000;
+const EXPIRED_PER_ENTRY_MAX = 4_096;
+
+const count = integer(0, Number.MAX_SAFE_INTEGER);
+const anyText = text(0, 2 ** 30);
+const HIDDEN = { told: [], isFrozen: false, ordered: ['dueMs'] } as const;
+
+const recordColumns = {
+  id: anyText,
+  player: count,
+  /** A rule without a caller names a player of its orders here, who can take the record to another zone. */
+  carrier: count,
+  rule: anyText,
+  /** The command has run in this log. */
+  log: count,
+  /** This many outcomes are still to come. */
+  outcomes: count,
+  /** The command has also done something that can't go back, and no rule hears of its outcome. */
+  isHalfDone: boolean(),
+  /** Holds the JSON of a list of `Change` and `TakenEvent`. */
+  changes: anyText,
+  /** Has the owner of each lock. */
+  locks: list(count, 2 ** 20),
+  dueMs: count,
+};
+export type PendingRecord = RowOf<typeof recordColumns>;
+const lockColumns = { record: anyText, subject: anyText, player: count, use: anyText, dueMs: count };
+
+function plansOf(feature: string) {
+  // The earlier values may have the player's texts, and columns that no player may see.
+  const personal = { player: { kind: 'player' }, changes: { kind: 'text', blank: '[]', isUnexported: true } } as const;
+  const records = { ...HIDDEN, name: `${feature}.pending`, columns: recordColumns, key: 'id', by: ['player'] } as const;
+  const locks = { ...HIDDEN, name: `${feature}.locks`, columns: lockColumns } as const;
+  return {
+    records: { ...records, personal },
+    locks: { ...locks, key: ['record', 'subject'], by: ['record', 'subject', 'player'] },
+  } as const;
+}
+
+export function pendingZoning(feature: string): readonly ZonedTable[] {
+  return Object.values(plansOf(feature)).map((plan) => playerTable(plan.name, plan));
+}
+
+/** The audit log never has these rows, so an erasure needn't describe them. */
+export function pendingPersonal(feature: string): PersonalRules {
+  return { tables: { [plansOf(feature).records.name]: { written: { key: 'id', marks: {} } } } };
+}
+
+export interface WithPending {
+  readonly pending: PendingRows;
+}
+
+export class PendingRows {
+  /** Names the feature that has the tables. */
+  readonly feature: string;
+  readonly records: Table<PendingRecord, string>;
+  readonly tables: readonly Table[];
+  readonly #locks: Table<RowOf<typeof lockColumns>>;
+
+  constructor(feature: string, undoLog: UndoLog) {
+    const plans = plansOf(feature);
+    this.feature = feature;
+    this.records = createTable(plans.records, undoLog);
+    this.#locks = createTable(plans.locks, undoLog);
+    this.tables = [this.records, this.#locks] as readonly unknown[] as readonly Table[];
+  }
+
+  get hasLocks(): boolean {
+    return this.#locks.size > 0;
+  }
+
+  get dueMs(): number {
+    if (this.records.size + this.#locks.size === 0) return Infinity;
+    return Math.min(...this.tables.map((table) => Number(table.least('dueMs') ?? Infinity)));
+  }
+
+  /** Returns how waiting commands have used this row, tile or bag. */
+  usesOf(subject: string): readonly Use[] {
+    return this.#locks.by('subject', subject).map(({ use }) => JSON.parse(use) as Use);
+  }
+
+  keep(
+    record: Omit<PendingRecord, 'changes' | 'locks' | 'dueMs'>,
+    { changes, uses }: { readonly changes: readonly (Change | TakenEvent)[]; readonly uses: readonly Use[] },
+    nowMs: number,
+  ): void {
+    const locks = uses.map(({ owner }) => owner);
+    this.records.put({ ...record, changes: JSON.stringify(changes), locks, dueMs: nowMs + KEPT_MS_MAX });
+    for (const use of uses) {
+      const { subject, owner: player } = use;
+      this.#locks.put({ record: record.id, subject, player, use: JSON.stringify(use), dueMs: nowMs + LOCKED_MS_MAX });
+    }
+  }
+
+  /** Ends the locks of a record in this log, and returns how many it has found. */
+  unlock(record: string): number {
+    const locks = this.#locks.by('record', record);
+    for (const lock of locks) this.#locks.delete(this.#locks.keyOf(lock));
+    return locks.length;
+  }
+
+  expire(nowMs: number): void {
+    if (this.dueMs > nowMs) return;
+    for (const table of this.tables)
+      for (const row of table.inOrder('dueMs', { below: nowMs + 1, max: EXPIRED_PER_ENTRY_MAX }))
+        table.delete(table.keyOf(row));
+  }
+}

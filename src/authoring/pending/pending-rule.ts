@@ -1,0 +1,112 @@
+// Runs one regional rule, and keeps its changes if it then waits for the economy.
+//
+// `pending-command.ts` uses it for players' commands, and `pending-work.ts` for timers and event handlers.
+import { type Decision, InvalidInputError } from '../../base/errors.ts';
+import { ORDERS } from '../../wire/economy/orders.ts';
+import { REPLIES } from '../../wire/events/requests.ts';
+import { isSameValue } from '../../wire/staff/row-search.ts';
+import { movesOf } from '../../world/core/entry-moves.ts';
+import type { EntryContext } from '../../world/core/feature.ts';
+import { runningFeaturesOf } from '../../world/core/log-features.ts';
+import { nestedContextOf } from '../../world/core/nested-context.ts';
+import type { RunningFeature } from '../../world/core/running-features.ts';
+import { type Entry, type Outstanding, type RuleOptions, runRule, type UndoableRule } from '../core/entry.ts';
+import type { FeatureState } from '../core/feature-state.ts';
+import { subjectOf, type TakenEvent } from './changes.ts';
+import { recordIdOf, standInId } from './outcomes.ts';
+import { PENDING_CHANGES_MAX, type PendingRows, type WithPending } from './pending-rows.ts';
+import { RuleWrites, type Write } from './rule-writes.ts';
+
+export class PendingRule implements UndoableRule {
+  outstanding: Outstanding | undefined;
+  readonly writes: RuleWrites;
+  readonly keepsRows: boolean;
+  readonly #state: FeatureState;
+  readonly #context: EntryContext;
+  readonly #changedBefore: number;
+  readonly #movedBefore: number;
+
+  constructor(state: FeatureState, context: EntryContext, keepsRows: boolean) {
+    this.#state = state;
+    this.#context = context;
+    this.keepsRows = keepsRows;
+    this.writes = new RuleWrites(state);
+    this.#changedBefore = nestedContextOf(context).changed() - (state.call.orders?.changed ?? 0);
+    this.#movedBefore = this.#moved;
+  }
+
+  get #moved(): number {
+    return movesOf(this.#context)?.changes.length ?? 0;
+  }
+
+  get hasLastingChanges(): boolean {
+    const changed = nestedContextOf(this.#context).changed() - (this.#state.call.orders?.changed ?? 0);
+    return changed - this.#changedBefore > this.writes.count || this.#moved !== this.#movedBefore;
+  }
+
+  run(options: RuleOptions, work: (context: object) => unknown): Decision<unknown> {
+    const { call } = this.#state;
+    call.undoable = this;
+    try {
+      return this.writes.during(() => runRule(this.#state, this.#context, options, work));
+    } finally {
+      call.undoable = undefined;
+    }
+  }
+
+  /** Lists the rows and tiles that the rule has changed. */
+  changed(): readonly Write[] {
+    return this.writes.all().filter(({ change }) => !isSameValue(change.before, change.after));
+  }
+
+  /** Keeps these changes until the outcome, if the rule waits for one. `taken` is a handler's event. */
+  keep(rule: string, all: readonly Write[], taken?: TakenEvent): void {
+    const [context, { outstanding }] = [this.#context, this];
+    if (outstanding === undefined || this.keepsRows) return;
+    const { feature, outcomes, isHalfDone = false, standIn } = outstanding;
+    const writes = all.filter(({ change }) => change.after !== null || outstanding.isForGood?.(change.before) !== true);
+    if (writes.length === 0 && !isHalfDone && taken === undefined) return;
+    if (writes.length > PENDING_CHANGES_MAX)
+      throw new InvalidInputError(
+        `${rule} changes more than ${PENDING_CHANGES_MAX} rows and tiles that a refusal must take back: change them once the outcome is 'done'`,
+      );
+    const keepers = pendingIn(context);
+    const marked = writes.map((write) => withTally(write, keepers));
+    const [changes, uses] = [marked.map(({ change }) => change), marked.flatMap((write) => write.uses)];
+    const named =
+      standIn === undefined
+        ? { id: recordIdOf(nestedContextOf(context)), player: (context as Entry).player ?? 0, carrier: 0 }
+        : { id: standInId(standIn.number, context), player: 0, carrier: standIn.player };
+    const record = { ...named, rule, log: context.here.number, outcomes, isHalfDone };
+    const keeper = keepers.find((each) => each.feature === feature);
+    keeper?.keep(record, { changes: taken === undefined ? changes : [...changes, taken], uses }, context.nowMs);
+  }
+}
+
+/** If all commands that count in a new row are refused, the last of them deletes it. */
+function withTally(write: Write, keepers: readonly PendingRows[]): Write {
+  const { change, uses } = write;
+  const isTally = keepers.some((each) => each.usesOf(subjectOf(change)).some((first) => first.isTally));
+  if (!isTally || change.kind !== 'row') return write;
+  return { change: { ...change, isTally }, uses: uses.map((use) => ({ ...use, isTally })) };
+}
+
+const NONE: readonly PendingRows[] = [];
+/** Each command asks, and a log's list of features changes only with its rules. */
+const keepers = new WeakMap<readonly RunningFeature[], readonly RunningFeature[]>();
+
+function keepersIn(context: EntryContext): readonly RunningFeature[] {
+  const parts = runningFeaturesOf(context);
+  let found = keepers.get(parts);
+  if (found === undefined)
+    keepers.set(parts, (found = parts.filter(({ feature: { name } }) => name === ORDERS || name === REPLIES)));
+  return found;
+}
+
+function pendingIn(context: EntryContext): readonly PendingRows[] {
+  return keepersIn(context).map(({ state }) => (state as WithPending).pending);
+}
+
+export function lockersIn(context: EntryContext): readonly PendingRows[] {
+  return keepersIn(context).some(({ state }) => (state as WithPending).pending.hasLocks) ? pendingIn(context) : NONE;
+}
