@@ -52,7 +52,7 @@ function sourceOf(change: number): string {
 import { feature, t, table, takes, world } from 'bluemarble';
 
 const hoard = feature('linearizable', {
-  entities: table({ ${['key: t.int.key', 'value: t.int', 'label: t.text(64)', ...columns].join(', ')} }),
+  entities: table({ ${['key: t.int.key', 'value: t.int', 'label: t.text(64)', ...columns].join(', ')} }).storageShare(10_000),
 }).commands({
   fill: takes({ from: t.int }, ({ entities }, { from }) => {
     for (let key = from; key < from + ${ROWS_PER_CALL}; key++) entities.put({ key, value: key * 7, label: \`entity \${key} of the hoard\`${more.map((_, place) => `, level${place}: 1`).join('')} });
