@@ -16,6 +16,10 @@ const MARKS = {
   'open-codes': '?',
   /** It counts how often the player's sessions have ended reset codes. */
   'ended-codes': '#',
+  /** Somebody has logged in with the password of a player who has no address. */
+  'password-used': '*',
+  /** The player's address may be a thief's. Its subject is the device or session that has added it. */
+  'doubtful-address': '%',
 } as const;
 
 export type NoteKind = keyof typeof MARKS;

@@ -34,6 +34,7 @@ import { nothing } from '../wire/schema.ts';
 import { vouched } from '../world/core/idle-promise.ts';
 import { refusalUnlessAccount } from './account-characters.ts';
 import { accountBook } from './accounts.ts';
+import { mayDoubtAddress, noteDoubt, passDoubt } from './doubtful-addresses.ts';
 import { erasureList } from './erasures.ts';
 import {
   claimAddress,
@@ -197,6 +198,7 @@ const calls = desk
         const all = state.proofs.desk().identities.by('player', player);
         if (all.filter(({ issuer }) => issuer !== EMAIL_ISSUER).length >= IDENTITIES_MAX)
           return reject('too-many-identities');
+        if (mayDoubtAddress(state.proofs.desk(), player)) noteDoubt(state.proofs.desk(), asked);
         giveAddress(state, player, asked);
       }
       if (endsFormerProofs(state)) endCodesInSession(state.proofs.desk(), player);
@@ -276,6 +278,7 @@ function giveAddress(state: Desk, player: number, { email, selector, attempt }: 
 function setPassword({ proofs }: Desk, player: number, { credential, device }: Used): ObjectOf<typeof maybe> {
   const made = setPasswordAndSignOut(proofs.desk(), player, { name: null, credential, device });
   invariant('session' in made, 'a player with an address needs no name');
+  passDoubt(proofs.desk(), made);
   return { session: made };
 }
 

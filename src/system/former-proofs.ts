@@ -3,7 +3,8 @@
 // `proofs.ts` and `emails.ts` call it. The log can't tell an owner from a thief who knows the password. So:
 // 1. A new password ends all reset codes and linked services, because any of them may be a thief's.
 // 2. Such a service makes no new player. Otherwise its owner would find an empty account, and couldn't link it again.
-// 3. An address is the owner's way back, so no new password ends it. After it leaves, it can still reset for a week.
+// 3. An address is the owner's way back, so it outlasts a new password. After it leaves, it can still reset for a week.
+//    `doubtful-addresses.ts` has the exception to both.
 // 4. An earlier address wins: when it comes back, all later ones lose that right.
 import { earlyMs, type Pace, paidAfter } from '../base/pace.ts';
 import { EMAIL_ISSUER, FORMER_ADDRESS_MS } from '../wire/accounts/email.ts';
@@ -72,6 +73,7 @@ export function forgetEndedLink({ barred }: Notes, identity: Identity): void {
 export function noteFormerAddress(state: Notes, player: number, address: Identity): void {
   const earlier = notesOf(state, player, 'former-address');
   if (address.issuer !== EMAIL_ISSUER || earlier.length >= FORMER_ADDRESSES_MAX) return;
+  if (notesOf(state, player, 'doubtful-address').length > 0) return;
   // The times also give the order in which the addresses left.
   const checkAtMs = Math.max(state.now + FORMER_ADDRESS_MS, ...earlier.map((note) => note.checkAtMs + 1));
   state.barred.put({ hash: noteKey('former-address', address), player, checkAtMs });

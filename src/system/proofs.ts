@@ -38,6 +38,7 @@ import { BOUND_SESSIONS } from '../wire/calls/command.ts';
 import { nothing, octets } from '../wire/schema.ts';
 import { accountOf, refusalUnlessAccount } from './account-characters.ts';
 import { forgetNotes, isNote } from './account-notes.ts';
+import { endDoubt, isDoubtedBy, notePasswordUse, passDoubt } from './doubtful-addresses.ts';
 import {
   endCodes,
   endCodesInSession,
@@ -258,7 +259,9 @@ const calls = desk
       (state, asked) => {
         const account = state.accounts.of(asked.player);
         const isRight = account !== undefined && hasPassword(account) && isEqual(account.credential, asked.credential);
-        return isRight ? opened(state, asked.player, asked.device) : reject('wrong-credentials');
+        if (!isRight) return reject('wrong-credentials');
+        if (endsFormerProofs(state)) notePasswordUse(state, asked.player);
+        return opened(state, asked.player, asked.device);
       },
     ),
     /** Opens the session that follows a link or a registration, unless theirs has ended since. */
@@ -341,10 +344,14 @@ const calls = desk
       (state, { player, session, ...asked }) => {
         if (state.sessions.hasEnded(player, session)) return reject('session-ended');
         const former = state.accounts.of(player)?.credential ?? new Uint8Array(0);
+        const isDoubted = isDoubtedBy(state, { player, session });
         const made = refusalUnlessAccount(state, player) ?? setPasswordAndSignOut(state, player, asked);
         if (!('session' in made) || !endsFormerProofs(state)) return made;
         endCodesInSession(state, player);
-        if (former.length > 0 && !isEqual(former, asked.credential)) endServices(state, player);
+        const isNew = former.length > 0 && !isEqual(former, asked.credential);
+        if (isNew) endServices(state, player);
+        if (!isDoubted) passDoubt(state, made);
+        else if (isNew && hasName(state.accounts.of(player))) endIdentities(state, player);
         return made;
       },
     ),
@@ -357,7 +364,7 @@ const calls = desk
         endCodes(state, player);
         if (known.isOfStaff) cautions.put({ player, endsAtMs: nowMs + RESET_RESTRICTION_MS });
         if (endsFormerProofs(state)) endServices(state, player);
-        removeIdentities(state, player, state.identities.by('player', player));
+        endIdentities(state, player);
         forgetFormerAddresses(state, player);
         return setPasswordAndSignOut(state, player, asked);
       },
@@ -447,6 +454,12 @@ export function removeIdentities(state: Desk, player: number, gone: readonly Ide
     state.identities.delete({ issuer, subject });
     barIfBanned(state, player, { issuer, subject });
   }
+}
+
+/** Unlinks all identities, and leaves the address no right to reset. */
+function endIdentities(state: Desk, player: number): void {
+  removeIdentities(state, player, state.identities.by('player', player));
+  endDoubt(state, player);
 }
 
 /** Unlinks all identities but the address. */

@@ -4,6 +4,7 @@ import test from 'node:test';
 import { memoryStore } from '../../src/client/device-store.ts';
 import type { Player } from '../../src/client/index.ts';
 import { quickSecrets } from '../../src/sim/machine/quick-secrets.ts';
+import { DOUBT_MS } from '../../src/system/doubtful-addresses.ts';
 import { ENDED_LINK_MS, ENDINGS_OF_CODES } from '../../src/system/former-proofs.ts';
 import { proofs } from '../../src/system/proofs.ts';
 import { formatCode } from '../../src/wire/accounts/access-code.ts';
@@ -195,4 +196,61 @@ test("a code from staff, an erasure and another player's link each end the right
     results.push(await w.reset(email));
   }
   assert.deepEqual(results, ['no mail', 'no mail', 2]);
+});
+
+const NAMED = { name: 'ann', password };
+
+/** Ann signs up by name. Another device logs in with her password, and adds these addresses in turn. */
+async function withAdded(...addresses: readonly string[]) {
+  const [w, device] = [new World(), memoryStore()];
+  await resultOf(w.at().signUp(NAMED));
+  const adder = await w.at(device).logIn(NAMED, { remember: true });
+  for (const to of addresses) await w.move(adder, to);
+  return { w, adder, device };
+}
+
+async function changeFrom(me: Me): Promise<void> {
+  await me.account.changePassword(CHANGE).orThrow();
+  me.session.close();
+}
+
+test('a new password removes the addresses that a thief has added to an account without any', async () => {
+  const { w, adder } = await withAdded(FIRST, SECOND);
+  const code = await w.code('reset', SECOND);
+  await adder.account.changePassword({ old: password, password }).orThrow();
+  adder.session.close();
+  await changeFrom(await w.at().logIn(NAMED));
+  assert.equal(await resultOf(w.at().resetPassword({ email: SECOND, code, password })), 'wrong-code');
+  assert.deepEqual([await w.reset(FIRST), await w.reset(SECOND)], ['no mail', 'no mail']);
+  assert.deepEqual(w.warned, [FIRST, SECOND]);
+});
+
+test("a thief's address can't reset after the owner has replaced or removed it", async () => {
+  for (const isReplaced of [true, false]) {
+    const { w, adder } = await withAdded(FIRST);
+    adder.session.close();
+    const me = await w.at().logIn(NAMED);
+    await (isReplaced ? w.move(me, email) : me.account.unlinkEmail({ password }).orThrow());
+    await changeFrom(me);
+    assert.deepEqual([await w.reset(FIRST), await w.reset(email)], ['no mail', isReplaced ? 1 : 'no mail']);
+  }
+});
+
+test('an address outlasts a new password from its own device, and any new password after a week', async () => {
+  for (const isLater of [false, true]) {
+    const { w, adder, device } = await withAdded(email);
+    adder.session.close();
+    if (isLater) w.tiny.clock.leap(DOUBT_MS);
+    await changeFrom(await (isLater ? w.at().logIn(NAMED) : w.at(device).enter()));
+    assert.deepEqual([await w.reset(email), w.warned], [1, []]);
+  }
+});
+
+test("an address from the owner's first session outlasts a thief's new password at once", async () => {
+  const w = new World();
+  const me = await w.at().signUp(NAMED);
+  await w.move(me, email);
+  me.session.close();
+  await changeFrom(await w.at().logIn(NAMED));
+  assert.equal(await w.reset(email), 1);
 });

@@ -144,15 +144,33 @@ export class EmailLogIns {
     change: () => Promise<Outcome<Value>>,
     hasChanged: (value: Value) => boolean = () => true,
   ): Promise<Outcome<Value>> {
-    const ways = await this.#o.log.ask('proofs.of', proofsOf, { player });
-    if (ways.kind !== 'done') return ways;
-    const to = ways.value.identities.find(({ issuer }) => issuer === EMAIL_ISSUER)?.subject;
+    const known = await this.#addressOf(player);
+    if (known.kind !== 'done') return known;
+    const to = known.value;
     const outcome = await change();
     // After a lost answer, the repeat would no longer find the former address.
     const mayHaveChanged = outcome.kind === 'uncertain' || (outcome.kind === 'done' && hasChanged(outcome.value));
     if (mayHaveChanged && to !== undefined && to !== next)
       this.#o.mailing.sender.send({ to, purpose: 'removed', code: null });
     return outcome;
+  }
+
+  /** Runs a change of the password, which may remove a doubtful address. That address then gets a mail. */
+  async notifyingDoubtful<Value>(player: number, change: () => Promise<Outcome<Value>>): Promise<Outcome<Value>> {
+    const before = await this.#addressOf(player);
+    if (before.kind !== 'done') return before;
+    const [to, outcome] = [before.value, await change()];
+    if (to === undefined) return outcome;
+    const after = await this.#addressOf(player);
+    if (after.kind === 'done' && after.value === undefined)
+      this.#o.mailing.sender.send({ to, purpose: 'removed', code: null });
+    return outcome;
+  }
+
+  async #addressOf(player: number): Promise<Outcome<string | undefined>> {
+    const ways = await this.#o.log.ask('proofs.of', proofsOf, { player });
+    if (ways.kind !== 'done') return ways;
+    return { ...ways, value: ways.value.identities.find(({ issuer }) => issuer === EMAIL_ISSUER)?.subject };
   }
 
   logIn({ email, password }: EmailLogIn, asker: Asker): Entering {

@@ -23,7 +23,7 @@ const WORDS: Readonly<Record<Mail['purpose'], readonly [subject: string, first: 
   removed: [
     'Your address was removed from your account',
     "Somebody who knows your password has replaced or removed this address. If that wasn't you, reset your password " +
-      'in the game with this address, within seven days. That gives you the account back.',
+      'in the game with this address, within seven days. If no code comes, ask support.',
   ],
 };
 

@@ -178,7 +178,10 @@ export class OwnAccount {
       // Adding a name changes no password, so the player's services stay linked.
       const hash = isRight ? await secrets.hashPassword(password) : credential;
       const asked = { player, session, name, credential: hash, device: log.hashed(device) };
-      return log.withToken(log.tellEconomy(await log.ask('proofs.setPassword', setPassword, asked)), device !== null);
+      const made = await this.#o.emails.notifyingDoubtful(player, () =>
+        log.ask('proofs.setPassword', setPassword, asked),
+      );
+      return log.withToken(log.tellEconomy(made), device !== null);
     });
   }
 

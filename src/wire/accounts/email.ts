@@ -68,7 +68,7 @@ export interface Mail {
   readonly to: string;
   /**
    * `taken` means that somebody asked to verify an address which already has an account. `removed` means that somebody
-   * replaced or removed this address. It can still reset the password for seven days.
+   * replaced or removed this address. Unless it was new, it can still reset the password for seven days.
    */
   readonly purpose: 'verify' | 'reset' | 'taken' | 'removed';
   /** The code, such as `7KQF-9XMB-2TRC-0WHE`. It's `null` for `taken` and `removed`. Never log it. */
