@@ -41,6 +41,7 @@ import { refuseKindTables } from './options/refuse-kind-tables.ts';
 import { refuseUnownedTexts } from './core/written-texts.ts';
 import { refuseOwners } from './homes/refuse-owners.ts';
 import { refuseBags } from './bags/refuse-bags.ts';
+import { refuseUnendedHolds } from './goods/unended-holds.ts';
 import { bagStaffCalls } from './bags/bag-staff.ts';
 import { guildBagFeatures } from './bags/guild-bags.ts';
 import { changedFeatures } from './changed/changed-feature.ts';
@@ -116,6 +117,7 @@ function worldFrom(
   const setup = hasOptions ? [setupBy(options ?? {}, own, { catalogue, trade })] : hasSetup ? [bareSetup(trade)] : [];
   const names = new Names(features);
   refuseAudiences(features);
+  if (catalogue !== undefined) refuseUnendedHolds(features);
   const requests = Requests.of(features, names);
   const { copies, senders } = mirrorFeatures(features, names);
   const maps = worldMapsOf(features);

@@ -123,8 +123,14 @@ test('a refused move ends no offer, letter or lot, and only `try` lets the rule 
   const { letter } = play(1, 'mail.send', { to: 2, text: 'Keep it.', gold: 20 });
   const { lot } = play(1, 'auctions.open', { stacks: stone(1), gold: 1, forMs: 60_000 });
   homes.pushes = [];
-  assert.equal(play(1, 'bank.die', { isAll: true }), 'bag-full');
-  assert.deepEqual([look(2), homes.pushes], [{ gold: 0, items: [], stacks: {} }, []]);
+  assert.equal(
+    run((c) => {
+      const full = c.bank.vaults.insert({ builder: 1 }).bag;
+      return c.goods.give(full, 'stone', { count: 200 }) ?? c.goods.try.move(1, full, 'all');
+    }),
+    'bag-full',
+  );
+  assert.deepEqual([look(2), homes.pushes], [{ gold: 0, items: [], stacks: { stone: 200 } }, []]);
   assert.deepEqual(play(2, 'trade.accept', { offer }), { gold: 100 });
   assert.equal(play(2, 'mail.take', { letter }).gold, 20);
   assert.equal(play(1, 'auctions.cancel', { lot }), 'done');

@@ -154,24 +154,20 @@ export function runRule(
   return call.tap.run(entry, options, work, runAtomically.bind(undefined, call, entry, options, work));
 }
 
-/** Runs a linearizable rule for a player, as a part of the rule of `outer`. If it rejects, so does the outer rule. */
+/** Runs a linearizable rule for a player, as a part of the rule of `outer`. It undoes nothing. */
 export function runInnerRule(
   outer: Call,
   { call, player }: { readonly call: Call; readonly player: number },
   own: RuleOptions,
   work: (context: object) => unknown,
-): void {
+): Decision<unknown> {
   const options = { ...own, heedsOwners: outer.heedsOwners };
   const resume = outer.suspend();
-  let decision: Decision<unknown>;
   try {
-    decision = decideRule(call, call.begin({ ...outer.entry, player }, options), options, work);
+    return decideRule(call, call.begin({ ...outer.entry, player }, options), options, work);
   } finally {
     resume();
   }
-  if (decision.kind === 'done') return;
-  if (decision.reason === TOO_BUSY) outer.isOutboxFull = true;
-  else outer.pendingRefusal ??= decision as Decision<never>;
 }
 
 function runAtomically(

@@ -29,7 +29,8 @@ export type MoveRefusal = 'not-open' | 'untradeable' | Restriction | GiveRefusal
 export interface MoveOptions {
   /**
    * The stake `'all'` first ends a player's trade offers, unclaimed letters, lots and bids, and runs your `.endOffers`
-   * rules. `false` leaves them open. With another stake, `'all'` ends them too, and `true` ends only trade offers.
+   * rules. It can overfill the receiver. `false` leaves the offers open, and keeps to the receiver's size. With another
+   * stake, `'all'` ends the offers too, and `true` ends only trade offers.
    */
   readonly endOffers?: boolean | 'all';
 }
@@ -56,7 +57,8 @@ export interface ForfeitsHolds<State = unknown> {
   '~forfeit'?(state: State, player: number, to: Owner | null): void;
 }
 
-export function moveGoods(tools: Tools, asked: AskedMove): MoveRefusal | undefined {
+/** `followsAll` is for goods that escaped a player's `'all'`. They ignore the receiver's size. */
+export function moveGoods(tools: Tools, asked: AskedMove, followsAll: boolean = false): MoveRefusal | undefined {
   const { ledger } = tools;
   mustHaveHomes(tools);
   const [giver, taker] = [ledger.owner(asked.from), ledger.owner(asked.to)];
@@ -66,16 +68,25 @@ export function moveGoods(tools: Tools, asked: AskedMove): MoveRefusal | undefin
   const stake = asked.stake === 'all' ? allOf(ledger, giver, !isGift(asked)) : asked.stake;
   addSteps(STEPS_OF.write + stake.items.length + (stake.stacks?.length ?? 0));
   const isMoving = giver.player !== taker.player && stake.gold + stake.items.length + (stake.stacks?.length ?? 0) > 0;
+  const size = followsAll || mayOverfill(tools, asked, taker) ? Infinity : ledger.sizeOf(taker);
   const refusal =
     (isAll ? undefined : ledger.giveRefusal(giver, stake)) ??
     (isMoving ? leavingRefusal(tools, asked, stake) : undefined) ??
-    (isMoving ? ledger.bagRefusal(taker, { ...stake, items: stake.items.length }) : undefined);
+    (isMoving ? ledger.bagRefusal(taker, { ...stake, items: stake.items.length }, {}, size) : undefined);
   if (refusal !== undefined) takeBack?.();
   else if (isMoving) {
     const [from = giver.player, to = taker.player] = [playerOf(asked.from), playerOf(asked.to)];
     ledger.countAs({ from, to }, () => ledger.hand(giver, taker, stake));
   }
   return refusal;
+}
+
+/**
+ * A player must not save goods from `'all'` by having too many. A full receiver still refuses, or a "store all" could
+ * fill one chest without end.
+ */
+function mayOverfill({ ledger, call }: Tools, asked: AskedMove, taker: Holder): boolean {
+  return forfeitsAll(asked, call.here) && ledger.placesOf(taker.player) < ledger.sizeOf(taker);
 }
 
 /** Returns the holder of a player's goods or a bag's. Throws for a bag in shards that have no homes. */
@@ -125,9 +136,12 @@ function leavingRefusal({ ledger, call }: Tools, asked: AskedMove, stake: Stake)
 
 /** Returns which offers a move ends. A player must not save goods from `'all'` by setting them aside. */
 export function offersEndedBy(taking: Omit<Taking, 'to'>, here: Surroundings): boolean | 'all' {
-  const { from, stake, endOffers: asked } = taking;
-  const takesAll = stake === 'all' && asked !== false && !isBag(from) && isRevised(here, 'all-goods-count');
-  return takesAll ? 'all' : (asked ?? false);
+  return forfeitsAll(taking, here) ? 'all' : (taking.endOffers ?? false);
+}
+
+/** Whether a player loses all their goods, as in a death. */
+function forfeitsAll({ from, stake, endOffers: asked }: Omit<Taking, 'to'>, here: Surroundings): boolean {
+  return stake === 'all' && asked !== false && !isBag(from) && isRevised(here, 'all-goods-count');
 }
 
 /** Ends the offers that a move reaches. Returns the function that opens them again. */

@@ -2,17 +2,21 @@
 //
 // `logged-feature.ts` adds the hooks. `world/ledger/trade-limits.ts` and `goods/studio-holds.ts` call them.
 // Invariant: such a feature needs `holdings`. So it shares a log and a rollback scope with its callers.
-import { InvalidInputError } from '../../base/errors.ts';
-import { reach } from '../../world/findings/rule-reach.ts';
+import { type Decision, InvalidInputError, InvariantError } from '../../base/errors.ts';
+import { nestedContextOf } from '../../world/core/nested-context.ts';
+import { isRevised } from '../../world/core/revision.ts';
+import { reach, runsAgain } from '../../world/findings/rule-reach.ts';
 import type { GuardsTrade } from '../../world/ledger/trade-limits.ts';
 import type { EndsOffers } from './studio-holds.ts';
 import { type Call, runInnerRule } from '../core/entry.ts';
 import type { FeatureState } from '../core/feature-state.ts';
 import { type Described, optionsOf } from '../core/described.ts';
 import type { FeaturePlan, Run } from '../core/plan.ts';
-import { isRejection } from '../core/reject.ts';
+import { isRejection, TOO_BUSY } from '../core/reject.ts';
 import { decide } from '../core/rule.ts';
 import { readingStandIn } from '../core/rule-stand-ins.ts';
+
+const NO_VETO = "it can't stop a move, so return nothing. To spare a player, decide that in the rule that moves";
 
 export function hasTradeRules({ trading, endOffers }: FeaturePlan): boolean {
   return (trading ?? endOffers) !== undefined;
@@ -58,7 +62,25 @@ function ending(o: Described, rules: readonly Run[]): EndsOffers<FeatureState> {
     '~endOffers'({ call }, player, outer) {
       if (outer.author?.rule === options.at)
         throw new InvalidInputError(`${options.at} ends all offers of a player, which would run it again: call free()`);
-      for (const rule of rules) runInnerRule(outer as Call, { call, player }, options, rule);
+      for (const rule of rules)
+        withoutVeto(outer as Call, options.at, () => runInnerRule(outer as Call, { call, player }, options, rule));
     },
   };
+}
+
+/** Undoes and reports a rule that fails. If that stopped a death, its player would keep all their goods. */
+function withoutVeto(outer: Call, at: string, run: () => Decision<unknown>): void {
+  const [within, mayVeto] = [nestedContextOf(outer.entry), !isRevised(outer.here, 'all-goods-count')];
+  const takeBack = within.mark();
+  try {
+    const decision = run();
+    if (decision.kind === 'done') return;
+    if (decision.reason === TOO_BUSY) outer.isOutboxFull = true;
+    else if (mayVeto) outer.pendingRefusal ??= decision;
+    else throw new InvalidInputError(`${at} rejected with ${decision.reason}: ${NO_VETO}`);
+  } catch (cause) {
+    if (mayVeto || cause instanceof InvariantError) throw cause;
+    takeBack();
+    if (!runsAgain(outer.here)) within.failed(at, cause);
+  }
 }

@@ -30,13 +30,13 @@ export const FIRST_REVISIONS = {
   'unmarked-changes': 3,
   /** A hub keeps an event once, also if its handler throws and needs too many slots. */
   'events-kept-once': 3,
-  /** A player's `'all'` ends all their offers by default, and `room` overlooks none of its goods. */
+  /** No offer, small bag or failing rule saves goods from a player's `'all'`, and `room` overlooks no goods. */
   'all-goods-count': 3,
   /** Only senders have limits on letters, offers, invitations and reports. */
   'sender-shares': 3,
   /** Boosts stack and follow a traveller, and a stun stops dashes and a player's own moves. */
   'stacked-boosts': 3,
-  /** A new password ends reset codes and linked services, and a former address can reset it. */
+  /** A new password ends reset codes, linked services and a doubtful address. A former address can reset it. */
   'former-proofs': 3,
   /** Each player has a share of a log's storage, queues, sagas and effects, and overruns only their own steps. */
   'player-shares': 3,

@@ -151,6 +151,11 @@ export class ItemLedger extends Ledger {
     return stacks.reduce((sum, { kind, count }) => sum + this.catalogue.placesOf(kind, count), items);
   }
 
+  /** Returns the number of places in a player's bag, or in a row's. */
+  sizeOf({ size }: Holder): number {
+    return size ?? this.catalogue.data.bag;
+  }
+
   /** Returns why a stake can't be taken from a holder, if it can't. Equipped items can be taken. */
   takeRefusal(holder: Holder, stake: Stake): Exclude<GiveRefusal, 'item-equipped'> | undefined {
     const refusal = super.stakeRefusal(holder, stake);
@@ -165,7 +170,12 @@ export class ItemLedger extends Ledger {
   }
 
   /** Returns why a holder has no room, if they have none. A bag that is too full already may still get emptier. */
-  bagRefusal(holder: Holder, comes: Change, goes: Change = {}): BagRefusal | undefined {
+  bagRefusal(
+    holder: Holder,
+    comes: Change,
+    goes: Change = {},
+    size: number = this.sizeOf(holder),
+  ): BagRefusal | undefined {
     const { player } = holder;
     const more = { gold: (comes.gold ?? 0) - (goes.gold ?? 0), items: (comes.items ?? 0) - (goes.items ?? 0) };
     let places = more.items;
@@ -175,7 +185,7 @@ export class ItemLedger extends Ledger {
       if (before + count > STACK_MAX) return 'too-many-items';
       places += this.catalogue.placesOf(kind, Math.max(0, before + count)) - this.catalogue.placesOf(kind, before);
     }
-    if (places > 0 && this.placesOf(player) + places > (holder.size ?? this.catalogue.data.bag)) return 'bag-full';
+    if (places > 0 && this.placesOf(player) + places > size) return 'bag-full';
     return super.roomRefusal(holder, more);
   }
 

@@ -285,10 +285,12 @@ test('a wrong option or rule says what to write', () => {
 
 const pledged = { gold: t.int, items: t.items(1), ore: t.int };
 const goodsOf = ({ gold, items, ore }: Loose) => ({ gold, items, stacks: { ore } });
+/** `world()` can't see a hold in a helper. */
+const setAside = (held: Loose, player: number, stake: object) => unless(held.hold(player, stake));
 const pawn = feature('linearizable', { goods, pledges: table({ player: t.player.key, ...pledged }), ended: push({}) })
   .commands({
     pledge: takes(pledged, ({ goods, pledges, player }, stake) =>
-      unless(goods.hold(player, goodsOf(pledges.insert({ player, ...stake })))),
+      setAside(goods, player, goodsOf(pledges.insert({ player, ...stake }))),
     ),
     die: ({ goods, player }) => unless(goods.take(player, 'all')),
     fine: ({ goods, player }) => goods.try.take(player, { gold: 999 }, { endOffers: 'all' }),
@@ -306,7 +308,7 @@ const life = feature('regional', {
   graves: table({ player: t.player.key, urn: goods.bag(1), bag: goods.bag(9) }),
 })
   .commands({
-    dig: ({ graves, player }) => void graves.insert({ player }),
+    dig: ({ goods, graves, player }) => goods.give(graves.insert({ player }).urn, 'sword').reportTo('dug'),
     bury({ goods, player }) {
       goods.take(player, 'all');
       return goods.take(player, { gold: 1 });
@@ -315,6 +317,7 @@ const life = feature('regional', {
       goods.move(player, (graves.get(player) ?? assert.fail())[into], 'all'),
     ),
   })
+  .reported('dug', {}, () => {})
   .queries({ look: ({ goods, graves, player }) => goods.of((graves.get(player) ?? assert.fail()).bag) });
 
 for (const how of [{}, { shards: 3 }, { twin: true }]) {
@@ -374,17 +377,35 @@ test('a real world reports the gold, item or stack that a feature without the ru
   ]);
 });
 
-test('a test fails for a missing or endless rule, and a rejection undoes the whole death', () =>
+for (const shards of [1, 3]) {
+  test(`a rule that throws or rejects is undone and reported, and saves no other goods, in ${shards} logs`, () => {
+    const failures: readonly (readonly [(held: Loose) => Loose, RegExp])[] = [
+      [() => reject('insured'), /rejected with insured/],
+      [() => assert.fail('broken'), /broken/],
+      [(held) => held.take(1, 'all'), /would run it again/],
+    ];
+    for (const [fail, message] of failures) {
+      const failing = pawn.endOffers(({ goods, pledges, player }) => {
+        goods.free(player, { gold: 60 });
+        pledges.delete(player);
+        return fail(goods);
+      });
+      const { homes, play } = opened(world({ pawn: failing }, options), shards);
+      play(1, 'pawn.pledge', { gold: 60, items: [], ore: 0 });
+      assert.equal(reasonOf(play(1, 'pawn.die')), 'done');
+      assert.partialDeepStrictEqual(homes.goodsOf(1), { gold: 0, goldLocked: 60 });
+      assert.equal(homes.faults.length, 1);
+      assert.match(String(homes.faults[0]?.cause), message);
+    }
+  });
+}
+
+test('a test fails for a missing rule, and an empty one spares the goods', () =>
   simulate(world({ pawn, life }, options), {}, async (game) => {
     const ann = await game.player('ann');
     await ann.pawn.pledge({ gold: 60, items: [], ore: 0 }).orThrow();
     await assert.rejects(ann.pawn.die(), /pawn.die ends all offers.*Give "pawn" a rule/);
     const publish = (next: typeof pawn) => game.publish(world({ pawn: next, life }, options));
-    await publish(pawn.endOffers((it) => void it.goods.take(it.player, 'all')));
-    await assert.rejects(ann.pawn.die(), /would run it again/);
-    await publish(ending.endOffers(() => reject('insured')));
-    assert.equal(reasonOf(await ann.pawn.die()), 'insured');
-    assert.partialDeepStrictEqual(await ann.holdings.mine().orThrow(), { gold: 40, goldLocked: 60 });
     await publish(pawn.endOffers(() => {}));
     await ann.pawn.die().orThrow();
     assert.partialDeepStrictEqual(await ann.holdings.mine().orThrow(), { gold: 0, goldLocked: 60 });

@@ -80,3 +80,35 @@ test('fits asks for all products together, for bags and players, and room overlo
     assert.deepEqual(await ann.region.fit().orThrow(), [...FITTING, 'bag-full']);
     await assert.rejects(ann.economy.misspell(), /no field "ingot"/);
   }));
+
+const morgue = { goods, graves: table({ player: t.player.key, bag: goods.bag(1) }) };
+const burial = { keeps: t.flag };
+const crypt = feature('linearizable', morgue).commands({
+  die: takes(burial, ({ goods, graves, player }, { keeps }) =>
+    goods.try.move(player, graves.put({ player }).bag, 'all', keeps ? OPTIONS.store : {}),
+  ),
+  rob: takes({ victim: t.player }, (it, { victim }) => it.goods.try.move(victim, it.player, 'all')),
+  forge: (it) => it.goods.give(it.player, 'sword'),
+});
+const field = feature('regional', morgue)
+  .commands({ die: (it) => it.goods.move(it.player, it.graves.put({ player: it.player }).bag, 'all').reportTo('died') })
+  .queries({ buried: (it) => it.goods.of((it.graves.get(it.player) ?? assert.fail()).bag).items.length })
+  .reported('died', {}, () => {});
+const cramped = world({ crypt, field }, { topology: 'small', stock: [], newPlayers: { items: ['sword', 'sword'] } });
+
+for (const shards of [1, 3]) {
+  test(`a player's 'all' overfills a corpse or a robber once, and a "store all" never, in ${shards} logs`, () =>
+    simulate(cramped, { shards }, async (played) => {
+      const [ann, bob] = [await played.player('ann'), await played.player('bob')];
+      const [cid, dan] = [await played.player('cid'), await played.player('dan')];
+      assert.equal(await ann.crypt.die({ keeps: true }).orThrow(), 'bag-full');
+      await ann.crypt.die({ keeps: false }).orThrow();
+      await bob.field.die().orThrow();
+      await dan.crypt.rob({ victim: cid.session.player }).orThrow();
+      const held = [];
+      for (const me of [ann, bob, cid, dan]) held.push((await me.holdings.mine().orThrow()).items.length);
+      assert.deepEqual([held, await bob.field.buried().orThrow()], [[0, 0, 0, 4], 2]);
+      await ann.crypt.forge().orThrow();
+      assert.equal(await ann.crypt.die({ keeps: false }).orThrow(), 'bag-full');
+    }));
+}

@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs';
 import { createRequire, type LoadHookSync, Module, type ResolveHookSync } from 'node:module';
 import { dirname, isAbsolute, join, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { noteSource } from '../../../base/loading-sources.ts';
 import { BundlerImports, withEndings } from './bundler-imports.ts';
 import { compiledSource, packagePlaces } from './compiled-source.ts';
 import { type CountSteps, stepCounter } from './counted-source.ts';
@@ -137,7 +138,10 @@ export class ImportTrace {
       }
       const [path, isScript] = [fileURLToPath(url), /\.[cm]?[jt]s$/.test(url)];
       const bytes = readFileSync(path);
-      if (isScript && !url.includes('/node_modules/')) refuseUnreadable(bytes, relative(this.#folder, path));
+      if (isScript && !url.includes('/node_modules/')) {
+        refuseUnreadable(bytes, relative(this.#folder, path));
+        noteSource(bytes.toString());
+      }
       const compiled = compiledSource(url, this.#imports);
       if (compiled !== undefined) {
         lastTraced.set(url, Object.assign(source, { text: Buffer.from(compiled), format: 'module' }));

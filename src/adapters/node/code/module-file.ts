@@ -8,6 +8,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { format, inspect } from 'node:util';
 import { enterLoad } from '../../../base/former-code.ts';
+import { collectSources } from '../../../base/loading-sources.ts';
 import { install } from '../../../base/sealing/guard.ts';
 import { collectVariables, guardMachine } from '../../../base/sealing/seal.ts';
 import { outputGuards } from '../../../base/rule-output.ts';
@@ -77,7 +78,7 @@ async function loadTraced(path: string, options: LoadOptions): Promise<LoadedMod
   const { formerLevel, found = () => {} } = options;
   // Nodes run kept code, so they never need the readers of CSV files and maps.
   const { DataImports } = await import('./data-imports.ts');
-  const leaveLoad = enterLoad(formerLevel !== undefined);
+  const [leaveLoad, forgetSources] = [enterLoad(formerLevel !== undefined), collectSources()];
   const trace = new ImportTrace(pathToFileURL(path).href, found, new DataImports(dirname(path), found));
   const recorder = new ReadRecorder(found);
   const hooks = registerHooks({ resolve: trace.resolve, load: trace.load });
@@ -110,6 +111,7 @@ async function loadTraced(path: string, options: LoadOptions): Promise<LoadedMod
     endWatch();
     showCommonJs();
     leaveLoad();
+    forgetSources();
     hooks.deregister();
   }
 }

@@ -8,7 +8,8 @@ import { stackList } from '../../../wire/economy/goods.ts';
 import { type Caller, GOODS, NAME_CHARACTERS_MAX } from '../../../wire/economy/orders.ts';
 import { text } from '../../../wire/schema.ts';
 import { tableNamed } from '../../../world/core/counting.ts';
-import { type ForfeitsHolds, isGift, type Owner } from '../../goods/goods-moves.ts';
+import { isRevised } from '../../../world/core/revision.ts';
+import { type ForfeitsHolds, isGift, moveGoods, type Owner } from '../../goods/goods-moves.ts';
 import type { FeatureState } from '../../core/feature-state.ts';
 import type { ItemStake } from '../../goods/item-holdings.ts';
 import type { FeaturePlan } from '../../core/plan.ts';
@@ -45,8 +46,10 @@ export function forfeitRefund(tools: OrderTools, player: number, refund: ItemSta
   if (restriction === 'goods-held') return;
   if (to === null) return void goods.take(player, refund);
   const isGiven = isGift({ from: player, to });
-  if (isReachable(tools, to) && !(isGiven && restriction !== undefined))
-    goods.try.move(player, to, isGiven ? tradeableIn(tools, refund) : refund);
+  if (!isReachable(tools, to) || (isGiven && restriction !== undefined)) return;
+  const { gold = 0, items = [], stacks } = isGiven ? tradeableIn(tools, refund) : refund;
+  const stake = { gold, items, stacks: stackList(stacks) };
+  moveGoods(tools, { from: player, to, stake }, isRevised(tools.call.here, 'all-goods-count'));
 }
 
 function tradeableIn({ goods }: OrderTools, { gold = 0, items = [], stacks }: ItemStake): ItemStake {

@@ -57,8 +57,8 @@ for (const shards of [1, 3]) {
   });
 }
 
-test('a refund without room stays with its player, and a cost that is paid reaches no corpse', () => {
-  assert.equal(race('stall', 'rob', 1), '9 1 1, 11 1 1');
+test("a refund overfills the robber's bag, and a cost that is paid reaches no corpse", () => {
+  assert.equal(race('stall', 'rob', 1), '0 0 1, 20 2 1');
   assert.equal(race('build', 'bury', 1), '0 0 0, 10 1 1, bag 1 0');
 });
 

@@ -1,0 +1,43 @@
+// A new file must say what a player's `'all'` does to the goods that its features hold.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { feature, holdings, t, table, world } from 'bluemarble';
+import { enterLoad } from '../../../src/base/former-code.ts';
+import { collectSources, noteSource } from '../../../src/base/loading-sources.ts';
+
+const goods = holdings.with({ kinds: [{ kind: 'sword' }] });
+const plain = feature('linearizable', { goods, safes: table({ id: t.id, loot: goods.bag(1) }) });
+const market = plain.commands({ order: (it) => it.goods.try.hold(it.player, { gold: 1 }) });
+const life = feature('regional', { goods }).commands({ die: (it) => it.goods.take(it.player, 'all') });
+const DEMAND = /Give "market" a rule that frees them: \.endOffers/;
+
+test("a feature that holds goods needs .endOffers beside a player's 'all', unless a world runs it already", () => {
+  assert.throws(() => world({ market, life }, { stock: [] }), DEMAND);
+  world({ market: market.endOffers(() => {}), life }, { stock: [] });
+  world({ market: plain, life }, { stock: [] });
+  const leave = enterLoad(true);
+  try {
+    world({ market, life }, { stock: [] });
+  } finally {
+    leave();
+  }
+});
+
+test("a death in a helper counts, and a bag's 'all', a store-all and a comment don't", () => {
+  const loadWith = (source: string) => () => {
+    const forget = collectSources();
+    noteSource(source);
+    try {
+      world({ market }, { stock: [] });
+    } finally {
+      forget();
+    }
+  };
+  assert.throws(loadWith('const kill = (it, id) => it.goods.move(id, put({ a, b }).loot,\n "all").alone();'), DEMAND);
+  for (const harmless of [
+    "goods.move(safes.get(id).loot, player, 'all'); goods.take(bag, 'all')",
+    "goods.move(player, safe.loot, 'all', { endOffers: false })",
+    "// goods.take(player, 'all')\ngoods.take(player, { gold: 1 }); show('all')",
+  ])
+    loadWith(harmless)();
+});
