@@ -106,7 +106,7 @@ test('a catalogue hides its last properties, and no other property takes their v
   assert.equal(log.publish(fileWith({ props: {} })), undefined);
   log.restart();
   assert.deepEqual(mine(log).items[0]?.props, {});
-  assert.match(log.publish(fileWith({ props: { name: t.text(9) } })) ?? '', /hidden property "bonus"/);
+  assert.match(log.publish(fileWith({ props: { name: t.text(9).kept } })) ?? '', /hidden property "bonus"/);
   assert.match(log.publish(fileWith({ props: { bonus: t.flag } })) ?? '', /with the same type/);
   assert.match(log.publish(fileWith({ props: { bonus: t.int(0, 1) } })) ?? '', /item 1 has 2/);
   assert.equal(log.publish(fileWith({ props: { bonus: t.int(0, 2) } })), undefined);

@@ -6,7 +6,7 @@ import { world } from '../../src/authoring/world.ts';
 
 export const wares = holdings.with({
   kinds: [{ kind: 'axe' }, { kind: 'wood', stack: 50 }],
-  props: { rune: t.text(16) },
+  props: { rune: t.text(16).kept },
   bag: 40,
 });
 export const ROT_MS = 5_000;

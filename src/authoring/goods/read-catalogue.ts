@@ -2,8 +2,9 @@
 //
 // `holdings.ts` calls it while a world file loads. Each error says what to write.
 import { InvalidInputError } from '../../base/errors.ts';
+import { refuseNewCode } from '../../base/former-code.ts';
 import { HELD_ITEMS_MAX } from '../../wire/calls/calls.ts';
-import type { AnyColumn, Columns } from '../../wire/columns.ts';
+import type { AnyColumn, ColumnFacts, Columns } from '../../wire/columns.ts';
 import { STACK_KINDS_MAX, STACK_MAX } from '../../wire/economy/goods.ts';
 import {
   type Catalogue,
@@ -151,11 +152,19 @@ function readProp(name: string, column: AnyColumn | undefined): ItemProp {
       `stores up to ${WORDS_MAX} words, and the property "${name}" has ${inner.words.length} words: use t.int`,
     );
   }
-  if (facts.personal?.kind === 'text') {
-    throw fault(`can't erase players' texts from the property "${name}": keep them in a table of your own`);
-  }
+  refusePlayersText(name, facts);
   const initial = facts.initial === undefined ? leastOf(form) : facts.initial;
   return { name, form, initial: propSchema(form).parse(initial, `the default of the property "${name}"`) };
+}
+
+/** An item doesn't know who wrote its text, and copies of it lie in bags, mirrors and the audit log. */
+function refusePlayersText(name: string, { personal, isFreeText, isKept }: ColumnFacts): void {
+  const refusal = fault(
+    `can't erase players' texts from the property "${name}". If your rules choose the text, write .kept behind it. ` +
+      `Otherwise store it in table({ item: t.int.key, author: t.player, ${name}: t.text(…) })`,
+  );
+  if (personal?.kind === 'text') throw refusal;
+  if (isFreeText === true && isKept !== true) refuseNewCode(refusal.message);
 }
 
 /** Returns the value of a property that has no default. */

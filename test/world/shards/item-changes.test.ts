@@ -27,7 +27,7 @@ const COINS = Array.from({ length: 150 }, (_, place) => `coin-of-the-realm-numbe
 function fileWith(axe: { readonly stack: number } | { readonly slot: string } = { slot: 'weapon' }) {
   const goods = holdings.with({
     kinds: [{ kind: 'axe', ...axe }],
-    props: { name: t.text(15) },
+    props: { name: t.text(15).kept },
     currencies: COINS,
     bag: 40,
   });
