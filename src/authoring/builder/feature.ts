@@ -292,7 +292,8 @@ export interface Feature<
   ): Feature<K, P, C, Q, O>;
   /**
    * Adds a rule that runs just before the stake `'all'` takes the goods of `player`. Free what this feature holds for
-   * them, and delete those rows. A refused move undoes this rule, and a rejection here rejects the rule that moves.
+   * them, and delete those rows. A refused move undoes this rule. If it rejects or throws, it's undone and reported,
+   * and the move goes on.
    */
   endOffers(
     run: K extends 'linearizable'

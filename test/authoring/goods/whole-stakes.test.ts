@@ -92,7 +92,7 @@ const crypt = feature('linearizable', morgue).commands({
 });
 const field = feature('regional', morgue)
   .commands({ die: (it) => it.goods.move(it.player, it.graves.put({ player: it.player }).bag, 'all').reportTo('died') })
-  .queries({ buried: (it) => it.goods.of((it.graves.get(it.player) ?? assert.fail()).bag).items.length })
+  .queries({ buried: (it) => it.goods.of((it.graves.get(it.player) ?? assert.fail()).bag)?.items.length ?? 0 })
   .reported('died', {}, () => {});
 const cramped = world({ crypt, field }, { topology: 'small', stock: [], newPlayers: { items: ['sword', 'sword'] } });
 
