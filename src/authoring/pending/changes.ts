@@ -1,6 +1,7 @@
 // Describes the rows and tiles that a rule has changed, and says which later changes must wait for its outcome.
 //
 // A change is plain data, because it waits in a table as JSON, travels between zones and outlives a publish.
+import type { HiddenValue } from '../../world/tables/hidden-values.ts';
 import type { LatLon } from '../../base/earth.ts';
 import type { Value } from '../../world/tables/slots.ts';
 import type { Row } from '../core/rows.ts';
@@ -25,6 +26,8 @@ export interface RowChange extends Changed {
   readonly ran: readonly string[];
   /** The refused rule was the timer of this column, which then runs again. */
   readonly due?: string;
+  /** The row had these hidden values, which JSON leaves out of `before`. */
+  readonly hidden?: readonly HiddenValue[];
   /** A deleted row stood on this map. */
   readonly on?: { readonly map: number; readonly place: LatLon };
 }

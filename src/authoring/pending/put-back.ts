@@ -3,6 +3,8 @@
 // Timers may have changed the row meanwhile, and a publish may have changed its table. So only the columns that the
 // rule has changed go back, and a counter goes back by its difference. Each change is a rule of its own, so timers,
 // bags and zones follow it as usual.
+import { hiddenIn } from '../../world/tables/hidden-values.ts';
+import { isWriterNote } from '../../world/tables/text-writers.ts';
 import { InvalidInputError, invariant } from '../../base/errors.ts';
 import { isSameValue } from '../../wire/staff/row-search.ts';
 import type { EntryContext } from '../../world/core/feature.ts';
@@ -59,6 +61,7 @@ export function putBack(change: Change, rule: string, context: EntryContext): st
     });
     if (decision.kind === 'rejected') return `that ends with "${decision.reason}"`;
     if (change.kind === 'row') restTimers(target, change, context.nowMs);
+    if (change.kind === 'row') hiddenBack(target, change);
     return typeof decision.value === 'string' ? decision.value : undefined;
   } catch (cause) {
     if (!(cause instanceof InvalidInputError)) throw cause;
@@ -93,6 +96,14 @@ function rowBack(rows: WrittenRows, { stored: { plan } }: Target, change: RowCha
   const isBlank = (name: string): boolean => name in key || isSameValue(row[name], plan.defaults?.[name] ?? null);
   if (change.isTally === true && Object.keys(row).every(isBlank)) rows.delete(key);
   return lost.length === 0 ? undefined : `another rule has changed ${lost.join(' and ')} since`;
+}
+
+/** A deleted row returns with its hidden values, and a former text with the note of its writer. */
+function hiddenBack({ stored }: Target, { key, after, hidden = [] }: RowChange): void {
+  const row = hidden.length === 0 ? undefined : stored.get(key);
+  if (row === undefined) return;
+  const lost = hidden.filter((each) => (after === null || isWriterNote(each)) && !isAmong(each, ...hiddenIn(row)));
+  if (lost.length > 0) stored.setHidden(key, [...hiddenIn(row), ...lost]);
 }
 
 function isAmong(value: unknown, ...values: readonly unknown[]): boolean {

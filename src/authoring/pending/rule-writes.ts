@@ -1,6 +1,7 @@
 // Finds out what one rule has written, by the undo logs of its feature and of the features that it lists.
 //
 // A command that needs no outcome costs only one mark for each of those logs.
+import { hiddenIn } from '../../world/tables/hidden-values.ts';
 import { bagNumber, isBag } from '../../wire/economy/bags.ts';
 import type { Spot } from '../../wire/spot.ts';
 import { isSameValue } from '../../wire/staff/row-search.ts';
@@ -109,6 +110,7 @@ function rowWrite(table: OwnTable, { key, before, after }: WrittenRow): readonly
     after: after ?? null,
     ran: before !== undefined && state.due instanceof DueRows ? state.due.haveRun(stored, before) : [],
     ...(tally && { isTally: true }),
+    ...(before !== undefined && hiddenIn(before).length > 0 && { hidden: hiddenIn(before) }),
     ...standing(state, place),
   };
   const use = { subject: subjectOf(change), owner, ...(tally && { isTally: true as const }) };

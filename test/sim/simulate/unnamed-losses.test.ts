@@ -1,7 +1,7 @@
 // A publish refuses a new file that lacks stored values. A rollback keeps them, also where their rows move meanwhile.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { feature, layer, removed, t, table, tilemaps, world } from '../../../src/index.ts';
+import { feature, layer, reject, removed, takes, t, table, tilemaps, world } from '../../../src/index.ts';
 import { simulate } from '../../../src/sim/simulate/index.ts';
 import type { Columns } from '../../../src/wire/columns.ts';
 
@@ -38,6 +38,32 @@ test('values that a rollback hides follow their player to another shard', async 
   for (const each of players) await each.hero.train().orThrow();
   await game.publish(heroes('xp', { level: t.counter }));
   for (const each of players) assert.deepEqual(await each.hero.mine().orThrow(), [10, 5]);
+});
+
+test('a row that a refused request gives back still has its hidden values', async () => {
+  const camp = (more: Columns) => {
+    const bank = feature('linearizable', {}).requests({ pay: takes({}, () => reject('too-poor')) });
+    const tents = table({ player: t.player.key, ...(more as object) });
+    const site = feature('regional', { tents })
+      .commands({
+        pitch: ({ tents, player }) => void tents.add(player, { size: 5 } as never),
+        strike({ tents, ask, player }) {
+          tents.delete(player);
+          return ask(bank, 'pay', {});
+        },
+      })
+      .queries({ mine: ({ tents, player }) => Object.values(tents.get(player) ?? {}).slice(1) });
+    return world({ bank, site }, OPTIONS);
+  };
+  const game = await simulate(camp({}));
+  const ann = await game.player('ann');
+  await game.publish(camp({ size: t.counter }));
+  await ann.site.pitch().orThrow();
+  await game.publish(camp({}));
+  assert.equal((await ann.site.strike()).kind, 'rejected');
+  await game.pass('2 s');
+  await game.publish(camp({ size: t.counter }));
+  assert.deepEqual(await ann.site.mine().orThrow(), [5]);
 });
 
 test("a layer's column with edits goes only with removed", async () => {
