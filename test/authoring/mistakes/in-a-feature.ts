@@ -39,7 +39,7 @@ export const auction = feature('linearizable', { lots, outbid: push({ lot: t.int
   // An argument is no column.
   typed: takes({ title: String }, () => null),
   //! Type 'StringConstructor' is not assignable to type 'AnyColumn'.
-  //!   Type 'StringConstructor' is missing the following properties from type 'Column<unknown, Trait>': '~column', '~standard', key, index, and 10 more.
+  //!   Type 'StringConstructor' is missing the following properties from type 'Column<unknown, Trait>': '~column', '~standard', key, index, and 11 more.
 });
 
 export const looked = feature('linearizable', { lots }).queries({

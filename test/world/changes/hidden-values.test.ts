@@ -205,3 +205,15 @@ test('in a row without a player, an erasure blanks the texts that their commands
   assert.deepEqual(log.ask(1, 'book.read'), ['-', 'body by 2', 'none', 'tag by 2']);
   log.restart();
 });
+
+test('rules and their types know nothing of a removed column or field', () => {
+  const rows = table({ player: t.player.key, xp: removed, stats: t.object({ power: t.int, luck: removed }) });
+  const hero = feature('linearizable', { heroes: rows }).commands({
+    begin({ heroes, player }) {
+      const row = heroes.put({ player, stats: { power: 1 } });
+      // @ts-expect-error -- The row has no such column.
+      return [row.xp, row.stats.power];
+    },
+  });
+  assert.deepEqual(new ChangingLog(world({ hero })).ask(1, 'hero.begin'), [null, 1]);
+});
