@@ -11,6 +11,8 @@ import { sizeGuards } from '../../../base/size-guards.ts';
 import { countBytes, countStep, countWaitingStep } from '../../../base/step-budget.ts';
 import { testedValue } from '../../../base/untestable.ts';
 import { SIZE_COUNTERS } from '../../../base/value-sizes.ts';
+import { countedPattern, patternGuards } from '../patterns/counted-patterns.ts';
+import { loadPatternParser } from '../patterns/pattern-program.ts';
 import { isDebugged, sourceMapComment, STOPPING_STEP } from './debugged-source.ts';
 import { LoadMarks, type MarkScope } from './load-marks.ts';
 import { estimateOf } from './memory-estimate.ts';
@@ -28,7 +30,7 @@ const WAITING_COUNTER = '$bluemarbleWaits';
 /** It's true if the function must not run. */
 const WAITING_STEP = `typeof ${WAITING_COUNTER}=="function"&&${WAITING_COUNTER}()`;
 /** Each of these gets a value of the studio's code, and returns it. Its global name begins with `CHECK`. */
-const VALUE_CHECKS = { ...SIZE_COUNTERS, tested: testedValue } as const;
+const VALUE_CHECKS = { ...SIZE_COUNTERS, tested: testedValue, pattern: countedPattern } as const;
 const CHECK = '$bluemarble_';
 const UNCHANGED = '($bluemarbleValue=>$bluemarbleValue)';
 const LOOP = /^(?:While|DoWhile|For|ForIn|ForOf)Statement$/;
@@ -90,7 +92,8 @@ export function stepCounter(scope?: MarkScope): CountSteps {
 function prepareProcess(): void {
   correctStacks();
   fitToHeap(getHeapStatistics().heap_size_limit);
-  install(sizeGuards());
+  loadPatternParser();
+  install([...sizeGuards(), ...patternGuards()]);
 }
 
 /** Call it for a module that was freed. */
@@ -130,6 +133,7 @@ function insertionsIn(tree: object | undefined): readonly Insertion[] {
   for (const node of nodesIn(tree)) {
     checked.push(...sizedValuesOf(node));
     for (const tested of testedValuesOf(node)) checked.push({ node: tested, kind: 'tested' });
+    for (const pattern of patternsOf(node)) checked.push({ node: pattern, kind: 'pattern' });
     if (node.type === 'ExpressionStatement') statementStarts.add(node.loc.start.index);
     if (node.type === 'BlockStatement') insertions.push(...restCountsIn(node.body as unknown as readonly SyntaxNode[]));
     if (!isStep(node)) continue;
@@ -145,6 +149,16 @@ function insertionsIn(tree: object | undefined): readonly Insertion[] {
   const openings = checked.map((each) => openingOf(each, statementStarts.delete(each.node.loc.start.index)));
   // The sort is stable, so a check's brackets end up inside all other text at the same place.
   return [...closings, ...insertions, ...openings].sort((one, other) => one.index - other.index);
+}
+
+/** Finds a literal, `RegExp(…)` with or without `new`, and the base of `class extends RegExp`. */
+function patternsOf(node: SyntaxNode): readonly SyntaxNode[] {
+  const isRegExp = (named: SyntaxNode | null | undefined): named is SyntaxNode =>
+    (named?.property ?? named)?.name === 'RegExp';
+  if (isRegExp(node.superClass)) return [node.superClass];
+  return node.type === 'RegExpLiteral' || (node.type !== 'OptionalCallExpression' && isRegExp(node.callee))
+    ? [node]
+    : [];
 }
 
 /** A statement that begins with a bracket would continue the previous line, if that has no semicolon. Minified code may have `else` right before it. */

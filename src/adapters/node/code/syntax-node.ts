@@ -24,6 +24,7 @@ export interface SyntaxNode {
   readonly left?: SyntaxNode;
   readonly right?: SyntaxNode;
   readonly callee?: SyntaxNode;
+  readonly superClass?: SyntaxNode | null;
   readonly object?: SyntaxNode;
   readonly property?: SyntaxNode;
   readonly value?: SyntaxNode | null;
