@@ -4,10 +4,21 @@
 import { InvalidInputError, type Outcome, rejected } from '../../base/errors.ts';
 import { duringCall, SkippedRuleError } from '../../base/running-rule.ts';
 import { withinBudget } from '../../base/step-budget.ts';
+import type { Clock } from '../../runtime/ports.ts';
+import { LocalLimits } from '../../world/core/step-limits.ts';
 import { LimitError, parseCallerArgs } from '../../wire/broken-limits.ts';
 import type { Schema } from '../../wire/schema.ts';
 
 class SkippedCallError extends InvalidInputError {}
+
+interface PlayersCall {
+  readonly call: string;
+  readonly player: number;
+  readonly clock: Pick<Clock, 'monotonicMs'>;
+}
+
+/** By a node's clock, because simulated nodes share a process. */
+const limitsOfNodes = new WeakMap<object, LocalLimits>();
 
 /** Returns the reason that a caller gets for an error of `parseArgs`. */
 export function argsRefusal(cause: InvalidInputError): 'bad-arguments' | 'faulty-call' {
@@ -20,10 +31,25 @@ export function playerArgsRefusal(cause: InvalidInputError): Extract<Outcome<nev
   return { ...rejected(argsRefusal(cause), cause.detail), field: cause.field };
 }
 
+/** Like `parseArgs`. A player who keeps exhausting a schema gets a reduced budget, or they could stall the gateway. */
+export function parsePlayersArgs<Args>(
+  schema: Schema<Args>,
+  given: unknown,
+  { call, player, clock }: PlayersCall,
+): Args {
+  let limits = limitsOfNodes.get(clock);
+  if (limits === undefined) limitsOfNodes.set(clock, (limits = new LocalLimits()));
+  return limits.during(
+    clock.monotonicMs(),
+    () => parseArgs(schema, given, call, player),
+    () => player,
+  );
+}
+
 /** Throws only `InvalidInputError`. The watchdog names `call` and `player` if the schema hangs. */
 export function parseArgs<Args>(schema: Schema<Args>, given: unknown, call: string, player: number): Args {
   try {
-    return duringCall(call, player, () => withinBudget('a schema', () => parseCallerArgs(schema, given)));
+    return duringCall(call, player, () => withinBudget(call, () => parseCallerArgs(schema, given)));
   } catch (cause) {
     if (cause instanceof InvalidInputError) throw cause;
     if (cause instanceof SkippedRuleError) throw new SkippedCallError(cause.message);

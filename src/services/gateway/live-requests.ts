@@ -6,12 +6,13 @@
 import { octetText } from '../../base/bytes.ts';
 import { InvalidInputError, type Outcome } from '../../base/errors.ts';
 import type { PlayerId } from '../../base/id.ts';
+import type { Clock } from '../../runtime/ports.ts';
 import { NEWS, RUN } from '../../wire/clients/live-news.ts';
 import type { WatchRefusal } from '../../wire/clients/live-queries.ts';
 import type { CommonRefusal } from '../../wire/clients/player.ts';
 import { encodeWith } from '../../wire/schema.ts';
 import { type GroupCall, type GroupCalls, refusedToPlayers } from '../calls/group-calls.ts';
-import { parseArgs, playerArgsRefusal } from '../calls/parse-args.ts';
+import { parsePlayersArgs, playerArgsRefusal } from '../calls/parse-args.ts';
 import { LiveSource, sourceKey } from './live-source.ts';
 import type { Survey } from './survey.ts';
 import type { QueryPlace } from '../calls/home-queries.ts';
@@ -74,6 +75,7 @@ export interface Detour {
 }
 
 export interface LiveRequestsOptions {
+  readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly calls: Pick<GroupCalls, 'find'>;
   /** The region of that name, or the one that the player is in; `undefined` if there is none. */
   regionFor(player: PlayerId, name: string | null): number | undefined;
@@ -98,14 +100,14 @@ export class LiveRequests {
 
   /** The answer holds until the world has other calls. */
   read(player: PlayerId, { call: name, args: said, region }: WatchRequest): ParsedRequest | RefusedRequest {
-    const { calls, survey, regionFor } = this.#o;
+    const { calls, clock, survey, regionFor } = this.#o;
     const call = calls.find(name);
     const refusal = refusedToPlayers(call);
     if (call === undefined || refusal !== undefined) return refused(refusal ?? 'unknown-call', `no query ${name}`);
     let args: Uint8Array;
     try {
       const given = call.isSurveyed === true ? survey(said, call.args) : said;
-      args = encodeWith(call.args, parseArgs(call.args, given, call.name, player));
+      args = encodeWith(call.args, parsePlayersArgs(call.args, given, { call: call.name, player, clock }));
     } catch (cause) {
       if (!(cause instanceof InvalidInputError)) throw cause;
       const outcome = playerArgsRefusal(cause);

@@ -32,7 +32,7 @@ import {
 } from '../../wire/clients/player.ts';
 import { encodeWith, type Schema } from '../../wire/schema.ts';
 import { CATCH_UP, UNWATCH, WATCH } from '../../wire/clients/live-queries.ts';
-import { parseArgs, playerArgsRefusal } from '../calls/parse-args.ts';
+import { parsePlayersArgs, playerArgsRefusal } from '../calls/parse-args.ts';
 import type { Entrant } from '../log-ins/accounts.ts';
 import { Arrival } from './arrival.ts';
 import type { GatewayParts } from './gateway-parts.ts';
@@ -643,7 +643,10 @@ export class PlayerSession implements Viewer {
     survey?: GatewayParts['survey'],
   ): { readonly value: Args } | undefined {
     try {
-      return { value: parseArgs(schema, survey === undefined ? args : survey(args, schema), call, this.player) };
+      const given = survey === undefined ? args : survey(args, schema);
+      return {
+        value: parsePlayersArgs(schema, given, { call, player: this.player, clock: this.#gateway.parts.clock }),
+      };
     } catch (cause) {
       if (!(cause instanceof InvalidInputError)) throw cause;
       this.#answer(id, playerArgsRefusal(cause));

@@ -5,7 +5,9 @@ import test from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { simulate } from 'bluemarble/test';
 import { loadModule } from '../../../src/adapters/node/code/module-file.ts';
-import { REDUCED_STEPS_MAX, STEPS_MAX } from '../../../src/base/step-budget.ts';
+import { addReadSteps, countStep, REDUCED_STEPS_MAX, STEPS_MAX } from '../../../src/base/step-budget.ts';
+import { parsePlayersArgs } from '../../../src/services/calls/parse-args.ts';
+import { nothing } from '../../../src/wire/schema.ts';
 import { OVERRUN_PLAYERS_MAX } from '../../../src/world/core/faults.ts';
 import { AuthoredGroup } from '../../support/authored-group.ts';
 import type * as Endless from '../../support/endless-world.ts';
@@ -53,6 +55,20 @@ test('a schema that throws or never ends refuses its call, and the gateway goes 
   await assert.rejects(async () => ann.smith.weigh('{'), { reason: 'bad-arguments', message: /threw SyntaxError/ });
   await assert.rejects(async () => ann.smith.weigh('3'), /threw StepLimitError/);
   assert.equal(await ann.smith.weigh('4').orThrow(), true);
+});
+
+test('a player who keeps exhausting a schema gets a reduced budget for a while, and no other player does', () => {
+  let nowMs = 1;
+  const clock = { monotonicMs: () => nowMs };
+  const parse = (player: number, steps: number) => () => {
+    const schema = { ...nothing, parse: () => (addReadSteps(steps), countStep(), null) };
+    return parsePlayersArgs(schema, null, { call: 'smith.weigh', player, clock });
+  };
+  for (let overruns = 0; overruns < 4; overruns++) assert.throws(parse(1, STEPS_MAX), /StepLimitError/);
+  assert.throws(parse(1, REDUCED_STEPS_MAX), /StepLimitError/);
+  assert.doesNotThrow(parse(2, REDUCED_STEPS_MAX));
+  nowMs += 60_000;
+  assert.doesNotThrow(parse(1, REDUCED_STEPS_MAX));
 });
 
 test("a saga's endless step fails that saga alone", async () => {
