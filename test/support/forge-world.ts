@@ -49,7 +49,7 @@ const forge = parts
       it.goods.move(other, it.player, { gold }).reportTo('noted', { name: 'theirs' });
     }),
     rob: takes({ other: t.player }, (it, { other }) => {
-      it.goods.move(other, bagIn(it), 'all').alone().reportTo('noted', { name: 'robbed' });
+      it.goods.move(other, bagIn(it), 'all', { endOffers: false }).alone().reportTo('noted', { name: 'robbed' });
       it.goods.earn(it.player, 5).alone();
     }),
     rain: takes(counted, (it, { count }) => {
