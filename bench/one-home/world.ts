@@ -19,9 +19,7 @@ const field = fieldParts
     ),
     score: takes({ points: t.int }, ({ send, player }, { points }) => void send('scored', { player, points })),
     climb: ({ send, player }) => void send('climbed', { player }),
-    pick: takes({ ...ware, props: t.object(props).optional }, ({ ask }, drop) =>
-      ask(heroes, 'loot', { drop: 1, ...drop }),
-    ),
+    pick: takes({ ...ware, props: t.object(props).optional }, ({ ask }, drop) => ask(heroes, 'loot', drop)),
     drink: takes({}, ({ ask }) => ask(heroes, 'drink', {})),
     buy: takes(ware, ({ ask }, args) => ask(shop, 'buy', args)),
     sell: takes({ item }, ({ ask }, args) => ask(shop, 'sell', args)),

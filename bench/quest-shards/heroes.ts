@@ -129,7 +129,7 @@ export class Hero {
       if (monster !== prey || !random.chance(Number(chance), 100)) continue;
       const count = random.integer(Math.ceil(Number(most) / 2), Number(most));
       const props = ITEMS.get(kind)?.slot ? { bonus: random.integer(0, 3), crit: random.integer(0, 10) } : null;
-      yield this.#request('heroes.loot', { drop: 1, kind, count, props }, { [kind]: count });
+      yield this.#request('heroes.loot', { kind, count, props }, { [kind]: count });
     }
     yield* this.#equipBest();
   }

@@ -103,8 +103,10 @@ export function commandOf(o: Assembled, call: string, run: Run): Command<Feature
     shapeFor(o, by, run),
     mayWait ? (state, args, context) => askedAgain(waiting(state, args, context), state, context) : apply,
   );
-  const ofBags = run.answered === undefined ? [] : bagRefusalsOf(plan);
-  const made = ofBags.length === 0 ? bare : { ...bare, refusals: [...new Set([...bare.refusals, ...ofBags])] };
+  // Any command may ask, and a shard may turn its request away.
+  const ofRequests = mayWait && requests !== undefined ? ['too-busy'] : [];
+  const unlisted = run.answered === undefined ? [] : [...bagRefusalsOf(plan), ...ofRequests];
+  const made = unlisted.length === 0 ? bare : { ...bare, refusals: [...new Set([...bare.refusals, ...unlisted])] };
   const plainCommand = lookingCommand(options.at, run, withGoods(o, written, made));
   const { spends } = run;
   const brought =
@@ -172,7 +174,7 @@ export function takerOf(
     if (state.call.isOutboxFull && !options.isStock)
       throw new InvalidInputError('the event that it sends found no room, because too many wait for another log');
     const isKept = decision.kind === 'rejected' && isOfStudio && isRevised(context.here, 'rows-taken-back');
-    return isKept ? fateOf(decision, handled, state.call, context) : undefined;
+    return isKept ? fateOf(decision, handled, state.call) : undefined;
   });
   return owner === undefined ? plain : { ...plain, ownerOf: (value) => ownerIn(value, owner) };
 }

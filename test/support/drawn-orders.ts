@@ -114,7 +114,8 @@ const yard = parts
       return { ...mill, seals, left: it.goods.of(mill.left), right: it.goods.of(mill.right) };
     }),
   })
-  .on(parts, 'started', (it, { rule }) => run(it, ruleIn(rule)))
+  // Each region gets the event, and only one has the mill.
+  .on(parts, 'started', (it, { rule }) => void run(it, ruleIn(rule)))
   .at('mills.timerAt', (it, { id }) =>
     it.mills.update(id, { timerAt: runWaiting(it, id, 'timer') ? it.now + 5 : null }),
   )

@@ -6,7 +6,7 @@ import { type AnyColumn, type Columns, type ObjectOf, schemaOf, type ValueOf } f
 import type { Rejection } from '../../wire/calls/offer.ts';
 import { nothing, type Schema } from '../../wire/schema.ts';
 import type { CommandLooks, Seeing } from '../places/look-types.ts';
-import type { Asked } from '../requests/request-types.ts';
+import type { Asked, TurnedAway } from '../requests/request-types.ts';
 import type { ArgsOf, Spending, Taken, Carried, Answered } from '../core/call-types.ts';
 import type { PerZone } from '../zones/per-zone.ts';
 import type { Cost, Costing, Unpaid } from '../region-goods/cost-types.ts';
@@ -17,8 +17,10 @@ type ReturnedValue<R> = R extends AnyColumn ? ValueOf<R> : R extends Columns ? O
 /** Reason by reason, so that the compiler names the one that is not listed. */
 type Refused<Reason> = Reason extends string ? Rejection<Reason> : never;
 
-/** A command may leave its answer to a request. */
-type NowOrLater<Result> = [Result] extends [void] ? Result : Result | Asked<Result>;
+/** A command may leave its answer to a request. The compiler then infers `true` for `Asks`. */
+type NowOrLater<Result, Asks> = [Result] extends [void]
+  ? Result
+  : Result | (Asked<Result> & { readonly '~request'?: Asks });
 
 /** The description that you pass to `call()`: the arguments, the result, the refusals and the options. */
 export interface CallShape<Args, R, Reason> extends Carried, PerZone {
@@ -50,10 +52,18 @@ export function call<
   R extends Returned | undefined = undefined,
   Sees extends number | undefined = undefined,
   Paid extends Cost | undefined = undefined,
+  Asks = false,
 >(
   shape: CallShape<Args, R, Reason> & Costing<ArgsOf<Args>, Paid> & CommandLooks<Context, ArgsOf<Args>, Sees>,
-  run: (context: Context & Seeing<Sees>, args: ArgsOf<Args>) => NowOrLater<ReturnedValue<R> | Refused<NoInfer<Reason>>>,
-): DescribedCall<Context, Args, ReturnedValue<R> | Refused<Reason> | Unpaid<Paid>> {
+  run: (
+    context: Context & Seeing<Sees>,
+    args: ArgsOf<Args>,
+  ) => NowOrLater<ReturnedValue<R> | Refused<NoInfer<Reason>>, Asks>,
+): DescribedCall<
+  Context,
+  Args,
+  ReturnedValue<R> | Refused<Reason> | Unpaid<Paid> | TurnedAway<{ readonly '~request': Asks }>
+> {
   const {
     takes: args,
     returns,
@@ -68,11 +78,8 @@ export function call<
     forMuted,
     fromGateway,
     makesPlayer,
-    sees,
-    max,
-    locates,
-    rewinds,
   } = shape;
+  const { perZone, perRealm, steps, costs, anyRegion, keepsRows, sees, max, locates, rewinds } = shape;
   const how = Object.fromEntries(
     Object.entries({ ack, pace, role, needsSecond, isPublic, forBanned, forMuted, fromGateway, makesPlayer }).filter(
       ([, said]) => said !== undefined,
@@ -84,19 +91,7 @@ export function call<
   return Object.assign(
     (context: Context, given?: ArgsOf<Args>) => run(context as Context & Seeing<Sees>, given as ArgsOf<Args>),
     described,
-    {
-      written: run,
-      perZone: shape.perZone,
-      perRealm: shape.perRealm,
-      steps: shape.steps,
-      costs: shape.costs,
-      anyRegion: shape.anyRegion,
-      keepsRows: shape.keepsRows,
-      sees,
-      max,
-      locates,
-      rewinds,
-    },
+    { written: run, perZone, perRealm, steps, costs, anyRegion, keepsRows, sees, max, locates, rewinds },
   ) as unknown as DescribedCall<Context, Args, ReturnedValue<R> | Refused<Reason>>;
 }
 

@@ -1,14 +1,11 @@
 // Decides what becomes of an event that a studio's handler has rejected. Its sender has forgotten it, and it may carry goods.
 //
 // `logged-calls.ts` asks after each such handler, and `world/core/events.ts` keeps the event.
-import { type Decision, InvalidInputError } from '../../base/errors.ts';
+import type { Decision } from '../../base/errors.ts';
 import type { EventShape } from '../../wire/events/events.ts';
 import { playersNamedIn } from '../../wire/personal-marks.ts';
 import type { RowValues } from '../../wire/personal.ts';
-import type { EventContext } from '../../world/core/feature.ts';
-import { nestedContextOf } from '../../world/core/nested-context.ts';
 import { RejectedEvent } from '../../world/core/skipped-events.ts';
-import { zoneHooksOf } from '../../world/division/zone-guard.ts';
 import type { Call } from '../core/entry.ts';
 
 /** A player or staff can end these refusals of goods. */
@@ -33,15 +30,12 @@ export function fateOf(
   { reason }: Extract<Decision<unknown>, { readonly kind: 'rejected' }>,
   handled: HandledEvent,
   { lastRefusal }: Call,
-  context: EventContext,
 ): RejectedEvent {
   // A handler may pass a refusal of goods on in its own words.
   if (PASSING.has(reason) || (lastRefusal !== undefined && !LASTING.has(reason)))
     return new RejectedEvent(playerIn(handled));
   const why = `${handled.at} rejected its event with "${reason}", so the log keeps it as a skipped event. To drop an event on purpose, return nothing`;
-  if (zoneHooksOf(context)?.isLacking !== true)
-    nestedContextOf(context).failed(handled.event.name, new InvalidInputError(why));
-  return new RejectedEvent();
+  return new RejectedEvent(undefined, why);
 }
 
 /** Returns the player whose share of waiting events this one uses, or 0. */

@@ -37,11 +37,11 @@ export interface Asked<Result> {
 /** Only a request has this mark, and an order doesn't. */
 type AskedOf<Result> = Asked<Result> & { readonly '~request': true };
 
-/** Replaces each `Asked` among a command's results with the result of its request. A shard may turn a request away. */
-export type Settled<Result> =
-  Result extends Asked<infer Later>
-    ? Later | (Result extends { readonly '~request': true } ? Rejection<'too-busy'> : never)
-    : Result;
+/** A shard may turn a request away. */
+export type TurnedAway<Result> = Result extends { readonly '~request': true } ? Rejection<'too-busy'> : never;
+
+/** Replaces each `Asked` among a command's results with the result of its request. */
+export type Settled<Result> = Result extends Asked<infer Later> ? Later | TurnedAway<Result> : Result;
 
 type ResultOf<Made> = Made extends { readonly result: infer Result } ? Result : never;
 type Given<Made> = Made extends { readonly args: infer Args }

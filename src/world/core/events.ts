@@ -163,16 +163,16 @@ function retryWaiting(takers: Takers, state: EventState, context: CommandContext
   }
 }
 
-/** Keeps an event that a handler has rejected, or reports that it's lost. */
+/** Keeps an event that a handler has rejected. It reports only now, because a divided log may first undo the handler. */
 export function keepRejected(
   { skipped }: Pick<EventState, 'skipped'>,
   event: SkippedEvent,
   rejected: RejectedEvent,
   context: EventContext,
 ): void {
-  if (skipped.keepRejected(event, rejected, context.nowMs)) return;
-  const why = 'a rejected event is lost, because the log keeps too many. Retry or drop the skipped events';
-  nestedContextOf(context).failed(event.event, new InvalidInputError(why));
+  const lost = 'a rejected event is lost, because the log keeps too many. Retry or drop the skipped events';
+  const why = skipped.keepRejected(event, rejected, context.nowMs) ? rejected.why : lost;
+  if (why !== undefined) nestedContextOf(context).failed(event.event, new InvalidInputError(why));
 }
 
 function deliveryCommands(takers: Takers): Feature<EventState>['commands'] {

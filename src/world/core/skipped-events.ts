@@ -36,8 +36,11 @@ export interface SkippedEvent {
 export class RejectedEvent {
   /** The event waits for this player's goods, or 0 if it names none. `undefined` leaves it to an operator. */
   readonly waitsFor: number | undefined;
+  /** Explains to the author why the event doesn't wait. */
+  readonly why: string | undefined;
 
-  constructor(waitsFor?: number) {
+  constructor(waitsFor: number | undefined, why?: string) {
+    this.why = why;
     this.waitsFor = waitsFor;
   }
 }

@@ -50,6 +50,16 @@ type Offer = OfferOf<typeof town>;
 type Bought = ResultOf<Offer['field']['commands']['buy']>;
 holds<Same<Extract<Bought, Rejection<string>>['reason'], 'too-far' | 'not-open' | 'not-enough-gold' | 'too-busy'>>();
 holds<Same<Exclude<Bought, Rejection<string>>, { paid: number }>>();
+const described = feature('regional', {}).commands({
+  buy: call({ returns: { paid: t.int }, refuses: ['not-open', 'not-enough-gold'] }, ({ ask }) =>
+    ask(shop, 'buy', { price: 1 }),
+  ),
+  wave: call({ refuses: ['shy'] }, () => reject('shy')),
+});
+type Described = OfferOf<ReturnType<typeof world<{ described: typeof described }>>>['described']['commands'];
+type ReasonOf<Made> = Extract<ResultOf<Made>, Rejection<string>>['reason'];
+holds<Same<ReasonOf<Described['buy']>, 'not-open' | 'not-enough-gold' | 'too-busy'>>();
+holds<Same<ReasonOf<Described['wave']>, 'shy'>>();
 holds<Same<keyof Offer['shop']['commands'], never>>();
 
 test('a player gets the result or refusal of either rule, and nothing else moves gold', async () => {

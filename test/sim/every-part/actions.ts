@@ -14,7 +14,7 @@ export interface Action {
 }
 
 /** A call that the economy refuses leaves these steps. */
-export const REFUSED_STEPS = 'asked refused';
+export const REFUSED_STEPS = 'refused';
 
 /** These calls concern no other log, so a region's restore may take them back. */
 export const LOCAL_CALLS = [

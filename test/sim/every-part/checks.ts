@@ -35,7 +35,9 @@ function calls(census: Census, { calls, dropped, undone, erased }: Known): void 
     // An erasure deletes the arguments of an open request, so `.replied` can't run.
     if (fate !== 'dropped' && action.part === 'requests' && erased.has(player) && /^asked( paid)?$/.test(steps))
       continue;
-    const [isDone, isRefused] = [action.steps.test(steps), steps === '' || steps === REFUSED_STEPS];
+    // An erasure also deletes the earlier rows that a refusal would put back.
+    const refused = ['', REFUSED_STEPS, ...(erased.has(player) ? [`asked ${REFUSED_STEPS}`] : [])];
+    const [isDone, isRefused] = [action.steps.test(steps), refused.includes(steps)];
     const fits = {
       done: isDone || (steps === '' && mayBeUndone(call, undone)),
       rejected: isRefused,
