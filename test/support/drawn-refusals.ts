@@ -52,7 +52,8 @@ function yardOf(isChanged: boolean) {
   });
   type Context = Pick<ContextOf<typeof parts>, 'goods' | 'mills' | 'marks' | 'tickets' | 'tallies' | 'levels'>;
   const count = (it: Context, { writes, player, mill }: Rule, by: number): void => {
-    if (writes.includes('count')) it.mills.update(mill, { turns: (it.mills.get(mill)?.turns ?? 0) + by });
+    const place = it.mills.get(mill)?.place;
+    if (place && writes.includes('count')) it.mills.add(mill, { place, turns: by });
     if (writes.includes('tally')) it.tallies.add(player, { sum: by });
   };
   const write = (it: Context, rule: Rule): void => {

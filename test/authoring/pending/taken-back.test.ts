@@ -71,7 +71,7 @@ const town = parts
   .reported('picked', { player: t.player }, ({ drops }, { kind }, { player }) => {
     if (kind === 'rejected') drops.insert({ owner: player });
   })
-  .at('houses.ringsAt', ({ houses }, { player, rung }) => void houses.update(player, { rung: rung + 1 }))
+  .at('houses.ringsAt', ({ houses }, { player, level }) => void houses.add(player, { level, rung: 1 }))
   .at('crops.ripeAt', ({ crops, goods }, { player }) => {
     crops.delete(player);
     goods.give(player, 'deed');
