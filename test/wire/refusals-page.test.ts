@@ -34,6 +34,7 @@ test("the protocol's page has each refusal of the world itself, and no other", (
     ACROSS_ZONES,
     'across-shards',
     'other-realm',
+    'stunned',
     'too-busy',
     'answer-too-long',
   ];

@@ -28,7 +28,7 @@ export function chargeRule(
     if (places > 0 && spent.places.has(player)) return 'places';
   } else if (isOverfull) {
     throw new InvalidInputError(
-      `${at} gives a player over ${FOLLOWING_BYTES_MAX / 1e6} MB of rows in one table, which is too much to follow them between zones: delete their old rows`,
+      `${at} gives a player over ${FOLLOWING_BYTES_MAX / 1e6} MB of rows in one table, which is too much to follow them to another log: delete their old rows`,
     );
   }
   shares.took({ player, bytes, places });

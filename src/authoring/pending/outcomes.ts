@@ -122,10 +122,10 @@ function takeBack(state: Keeper, record: PendingRecord, context: EventContext, f
   );
 }
 
-function close({ pending }: Keeper, { id, locks, log }: PendingRecord, context: EventContext): void {
+function close({ pending }: Keeper, { id, owners, log }: PendingRecord, context: EventContext): void {
   pending.records.delete(id);
-  if (pending.unlock(id) === locks.length || zoneHooksOf(context) === undefined) return;
-  for (const player of new Set(locks))
+  if (pending.unlock(id) === owners.length || zoneHooksOf(context) === undefined) return;
+  for (const player of new Set(owners))
     nestedContextOf(context).emitSurely(eventOf(pending.feature, 'unlocked'), { id, player }, log);
 }
 

@@ -39,7 +39,7 @@ const recordColumns = {
   /** Holds the JSON of a list of `Change` and `TakenEvent`. */
   changes: anyText,
   /** Has the owner of each lock. */
-  locks: list(count, 2 ** 20),
+  owners: list(count, 2 ** 20),
   dueMs: count,
 };
 export type PendingRecord = RowOf<typeof recordColumns>;
@@ -99,12 +99,12 @@ export class PendingRows {
   }
 
   keep(
-    record: Omit<PendingRecord, 'changes' | 'locks' | 'dueMs'>,
+    record: Omit<PendingRecord, 'changes' | 'owners' | 'dueMs'>,
     { changes, uses }: { readonly changes: readonly (Change | TakenEvent)[]; readonly uses: readonly Use[] },
     nowMs: number,
   ): void {
-    const locks = uses.map(({ owner }) => owner);
-    this.records.put({ ...record, changes: JSON.stringify(changes), locks, dueMs: nowMs + KEPT_MS_MAX });
+    const owners = uses.map(({ owner }) => owner);
+    this.records.put({ ...record, changes: JSON.stringify(changes), owners, dueMs: nowMs + KEPT_MS_MAX });
     for (const use of uses) {
       const { subject, owner: player } = use;
       this.#locks.put({ record: record.id, subject, player, use: JSON.stringify(use), dueMs: nowMs + LOCKED_MS_MAX });

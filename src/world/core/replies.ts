@@ -14,7 +14,6 @@ import type { SanctionRefusal } from '../../wire/staff/sanction-calls.ts';
 import { isExact } from '../../wire/exact-schemas.ts';
 import { FRAME_BYTES_MAX } from '../../wire/peers/frame.ts';
 import { decodeWith, encodeExactly, type Schema } from '../../wire/schema.ts';
-import { PENDING_ROWS, UNDER_WAY } from '../../wire/zones/zones.ts';
 import type { Caller } from './feature.ts';
 import { isOwnFeature } from './stock-mark.ts';
 import type { RunningFeature } from './running-features.ts';
@@ -88,10 +87,4 @@ export function valueReply(schema: Schema<unknown>, decision: Decision<unknown>,
 
 export function refusal(reason: GroupRefusal | SanctionRefusal, order: number, detail?: string): Uint8Array {
   return encodeReply({ ...rejected(reason, detail), order });
-}
-
-/** Returns whether a command was undone, because its rows wait for the outcome of another. */
-export function waitsForRows(bytes: Uint8Array): boolean {
-  const reply = decodeReply(bytes);
-  return reply.kind === 'rejected' && reply.reason === UNDER_WAY && reply.detail === PENDING_ROWS;
 }

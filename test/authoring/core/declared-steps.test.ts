@@ -54,10 +54,11 @@ test('declared steps allow no more writes, and the error says so', () => {
   assert.match(group.faults.join(), /no larger budget, because it makes too many objects, texts or writes/);
 });
 
-test('a rule that keeps running out of its declared steps gets the reduced budget', () => {
+test('a rule that keeps running out of its declared steps gets the reduced budget for that player', () => {
   const group = new AuthoredGroup(world({ league: declaring }));
-  for (const player of [1, 2, 3]) group.player(player)('league.close', { millions: 201 });
-  assert.equal(group.player(4)('league.close', { millions: 1 }), 'faulty-call');
+  for (let overruns = 0; overruns < 3; overruns++) group.player(1)('league.close', { millions: 201 });
+  assert.equal(group.player(1)('league.close', { millions: 1 }), 'faulty-call');
+  assert.equal(group.player(2)('league.close', { millions: 1 }), 1);
 });
 
 test('steps need a number within the limits', () => {

@@ -72,7 +72,13 @@ export function square(maps: ReturnType<typeof tilemaps>) {
 }
 
 export function ferry(goods: typeof catalogue) {
-  const trips = table({ player: t.player.key, turn: t.int.key, from: t.text(32), to: t.text(32), isFare: t.flag });
+  const trips = table({
+    player: t.player.key,
+    turn: t.int.key,
+    from: t.text(32).kept,
+    to: t.text(32).kept,
+    isFare: t.flag,
+  });
   const turns = table({ player: t.player.key, turn: t.counter });
   const ferry = feature('linearizable', {
     goods,

@@ -19,7 +19,7 @@ export const noted = { player: t.player, ...note };
 export const markColumns = {
   player: t.player.key,
   note: t.int.key,
-  step: t.text(16).key,
+  step: t.text(16).kept.key,
   times: t.counter,
   value: t.counter,
 };
