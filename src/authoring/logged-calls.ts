@@ -168,7 +168,13 @@ export function takerOf(
     if (needsGoods && waitsForSpending({ taker: o.name, event, value }, travel, context)) return undefined;
     if (by !== undefined) bookedAs(context, by, value as Parameters<typeof bookedAs>[2]);
     const handled = { at: options.at, event, value };
-    const decision = runHandler(state, context, (given) => run(given, value), handled);
+    const work = (given: object): unknown => {
+      // Only an effect's outcome is described. The effect began in this log.
+      const sentBy = described === undefined ? context.origin : context.here.number;
+      state.call.payer = { kind: 'event', name: event.name, sentBy };
+      return run(given, value);
+    };
+    const decision = runHandler(state, context, work, handled);
     // Nobody repeats an event as a player repeats a call. The log keeps an event that throws.
     // A stock handler must not throw, because that reports a fault of the engine.
     if (state.call.isOutboxFull && !options.isStock)

@@ -192,6 +192,14 @@ export function answerTo(session: Session, number: number): Answer | undefined {
   return answer;
 }
 
+/** Whether the session's answers count for fewer than these bytes. */
+export function remembersUnder(session: Session, bytes: number): boolean {
+  let left = bytes;
+  for (let answer = session.answers; answer !== undefined && left > 0; answer = answer.next)
+    left -= costOf(answer.reply);
+  return left > 0;
+}
+
 function costOf(reply: string): number {
   return reply.length + ANSWER_OVERHEAD_BYTES;
 }

@@ -10,7 +10,7 @@
 import { ByteReader, ByteWriter, octetsOf } from '../base/bytes.ts';
 import { CorruptionError } from '../base/errors.ts';
 import { atOnce, type Loading, type Slices } from '../base/slices.ts';
-import { answerTo, readSession, saveSession, type Session, SessionTable } from './session-table.ts';
+import { answerTo, readSession, remembersUnder, saveSession, type Session, SessionTable } from './session-table.ts';
 import { type Applied, type AppliedEntry, restoredInSlices, slicesOf, type StateMachine } from './state-machine.ts';
 
 /** The size of a session's window. A number this far past `answeredBelow` gets `too-many-outstanding`. */
@@ -38,6 +38,8 @@ export const FIRST_LIMITS: SessionLimits = {
 export const WIDE_LIMITS: SessionLimits = { ...FIRST_LIMITS, sessionsMax: 4_000_000, bytesPerSession: 320 };
 /** With this many sessions, a leader asks for `WIDE_LIMITS`. That is long before the log refuses anybody. */
 export const CROWDED_SESSIONS = 50_000;
+/** A session may remember this much however full the log is, so that one hoarder costs the others no call. */
+export const SESSION_SHARE_BYTES = 4_096;
 const FORMAT = 1;
 
 /** The fields of a command that name its session. */
@@ -76,6 +78,8 @@ export interface SessionOptions {
   outstandingMax?(session: number): number;
   /** Returns the limits of a log with this many sessions. The default is `FIRST_LIMITS`. */
   limits?(sessions: number): SessionLimits;
+  /** Returns whether each session has `SESSION_SHARE_BYTES` beyond the limits. */
+  hasShares?(): boolean;
   /** Returns the command that widens the limits, or `undefined` if they're wide or can't change yet. */
   widening?(): Uint8Array | undefined;
 }
@@ -266,7 +270,9 @@ class ExactlyOnce implements SessionMachine {
     if (session.answers === undefined) return undefined;
     const { rememberedBytesMax, bytesPerSession } = this.#limits();
     const isFull = this.#table.rememberedBytes >= rememberedBytesMax + bytesPerSession * this.#table.size;
-    return isFull ? 'too-many-outstanding' : undefined;
+    if (!isFull) return undefined;
+    const isWithinShare = this.#options.hasShares?.() === true && remembersUnder(session, SESSION_SHARE_BYTES);
+    return isWithinShare ? undefined : 'too-many-outstanding';
   }
 
   #refuse(reason: SessionRefusal, entry: AppliedEntry): Applied {

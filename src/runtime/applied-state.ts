@@ -293,9 +293,9 @@ export class AppliedState {
     const untilMs = beganMs + APPLY_MS_MAX;
     for (const entry of entries) {
       const isOwn = entry.term === ledTerm;
-      this.#applyOne(entry, notify, isOwn);
+      const pushes = this.#applyOne(entry, notify, isOwn);
       const endedMs = clock.monotonicMs();
-      if (isOwn && entry.kind === 'command') shares?.charge('command', entry.data, endedMs - beganMs);
+      if (isOwn && entry.kind === 'command') shares?.charge('command', entry.data, endedMs - beganMs, pushes);
       if (endedMs >= untilMs) break;
       beganMs = endedMs;
     }
@@ -427,8 +427,10 @@ export class AppliedState {
     return !this.#isWalked && !this.#isInstalling && this.#o.clock.monotonicMs() >= this.#restsUntilMs;
   }
 
-  #applyOne(entry: Entry, notify: Applied, isOwn: boolean): void {
+  /** Returns the pushes of a command. */
+  #applyOne(entry: Entry, notify: Applied, isOwn: boolean): readonly Notice[] | undefined {
     const { index, timeMs, data } = entry;
+    let pushes: readonly Notice[] | undefined;
     this.passed(entry);
     if (entry.kind === 'command') {
       const { machine } = this.#o;
@@ -438,12 +440,14 @@ export class AppliedState {
       if (hasNewCode === true) this.#bytesSince += this.#bytesBetweenCheckpoints(this.#stateBytes) / PUBLISHES_MAX;
       this.#digest = digestWith(this.#digest, reply);
       notify(entry, notices, reply);
+      pushes = notices;
     } else {
       notify(entry, [], undefined);
     }
-    if (this.#log.noteDigest === undefined) return;
+    if (this.#log.noteDigest === undefined) return pushes;
     if (index % DIGEST_EVERY === 0) this.#log.noteDigest('replies', { index, value: this.#digest });
     if (isHashPlace(index, this.#stateBytes, this.#hashPlaces)) this.#hashState(index);
+    return pushes;
   }
 
   /** Left out while the state is walked already: the others compare theirs without this one. */

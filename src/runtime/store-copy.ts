@@ -257,7 +257,7 @@ export class StoreCopy implements Group {
     this.#markers?.appendIfDue(TERM);
     const beganMs = this.#nowMs;
     const { reply, notices, changed } = this.#o.states.decide(command, this.#next);
-    this.#o.shares?.charge('command', command, this.#nowMs - beganMs);
+    this.#o.shares?.charge('command', command, this.#nowMs - beganMs, notices);
     if (changed !== undefined) this.#stage(changed.record);
     const mark = changed && this.#gossip.changed(changed.updates, this.#sharedAnswerTo(command));
     if (notices.length > 0) this.#steps.push(() => this.#o.onNotices(notices));

@@ -6,6 +6,7 @@
 // 2. An account that goes on using more than its share, and far more than most others, is refused until it has paid.
 // 3. Live queries have a meter of their own, so a slow one never costs its player a command.
 // Invariants: each call either runs or is refused, once. An account that is alone at a node meets no limit.
+import type { Notice } from '../protocols/state-machine.ts';
 import { payerOf } from '../wire/calls/query-caller.ts';
 import type { Clock } from './ports.ts';
 import { SLOW_MS, SlowCalls } from './slow-calls.ts';
@@ -19,8 +20,20 @@ export const SHARE_MIN = 0.05;
 const USUAL_DEBT_FACTOR = 4;
 /** One call counts for at most this time, because the process may have stood still in it. */
 const CALL_MS_MAX: number = BURST_MS / 2;
-/** Everybody waits for a long call. So after a refusal, a call of n milliseconds counts n times, up to this. */
-const WEIGHT_MAX = 20;
+/**
+ * Nothing interrupts a call, so the part of the time in which long ones run decides the others' p99. Each of their calls
+ * passes about three nodes, so that part must stay far below 1 %. After a refusal, a call of n milliseconds therefore
+ * counts n² times, up to this.
+ */
+const WEIGHT_MAX = 50;
+/** After a refusal, an account's gaps stay as wide as for its slowest call, up to this one. */
+const KEPT_MS_MAX = 20;
+/** Slow calls without a pause are a flood after this time. A whole burst would delay 1 % of five minutes' calls. */
+const FLOOD_AFTER_MS = 150;
+/** So a flood's further calls count this many times. */
+const FLOOD_WEIGHT = 4;
+/** Gateways spend about this time on a push for one player, and on one for a region or for all who are near. */
+export const PUSH_MS = { player: 0.01, crowd: 0.25 } as const;
 /** That lasts so long after the last refusal. */
 export const STRICT_MS = 300_000;
 /** An account pays any debt within this time. */
@@ -59,6 +72,8 @@ class Meter {
   /** It has begun a call that may be slow, so the node notes the time of its next one. */
   isProbing = false;
   strictUntilMs = 0;
+  /** The time of its slow calls since its last pause. */
+  streakMs = 0;
   waiting: Call[] | undefined;
 }
 
@@ -70,9 +85,9 @@ class Account {
   unknownMs = 0;
 }
 
-/** A log reports the time of a call that it has run. */
+/** A log reports the time and the pushes of a call that it has run. */
 export interface TimeCharges {
-  charge(mode: Mode, body: Uint8Array, ms: number): void;
+  charge(mode: Mode, body: Uint8Array, ms: number, pushes?: readonly Pick<Notice, 'player' | 'region'>[]): void;
 }
 
 export interface TimeSharesOptions {
@@ -110,7 +125,7 @@ export class TimeShares implements TimeCharges {
     else this.#serveLater(meter, [{ mode, body, run, refuse, sinceMs: nowMs }]);
   }
 
-  charge(mode: Mode, body: Uint8Array, spentMs: number): void {
+  charge(mode: Mode, body: Uint8Array, spentMs: number, pushes?: readonly Pick<Notice, 'player' | 'region'>[]): void {
     if (spentMs >= SLOW_MS) this.#slowCalls.note(mode, body, spentMs);
     const payer = this.#accounts.size > 1 ? payerOf(mode, body) : 0;
     if (payer === 0) return;
@@ -123,15 +138,19 @@ export class TimeShares implements TimeCharges {
     // A single slow call may have met the garbage collector.
     const confirmedMs = Math.min(ms, meter.slowCallMs);
     meter.slowCallMs = Math.max(ms, meter.slowCallMs >> 1);
-    if (ms === 0 && meter.expectedCallMs === 0) return;
+    const pushesMs = pushes === undefined || pushes.length === 0 ? 0 : timeOfPushes(pushes);
+    if (ms + pushesMs === 0 && meter.expectedCallMs === 0) return;
     const nowMs = this.#o.clock.monotonicMs();
     const isStrict = nowMs < meter.strictUntilMs;
     // Otherwise a few cheap calls would open the way for a burst of costly ones.
-    const keptMs = isStrict ? Math.min(Math.max(meter.expectedCallMs, ms), WEIGHT_MAX) : 0;
+    const keptMs = isStrict ? Math.min(Math.max(meter.expectedCallMs, ms), KEPT_MS_MAX) : 0;
     meter.expectedCallMs = Math.max(confirmedMs, keptMs);
-    const debtMs = this.#debtOf(meter, nowMs) + (isStrict ? ms * Math.min(ms, WEIGHT_MAX) : ms);
+    const floodWeight = meter.streakMs > FLOOD_AFTER_MS ? FLOOD_WEIGHT : 1;
+    if (confirmedMs >= SLOW_MS) meter.streakMs += confirmedMs;
+    const weight = isStrict ? Math.min(ms * ms, WEIGHT_MAX) : floodWeight;
+    const debtMs = this.#debtOf(meter, nowMs) + ms * weight + pushesMs;
     meter.debtMs = Math.min(debtMs, BURST_MS + this.#share * REFUSED_MS_MAX);
-    account.unknownMs += ms;
+    account.unknownMs += ms + pushesMs;
     if (account.unknownMs < LOOK_UP_AFTER_MS) return;
     account.unknownMs = 0;
     this.#o.findAccount(player, (found) => this.#join(player, found));
@@ -165,6 +184,7 @@ export class TimeShares implements TimeCharges {
     if (meter.freeAtMs - nowMs > AHEAD_MS_MAX) return false;
     // Most calls come alone, and then nobody reads their names.
     const isInBurst = meter.freeAtMs >= nowMs - AHEAD_MS_MAX;
+    if (!isInBurst) meter.streakMs = 0;
     const mayBeSlow = isInBurst && meter.expectedCallMs < SLOW_MS && this.#slowCalls.mayBeSlow(mode, body);
     meter.isProbing ||= mayBeSlow;
     meter.freeAtMs = Math.max(meter.freeAtMs, nowMs) + GAP_FACTOR * (mayBeSlow ? SLOW_MS : meter.expectedCallMs);
@@ -215,6 +235,12 @@ export class TimeShares implements TimeCharges {
       if (!this.#accounts.has(number)) this.#accountOfCharacter.delete(player);
     this.#medianDebtMs = debts.sort((one, other) => other - one)[this.#accounts.size >> 1] ?? 0;
   }
+}
+
+function timeOfPushes(pushes: readonly Pick<Notice, 'player' | 'region'>[]): number {
+  let ms = 0;
+  for (const { player, region } of pushes) ms += player === 0 && region !== undefined ? PUSH_MS.crowd : PUSH_MS.player;
+  return Math.min(ms, CALL_MS_MAX);
 }
 
 function meterOf(account: Account, payer: number): Meter {

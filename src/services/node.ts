@@ -4,7 +4,7 @@
 // peculiar to a kind of node is in its role; links, readiness, status and the end are here.
 import { CorruptionError } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
-import type { PlayerListener } from '../runtime/ports.ts';
+import { isLinked, type PlayerListener } from '../runtime/ports.ts';
 import { TimeShares } from '../runtime/time-shares.ts';
 import { Troubles } from '../runtime/troubles.ts';
 import type { ArchivedStatus, NodeAudit, NodeStatus } from '../wire/status/status.ts';
@@ -26,10 +26,11 @@ import { MomentClock } from './moments/moment-clock.ts';
 import { nodeSizes } from './monitoring/node-sizes.ts';
 import { listenToPeers } from './peer-listener.ts';
 import { findAccount } from './log-ins/find-account.ts';
+import { MemoryWatch } from './core/memory-watch.ts';
 import { PlayerRoom } from './core/player-room.ts';
 import { Preparations } from './core/preparations.ts';
 import { networkOf } from './topology/network.ts';
-import { Releases, type ReleasesOptions, worldRevision } from './core/releases.ts';
+import { isWorldRevised, Releases, type ReleasesOptions, worldRevision } from './core/releases.ts';
 import type { NodeProbe } from './node-probe.ts';
 import type { WorldNodeOptions, NodeRole, NodeSetting } from './core/node-role.ts';
 import { NodeLinks, type NodeLinksOptions, type LinkedSetting } from './links/node-links.ts';
@@ -169,6 +170,7 @@ export function startWorldNode(given: WorldNodeOptions, version: string, probe: 
   outcomeChecks.start();
   given.ports.peers.restWhile?.(watchUse(clock, role.players, outcomeChecks));
   playerRoom.start(() => nodeSizes(setting, role));
+  setting.memory.start();
   audit?.start();
   const status = (): NodeStatus => statusOf(parts, role, { lateness, archive, audit, version, startedAtMs });
   return {
@@ -190,6 +192,7 @@ export function startWorldNode(given: WorldNodeOptions, version: string, probe: 
     ...topologyChanges(parts, role),
     audit: async (fresh) => ({ name, world: given.topology.world, groups: await role.audit(fresh) }),
     async stop() {
+      setting.memory.stop();
       for (const part of [reconciler, history, topologyLog, lateness, archive, audit, playerRoom, preparations, common])
         part?.stop();
       await (parts.backup?.stop(() => role.stop()) ?? role.stop());
@@ -318,9 +321,27 @@ function sharedParts(
     clock: ports.clock,
     findAccount: (player, found) => findAccount(later.route(), known.now, player, found),
   });
-  const setting = settingOf({ ...given, ...parts, shares, ports, troubles, releases, threw, printed }, known);
+  const memory = memoryWatchFor(ports, { self: node, known, releases, troubles });
+  const setting = settingOf({ ...given, ...parts, shares, memory, ports, troubles, releases, threw, printed }, known);
   countOrdersAfresh(setting);
   return { ...parts, setting, known, common };
+}
+
+function memoryWatchFor(
+  ports: NodeSetting['ports'],
+  o: Pick<NodeSetting, 'releases' | 'troubles'> & {
+    readonly self: NodeId;
+    readonly known: KnownTopology;
+  },
+): MemoryWatch {
+  const [{ self, known, troubles }, { peers }] = [o, ports];
+  const toLinkedNodes = (frame: Uint8Array): void => {
+    // A mere gateway stores nothing for players.
+    if (nodePlan(known.now, self).isGateway === true || !isWorldRevised(o, 'player-shares')) return;
+    for (const { id } of known.now.nodes) if (id !== self && isLinked(peers, id)) peers.send(id, frame);
+    peers.flush();
+  };
+  return new MemoryWatch({ ...ports, troubles, toLinkedNodes });
 }
 
 function backupFor(

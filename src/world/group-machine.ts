@@ -82,7 +82,14 @@ import { statesOf, type Step } from './core/rollback-scope.ts';
 import { limitsBy, withMarkFeatures, withWideLimits } from './built-in/rule-marks.ts';
 import { beginRun, endRun, enterCall, markCode } from '../base/running-rule.ts';
 import { BYTES_MAX, enterLogBudget, leaveLogBudget } from '../base/rule-memory.ts';
-import { memoryBudgetCommand, memoryBudgetIn, SET_MEMORY_BUDGET } from './core/memory-budget.ts';
+import {
+  memoryBudgetCommand,
+  memoryBudgetIn,
+  SET_MEMORY_BUDGET,
+  SET_SHORTAGE,
+  shortageCommand,
+  shortageIn,
+} from './core/memory-budget.ts';
 import { SkippedRules, TOGGLE_RULES } from './core/skipped-rules.ts';
 import type { HomeRegistry } from './homes/home-rules.ts';
 import { savedHead, headOf } from './snapshot-head.ts';
@@ -108,7 +115,7 @@ import type { DivisionService } from './core/event-division.ts';
 import type { ZonesService } from './division/zone-guard.ts';
 import type { HomesService } from './division/home-hooks.ts';
 import type { SharesService } from './core/share-service.ts';
-import { PlayerShares, type TakenByRule } from './tables/player-shares.ts';
+import { PlayerShares } from './tables/player-shares.ts';
 import { withServices } from './core/engine-services.ts';
 
 export type { VersionedMachine } from './versioned-machine.ts';
@@ -167,6 +174,7 @@ function createOwnMachine(options: Omit<FeatureMachineOptions, 'sessions'>): Ver
     refuse: (reason, entry) => refusal(reason, entry.index),
     outstandingMax: (session) => (session < SERVICE_SESSIONS ? OUTSTANDING_MAX : SERVICE_OUTSTANDING_MAX),
     limits: () => inner.sessionLimits,
+    hasShares: () => inner.hasShares,
     widening() {
       const isWide = inner.sessionLimits === WIDE_LIMITS;
       rules.crowded?.(!isWide && rules.mayChange?.() === false);
@@ -366,7 +374,7 @@ class FeatureMachine implements StateMachine {
 
   /** The entry that must come before any other command, if there is one. */
   #firstEntry(): Uint8Array | undefined {
-    return this.dueToggle ?? this.#dueRevision() ?? this.#lossOpening() ?? this.#dueBudget();
+    return this.dueToggle ?? this.#dueRevision() ?? this.#lossOpening() ?? this.#dueBudget() ?? this.#dueShortage();
   }
 
   get #boundsRules(): boolean {
@@ -376,6 +384,15 @@ class FeatureMachine implements StateMachine {
   #dueBudget(): Uint8Array | undefined {
     const bytes = this.#rules.ruleBytesMax?.() ?? this.#ruleBytesMax;
     return bytes === this.#ruleBytesMax || !this.#boundsRules ? undefined : memoryBudgetCommand(bytes);
+  }
+
+  #dueShortage(): Uint8Array | undefined {
+    const isShort = this.#rules.isShortOfMemory?.() ?? this.#shares.isShort;
+    return isShort === this.#shares.isShort || !this.hasShares ? undefined : shortageCommand(isShort);
+  }
+
+  get hasShares(): boolean {
+    return revisionHas(this.#revision, 'player-shares');
   }
 
   #dueRevision(): Uint8Array | undefined {
@@ -508,7 +525,7 @@ class FeatureMachine implements StateMachine {
     reply ??= this.#answerItself(command, { order: index, atMs: timeMs });
     this.#keepBooks(step);
     const { notices, late, taken, isUndone } = this.#work.effects;
-    for (let at = 0; at < taken.length; at++) this.#shares.charge(taken[at] as TakenByRule, timeMs);
+    for (const each of taken) this.#shares.charge(each, timeMs);
     if (release !== undefined && !isUndone && decodeReply(reply).kind === 'done') this.#parts = release.after();
     if (late.length === 0 && !isUndone) return { reply, notices: notices.length === 0 ? NO_NOTICES : notices };
     const reported = late.map((value) => ({
@@ -625,6 +642,7 @@ class FeatureMachine implements StateMachine {
   #changeSetting(command: CommandEnvelope | undefined, bytes: Uint8Array, order: number): Uint8Array | undefined {
     if (command?.call === TOGGLE_RULES) return this.#toggleRules(command, order);
     if (command?.call === SET_MEMORY_BUDGET && this.#boundsRules) return this.#setBudget(command, order);
+    if (command?.call === SET_SHORTAGE && this.hasShares) return this.#setShortage(command, order);
     // A former engine may have worked in this entry already, so no timer runs in it.
     const isRaise = this.#revision < REVISION && revisionRaisedBy(bytes) === REVISION;
     return isRaise ? this.#revise(REVISION, order) : undefined;
@@ -641,6 +659,13 @@ class FeatureMachine implements StateMachine {
     this.#ruleBytesMax = bytes;
     // After an exception, a scope would repeat its earlier steps with the new budget.
     for (const scope of this.#scopes.all) unlessUnsaved(() => scope.replaced());
+    return valueReply(nothing, done(null), order);
+  }
+
+  #setShortage(command: CommandEnvelope, order: number): Uint8Array {
+    const isShort = shortageIn(command);
+    if (isShort === undefined) return refusal('not-allowed', order);
+    this.#shares.setShort(isShort, this.#timeMs);
     return valueReply(nothing, done(null), order);
   }
 

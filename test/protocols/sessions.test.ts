@@ -4,12 +4,7 @@ import test from 'node:test';
 import fc from 'fast-check';
 import { ByteReader, ByteWriter } from '../../src/base/bytes.ts';
 import { CorruptionError, InvalidInputError } from '../../src/base/errors.ts';
-import {
-  exactlyOnce,
-  FIRST_LIMITS,
-  type SessionHead,
-  type SessionLimits,
-} from '../../src/protocols/sessions.ts';
+import { exactlyOnce, FIRST_LIMITS, type SessionHead, type SessionLimits } from '../../src/protocols/sessions.ts';
 import type { Applied, AppliedEntry, StateMachine } from '../../src/protocols/state-machine.ts';
 
 const DAY_MS = 86_400_000;
@@ -147,6 +142,13 @@ test('when memory is full, who asks one thing after another goes on and who hoar
   assert.equal(group.ask({ session: 2, number: 1 }), 'order 4');
 });
 
+test('a session that has filled the memory leaves each other one a share for commands at once', () => {
+  const group = new TestGroup({ rememberedBytesMax: 10_000 }, true);
+  const passing = (session: number): number =>
+    Array.from({ length: 100 }, (_, at) => group.ask({ session, number: at + 1 })).indexOf('too-many-outstanding');
+  assert.deepEqual([passing(1), passing(2), passing(3)], [38, 16, 16]);
+});
+
 test('what sessions that ended had remembered does not count for ever', () => {
   const group = new TestGroup({ rememberedBytesMax: 1 });
   group.ask({ session: 1, number: 1 });
@@ -236,8 +238,10 @@ class TestGroup {
   #index = 0;
   #inner = new Recorder();
   readonly #limits: SessionLimits;
+  readonly #hasShares: boolean;
 
-  constructor(limits: Partial<SessionLimits> = {}) {
+  constructor(limits: Partial<SessionLimits> = {}, hasShares = false) {
+    this.#hasShares = hasShares;
     this.#limits = { ...FIRST_LIMITS, ...limits };
     this.machine = this.#wrap();
   }
@@ -277,6 +281,7 @@ class TestGroup {
       head: (command) => (command.length === 0 ? undefined : decodeHead(command)),
       refuse: (reason) => new TextEncoder().encode(reason),
       limits: () => this.#limits,
+      hasShares: () => this.#hasShares,
     });
   }
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { BURST_MS, REFUSED_MS_MAX, TimeShares } from '../../src/runtime/time-shares.ts';
+import { BURST_MS, PUSH_MS, REFUSED_MS_MAX, SHARE_MIN, TimeShares } from '../../src/runtime/time-shares.ts';
 import { serviceQuery } from '../../src/wire/calls/command.ts';
 import { RUN, run } from '../../src/wire/clients/live-news.ts';
 import { commandOf, queryOf } from '../support/sent-commands.ts';
@@ -71,6 +71,46 @@ for (const kind of ['commands', 'queries', 'live queries'] as const) {
     assert.ok(others.every(({ refused, waitedMsMax }) => refused === 0 && waitedMsMax === 0));
   });
 }
+
+for (const costMs of [6, 12, 40]) {
+  test(`over five minutes, floods of commands and live queries of ${costMs} ms hold a node for under 0.6 % of the time`, () => {
+    const { clock, play, crowd } = nodeWithPlayers();
+    crowd();
+    clock.advance(1_000);
+    const floods = (['commands', 'live queries'] as const).map((kind) => play(1, { ...FLOOD, costMs, kind }));
+    clock.advance(300_000);
+    const usedMs = floods.reduce((sum, flood) => sum + flood.usedMs, 0);
+    assert.ok(usedMs < 0.006 * 300_000, `they have used ${usedMs} ms`);
+  });
+}
+
+test('a player who opens ten slow queries at once, twice a minute, is never refused', () => {
+  const { clock, play, crowd } = nodeWithPlayers();
+  crowd();
+  const player = play(1, { kind: 'queries', costMs: 6, pauseMs: 30_000, atOnce: 10 });
+  clock.advance(300_000);
+  assert.deepEqual([player.refused, player.usedMs], [0, 600]);
+});
+
+test("pushes to a crowd count as their sender's time, and ten a second are far within the share", () => {
+  const { clock, shares, crowd } = nodeWithPlayers();
+  crowd();
+  const sent = new Map([1, 2].map((player) => [player, 0]));
+  const shout = (player: number): void => {
+    const run = (): void => {
+      sent.set(player, (sent.get(player) ?? 0) + 1);
+      shares.charge('command', commandOf(player), 0, [{ player: 0, region: 1 }]);
+    };
+    shares.offer('command', commandOf(player), run, () => {});
+  };
+  for (let tenth = 0; tenth < 200; tenth++) {
+    clock.advance(100);
+    for (let call = 0; call < 100; call++) shout(1);
+    shout(2);
+  }
+  assert.ok((sent.get(1) ?? 0) < (BURST_MS + 20_000 * SHARE_MIN) / PUSH_MS.crowd + 100);
+  assert.equal(sent.get(2), 200);
+});
 
 test('the characters of an account have one share', () => {
   const { play, crowd, lastingUse } = nodeWithPlayers();

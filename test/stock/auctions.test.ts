@@ -70,6 +70,21 @@ test('an accepted bid in the last minute gives another minute, a refused one not
   assert.equal(valueOf<Lot>(bid(group, 2, lot, 10)).endsAtMs, endsAtMs + 59_000);
 });
 
+test('a seller has a share of the lots, and others still sell', () => {
+  const ledger = new Ledger();
+  const sellers = [ledger.open(playerId(1)), ledger.open(playerId(2))] as const;
+  const state = auctions.create(new Map([['holdings', ledger]]));
+  let order = 0;
+  const sell = (player: 1 | 2): string | undefined => {
+    const items = [ledger.mintItem('rope', player === 1 ? sellers[0] : sellers[1]).id];
+    const context = { ...entryContext(++order, 1), player: playerId(player) };
+    const decision = auctions.commands['open']?.apply(state, { items, gold: 10, forMs: HOUR_MS }, context);
+    return decision?.kind === 'rejected' ? decision.reason : decision?.kind;
+  };
+  for (let count = 0; count < 50; count++) assert.equal(sell(1), 'done');
+  assert.deepEqual([sell(1), sell(2)], ['too-many-lots', 'done']);
+});
+
 test('who has no room for what he has won gets it when he has; after a day all goes back', () => {
   for (const makesRoom of [true, false]) {
     const ledger = new Ledger();

@@ -7,6 +7,7 @@ import { TimeShares } from '../../src/runtime/time-shares.ts';
 import { Troubles } from '../../src/runtime/troubles.ts';
 import type { WorldNodeOptions } from '../../src/services/core/node-role.ts';
 import { OutcomeChecks } from '../../src/services/core/outcome-checks.ts';
+import { MemoryWatch } from '../../src/services/core/memory-watch.ts';
 import { PlayerRoom } from '../../src/services/core/player-room.ts';
 import { Preparations } from '../../src/services/core/preparations.ts';
 import { type LinkedSetting, NodeLinks } from '../../src/services/links/node-links.ts';
@@ -33,6 +34,7 @@ export function nodeSetting(given: WorldNodeOptions & Partial<LinkedSetting>): L
     preparations: new Preparations(shared),
     outcomeChecks: new OutcomeChecks({ ...shared, openDisk: undefined, nameOf: String }),
     playerRoom: new PlayerRoom(shared),
+    memory: new MemoryWatch({ ...shared, machine: {}, toLinkedNodes() {} }),
     shares: new TimeShares({ clock, findAccount() {} }),
     topologyLog: { change: async () => ({ kind: 'unavailable' }), watch() {} },
     reconciler: { add() {}, wake() {}, isStopped: false },

@@ -23,7 +23,7 @@ import { lacksPositions } from './positions.ts';
 import { picked, type SentEvents, type SentPushes } from './push.ts';
 import { isRejection, TOO_BUSY } from './reject.ts';
 import { decide } from './rule.ts';
-import { chargeRule } from './rule-shares.ts';
+import { chargeRule, type Payer } from './rule-shares.ts';
 import { STORAGE_USED_UP } from '../../world/core/share-service.ts';
 import { ruleUse } from '../../world/tables/rule-use.ts';
 import { EntryStandIn } from './rule-stand-ins.ts';
@@ -181,11 +181,11 @@ function runAtomically(
   let decision: Decision<unknown>;
   reach.begin(options, entry.here);
   if (options.findings !== undefined) call.guard?.check(entry, options.staysHere === true ? 'stays' : 'moves');
-  const { bytes, crowdedPlaces, overfullWrites } = ruleUse;
+  const { bytes, places, crowdedPlaces, overfullWrites } = ruleUse;
   try {
     decision = decideRule(call, context, options, work);
-    if (decision.kind === 'done' && (ruleUse.bytes !== bytes || ruleUse.crowdedPlaces !== crowdedPlaces)) {
-      const spent = chargeRule(entry, options, { bytes, crowdedPlaces, overfullWrites });
+    if (decision.kind === 'done' && (ruleUse.bytes !== bytes || ruleUse.places !== places)) {
+      const spent = chargeRule(call, options, { bytes, places, crowdedPlaces, overfullWrites });
       if (spent !== undefined) decision = spent === 'storage' ? STORAGE_USED_UP : tooBusy(options);
     }
   } catch (cause) {
@@ -281,6 +281,10 @@ export class Call implements CallUnderWay {
   onNewBag: ((bag: number) => void) | undefined;
   onDroppedBag: CallUnderWay['onDroppedBag'];
   endChecks: EndCheck[] | undefined;
+  /** A rule without a caller sets it when it begins. */
+  payer: Payer | undefined;
+  /** Names the events that the rule has caused. Their handlers' rows are billed to its player. */
+  causes: string[] | undefined;
   /** The call whose rule writes this feature's tables now. It's another feature's call while that one borrows them. */
   #writer: Call = this;
   #entry: Entry | undefined;
@@ -332,6 +336,8 @@ export class Call implements CallUnderWay {
     this.absentGoods = undefined;
     this.orders?.begin();
     this.endChecks = undefined;
+    this.payer = undefined;
+    this.causes = undefined;
     this.#writer = this;
     this.#hasMovedCaller = false;
     this.#movedTo = undefined;
@@ -353,11 +359,11 @@ export class Call implements CallUnderWay {
 
   /** Saves the running rule, so that an inner rule can use this call. Call the result to continue. */
   suspend(): () => void {
-    const { lastRefusal, pendingRefusal, isOutboxFull, absentGoods, endChecks } = this;
+    const { lastRefusal, pendingRefusal, isOutboxFull, absentGoods, endChecks, payer, causes } = this;
     const [entry, options] = [this.#runningEntry(), this.#runningRule()];
     return () => {
       this.begin(entry, options);
-      Object.assign(this, { lastRefusal, pendingRefusal, isOutboxFull, absentGoods, endChecks });
+      Object.assign(this, { lastRefusal, pendingRefusal, isOutboxFull, absentGoods, endChecks, payer, causes });
     };
   }
 
@@ -519,6 +525,8 @@ export class Call implements CallUnderWay {
     for (const each of logs)
       isSent = each !== undefined && emit(shape, args, { to: each, keep, heedsOwners }) && isSent;
     if (!isSent) takeBack?.();
+    // Each log that takes the event sends bills of its own.
+    else if (columns !== undefined) (this.causes ??= []).push(...logs.map(() => shape.name));
     return isSent;
   };
 }

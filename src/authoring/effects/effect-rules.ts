@@ -46,6 +46,7 @@ export function withFinished(plan: FeaturePlan, part: string, run: FinishedRun):
 
 export function starterOf(name: string, effect: DescribedEffect, call: Call): EffectStarter<unknown> {
   const marked = toJsonBytes(effect.marks).length <= MARKS_BYTES_MAX && { marks: effect.marks };
+  const outcome = finished(name).name;
   const tryStart = (given: unknown): boolean => {
     if (!call.isRunning) throw new InvalidInputError(`only a running rule of its own feature can start ${name}`);
     const { entry, heedsOwners } = call;
@@ -55,6 +56,7 @@ export function starterOf(name: string, effect: DescribedEffect, call: Call): Ef
     fittingJson(input, `the input of ${name} has`, INPUT_BYTES_MAX);
     const to = entry.here.homeOf(EFFECTS);
     const start = { effect: name, key: newKey(entry), input: { [name]: input }, ...marked };
+    (call.causes ??= []).push(outcome);
     return to !== undefined && entry.emit(started, start, { to, keep: 'always', heedsOwners });
   };
   const start = (given: unknown): void => {

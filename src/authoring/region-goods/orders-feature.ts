@@ -134,7 +134,10 @@ function takeOutcome(
     const got = { outcome: outcome(), values: JSON.parse(report.note) as unknown };
     noteCall(options.at, by.player, got, new OutcomeShape(() => ({ values: formOfColumns(rule.values) })));
     hearOutcome(state, { id, state: own }, context, () => {
-      runRule(own, context, options, (given) => run(given, got.outcome, read(got.values)));
+      runRule(own, context, options, (given) => {
+        own.call.payer = { kind: 'report', player: by.player };
+        return run(given, got.outcome, read(got.values));
+      });
     });
     if (own.call.isOutboxFull)
       throw new InvalidInputError('the event that it sends found no room, because too many wait for another log');

@@ -155,7 +155,12 @@ function runDue(state: FeatureState, entry: Entry, { due, rule, work }: DueTask,
   };
   if (!countsAsFormer) enterRow(numberOf(due));
   try {
-    const run = (context: object): unknown => rule.run(context, due.row);
+    const run = (context: object): unknown => {
+      // A creature's turn is no player's doing, though its row may name one.
+      if (work instanceof DueRows)
+        state.call.payer = { kind: 'timer', player: rule.rowShape.playerIn?.(due.row as never) || 0 };
+      return rule.run(context, due.row);
+    };
     // A turn has no second try, because its players have moved on by then.
     const runTimer = work instanceof DueRows ? (state as WithTimerRunner).runTimer : undefined;
     const decision = runTimer?.(entry, rule.options, run, due) ?? runRule(state, entry, rule.options, run);

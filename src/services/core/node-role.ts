@@ -65,6 +65,7 @@ import type { AskingRoute } from '../calls/group-calls.ts';
 import type { Reconciler } from './reconciler.ts';
 import type { LogStep, LogStepDone } from '../calls/operation.ts';
 import type { OutcomeChecks } from './outcome-checks.ts';
+import type { MemoryWatch } from './memory-watch.ts';
 import type { PlayerRoom } from './player-room.ts';
 import type { RunningFeature } from '../../world/core/running-features.ts';
 import type { Preparations } from './preparations.ts';
@@ -238,6 +239,7 @@ export interface NodeSetting extends WorldNodeOptions {
   readonly outcomeChecks: OutcomeChecks;
   /** Says when the world has no room for new players. */
   readonly playerRoom: PlayerRoom;
+  readonly memory: MemoryWatch;
   /** Gives each account a share of the node's time. */
   readonly shares: TimeShares;
   /** Changes the topology, and says when it has changed. */

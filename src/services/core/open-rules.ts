@@ -134,7 +134,14 @@ function engineGoals(
   log: number,
 ): Pick<
   HomeRegistry,
-  'commonRevision' | 'ruleBytesMax' | 'nearbyHomes' | 'keepers' | 'lastEntry' | 'acceptedLoss' | 'rewind'
+  | 'commonRevision'
+  | 'ruleBytesMax'
+  | 'isShortOfMemory'
+  | 'nearbyHomes'
+  | 'keepers'
+  | 'lastEntry'
+  | 'acceptedLoss'
+  | 'rewind'
 > {
   let known: Topology | undefined;
   let nearby: readonly number[] | undefined;
@@ -155,7 +162,8 @@ function engineGoals(
   };
   const commonRevision = () => worldRevision(setting);
   const [keepers, lastEntry] = [() => keepersOf(setting.topology), () => lastEntryOf(setting.topology, log)];
-  return { nearbyHomes, keepers, lastEntry, acceptedLoss, rewind, commonRevision, ruleBytesMax: ownBytesMax };
+  const memory = { ruleBytesMax: ownBytesMax, isShortOfMemory: () => setting.memory.isShort };
+  return { nearbyHomes, keepers, lastEntry, acceptedLoss, rewind, commonRevision, ...memory };
 }
 
 /** A gateway that starts now lacks the removed feature's calls, so players may be unable to take their goods out. */

@@ -20,7 +20,7 @@ const CLOSE_PERCENT = 70;
 const SHARD_FULL_PERCENT = 99.9;
 const ABOUT = 'room for players';
 const REFUSED = 'New players are refused as world-full';
-const RUNBOOK = 'See "The world is filling up" in docs/operate/runbook.md';
+export const RUNBOOK = 'See "The world is filling up" in docs/operate/runbook.md';
 
 /** These sizes grow with the number of players on one node. */
 export interface NodeSizes {
@@ -114,7 +114,7 @@ export class PlayerRoom {
       ? REFUSED
       : full.length > 0
         ? `${REFUSED} only if all shards are full`
-        : 'Players notice nothing yet';
+        : 'New players still get in';
     troubles.report(ABOUT, [...high.map(({ text }) => text), effect, RUNBOOK].join('. '));
   }
 }

@@ -156,6 +156,7 @@ export type RulesListener = Pick<
   | 'mayChange'
   | 'commonRevision'
   | 'ruleBytesMax'
+  | 'isShortOfMemory'
   | 'revised'
   | 'entropy'
   | 'refused'

@@ -107,6 +107,8 @@ export type PeerMessage =
   | { readonly kind: 'full' }
   /** This shard has no room for more players, but others may have. */
   | { readonly kind: 'full-shard'; readonly log: number }
+  /** The sender's heap is nearly full: see `services/core/memory-watch.ts`. */
+  | { readonly kind: 'short-of-memory' }
   /** Only worlds whose links open on demand send it. */
   | { readonly kind: 'link'; readonly news: LinkNews }
   /** The sender has this revision of the topology. Nodes send it only once the topology is in the log. */
@@ -142,6 +144,7 @@ const OUTCOMES = 60;
 const FULL = 61;
 const TOPOLOGY_REVISION = 62;
 const FULL_SHARD = 65;
+const SHORT_OF_MEMORY = 66;
 const LINK = 70;
 const ROOM_ASKED = 90;
 const ROOM = 91;
@@ -209,8 +212,9 @@ export function encodePeerMessage(message: PeerMessage): Uint8Array {
       return writeLinkNews(writer.u8(LINK), message.news).finish();
     case 'full-shard':
       return writer.u8(FULL_SHARD).varint(message.log).finish();
+    case 'short-of-memory':
     case 'full':
-      return writer.u8(FULL).finish();
+      return writer.u8(message.kind === 'full' ? FULL : SHORT_OF_MEMORY).finish();
     case 'outcomes':
       return writeRun(writer.u8(OUTCOMES).u8(message.format).varint(message.log), message.run).finish();
   }
@@ -392,6 +396,8 @@ function decodeAboutNode(tag: number, reader: ByteReader): PeerMessage {
       return { kind: 'link', news: readLinkNews(reader) };
     case FULL_SHARD:
       return { kind: 'full-shard', log: reader.varint() };
+    case SHORT_OF_MEMORY:
+      return { kind: 'short-of-memory' };
     case FULL:
       return { kind: 'full' };
     case OUTCOMES:

@@ -81,6 +81,8 @@ export interface ConvergentStatesOptions {
   readonly formerCode?: (name: string) => Iterable<ConvergentFeature>;
   /** Out of which commands draw chance. Each copy has its own: only one decides a command, and tells the others what changed. */
   readonly secret?: () => Uint8Array;
+  /** Returns whether this node or a linked one is short of memory. */
+  readonly isShortOfMemory?: () => boolean;
   /** The sanctions that this node knows; `undefined` while there are none. */
   readonly sanctions?: (() => SanctionList | undefined) | undefined;
 }
@@ -325,13 +327,18 @@ export class ConvergentStates implements StateMachine {
     return this.#o.formerCode ?? (() => []);
   }
 
+  #settleShares(nowMs: number): void {
+    this.#shares.settle(nowMs);
+    this.#shares.setShort(this.#o.isShortOfMemory?.() === true, nowMs);
+  }
+
   #decide({ index, timeMs, command: bytes }: AppliedEntry): Applied {
     if (this.#replayed !== undefined) {
       for (const update of this.#replayed.updates) this.take(update);
       return { reply: this.#replayed.reply.slice(), notices: [] };
     }
     this.#faults.expire(timeMs);
-    this.#shares.settle(timeMs);
+    this.#settleShares(timeMs);
     const refused = (...reason: Parameters<typeof refusal>): Applied => ({ reply: refusal(...reason), notices: [] });
     const command = readable(bytes, decodeCommand);
     if (command === undefined) return refused('unreadable-command', index);

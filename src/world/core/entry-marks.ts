@@ -8,6 +8,7 @@ import type { EntryChance } from './chance.ts';
 import { MoveAttribution } from './move-attribution.ts';
 import type { RollbackScope } from './rollback-scope.ts';
 import type { TakenByRule } from '../tables/player-shares.ts';
+import type { Bill } from '../tables/recent-senders.ts';
 import type { EntryMoves } from './entry-moves.ts';
 
 export interface Mark {
@@ -91,7 +92,7 @@ export class EntryEffects {
   notices: Notice[] = [];
   late: LateAnswer[] = [];
   /** What its rules have taken of their players' shares. */
-  taken: TakenByRule[] = [];
+  taken: (TakenByRule | Bill)[] = [];
   attribution: MoveAttribution = new MoveAttribution();
   /** The entry's command counts as not asked. */
   isUndone = false;

@@ -35,6 +35,8 @@ import { dropEvents, retryEvents, SKIPPED_EVENTS_MAX, skippedEvents } from '../.
 import { command, type CommandContext, type Emit, type EventContext, type Feature, query } from './feature.ts';
 import { ALWAYS_EVENTS_MAX, ANSWERED_EVENTS_MAX, Outboxes } from './outboxes.ts';
 import { isRevised } from './revision.ts';
+import { billSent, sharesOf } from './share-service.ts';
+import type { Bill } from '../tables/recent-senders.ts';
 import { isIdle, vouched } from './idle-promise.ts';
 import { RejectedEvent, SKIPPED_LAYOUTS, type SkippedEvent, SkippedEvents } from './skipped-events.ts';
 import { createTable } from '../tables/of-tables.ts';
@@ -294,6 +296,11 @@ function takeOrKeep(takers: Takers, { skipped }: EventState, body: Uint8Array, c
   const event = nameOf(body);
   // No rules can ever read an event without a name.
   if (event === undefined) return;
+  const shares = event === billSent.name ? sharesOf(context.here) : undefined;
+  if (shares !== undefined) {
+    const bill = readEvent(body, () => billSent);
+    return bill.kind === 'read' ? shares.took(bill.args as Bill) : undefined;
+  }
   const { origin } = context;
   const all = takers.byName.get(event) ?? [];
   // A removed mirror needs none of its events, and no erasure could read the rows in them.

@@ -94,6 +94,8 @@ export interface FeatureRegistry {
   commonRevision?(): number;
   /** Returns the memory that this node has for one rule. A leader records it in its log. */
   ruleBytesMax?(): number;
+  /** Returns whether this node or a linked one is short of memory. A leader records that too. */
+  isShortOfMemory?(): boolean;
   /** Called when an entry or a snapshot has set the log's revision. */
   revised?(revision: number): void;
   /** Bytes that nobody can guess, for the secret of a log whose features draw chance; absent where no log is led. */

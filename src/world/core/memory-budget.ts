@@ -1,4 +1,4 @@
-// The command by which a leader records how much memory one rule of its log may take.
+// The commands by which a leader records how much memory one rule of its log may take, and whether memory is short.
 //
 // `group-machine.ts` calls it. The heap of a node can't decide an entry, because heaps differ between copies. So the
 // leader writes the budget that fits its own heap into the log, and every copy goes by that figure.
@@ -10,6 +10,19 @@ import { argsOf, mayCommand } from './replies.ts';
 
 export const SET_MEMORY_BUDGET = '$memoryBudget';
 const budget = integer(1, BYTES_MAX);
+
+export const SET_SHORTAGE = '$shortOfMemory';
+const shortage = integer(0, 1);
+
+export function shortageCommand(isShort: boolean): Uint8Array {
+  return encodeCommand({ ...OF_A_SERVICE, call: SET_SHORTAGE, args: encodeWith(shortage, Number(isShort)) });
+}
+
+/** Returns whether such a command says that memory is short, or `undefined` if it's invalid. */
+export function shortageIn(command: CommandEnvelope): boolean | undefined {
+  const said = argsOf(shortage, command.args);
+  return said instanceof InvalidInputError || !mayCommand('service', command) ? undefined : said === 1;
+}
 
 export function memoryBudgetCommand(bytes: number): Uint8Array {
   return encodeCommand({ ...OF_A_SERVICE, call: SET_MEMORY_BUDGET, args: encodeWith(budget, bytes) });

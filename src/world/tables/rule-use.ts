@@ -19,6 +19,8 @@ export const FOLLOWING_BYTES_MAX = 16_000_000;
 export const ruleUse = {
   /** The growth of the studio's tables. */
   bytes: 0,
+  /** The places taken in queues. */
+  places: 0,
   /** The places taken in queues that are over half full. */
   crowdedPlaces: 0,
   /** The writes of a row whose player has over `FOLLOWING_BYTES_MAX` in its table. */
@@ -27,6 +29,7 @@ export const ruleUse = {
 
 /** Call it when a rule takes a place in a queue that has `size` of at most `max`. */
 export function notePlace(size: number, max: number): void {
+  ruleUse.places += 1;
   if (2 * size >= max) ruleUse.crowdedPlaces += 1;
 }
 

@@ -53,7 +53,7 @@ for (const [what, at] of Object.entries(LIMITS)) {
     const look = world();
     assert.deepEqual(look(at(40)), { said: '', isClosed: false });
     const warned = look(at(50));
-    assert.match(warned.said, new RegExp(`The ${what} takes \\d+ of \\d+ MiB. Players notice nothing yet`));
+    assert.match(warned.said, new RegExp(`The ${what} takes \\d+ of \\d+ MiB. New players still get in`));
     assert.equal(warned.isClosed, false);
     const full = look(at(71), 3 * CLOSED_MS);
     assert.match(full.said, /New players are refused/);

@@ -71,6 +71,14 @@ async function players(
   return entered;
 }
 
+test('a link has a share of the watches, and others keep theirs', async () => {
+  const { tiny } = notesWorld();
+  const [{ link: greedy }, { link: other }] = [await tiny.loggedIn('ann'), await tiny.loggedIn('bob')];
+  for (let as = 1; as <= 64; as++) assert.equal((await watch(greedy, 'notes.all', { as }))['kind'], 'done');
+  assert.equal((await watch(greedy, 'notes.all', { as: 65 }))['reason'], 'too-many-watches');
+  assert.equal((await watch(other, 'notes.all'))['kind'], 'done');
+});
+
 test('all who watch the same are served by one run of the query, and by differences in one text', async () => {
   const { tiny, runs } = notesWorld();
   const all = await players(tiny, 20);

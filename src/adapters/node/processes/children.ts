@@ -29,10 +29,13 @@ export const FRUGAL = {
   GLIBC_TUNABLES: 'glibc.malloc.hugetlb=1',
 } as const;
 
+/** V8's young generation takes three such spaces. */
+export const SEMI_SPACE_MIB = 16;
+
 /** Every node gets these flags for V8. Flags of the parent count more. */
 export const HEAP_FLAGS: readonly string[] = [
   // In a smaller space, a game's objects outlive two collections, and then fill the old space.
-  '--max-semi-space-size=16',
+  `--max-semi-space-size=${SEMI_SPACE_MIB}`,
   // Waking other threads for so little work costs more than they save.
   '--no-parallel-scavenge',
   // V8 would let garbage grow to several times the live heap.

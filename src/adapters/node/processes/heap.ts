@@ -4,6 +4,10 @@
 import { constants, PerformanceObserver } from 'node:perf_hooks';
 import { getHeapStatistics } from 'node:v8';
 import type { HeapUse } from '../../../runtime/ports.ts';
+import { SEMI_SPACE_MIB } from './children.ts';
+
+/** V8's limit includes the young generation, in which no lasting value can stay. */
+const YOUNG_BYTES = 3 * SEMI_SPACE_MIB * 2 ** 20;
 
 /** Returns a function that reads the use. The figure is that of the last full collection, or less if the heap shrank. */
 export function watchHeap(): () => HeapUse {
@@ -18,6 +22,6 @@ export function watchHeap(): () => HeapUse {
   observer.observe({ entryTypes: ['gc'] });
   return () => {
     const { used_heap_size: usedBytes, heap_size_limit: limitBytes } = getHeapStatistics();
-    return { liveBytes: Math.min(liveBytes, usedBytes), limitBytes };
+    return { liveBytes: Math.min(liveBytes, usedBytes), limitBytes: limitBytes - YOUNG_BYTES };
   };
 }
