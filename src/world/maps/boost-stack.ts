@@ -2,7 +2,7 @@
 //
 // `impulses.ts` keeps the lists. Among the boosts of one name, the strongest slow and the strongest haste count.
 // Different names multiply. So no boost ends a stun, and a repeated one doesn't grow.
-import type { StoredBoost } from '../../wire/space/boosts.ts';
+import { BOOSTS_MAX, type StoredBoost } from '../../wire/space/boosts.ts';
 
 /** The factor that changes nothing. */
 export const NEUTRAL_PERMILLE = 1_000;
@@ -13,7 +13,12 @@ const PERMILLE_MAX = 1_000_000;
 export function stacked(boosts: readonly StoredBoost[], added: StoredBoost): readonly StoredBoost[] {
   if (added.permille === NEUTRAL_PERMILLE) return boosts.filter(({ name }) => name !== added.name);
   if (boosts.some((each) => covers(each, added))) return boosts;
-  return [...boosts.filter((each) => !covers(added, each)), added];
+  const others = boosts.filter((each) => !covers(added, each));
+  // A rule may weaken one boost at each turn. In a full list, it replaces its last one, unless that is a stun.
+  const isSameKind = ({ name, permille }: StoredBoost): boolean =>
+    name === added.name && permille > 0 && permille < NEUTRAL_PERMILLE === added.permille < NEUTRAL_PERMILLE;
+  const replaced = others.length < BOOSTS_MAX ? undefined : others.findLast(isSameKind);
+  return [...others.filter((each) => each !== replaced), added];
 }
 
 /** Returns the factor of all these boosts together. It's 0 only with a stun. */

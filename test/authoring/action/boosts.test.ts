@@ -4,6 +4,8 @@ import { test } from 'node:test';
 import { feature, t, table, takes, tilemaps, world } from 'bluemarble';
 import type { Position } from 'bluemarble/client';
 import { simulate } from 'bluemarble/test';
+import { BOOSTS_MAX, type StoredBoost } from '../../../src/wire/space/boosts.ts';
+import { permilleOf, stacked } from '../../../src/world/maps/boost-stack.ts';
 
 const DASH = { metres: 4, overMs: 250 };
 const RIGHT = { x: 1, y: 0 };
@@ -89,6 +91,12 @@ test('boosts of different names multiply, also after a failover and a split, and
   await boost(100, 1, 'mount');
   assert.equal(await speedAfter(1), 6);
   game.check();
+});
+
+test('a slow that fades at each turn never overfills the list, and ends no stun', () => {
+  let boosts: readonly StoredBoost[] = [{ name: '', permille: 0, untilMs: 1 }];
+  for (let turn = 1; turn <= 100; turn++) boosts = stacked(boosts, { name: '', permille: turn, untilMs: 1 + turn });
+  assert.deepEqual([boosts.length, permilleOf(boosts), boosts.at(-1)?.permille], [BOOSTS_MAX, 0, 100]);
 });
 
 test("a stunned player's own command moves them only if it ends the stun", async () => {
