@@ -22,7 +22,10 @@ export function hiddenRows(table: Table, row: RowValues, player: number): readon
     ...Object.fromEntries(texts.map(([name]) => [name, row[name]])),
     ...(hidden.length > 0 && { hidden }),
   };
-  return [{ of: table.name, key: table.keyOf(row), row: shown, erased: { was: {}, set: { [HIDDEN_BY]: player } } }];
+  // A shard finds a row that has left by its owner.
+  const { owner } = table.plan;
+  const was = owner === undefined ? {} : { [owner]: row[owner] };
+  return [{ of: table.name, key: table.keyOf(row), row: shown, erased: { was, set: { [HIDDEN_BY]: player } } }];
 }
 
 /** Returns whether the row has changed. */

@@ -17,6 +17,8 @@ import {
 import { type HeldFeature, markedTablesOf } from '../personal/declared-rows.ts';
 import { editRow, holderOf } from '../personal/edit-rows.ts';
 import { personalPage, personalRow } from '../personal/find-rows.ts';
+import { hiddenRows } from '../personal/hidden-rows.ts';
+import { hiddenIn } from '../tables/hidden-values.ts';
 import type { RunningFeature } from '../core/running-features.ts';
 import { argsOf } from '../core/replies.ts';
 import { rowId } from './pointers.ts';
@@ -79,6 +81,11 @@ export function blankArrived(zone: Erasing): void {
       if (marked === undefined || row === undefined) continue;
       for (const player of playersNamedIn(marked.marks, row as RowValues))
         if (erased.has(player)) blank(part, personalRow(marked, row as RowValues, player));
+      for (const player of hiddenIn(row).flatMap(({ authors }) => authors)) {
+        const now = erased.has(player) ? marked.table.get(marked.table.keyOf(row)) : undefined;
+        for (const found of now === undefined ? [] : hiddenRows(marked.table, now as RowValues, player))
+          blank(part, found);
+      }
     }
   }
 }

@@ -143,6 +143,24 @@ test("a service's session doesn't keep that its row is under way, and its comman
   assert.match(`${answers[0]}, ${answers.at(-1)}`, /^rows-under-way, across-zones/);
 });
 
+test('an erasure blanks a text that arrives later in a row without a player', () => {
+  const pets = table({ id: t.int.key, place: t.place, name: t.visibleText(20) }).zonedBy('place');
+  const farm = feature('regional', { pets }).commands({
+    adopt: takes({}, ({ pets, player: id }) => void pets.insert({ id, place: placeIn(0), name: 'Rex' }), {
+      perZone: true,
+    }),
+  });
+  const { region, east, settle } = zoned(world({ farm }));
+  for (const player of [1, 2]) region.append('farm.adopt', {}, by(player, 1));
+  region.append('$zones.seal', SEAL);
+  east.append(EDIT_ROWS, [{ of: ERASED, key: 1, was: {}, set: {} }]);
+  settle();
+  assert.deepEqual(
+    east.rows('farm.pets').map((row) => row['name']),
+    ['-', 'Rex'],
+  );
+});
+
 test('an erasure keeps the other rows of an edit that a moving row has stopped', async () => {
   const { region, settle } = zoned(signs());
   for (const id of [0, 1]) region.append('board.write', { id, quarter: id }, by(1, id + 1));
