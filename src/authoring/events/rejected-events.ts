@@ -9,15 +9,10 @@ import { RejectedEvent } from '../../world/core/skipped-events.ts';
 import type { Call } from '../core/entry.ts';
 
 /** A player or staff can end these refusals of goods. */
-const PASSING: ReadonlySet<string> = new Set([
+const PASSING: readonly string[] = [
   ...['bag-full', 'too-many-items', 'too-much-gold', 'not-enough-gold', 'not-enough-items'],
-  ...['not-open', 'item-locked', 'goods-held', 'may-not-give'],
-]);
-/** No wait helps against these. */
-const LASTING: ReadonlySet<string> = new Set([
-  ...['no-such-item', 'no-such-player', 'not-yours', 'unknown-kind', 'untradeable'],
-  ...['not-equippable', 'not-equipped'],
-]);
+  ...['not-open', 'item-locked', 'item-equipped', 'goods-held', 'may-not-give'],
+];
 
 export interface HandledEvent {
   /** Names the handler. */
@@ -32,7 +27,7 @@ export function fateOf(
   { lastRefusal }: Call,
 ): RejectedEvent {
   // A handler may pass a refusal of goods on in its own words.
-  if (PASSING.has(reason) || (lastRefusal !== undefined && !LASTING.has(reason)))
+  if (PASSING.some((each) => each === reason || lastRefusal?.endsWith(`"${each}"`)))
     return new RejectedEvent(playerIn(handled));
   const why = `${handled.at} rejected its event with "${reason}", so the log keeps it as a skipped event. To drop an event on purpose, return nothing`;
   return new RejectedEvent(undefined, why);

@@ -105,6 +105,10 @@ export class SkippedEvents {
     return this.#rows;
   }
 
+  get(id: number): (SkippedEvent & { readonly id: number }) | undefined {
+    return this.#rows.get(id);
+  }
+
   /** Gives an event other values, after an erasure. */
   rewrite(id: number, body: Uint8Array): void {
     this.#rows.update(id, { body });
@@ -167,9 +171,9 @@ export class SkippedEvents {
     return { taken, left: this.size, next: later.length > batch.length ? (batch.at(-1)?.id ?? 0) : 0 };
   }
 
-  /** Returns how many events had this name. */
+  /** Returns how many skipped events had this name. Waiting ones stay, because the operator hasn't seen them. */
   drop(name: string): number {
-    const named = [...this.#rows].filter(({ event }) => event === name);
+    const named = this.#skipped.filter(({ event }) => event === name);
     for (const { id } of named) this.#delete(id);
     return named.length;
   }

@@ -75,7 +75,7 @@ export function openedSkipped(holders: readonly HeldFeature[]): readonly OpenedE
 /** Returns whether the event has changed. IDs are used again, so the edit also has a checksum of the former bytes. */
 export function editSkipped({ state }: HeldFeature, { key, was, set }: RowEdit): boolean {
   const { skipped } = state as EventState;
-  const found = [...skipped.all].find(({ id }) => id === key);
+  const found = skipped.get(Number(key));
   const body = set?.['body'];
   if (found === undefined || typeof body !== 'string' || crc32c(found.body) !== was['sum']) return false;
   skipped.rewrite(found.id, fromBase64Url(body));

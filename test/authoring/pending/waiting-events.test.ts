@@ -17,6 +17,13 @@ test("a greedy player's events fill only their share and a part of the skipped l
   assert.doesNotThrow(() => list.keep(EVENT));
 });
 
+test('an operator who drops skipped events leaves the waiting ones of that name', () => {
+  const list = new SkippedEvents(new UndoLog());
+  list.keepRejected(EVENT, new RejectedEvent(1), 0);
+  list.keep(EVENT);
+  assert.deepEqual([list.drop(EVENT.event), list.size, list.dueMs], [1, 0, 60_000]);
+});
+
 test('a waiting event is saved, needs no operator, and comes due once', () => {
   const [list, loaded, writer] = [new SkippedEvents(new UndoLog()), new SkippedEvents(new UndoLog()), new ByteWriter()];
   list.keepRejected(EVENT, new RejectedEvent(1), 0);
