@@ -107,6 +107,8 @@ export interface Outstanding {
   readonly standIn?: { readonly number: number; readonly player: number } | undefined;
   /** The command has lasting changes, and no rule hears of its outcome. */
   readonly isHalfDone?: boolean;
+  /** An order of the command stands alone, and its rows stay with it. */
+  readonly keepsRows?: boolean;
   /** Returns whether a row that the command has deleted must stay deleted. */
   isForGood?(row: Row | null): boolean;
 }
@@ -117,6 +119,7 @@ export interface UndoableRule {
   readonly keepsRows: boolean;
   /** The rule has sent an event, moved a player or changed anything else that is no row of a studio. */
   readonly hasLastingChanges: boolean;
+  readonly hasChangedRows: boolean;
   /** The rule's orders or its request set it. */
   outstanding: Outstanding | undefined;
 }
@@ -135,6 +138,7 @@ export interface PendingOrders {
   has(result: unknown): boolean;
   /** Throws if the rule's orders can't go with its request. */
   mustAllowRequest(): void;
+  readonly count: number;
   /** Throws if the rule has passed an order to `reject`. */
   mustBeReason(reason: unknown, options: RuleOptions): void;
   /** Sends the orders, or returns the refusal that undoes the rule. */

@@ -15,6 +15,8 @@ interface Changed {
   /** It's `null` for a new row, or for a tile without an edit. */
   readonly before: Row | null;
   readonly after: Row | null;
+  /** These players have texts in either row. */
+  readonly authors: readonly number[];
 }
 
 export interface RowChange extends Changed {
@@ -47,6 +49,7 @@ export interface TakenEvent {
   /** Holds the bytes as `octetText` writes them. */
   readonly body: string;
   readonly player: number;
+  readonly authors: readonly number[];
 }
 
 /** Says how a rule has used a row, a tile or a bag. Without `columns`, it has used all of it. */
@@ -64,6 +67,11 @@ export function subjectOf(change: Change, name = `${change.feature}.${change.par
 
 export function useOfBag(bag: number): Use {
   return { subject: `bag ${bag}`, owner: 0 };
+}
+
+/** A refusal may need a freed value of a unique column again. */
+export function useOfUnique(column: string, value: unknown, owner: number): Use {
+  return { subject: `${column}=${JSON.stringify(value)}`, owner };
 }
 
 /** Counters add up in any order. But nobody may spend what a refusal could take back. */

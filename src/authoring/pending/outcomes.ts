@@ -15,8 +15,8 @@ import { nestedContextOf } from '../../world/core/nested-context.ts';
 import { zoneHooksOf } from '../../world/division/zone-guard.ts';
 import type { FeatureState } from '../core/feature-state.ts';
 import type { ZonedRules } from '../zones/zoned-rules.ts';
-import { type Change, subjectOf, type TakenEvent } from './changes.ts';
-import type { PendingRecord, WithPending } from './pending-rows.ts';
+import { type Change, subjectOf } from './changes.ts';
+import { entriesOf, type PendingRecord, type WithPending } from './pending-rows.ts';
 import { isHere, putBack, targetOf } from './put-back.ts';
 import { RuleWrites } from './rule-writes.ts';
 
@@ -92,7 +92,7 @@ export function endOutcome(state: Keeper, id: string, isRefused: boolean, contex
 }
 
 const HALF_DONE =
-  "its events, effects and moves have happened. Cause them in .replied(), once the outcome is 'done'. " +
+  "its events, effects, moves and orders have happened. Cause them in .replied(), once the outcome is 'done'. " +
   'If they should stay, write { keepsRows: true }';
 
 /** An event that `follows` runs where the last change is. */
@@ -127,10 +127,6 @@ function close({ pending }: Keeper, { id, owners, log }: PendingRecord, context:
   if (pending.unlock(id) === owners.length || zoneHooksOf(context) === undefined) return;
   for (const player of new Set(owners))
     nestedContextOf(context).emitSurely(eventOf(pending.feature, 'unlocked'), { id, player }, log);
-}
-
-function entriesOf({ changes }: PendingRecord): readonly (Change | TakenEvent)[] {
-  return JSON.parse(changes) as readonly (Change | TakenEvent)[];
 }
 
 function changesIn(record: PendingRecord): readonly Change[] {

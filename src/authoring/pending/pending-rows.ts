@@ -3,7 +3,6 @@
 // `$orders` and `$replies` each have these tables. Source: `docs/internals/goods.md`.
 // 1. A command's record is in its player's partition, and so is the lock on a player's row. All else stays in its log.
 // 2. The tables take no saved bytes while they're empty.
-import type { PersonalRules } from '../../world/hooks/personal-rules.ts';
 import { boolean, integer, list, text } from '../../wire/schema.ts';
 import { playerTable, type ZonedTable } from '../../world/partitions/table-zoning.ts';
 import { createTable } from '../../world/tables/of-tables.ts';
@@ -46,8 +45,8 @@ export type PendingRecord = RowOf<typeof recordColumns>;
 const lockColumns = { record: anyText, subject: anyText, player: count, use: anyText, dueMs: count };
 
 function plansOf(feature: string) {
-  // The earlier values may have the player's texts, and columns that no player may see.
-  const personal = { player: { kind: 'player' }, changes: { kind: 'text', blank: '[]', isUnexported: true } } as const;
+  // The earlier values may have columns that no player may see.
+  const personal = { player: { kind: 'player' }, changes: { kind: 'other', isUnexported: true } } as const;
   const records = { ...HIDDEN, name: `${feature}.pending`, columns: recordColumns, key: 'id', by: ['player'] } as const;
   const locks = { ...HIDDEN, name: `${feature}.locks`, columns: lockColumns } as const;
   return {
@@ -60,9 +59,8 @@ export function pendingZoning(feature: string): readonly ZonedTable[] {
   return Object.values(plansOf(feature)).map((plan) => playerTable(plan.name, plan));
 }
 
-/** The audit log never has these rows, so an erasure needn't describe them. */
-export function pendingPersonal(feature: string): PersonalRules {
-  return { tables: { [plansOf(feature).records.name]: { written: { key: 'id', marks: {} } } } };
+export function entriesOf({ changes }: PendingRecord): readonly (Change | TakenEvent)[] {
+  return JSON.parse(changes) as readonly (Change | TakenEvent)[];
 }
 
 export interface WithPending {

@@ -39,6 +39,10 @@ export class PendingRule implements UndoableRule {
     return movesOf(this.#context)?.changes.length ?? 0;
   }
 
+  get hasChangedRows(): boolean {
+    return this.writes.count > 0;
+  }
+
   get hasLastingChanges(): boolean {
     const changed = nestedContextOf(this.#context).changed() - (this.#state.call.orders?.changed ?? 0);
     return changed - this.#changedBefore > this.writes.count || this.#moved !== this.#movedBefore;
@@ -63,8 +67,10 @@ export class PendingRule implements UndoableRule {
   keep(rule: string, all: readonly Write[], taken?: TakenEvent): void {
     const [context, { outstanding }] = [this.#context, this];
     if (outstanding === undefined || this.keepsRows) return;
-    const { feature, outcomes, isHalfDone = false, standIn } = outstanding;
-    const writes = all.filter(({ change }) => change.after !== null || outstanding.isForGood?.(change.before) !== true);
+    const { feature, outcomes, isHalfDone = false, standIn, keepsRows = false } = outstanding;
+    const goesBack = ({ change }: Write): boolean =>
+      change.after !== null || outstanding.isForGood?.(change.before) !== true;
+    const writes = keepsRows ? [] : all.filter(goesBack);
     if (writes.length === 0 && !isHalfDone && taken === undefined) return;
     if (writes.length > PENDING_CHANGES_MAX)
       throw new InvalidInputError(

@@ -11,7 +11,10 @@ import { type RuleOptions, runRule } from '../core/entry.ts';
 import type { FeatureState } from '../core/feature-state.ts';
 import { type HandledEvent, playerIn } from '../events/rejected-events.ts';
 import type { WithTimerRunner } from '../timers/due-work.ts';
+import type { Row } from '../core/rows.ts';
+import { asWrittenBy } from '../../world/personal/event-shapes.ts';
 import { subjectOf } from './changes.ts';
+import { authorsOf } from './erased-changes.ts';
 import { PendingRule } from './pending-rule.ts';
 import { unchangedRow } from './rule-writes.ts';
 
@@ -32,9 +35,14 @@ export function pendingHandler(taker: string, options: RuleOptions): RunHandler 
     const decision = rule.run(options, work);
     if (decision.kind !== 'done' || rule.outstanding === undefined) return decision;
     const taken = { event: handled.event.name, origin: context.origin, taker, body: octetText(bytes), player };
-    rule.keep(options.at, rule.changed(), { kind: 'event', ...taken });
+    rule.keep(options.at, rule.changed(), { kind: 'event', ...taken, authors: authorsOfEvent(handled) });
     return decision;
   };
+}
+
+function authorsOfEvent({ event: { personal }, value }: HandledEvent): readonly number[] {
+  const [marks, values] = [personal?.erased ?? personal?.marks ?? {}, Object(value) as Row];
+  return authorsOf(marks, values, (player) => asWrittenBy(player, marks, values));
 }
 
 export function pendingTimers(state: FeatureState): WithTimerRunner {

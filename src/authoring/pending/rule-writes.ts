@@ -15,7 +15,8 @@ import { type Row, WrittenRows } from '../core/rows.ts';
 import { type TileWrite, tileWrites } from '../layers/tile-writes.ts';
 import type { WithPlots } from '../maps/world-maps.ts';
 import { zonedRulesOf } from '../zones/zoned-rules.ts';
-import { type Change, type RowChange, subjectOf, type TileChange, type Use, useOfBag } from './changes.ts';
+import { type Change, type RowChange, subjectOf, type TileChange, type Use, useOfBag, useOfUnique } from './changes.ts';
+import { authorsOf } from './erased-changes.ts';
 
 /** A change, with the uses that later commands must respect. */
 export interface Write {
@@ -65,7 +66,7 @@ export class RuleWrites {
     );
     const tiles = new Map<string, TileChange>();
     for (const { layer, ...tile } of this.#tiles) {
-      const change = { kind: 'tile', ...namesOf(layer), owner: 0, ...tile } as const;
+      const change = { kind: 'tile', ...namesOf(layer), owner: 0, authors: [], ...tile } as const;
       const first = tiles.get(subjectOf(change));
       tiles.set(subjectOf(change), { ...change, before: (first ?? change).before });
     }
@@ -101,6 +102,7 @@ function rowWrite(table: OwnTable, { key, before, after }: WrittenRow): readonly
   const tally = before === undefined ? blankTally(table, row) : undefined;
   const first = before ?? tally;
   const place = after === undefined ? WrittenRows.placeIn(rows, row) : undefined;
+  const both = [before, after].filter((each) => each !== undefined);
   const change: RowChange = {
     kind: 'row',
     ...namesOf(stored.name),
@@ -108,16 +110,22 @@ function rowWrite(table: OwnTable, { key, before, after }: WrittenRow): readonly
     key,
     before: first ?? null,
     after: after ?? null,
+    authors: [...new Set(both.flatMap((each) => authorsOf(stored.plan.erased ?? stored.plan.personal ?? {}, each)))],
     ran: before !== undefined && state.due instanceof DueRows ? state.due.haveRun(stored, before) : [],
     ...(tally && { isTally: true }),
     ...(before !== undefined && hiddenIn(before).length > 0 && { hidden: hiddenIn(before) }),
     ...standing(state, place),
   };
   const use = { subject: subjectOf(change), owner, ...(tally && { isTally: true as const }) };
+  const unique = (stored.plan.unique ?? [])
+    .filter((name) => before?.[name] !== after?.[name])
+    .flatMap((name) =>
+      both.flatMap((each) => (each[name] === null ? [] : useOfUnique(`${stored.name}.${name}`, each[name], owner))),
+    );
   if (first !== undefined && after !== undefined)
-    return [{ change, uses: [{ ...use, columns: columnUses(rows, first, after) }] }];
+    return [{ change, uses: [{ ...use, columns: columnUses(rows, first, after) }, ...unique] }];
   const bags = after === undefined ? [] : (stored.plan.bags ?? []).map((column) => after[column]).filter(isBag);
-  return [{ change, uses: [use, ...bags.map((bag) => useOfBag(bagNumber(bag)))] }];
+  return [{ change, uses: [use, ...unique, ...bags.map((bag) => useOfBag(bagNumber(bag)))] }];
 }
 
 function standing({ plots }: WithPlots, place: Spot | undefined): Pick<RowChange, 'on'> {

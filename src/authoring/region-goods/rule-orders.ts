@@ -89,6 +89,10 @@ export class RuleOrders implements PendingOrders {
     return this.#state.undoLog.size;
   }
 
+  get count(): number {
+    return this.#placed.size;
+  }
+
   bags(): readonly number[] {
     return [...this.#placed.values()].flatMap(({ work }) => bagsNamedBy(work));
   }

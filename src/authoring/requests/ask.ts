@@ -54,8 +54,10 @@ export function applyAsking(
       state.call.orders?.mustAllowRequest();
       const { undoable } = state.call;
       if (undoable !== undefined) {
-        const isHalfDone = undoable.hasLastingChanges && !requests.isHeard(asked.request, feature);
-        undoable.outstanding = { feature: REPLIES, outcomes: 1, isHalfDone };
+        // Its orders stand alone. If the rows went back without them, a refusal would repeat a gift.
+        const keepsRows = (state.call.orders?.count ?? 0) > 0 && undoable.hasChangedRows;
+        const isHalfDone = (keepsRows || undoable.hasLastingChanges) && !requests.isHeard(asked.request, feature);
+        undoable.outstanding = { feature: REPLIES, outcomes: 1, isHalfDone, keepsRows };
       }
       if (!openRequest(asked, context)) state.call.isOutboxFull = true;
       return null;

@@ -24,8 +24,9 @@ export interface MarkedTable extends PersonalTable {
   readonly marks: PersonalMarks;
 }
 
+/** The features that `world()` adds have rules too, although they go with a studio's code. */
 export function personalRulesOf({ feature }: Pick<HeldFeature, 'feature'>): PersonalRules {
-  return traitsOf(feature).personal ?? {};
+  return (feature.name.startsWith('$') ? feature.stockTraits : traitsOf(feature))?.personal ?? {};
 }
 
 export function tablesOf({ feature, state }: HeldFeature): readonly Table[] {

@@ -78,7 +78,9 @@ function sourcesOf(part: HeldFeature, player: number): readonly Source[] {
     isStock && found.of === STAFF_CALLS ? staffCallRow(found, row, player) : marked(found);
   return [
     // A studio's feature may have the name of a stock one.
-    ...(isStock ? [{ of: `${name}.`, read: (after: unknown) => pageOf(known().map(marked), after) }] : []),
+    ...(isStock || name.startsWith('$')
+      ? [{ of: `${name}.`, read: (after: unknown) => pageOf(known().map(marked), after) }]
+      : []),
     ...markedTablesOf(part).flatMap((table) =>
       sourceIn(table, player, (found, row) => [adapt(found, row), ...ownBagRows(part, table.table, row, player)]),
     ),

@@ -122,6 +122,34 @@ test('a regional timer or handler whose order is refused changes nothing, and ru
   assert.deepEqual(await all(), { ...NOTHING, fame: 3 });
 });
 
+const registry = feature('regional', {
+  goods,
+  titles: table({ id: t.int.key, name: t.slug(9).unique }),
+  gifts: table({ player: t.player.key }),
+})
+  .commands({
+    name: takes({ id: t.int, name: t.slug(9) }, ({ titles }, title) =>
+      titles.by('name', title.name).length > 0 ? reject('taken') : void titles.insert(title),
+    ),
+    rename: ({ titles, ask }) => (titles.update(1, { name: 'king' }), ask(shop, 'pay', {})),
+    claim({ gifts, goods, player, ask }) {
+      if (gifts.get(player)) return reject('claimed');
+      gifts.insert({ player });
+      goods.earn(player, 5).alone();
+      return ask(shop, 'pay', {});
+    },
+  })
+  .replied(shop, 'pay', () => {});
+
+test('nobody takes a unique value that a refusal needs back, and rows stay with an order that stands alone', async () => {
+  const game = await simulate(world({ shop, registry }, OPTIONS), { seed: 1 });
+  const { registry: calls } = await game.player('ann');
+  await calls.name({ id: 1, name: 'serf' }).orThrow();
+  const answers = await Promise.all([calls.rename(), calls.name({ id: 2, name: 'serf' })]);
+  assert.deepEqual(answers.map(said), ['not-enough-gold', 'taken']);
+  assert.deepEqual([said(await calls.claim()), said(await calls.claim())], ['not-enough-gold', 'claimed']);
+});
+
 const boss = feature('regional', { slain: event({ player: t.player, isFair: t.flag }) }).commands({
   kill: takes({ isFair: t.flag }, ({ send, player }, { isFair }) => send('slain', { player, isFair })),
 });
@@ -148,4 +176,16 @@ test('a reward waits for room through a failover, and any other rejected event i
   assert.deepEqual(await kinds(), []);
   const cheat = async () => (await ann.boss.kill({ isFair: false }), game.pass('1 s'));
   await assert.rejects(cheat, /loot on boss.slain rejected its event with "unfair".*return nothing/);
+});
+
+test('an event waits for no refusal that lasts, even if its handler has other words for it', async () => {
+  const relics = feature('linearizable', { goods }).on(
+    boss,
+    'slain',
+    ({ goods }, { player }) => goods.take(player, { items: [999] }) && reject('gone'),
+  );
+  const game = await simulate(world({ boss, relics }, OPTIONS), { seed: 1 });
+  const ann = await game.player('ann');
+  const kill = async () => (await ann.boss.kill({ isFair: true }), game.pass('1 s'));
+  await assert.rejects(kill, /rejected its event with "gone"/);
 });
