@@ -2,13 +2,12 @@
 //
 // `cli/dev.ts` calls it before the world starts. All nodes share one thread, so the whole process must end. The launcher
 // (`bin/new-node.cjs`) starts it again, and the new process skips the rule.
-import { announceHangs, readHang } from '../adapters/node/processes/watchdog.ts';
+import { announceHangs, readHang, RESTART_MS } from '../adapters/node/processes/watchdog.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { codeFolder } from '../host/core/kept-code.ts';
 import { keptSkips } from '../host/core/kept-skips.ts';
 import { findWorld } from '../host/core/world-folder.ts';
 import { holderNames, noteFinished } from '../host/hangs/finished-entries.ts';
-import { HANG_MS } from '../host/hangs/hang-watch.ts';
 import { followReadSkips } from '../host/hangs/node-skips.ts';
 import { skipInStopped } from '../host/hangs/skip-command.ts';
 
@@ -18,7 +17,7 @@ export const isRestart: boolean = process.env['BLUEMARBLE_RESTARTS'] !== undefin
 /** Skips the rule in which the previous process has ended, and returns what that means. `folder` has the world's data. */
 export async function skipLastHang(folder: string): Promise<readonly string[]> {
   const hang = readHang(folder);
-  const world = hang && (isRestart || hang.forMs >= HANG_MS) ? findWorld(folder) : undefined;
+  const world = hang && (isRestart || hang.forMs >= RESTART_MS) ? findWorld(folder) : undefined;
   if (hang === undefined || world === undefined) {
     if (isRestart)
       throw new StartError('`dev` has ended outside your rules. Its heap may be too small for your world.');

@@ -3,7 +3,7 @@
 // `run.ts` runs it from the first start of the nodes on, because a node may hang before it's ever ready.
 import { readHang, removeHang } from '../../adapters/node/processes/watchdog.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import type { Hang } from '../../wire/status/hangs.ts';
+import { type Hang, hasCause } from '../../wire/status/hangs.ts';
 import type { NodeFacts } from '../../wire/status/world-view.ts';
 import { RAN_WELL_MS } from '../supervisor/node-process.ts';
 import { repeat } from '../core/waits.ts';
@@ -73,10 +73,12 @@ export class HangWatch {
     const hang = readHang(`${this.#o.folder}/${name}`);
     if (hang === undefined || this.#looks === undefined) return;
     const isKilled = this.#o.facts().some((each) => each.name === name && each.lastExit !== each.cause);
-    // A kill may hit any rule by chance. A second one in the same rule comes from a system that lacks memory.
+    // A kill may hit any rule by chance, and so may a heap that the world's rows have filled.
+    // So it takes a second end in the same rule to blame a kill on it, or to turn it off for everybody.
     const before = this.#hangs.get(name)?.hang;
-    const isFatal = !isKilled || (before?.hasEnded === true && before.rule === hang.rule);
-    if (isFatal || hang.index > 0 || hang.forMs >= HANG_MS) this.#note(name, { ...hang, hasEnded: true }, isFatal);
+    const isFatal = (before?.hasEnded === true && before.rule === hang.rule) || (!isKilled && hasCause(hang));
+    if (isFatal || !isKilled || hang.index > 0 || hang.forMs >= HANG_MS)
+      this.#note(name, { ...hang, hasEnded: true }, isFatal);
   }
 
   forget(name: string): void {

@@ -5,7 +5,7 @@
 import { DUE_ROWS } from '../../base/running-rule.ts';
 import { familyOf } from '../../services/topology/log-rules.ts';
 import type { Topology } from '../../services/topology/topology.ts';
-import type { Hang, Skip } from '../../wire/status/hangs.ts';
+import { type Hang, hasCause, type Skip } from '../../wire/status/hangs.ts';
 import { boolean, object, oneOf, type Schema, text } from '../../wire/schema.ts';
 import { missingSkips, SKIPS_MAX } from '../core/kept-skips.ts';
 import { storingHosts } from '../../services/topology/network.ts';
@@ -70,8 +70,8 @@ export async function skipRule(world: HangingWorld, question: SkipQuestion): Pro
 
 /** A read is skipped in the world's code. An entry is skipped in the code of its log. */
 export function skipOf(hang: Hang, untilPublish: boolean, world: Pick<HangingWorld, 'topology' | 'code'>): Skip {
-  const { log, index, term, timeMs, sender, number, rule, player, event, isRecurring } = hang;
-  const isOff = untilPublish || isRecurring || (index === 0 && player === 0 && event === 0);
+  const { log, index, term, timeMs, sender, number, rule, player, event } = hang;
+  const isOff = untilPublish || !hasCause(hang);
   const code = index === 0 ? world.code : hang.code;
   const region = world.topology.regions.find((each) => each.number === log);
   const family = region === undefined ? 0 : familyOf(region);

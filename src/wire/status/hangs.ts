@@ -42,3 +42,8 @@ const run = { ...entry, rule: text(1, 512), player: count, event: count, code: t
 
 export const hangSchema: Schema<Hang> = object({ ...run, isRecurring: boolean(), forMs: count, hasEnded: boolean() });
 export const skipSchema: Schema<Skip> = object({ ...run, isOff: boolean(), family: count });
+
+/** Whether a call, an event or a row names this run. Otherwise a skip must turn the rule off for everybody. */
+export function hasCause({ index, player, event, isRecurring }: Hang): boolean {
+  return !isRecurring && index + player + event > 0;
+}

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import test, { type TestContext } from 'node:test';
+import { systemClock } from '../../../src/adapters/node/clock.ts';
 import { DUE_ROWS } from '../../../src/base/running-rule.ts';
 import { AutomaticSkips } from '../../../src/host/hangs/automatic-skips.ts';
+import { HangWatch } from '../../../src/host/hangs/hang-watch.ts';
 import { MachineSkips } from '../../../src/host/hangs/machine-skips.ts';
 import { SkipDesk } from '../../../src/host/hangs/skip-desk.ts';
 import { skippedRules } from '../../../src/host/status/hanging-rules.ts';
@@ -79,4 +82,21 @@ test('an entry that a missing copy may have finished is not skipped, and the sup
   for (; time.nowMs <= 10_000; time.nowMs += 1_000) await hangs({});
   assert.deepEqual([here.all.length, lines.length, time.looks], [0, 1, 2]);
   assert.match(lines[0] ?? '', /global-3 can't be reached/);
+});
+
+test("a node's end is blamed on one player's call at once, and on a rule for everybody only if it repeats", async (t) => {
+  const [folder, blamed] = [studioFolder(t), [] as boolean[]];
+  const facts = (): never => [{ name: 'eu', condition: 'restarting', lastExit: 'SIGABRT', cause: 'SIGABRT' }] as never;
+  const lasts = (_node: string, _hang: Hang, isFatal: boolean): void => void blamed.push(isFatal);
+  const watch = new HangWatch({ folder, clock: systemClock, facts, found() {}, lasts });
+  mkdirSync(`${folder}/eu`);
+  watch.start();
+  const turn = { rule: 'wolves.turn', player: 0, isRecurring: true };
+  const tiles = { ...UNLOGGED, rule: 'ground generate', player: 0 };
+  for (const more of [{}, turn, turn, tiles, tiles]) {
+    writeFileSync(`${folder}/eu/running-rule.tmp`, JSON.stringify({ ...HANG, ...more, forMs: 100 }));
+    watch.ended('eu');
+  }
+  await watch.stop();
+  assert.deepEqual(blamed, [true, false, true, false, true]);
 });

@@ -43,3 +43,20 @@ test('the watchdog rests while no rule runs, and the rule that wakes it is named
     }`);
   assert.equal(output, 'forge.melt');
 });
+
+test('a rule that only waits, as at a breakpoint, is named but gets no skip after five seconds', async (t) => {
+  const folder = JSON.stringify(dirname(folderOf(t)));
+  const output = await outputOf(`
+    import { statSync } from 'node:fs';
+    import { readHang, startWatchdog } from '${SOURCES}adapters/node/processes/watchdog.ts';
+    import { duringCall } from '${SOURCES}base/running-rule.ts';
+    const never = new Int32Array(new SharedArrayBuffer(4));
+    startWatchdog(${folder});
+    duringCall('forge.melt', 1, () => {
+      // From the third second on, the watchdog writes one note a second.
+      for (const notes = new Set(); notes.size < 3; Atomics.wait(never, 0, 0, 200))
+        if (readHang(${folder})?.forMs >= 3_000) notes.add(statSync(${folder} + '/running-rule.tmp').mtimeMs);
+      console.log(readHang(${folder}).forMs);
+    });`);
+  assert.equal(output, '3000');
+});

@@ -17,7 +17,10 @@ const REST_MS = 2_000;
 const USE = { quiet: 0, used: 1, resting: 2 } as const;
 const SLOW_MS = 1_000;
 const ANNOUNCE_MS = 3_000;
-const RESTART_MS = 5_000;
+/** `dev` restarts after this time. */
+export const RESTART_MS = 5_000;
+/** A rule that gets almost no processor time only counts as slow. In a node, it counts in full after this time. */
+const STARVED_MS_MAX = 30_000;
 const ORPHAN_MS_MAX = 3_000;
 /** Holds about 30,000 names. A rule beyond that goes unnamed. Unused pages take no memory. */
 const NAME_BYTES_MAX: number = 1024 * 1024;
@@ -39,11 +42,13 @@ function write(forMs) {
     writeSync(2, rule + " doesn't return. " + advice + '\\n');
   const isRecurring = index > 0 && event === 0 && sender !== ${DUE_ROWS} && (player === ${NO_CALLER} || now.call !== now.rule);
   const run = { log, index, term, timeMs, sender, number, rule, player: Math.max(0, player), event, code };
-  writeFileSync(file + '.tmp', JSON.stringify({ ...run, isRecurring, forMs, hasEnded: false }));
-  renameSync(file + '.tmp', file);
-  // A rule that waits at a breakpoint uses no processor.
+  // A sound rule may wait at a breakpoint, or on a machine that swaps. It uses no processor then.
   if (forMs === ${LOOK_EVERY_MS}) usedBefore = process.cpuUsage();
   const isBusy = process.cpuUsage(usedBefore).user / 1000 > ${SLOW_MS} + forMs / 20;
+  const countsInFull = isBusy || (advice === undefined && forMs >= ${STARVED_MS_MAX});
+  const countedMs = countsInFull ? forMs : Math.min(forMs, ${ANNOUNCE_MS});
+  writeFileSync(file + '.tmp', JSON.stringify({ ...run, isRecurring, forMs: countedMs, hasEnded: false }));
+  renameSync(file + '.tmp', file);
   if (restarts && forMs >= ${RESTART_MS} && rule !== '' && isBusy) process.kill(process.pid, 'SIGUSR2');
 }
 function wait(isRunning) {
