@@ -73,7 +73,9 @@ function read(form: ShownForm, text: string, path: string): unknown {
     case 'flag':
       return text === 'true' || (text === 'false' ? false : undefined);
     case 'optional':
-      return (mayLastForGood(form, path) ? [FOR_GOOD] : ['', 'null']).includes(text) ? null : read(form.of, text, path);
+      // A sanction needs a unit, as on the command line. Nobody means `1440` as a second and a half.
+      if (mayLastForGood(form, path)) return text === FOR_GOOD ? null : parseSpan(text);
+      return text === '' || text === 'null' ? null : read(form.of, text, path);
     case 'list':
       if (text === '') return [];
       if (text.startsWith('[')) return parseJson(text);

@@ -56,13 +56,14 @@ test("a field that can't be read is refused, and never becomes null, zero or fal
 test('a sanction lasts for good only if staff type that', () => {
   const forMs = { kind: 'optional', of: { kind: 'integer', min: 1_000, max: 1e15 } } as const;
   const typed = (text: string): unknown => valueOf({ kind: 'object', fields: { forMs } }, { forMs: text });
-  assert.deepEqual(['1d', '2 hours', '60000', 'good'].map(typed), [
+  assert.deepEqual(['1d', '2 hours', '60s', 'good'].map(typed), [
     { forMs: 86_400_000 },
     { forMs: 7_200_000 },
     { forMs: 60_000 },
     { forMs: null },
   ]);
-  for (const text of ['', 'null', '1 month', '1M', '0d', 'Infinity']) assert.throws(() => typed(text), /12h or 7d/);
+  for (const text of ['', 'null', '1440', '1 month', '1M', '0d', 'Infinity'])
+    assert.throws(() => typed(text), /12h or 7d/);
 });
 
 test("a corrected column gets a value of the column's own kind", () => {

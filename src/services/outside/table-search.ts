@@ -17,7 +17,7 @@ import {
 } from '../../wire/staff/row-search.ts';
 import type { Correctable } from '../../world/rows/corrections.ts';
 import type { Feature } from '../../world/core/feature.ts';
-import { holdsText, RowFilter } from '../../world/rows/row-filter.ts';
+import { holdsFraction, holdsText, RowFilter } from '../../world/rows/row-filter.ts';
 import { isOwnFeature } from '../../world/core/stock-mark.ts';
 import { isOfStore } from '../calls/group-calls.ts';
 import { openHomes } from '../topology/homes.ts';
@@ -87,11 +87,14 @@ export async function searchTable(search: RowSearch, o: TableSearchOptions): Pro
   const byRegion = Map.groupBy(logs, (each) => each.region);
   const looks = await Promise.all(Array.from(byRegion.values(), (some) => lookAt(some, o)));
   const pages = looks.flatMap((each) => each.pages);
+  const columnsThat = (holds: typeof holdsText): readonly string[] =>
+    Object.entries(plan.columns).flatMap(([name, schema]) => (holds(formOf(schema)) ? name : []));
   return done({
     ...merged(pages, search.max ?? SHOWN_ROWS),
     absent: looks.flatMap(({ absent }) => absent),
     isMoving: looks.some(({ isMoving }) => isMoving),
-    texts: Object.entries(plan.columns).flatMap(([name, schema]) => (holdsText(formOf(schema)) ? name : [])),
+    texts: columnsThat(holdsText),
+    fractions: columnsThat(holdsFraction),
   });
 }
 

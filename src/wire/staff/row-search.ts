@@ -73,6 +73,8 @@ export interface FoundRows {
   readonly isMoving: boolean;
   /** These columns hold texts. */
   readonly texts: readonly string[];
+  /** These hold numbers with fractions. A gateway of the previous release names none. */
+  readonly fractions?: readonly string[];
 }
 
 /** Returns a sentence for each log whose rows a page lacks. */
@@ -155,4 +157,9 @@ export function jsonOrText(typed: string): unknown {
   // Some countries write a thousand as `1.000`.
   const value = /^-?[1-9]\d{0,2}\.000$/.test(typed) ? undefined : (parseWhole(typed) ?? parseJson(typed));
   return value === undefined ? typed : value;
+}
+
+/** Works like `jsonOrText`, for a number with a fraction. `1,250` may mean 1.25 there, so it stays a text. */
+export function fractionOrText(typed: string): unknown {
+  return typed.includes(',') ? typed : jsonOrText(typed);
 }

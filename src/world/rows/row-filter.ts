@@ -8,7 +8,7 @@ import { checkedKey } from '../../wire/json-checks.ts';
 import { playersNamedIn, readableBy } from '../../wire/personal-marks.ts';
 import type { RowValues } from '../../wire/personal.ts';
 import { type Form, formOf } from '../../wire/schema.ts';
-import { jsonOrText, type LogRows, type RowSearch, type SortKey } from '../../wire/staff/row-search.ts';
+import { fractionOrText, jsonOrText, type LogRows, type RowSearch, type SortKey } from '../../wire/staff/row-search.ts';
 import { CHARACTERS_MAX } from '../personal/pages.ts';
 import { RowKey } from '../tables/compound-key.ts';
 import { type Fields, keysOf, type Plan } from '../tables/plan.ts';
@@ -32,6 +32,10 @@ export function holdsText(form: Form): boolean {
     case 'any':
       return false;
   }
+}
+
+export function holdsFraction(form: Form): boolean {
+  return form.kind === 'optional' ? holdsFraction(form.of) : form.kind === 'decimal';
 }
 
 /** Leaves out raw bytes and hidden columns. The key always stays, because a correction needs it. */
@@ -99,7 +103,8 @@ export class RowFilter {
       throw new InvalidInputError(`${table} has no column "${name}", only ${Object.keys(columns).join(', ')}`);
     if (personal?.[name]?.isWithheld === true && !this.#showsHidden && !keysOf(this.#plan).includes(name))
       throw new InvalidInputError(`${name} is a hidden column. An operator can search it with --hidden`);
-    const value = typeof given === 'string' && !holdsText(formOf(schema)) ? jsonOrText(given) : given;
+    const read = holdsFraction(formOf(schema)) ? fractionOrText : jsonOrText;
+    const value = typeof given === 'string' && !holdsText(formOf(schema)) ? read(given) : given;
     return checkedKey(schema.parse(exactDecimals(formOf(schema), checkedKey(value, name), name), name), name);
   }
 }

@@ -3,9 +3,11 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, holdings, t, table, world as studioWorld } from 'bluemarble';
 import { answerSupport } from '../../../src/host/page/support-desk.ts';
+import { correctRow } from '../../../src/host/staff/rows/row-commands.ts';
 import type { Feature } from '../../../src/world/core/feature.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import type { StaffAnswer } from '../../../src/wire/staff/outside-call.ts';
+import { steps, write } from '../../support/rows-game.ts';
 import { StaffedWorld } from '../../support/staffed-world.ts';
 
 const reasonOf = (answer: StaffAnswer): string => (answer.kind === 'rejected' ? answer.reason : answer.kind);
@@ -23,6 +25,20 @@ test('a sanction from outside lasts for good only if the call says so', async (c
   };
   assert.equal(Math.round((await leftMs('1d')) / 3_600_000), 24);
   assert.deepEqual([await leftMs('good'), await leftMs(null)], [Infinity, Infinity]);
+});
+
+test('`rows set` reads 1,250 as a whole number, and refuses it for a number with a fraction', async (context) => {
+  const wares = table({ id: t.int.key, stock: t.int, price: t.decimal(3) });
+  const shop = feature('linearizable', { wares }).commandsBy('operator', { write });
+  const world = await StaffedWorld.open(context, studioWorld({ shop }, { stock: [] }));
+  await world.valueOf('shop.write', steps(['wares', 'put', { id: 1, stock: 1, price: 1_250 }]));
+  const codeOf = async (where: string, to: string) =>
+    (await world.run((...rest) => correctRow({ table: 'shop.wares', where: [where], to: [to], why: 'slip' }, ...rest)))
+      .code;
+  assert.equal(await codeOf('id=1', 'stock=1,250'), 0);
+  assert.notEqual(await codeOf('price=1,250', 'stock=2'), 0);
+  assert.notEqual(await codeOf('stock=1,250', 'price=2,250'), 0);
+  assert.equal(await codeOf('stock=1,250', 'price=2.25'), 0);
 });
 
 test('a second erasure of a player can only come sooner', async (context) => {

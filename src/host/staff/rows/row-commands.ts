@@ -11,6 +11,7 @@ import {
   type FoundRow,
   type FoundRows,
   isSameValue,
+  fractionOrText,
   jsonOrText,
   NOT_CORRECTABLE,
   type RowSearch,
@@ -79,7 +80,7 @@ export async function correctRow(
     );
     return EXIT_USAGE;
   }
-  const set = to && typedValues(to, (text, column) => (found.texts.includes(column) ? text : jsonOrText(text)));
+  const set = to && typedValues(to, (text, column) => cellOf(text, column, found));
   const made = await callOrReport(world, { ...correctionOf(table, only, set), why }, ports, (reason, detail) => {
     if (reason === NOT_CORRECTABLE || reason === CHANGED_SINCE)
       return plainText(`Nothing was changed: ${detail ?? reason}`);
@@ -92,6 +93,11 @@ export async function correctRow(
   const line = plainText(`${change}. Recorded as staff call ${staffCall}.`);
   printResult(ports.terminal, isJson, { log: only.log, was: only.row, set, staffCall }, [line]);
   return 0;
+}
+
+function cellOf(typed: string, column: string, { texts, fractions = [] }: FoundRows): unknown {
+  if (texts.includes(column)) return typed;
+  return fractions.includes(column) ? fractionOrText(typed) : jsonOrText(typed);
 }
 
 /** Returns the call that corrects a found row. */
