@@ -67,6 +67,8 @@ const UNCLEAR: readonly (readonly [Columns, RegExp])[] = [
   [{ host: t.player, author: t.player, text }, /book\.rows\.text.*\.writtenBy\('host'\) or \.writtenBy\('author'\)/],
   [{ from: t.player, to: t.player, lines: t.list(t.visibleText(9), 2) }, /who wrote book\.rows\.lines/],
   [{ last: t.object({ from: t.player, to: t.player, text }) }, /who wrote book\.rows\.last\.text/],
+  [{ lines: t.list(t.visibleText(9), 2) }, /texts in book\.rows\.lines\. Store each as t\.object\(\{ author/],
+  [{ members: t.set(t.player), last: t.object({ text: t.visibleText(9) }) }, /texts in book\.rows\.last/],
   [{ clan: text.key, leader: t.player }, /book\.rows\.clan is a key.*\.personal.*\.kept/],
 ];
 
@@ -80,6 +82,8 @@ test('a new file must name the author of an unclear text, and stored code still 
       leave();
     }
   }
+  const line = t.visibleText(9);
+  load({ a: t.list(line, 2).kept, b: t.list(line.kept, 2), c: t.list(t.object({ author: t.player, line }), 2) });
   assert.throws(() => load({ text: t.visibleText(9) }, 'convergent'), /Add a column author/);
   assert.throws(() => load({ player: t.player, text: text.writtenBy('author') }), /no t\.player beside it/);
 });

@@ -62,6 +62,12 @@ export function refuseUnownedTexts(feature: string, plan: FeaturePlan): void {
   for (const [name, part] of Object.entries(plan.parts)) {
     if (!isTable(part) || !isAuthors(feature, plan, name)) continue;
     refuseIn(`${feature}.${name}`, part);
+    const nested = unownedInnerText(part.columns);
+    if (nested !== undefined)
+      refuseNewCode(
+        `an erasure must know who wrote the texts in ${feature}.${name}.${nested}. ` +
+          'Store each as t.object({ author: t.player, text }), or write .kept behind the column if they may stay',
+      );
     const isMerging = plan.guarantee === 'convergent' || plan.guarantee === 'tunable';
     const [unowned] = isMerging ? unownedTexts(declaredMarks(part.columns)) : [];
     if (unowned !== undefined)
@@ -69,6 +75,14 @@ export function refuseUnownedTexts(feature: string, plan: FeaturePlan): void {
         `an erasure must know who wrote ${feature}.${name}.${unowned}. Add a column author: t.player, or write .kept if the text may stay`,
       );
   }
+}
+
+/** Names a list or object whose texts have no author. The world notes the writers of whole columns only. */
+function unownedInnerText(columns: Columns): string | undefined {
+  if (playersIn(columns).length > 0) return undefined;
+  const isUnowned = ([name, mark]: [string, PersonalMark]): boolean =>
+    mark.kind !== 'text' && mark.isUnexported !== true && hasOuterText(mark) && !columns[name]?.['~column'].isKept;
+  return Object.entries(declaredMarks(columns)).find(isUnowned)?.[0];
 }
 
 function refuseIn(path: string, table: Texts): void {
