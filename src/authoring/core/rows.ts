@@ -16,6 +16,7 @@ import type { PartOfRows, Table } from '../../world/tables/table.ts';
 import { watching } from '../../world/tables/table-reader.ts';
 import { rowsNear } from './near-rows.ts';
 import { needsRanking, type RangeOptions, Ranking, type RankOptions } from './ranking.ts';
+import { reading } from './read-watch.ts';
 import type { IsGone } from './sight.ts';
 import { nullKeyError } from './table.ts';
 import type { LatLon } from '../../base/earth.ts';
@@ -86,15 +87,18 @@ export class ReadRows {
   get count(): number {
     const rows = this.watch?.scans('by count') ?? this.table;
     this.watch?.counts();
+    reading.watch?.searches(this.table);
     return rows.size;
   }
 
   get(key: Key): Row | undefined {
-    return this.table.get(this.keyOf(key));
+    const row = this.table.get(this.keyOf(key));
+    return row && this.given(row);
   }
 
   all(after?: Key, max?: number): readonly Row[] {
     const rows = this.watch?.scans('as a whole') ?? this.table;
+    reading.watch?.searches(this.table);
     if (after === undefined) return this.read(rows, undefined, { max });
     const from = this.keyOf(after, false);
     return this.read(rows, undefined, { from, afterKey: from, max });
@@ -103,6 +107,7 @@ export class ReadRows {
   by(column: string, value: Value, part?: PartOfRows<Row>): readonly Row[] {
     if (this.#hasDecimals) value = this.#sought(column, value);
     const rows = this.watch?.searches(column, value) ?? this.table;
+    reading.watch?.searches(this.table, column, value);
     if (this.table.plan.compound?.has(column) !== true) return this.listed(rows.by(column, value, part));
     throw new InvalidInputError(`${this.table.name}.${column} is a compound index: use range('${column}', { where })`);
   }
@@ -112,6 +117,7 @@ export class ReadRows {
     if (this.#hasDecimals) value = this.#sought(column, value);
     const rows = this.watch?.searches(column, value) ?? this.table;
     this.watch?.counts(column, value);
+    reading.watch?.searches(this.table, column, value);
     if (this.table.plan.compound?.has(column) === true) return new Ranking(rows, column).count(value as Row);
     return rows.count(column, value as Value);
   }
@@ -119,6 +125,7 @@ export class ReadRows {
   range(column: string, options: RangeOptions = {}): readonly Row[] {
     const { from, below, max, descending } = this.#hasDecimals ? this.#soughtRange(column, options) : options;
     const rows = this.watch?.searches(column, options.where) ?? this.table;
+    reading.watch?.searches(this.table, column);
     if (this.table.plan.compound?.has(column) === true || needsRanking(options)) {
       const ranking = new Ranking(rows, column);
       return this.read(rows, ranking.index, ranking.bounds(options));
@@ -130,12 +137,14 @@ export class ReadRows {
     addReadSteps(STEPS_OF.read);
     const rows = this.watch?.searches(index, options.where ?? row) ?? this.table;
     this.watch?.counts(index, options.where ?? row);
+    reading.watch?.searches(this.table, index);
     return new Ranking(rows, index).rank(row, options);
   }
 
   top(index: string, options: TopOptions = {}): readonly Row[] {
     const { where, offset, max = TOP_ROWS, descending = true } = options;
     const all = this.watch?.searches(index, where) ?? this.table;
+    reading.watch?.searches(this.table, index);
     if (Object.hasOwn(this.table.plan.columns, 'rank'))
       throw new InvalidInputError(`top would hide the column ${this.table.name}.rank: use range and rank instead`);
     const ranking = new Ranking(all, index);
@@ -198,13 +207,24 @@ export class ReadRows {
   protected listed(rows: readonly Row[]): readonly Row[] {
     addReadSteps(STEPS_OF.read + rows.length);
     this.watch?.lists(rows);
-    return rows;
+    return reading.watch === undefined ? rows : rows.map((row) => this.given(row));
+  }
+
+  /** Returns the row as the rule gets it. */
+  protected given(row: Row): Row {
+    return reading.watch === undefined ? row : reading.watch.gives(this.table, row);
   }
 
   /** `isNeeded` is false for a key that only marks a place in the order. */
   protected keyOf(key: Key, isNeeded = true): Value {
     addReadSteps(STEPS_OF.read);
     if (isNeeded) this.watch?.finds(key);
+    const found = this.#storedKey(key);
+    if (isNeeded) reading.watch?.finds(this.table, found);
+    return found;
+  }
+
+  #storedKey(key: Key): Value {
     const isObject = typeof key === 'object' && key !== null;
     if (this.keys.length === 1 && !isObject) return key;
     if (isObject && hasAll(key, this.keys)) {
@@ -341,7 +361,7 @@ export class WrittenRows extends ReadRows {
     const row = this.table.update(found, changes);
     this.watch?.wrote?.(row);
     this.#following.written?.(found, former, row);
-    return row;
+    return this.given(row);
   }
 
   override put(row: Row): Row {
@@ -355,8 +375,12 @@ export class WrittenRows extends ReadRows {
     if (this.#following.needsWholeKey === true && !hasAll(whole, this.keys)) throw this.noKey(whole);
     this.checkPlace?.(whole[this.#place ?? '']);
     this.watch?.writes(whole);
-    const former = this.#following.written === undefined ? undefined : this.get(whole);
-    return this.#written(former, this.table.put(this.#following.filler?.filled(whole, this.get(whole)) ?? whole));
+    const former = this.#following.written === undefined ? undefined : this.#stored(whole);
+    return this.#written(former, this.table.put(this.#following.filler?.filled(whole, this.#stored(whole)) ?? whole));
+  }
+
+  #stored(key: Key): Row | undefined {
+    return this.table.get(this.keyOf(key));
   }
 
   override add(key: Key, more: Row): Row {
@@ -419,7 +443,7 @@ export class WrittenRows extends ReadRows {
     addSteps(STEPS_OF.write);
     this.watch?.wrote?.(row);
     this.#following.written?.(this.table.keyOf(row), former, row);
-    return row;
+    return this.given(row);
   }
 
   #sum(name: string, former: unknown, more: unknown): unknown {

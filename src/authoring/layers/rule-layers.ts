@@ -22,6 +22,7 @@ import type { Call } from '../core/entry.ts';
 import type { FeaturePlan } from '../core/plan.ts';
 import { ground } from '../zones/rule-ground.ts';
 import type { TileAddress, Tiles } from './layer-api.ts';
+import { reading } from '../core/read-watch.ts';
 import { tileWrites } from './tile-writes.ts';
 
 interface FoundTile extends Point {
@@ -91,6 +92,7 @@ class RuleTiles implements Tiles<Tile> {
   get(at: TileAddress | null | undefined): Tile | undefined {
     addReadSteps(STEPS_OF.tileRead);
     const found = this.#find(at);
+    if (found) reading.watch?.findsTile(this.#layer.name, { map: found.map.id, x: found.x, y: found.y });
     return found && this.#layer.form.tileOf(found.layers.codeAt(this.#layer, found.x, found.y));
   }
 

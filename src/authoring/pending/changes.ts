@@ -62,7 +62,11 @@ export interface Use {
 
 /** Names the row or tile. A report may run under newer code, so the caller passes the present names. */
 export function subjectOf(change: Change, name = `${change.feature}.${change.part}`): string {
-  return `${name} ${JSON.stringify(change.kind === 'row' ? change.key : change.at)}`;
+  return nameOfSubject(name, change.kind === 'row' ? change.key : change.at);
+}
+
+export function nameOfSubject(tableOrLayer: string, key: Value | TileChange['at']): string {
+  return `${tableOrLayer} ${JSON.stringify(key)}`;
 }
 
 export function useOfBag(bag: number): Use {

@@ -16,7 +16,7 @@ import { zoneHooksOf } from '../../world/division/zone-guard.ts';
 import type { FeatureState } from '../core/feature-state.ts';
 import type { ZonedRules } from '../zones/zoned-rules.ts';
 import { type Change, subjectOf } from './changes.ts';
-import { entriesOf, type PendingRecord, type WithPending } from './pending-rows.ts';
+import { changesIn, entriesOf, type PendingRecord, type WithPending } from './pending-rows.ts';
 import { isHere, putBack, targetOf } from './put-back.ts';
 import { RuleWrites } from './rule-writes.ts';
 
@@ -127,10 +127,6 @@ function close({ pending }: Keeper, { id, owners, log }: PendingRecord, context:
   if (pending.unlock(id) === owners.length || zoneHooksOf(context) === undefined) return;
   for (const player of new Set(owners))
     nestedContextOf(context).emitSurely(eventOf(pending.feature, 'unlocked'), { id, player }, log);
-}
-
-function changesIn(record: PendingRecord): readonly Change[] {
-  return entriesOf(record).filter((each) => each.kind !== 'event');
 }
 
 function report({ rule }: PendingRecord, what: string, context: EventContext): void {

@@ -63,6 +63,10 @@ export function entriesOf({ changes }: PendingRecord): readonly (Change | TakenE
   return JSON.parse(changes) as readonly (Change | TakenEvent)[];
 }
 
+export function changesIn(record: PendingRecord): readonly Change[] {
+  return entriesOf(record).filter((each) => each.kind !== 'event');
+}
+
 export interface WithPending {
   readonly pending: PendingRows;
 }
@@ -94,6 +98,12 @@ export class PendingRows {
   /** Returns how waiting commands have used this row, tile or bag. */
   usesOf(subject: string): readonly Use[] {
     return this.#locks.by('subject', subject).map(({ use }) => JSON.parse(use) as Use);
+  }
+
+  /** Returns the changes of this player's commands that still have locks here. */
+  changesOf(player: number): readonly Change[] {
+    const locking = this.records.by('player', player).filter(({ id }) => this.#locks.count('record', id) > 0);
+    return locking.flatMap(changesIn);
   }
 
   keep(

@@ -1,0 +1,19 @@
+// Shows a listener what a rule reads.
+//
+// `rows.ts` and `rule-layers.ts` report here. `pending/unsettled-reads.ts` listens, but only in the commands of a player
+// who waits for the economy. Tables and layers are named as `feature.part`.
+import type { Value } from '../../world/tables/slots.ts';
+import type { Table } from '../../world/tables/table.ts';
+import type { TileWrite } from '../layers/tile-writes.ts';
+import type { Row } from './rows.ts';
+
+export interface ReadWatch {
+  finds(table: Table<Row>, key: Value): void;
+  /** The rule lists or counts rows. Without `index`, it takes the whole table. Without `value`, it takes any value. */
+  searches(table: Table<Row>, index?: string, value?: unknown): void;
+  /** Returns the row that the rule gets in place of this one. It has the same values. */
+  gives(table: Table<Row>, row: Row): Row;
+  findsTile(layer: string, at: TileWrite['at']): void;
+}
+
+export const reading: { watch: ReadWatch | undefined } = { watch: undefined };
