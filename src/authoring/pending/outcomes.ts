@@ -1,12 +1,13 @@
 // Ends a waiting command when its outcome comes: it takes the changes of a refused one back, and ends the locks.
 //
 // `$orders` and `$replies` call it in the entry that answers the player.
-// 1. The studio's own rule runs first. Each row or tile that it writes stays as that rule leaves it.
+// 1. The studio's own rule runs first. What it writes stays as that rule leaves it.
 // 2. With zones, a change may need a thing that has left. An event then follows that thing, and the locks stay so long.
 import { octetsOf } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { CommandId, EventShape } from '../../wire/events/events.ts';
 import { integer, object, text } from '../../wire/schema.ts';
+import { isSameValue } from '../../wire/staff/row-search.ts';
 import { type EventState, eventStateIn, keepRejected } from '../../world/core/events.ts';
 import { runningFeaturesOf } from '../../world/core/log-features.ts';
 import { RejectedEvent } from '../../world/core/skipped-events.ts';
@@ -14,11 +15,12 @@ import { type EventContext, type EventTaker, taker } from '../../world/core/feat
 import { nestedContextOf } from '../../world/core/nested-context.ts';
 import { zoneHooksOf } from '../../world/division/zone-guard.ts';
 import type { FeatureState } from '../core/feature-state.ts';
+import { WrittenRows } from '../core/rows.ts';
 import type { ZonedRules } from '../zones/zoned-rules.ts';
 import { type Change, subjectOf } from './changes.ts';
 import { changesIn, entriesOf, type PendingRecord, type WithPending } from './pending-rows.ts';
 import { isHere, putBack, targetOf } from './put-back.ts';
-import { RuleWrites } from './rule-writes.ts';
+import { namesOf, RuleWrites } from './rule-writes.ts';
 
 type Keeper = WithPending & { readonly zoned: ZonedRules };
 
@@ -63,13 +65,37 @@ export function hearOutcome(
   writes.during(rule);
   const written = new Map(writes.all().map(({ change }) => [subjectOf(change), change]));
   const nameOf = (change: Change): string | undefined => targetOf(change, context)?.stored.name;
-  const unwritten = changesIn(record).filter((change) => !written.delete(subjectOf(change, nameOf(change))));
+  const unwritten = changesIn(record).flatMap((change) => {
+    const subject = subjectOf(change, nameOf(change));
+    const heard = written.get(subject);
+    written.delete(subject);
+    return heard === undefined ? [change] : restOf(change, heard, context);
+  });
   // A rule may undo a delete by inserting a row with a new ID, and an insert by deleting another row.
   const isUndone = (change: Change): boolean => {
     const found = written.entries().find(([, other]) => isOpposite(change, other) && nameOf(other) === nameOf(change));
     return found !== undefined && written.delete(found[0]);
   };
   records.update(id, { changes: JSON.stringify(unwritten.filter((change) => !isUndone(change))) });
+}
+
+/** Returns what the studio's rule has left of a change, by writing only other columns of its row. */
+function restOf(change: Change, heard: Change, context: EventContext): readonly Change[] {
+  const [{ before, after }, counters] = [change, countersOf(change, context)];
+  if (change.kind !== 'row' || !before || !after || !heard.before || !heard.after) return [];
+  const set = Object.keys(heard.after).filter((name) => !isSameValue(heard.before?.[name], heard.after?.[name]));
+  // A publish may have renamed one of the command's columns.
+  if (set.some((name) => !Object.hasOwn(after, name))) return [];
+  // A rule that counts keeps the row's books itself, as with tries and refusals.
+  const staying = set.some((name) => counters.has(name)) ? [...set, ...counters] : set;
+  const back = { ...before, ...Object.fromEntries(staying.map((name) => [name, after[name]])) };
+  return isSameValue(back, after) ? [] : [{ ...change, before: back }];
+}
+
+function countersOf(change: Change, context: EventContext): ReadonlySet<string> {
+  const target = targetOf(change, context);
+  const rows = target?.state.parts[namesOf(target.stored.name).part];
+  return rows instanceof WrittenRows ? WrittenRows.countersOf(rows) : new Set();
 }
 
 function isOpposite(one: Change, other: Change): boolean {

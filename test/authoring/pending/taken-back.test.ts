@@ -54,6 +54,10 @@ const town = parts
       for (const { id } of drops.by('owner', player)) drops.delete(id);
       return goods.give(player, 'deed').reportTo('picked', { player });
     },
+    extend: ({ houses, goods, player }) => {
+      houses.update(player, { level: 9 });
+      return goods.give(player, 'deed').reportTo('extended', { player });
+    },
     cheer: ({ send, player, ask }) => (send('slain', { player }), ask(shop, 'pay', {})),
     boast: ({ send, goods, player }) => (send('slain', { player }), goods.give(player, 'deed')),
     sow: ({ crops, player, now }) => void crops.insert({ player, ripeAt: now + 10 }),
@@ -71,6 +75,7 @@ const town = parts
   .reported('picked', { player: t.player }, ({ drops }, { kind }, { player }) => {
     if (kind === 'rejected') drops.insert({ owner: player });
   })
+  .reported('extended', { player: t.player }, ({ houses }, _, { player }) => void houses.add(player, { rung: 10 }))
   .at('houses.ringsAt', ({ houses }, { player, level }) => void houses.add(player, { level, rung: 1 }))
   .at('crops.ripeAt', ({ crops, goods }, { player }) => {
     crops.delete(player);
@@ -107,6 +112,14 @@ test('a row that returns runs no timer twice, and a report that makes a new row 
   await assert.rejects(async () => ann.town.boast(), /wouldn't take back its events.*\.reportTo/);
   const cheer = async () => (await ann.town.cheer(), game.pass('100 ms'));
   await assert.rejects(cheer, /town.cheer was refused, but its events.*\.replied/);
+});
+
+test('a report that changes another column of the row keeps no unpaid column', async () => {
+  const { game, ann, all } = await begin();
+  await ann.town.found().orThrow();
+  await game.pass('100 ms');
+  assert.equal(said(await ann.town.extend()), 'bag-full');
+  assert.deepEqual(await all(), { ...NOTHING, level: 1, rung: 11, rows: 1 });
 });
 
 test('a regional timer or handler whose order is refused changes nothing, and runs again', async () => {
