@@ -4,20 +4,29 @@
 // 1. A player may have written any `t.text`. A `t.slug`, `t.identifier` or `t.word` is the studio's.
 // 2. A text belongs to the one player whom its row or object always has. With several, `.writtenBy` names the author.
 // 3. In a row without a player, a `t.visibleText` belongs to the player whose command wrote it.
+// 4. In any row, it also belongs to a player who has typed it.
 import { InvalidInputError } from '../../base/errors.ts';
 import { refuseNewCode } from '../../base/former-code.ts';
 import { blankOf, type ColumnFacts, type Columns, personalMarks } from '../../wire/columns.ts';
-import { markOfFields, type PersonalMark, type PersonalMarks, unownedTexts } from '../../wire/personal-marks.ts';
+import {
+  blankedIn,
+  markOfFields,
+  type PersonalMark,
+  type PersonalMarks,
+  unownedTexts,
+} from '../../wire/personal-marks.ts';
 import { formOf } from '../../wire/schema.ts';
 import { required } from '../../world/tables/inner-values.ts';
 import { isRevised } from '../../world/core/revision.ts';
 import { hiddenIn } from '../../world/tables/hidden-values.ts';
 import type { Table as Stored } from '../../world/tables/table.ts';
-import { withWriter } from '../../world/tables/text-writers.ts';
+import { keysOf } from '../../world/tables/plan.ts';
+import { withWriters } from '../../world/tables/text-writers.ts';
 import type { Call } from './entry.ts';
 import type { Following, Row } from './rows.ts';
 import type { FeaturePlan } from './plan.ts';
 import { anchorOf, isTable, type Table } from './table.ts';
+import { typistOf } from './typed-texts.ts';
 
 type Texts = Pick<Table, 'columns'> & Partial<Table>;
 
@@ -44,16 +53,26 @@ export function erasedMarks(table: Texts): PersonalMarks {
   return Object.fromEntries(marks);
 }
 
-/** Returns what notes the writer of each `t.visibleText` in a table without players, or `undefined` for other tables. */
+/** Returns what notes the writer of each `t.visibleText` whom its row doesn't name, or `undefined` without such columns. */
 export function writerNotes(stored: Stored<Row>, call: Pick<Call, 'entry' | 'here'>): Following['written'] {
-  const texts = stored.plan.erased === undefined ? [] : unownedTexts(stored.plan.personal ?? {});
-  if (texts.length === 0) return undefined;
+  const { erased, personal = {} } = stored.plan;
+  const unowned = unownedTexts(personal);
+  // A guest's erasure must not delete the host's row, so a key stays the host's.
+  const isOwned = (name: string) => personal[name]?.kind === 'text' && !keysOf(stored.plan).includes(name);
+  const texts = unowned.length > 0 ? unowned : Object.keys(personal).filter(isOwned);
+  if (erased === undefined || texts.length === 0) return undefined;
+  const writerOf = (row: Row, name: string): number => {
+    if (unowned.length > 0) return (call.entry.player ?? 0) || typistOf(row[name]);
+    const typist = typistOf(row[name]);
+    return typist === 0 || name in blankedIn(erased, row, typist) ? 0 : typist;
+  };
   return (key, former, row) => {
     const changed = texts.filter((name) => row[name] !== former?.[name]);
     if (changed.length === 0 || !isRevised(call.here, 'all-texts-erased')) return;
-    const written = changed.map((name) => row[name]);
     const staying = texts.filter((name) => !changed.includes(name)).map((name) => row[name]);
-    stored.setHidden(key, withWriter(hiddenIn(row), call.entry.player ?? 0, { written, staying }));
+    const written = changed.map((name) => ({ text: row[name], player: writerOf(row, name) }));
+    const hidden = withWriters(hiddenIn(row), { written, staying });
+    if (hidden.length > 0 || hiddenIn(row).length > 0) stored.setHidden(key, hidden);
   };
 }
 

@@ -1,4 +1,4 @@
-// Remembers who wrote each text of a row that names no player, such as a message with only its sender's name.
+// Remembers who wrote each text whose row doesn't name them, such as a message with only its sender's name.
 //
 // A rule's write notes it among the row's hidden values, and erasures ask here. A note has the text's checksum instead
 // of its column, so it outlasts renames.
@@ -23,18 +23,24 @@ export function writersOf(text: unknown, hidden: readonly HiddenValue[]): readon
   return notes.flatMap(({ value, authors }) => (value === sum ? authors : []));
 }
 
-/** Returns the hidden values after a player has written the texts `written`. `staying` are the row's other texts. */
-export function withWriter(
+/** The player is 0 if nobody needs a note. */
+interface WrittenText {
+  readonly text: unknown;
+  readonly player: number;
+}
+
+/** Returns the hidden values after a rule has written the texts `written`. `staying` are the row's other texts. */
+export function withWriters(
   hidden: readonly HiddenValue[],
-  player: number,
-  { written, staying }: { readonly written: readonly unknown[]; readonly staying: readonly unknown[] },
+  { written, staying }: { readonly written: readonly WrittenText[]; readonly staying: readonly unknown[] },
 ): readonly HiddenValue[] {
+  if (hidden.length === 0 && written.every(({ player }) => player <= 0)) return hidden;
   const values = hidden.filter((each) => !isWriterNote(each));
   const kept = [...staying, ...values.map(({ value }) => value)].map(sumOf);
   const notes = hidden.filter((each) => isWriterNote(each) && kept.includes(each.value as number));
-  const added = (player > 0 ? written : [])
-    .filter((text) => typeof text === 'string' && !writersOf(text, notes).includes(player))
-    .map((text) => ({ path: WRITER, value: sumOf(text), authors: [player] }));
+  const added = written
+    .filter(({ text, player }) => player > 0 && typeof text === 'string' && !writersOf(text, notes).includes(player))
+    .map(({ text, player }) => ({ path: WRITER, value: sumOf(text), authors: [player] }));
   return [...values, ...notes, ...added];
 }
 

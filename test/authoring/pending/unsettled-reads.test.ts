@@ -10,7 +10,7 @@ const parts = feature('regional', {
   land: layer({ kind: t.word('grass', 'forge').default('grass') }),
   holdings: holdings.with({ kinds: [{ kind: 'deed' }] }),
   licences: table({ player: t.player.key }),
-  heroes: table({ player: t.player.key, level: t.int, hp: t.int, fame: t.counter }),
+  heroes: table({ player: t.player.key, level: t.int.default(1), hp: t.int.default(5), fame: t.counter }),
   stars: table({ player: t.player.key, count: t.counter }),
   debts: table({ id: t.id, player: t.player.index }).zonedBy('player'),
   pets: table({ id: t.id, player: t.player.index }).zonedBy('player'),
