@@ -75,7 +75,9 @@ const town = parts
   .reported('picked', { player: t.player }, ({ drops }, { kind }, { player }) => {
     if (kind === 'rejected') drops.insert({ owner: player });
   })
-  .reported('extended', { player: t.player }, ({ houses }, _, { player }) => void houses.update(player, { rung: 11 }))
+  .reported('extended', { player: t.player }, ({ houses }, _, { player }) => {
+    houses.add(player, { rung: 10, level: houses.get(player)?.level ?? 0 });
+  })
   .at('houses.ringsAt', ({ houses }, { player, level }) => void houses.add(player, { level, rung: 1 }))
   .at('crops.ripeAt', ({ crops, goods }, { player }) => {
     crops.delete(player);
