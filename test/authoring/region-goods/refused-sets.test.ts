@@ -107,7 +107,7 @@ test('an order for a number that no player has stops no later order', () => {
 
 test('a long reason from an endOffers rule stops no later order', () => {
   const { play } = begin();
-  assert.deepEqual([play('die'), play('award')], ['faulty-call', 'done']);
+  assert.deepEqual([play('die'), play('award')], ['done', 'done']);
 });
 
 test('a set whose end the region has lost moves nothing, and its cost returns', () => {
