@@ -4,8 +4,8 @@
 // who waits for the economy. Tables and layers are named as `feature.part`.
 import type { Value } from '../../world/tables/slots.ts';
 import type { Table } from '../../world/tables/table.ts';
-import type { TileWrite } from '../layers/tile-writes.ts';
-import type { Row } from './rows.ts';
+
+type Row = Readonly<Record<string, unknown>>;
 
 export interface ReadWatch {
   finds(table: Table<Row>, key: Value): void;
@@ -13,7 +13,7 @@ export interface ReadWatch {
   searches(table: Table<Row>, index?: string, value?: unknown): void;
   /** Returns the row that the rule gets in place of this one. It has the same values. */
   gives(table: Table<Row>, row: Row): Row;
-  findsTile(layer: string, at: TileWrite['at']): void;
+  findsTile(layer: string, at: Readonly<Record<'map' | 'x' | 'y', number>>): void;
 }
 
 export const reading: { watch: ReadWatch | undefined } = { watch: undefined };
