@@ -10,7 +10,7 @@ import { untilNight } from '../support/nightly.ts';
 const BAN = { reason: 'cheats', by: 'mia' };
 const PARIS = { lat: 488_500_000, lon: 23_500_000 };
 const ROME = { lat: 419_000_000, lon: 125_000_000 };
-const notes = table({ player: t.player.key, seen: t.list(t.text(40), 20) });
+const notes = table({ player: t.player.key, seen: t.list(t.text(40), 20).kept });
 
 const plainCourt = feature('linearizable', { holdings, status: playerStatus, notes: notes.ownedBy('player') }).queries({
   seen: takes({ of: t.player }, ({ notes }, { of }) => notes.get(of)?.seen ?? []),

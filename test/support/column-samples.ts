@@ -21,10 +21,10 @@ const WAY = { north: 1, east: -1, since: 5, until: 9 };
 export const SCALARS: Readonly<Record<string, ColumnSample>> = {
   int: { column: t.int, values: [0, 9, 10, 2 ** 32, Number.MAX_SAFE_INTEGER], beyond: [-1] },
   'int signed': { column: t.int(-SIGNED_MAX), values: [-SIGNED_MAX, -10, -9, -1, 0, 1, SIGNED_MAX] },
-  text: { column: t.text(9), values: TEXTS, beyond: ['longer than nine'] },
+  text: { column: t.text(9).kept, values: TEXTS, beyond: ['longer than nine'] },
   identifier: { column: t.identifier(9), values: ['a', 'Ore_2', 'm:a/b.c'], beyond: [''] },
   slug: { column: t.slug(9), values: ['a', 'a-b', '-'], beyond: [''] },
-  visibleText: { column: t.visibleText(9), values: ['Ann', 'é', '🐺'] },
+  visibleText: { column: t.visibleText(9).kept, values: ['Ann', 'é', '🐺'] },
   flag: { column: t.flag, values: [true, false] },
   word: { column: t.word('red', 'blue', 'false'), values: ['red', 'blue', 'false'] },
   player: { column: t.player, values: [1, 2, 10], beyond: [0] },
@@ -47,22 +47,22 @@ export const NESTED: Readonly<Record<string, ColumnSample>> = {
   },
   parcel: { column: t.parcel, values: [{ cell: '8928308280fffff', isLand: true, place: PLACE }] },
   items: { column: t.items(3), values: [[], [3, 1]] },
-  distinct: { column: t.distinct(t.text(9), 20), values: [[], TEXTS] },
+  distinct: { column: t.distinct(t.text(9).kept, 20), values: [[], TEXTS] },
   list: { column: t.list(t.int(-9, 9), 3), values: [[], [0, -1, -1]] },
   object: {
-    column: t.object({ a: t.flag, b: t.list(t.text(9), 20).optional }),
+    column: t.object({ a: t.flag, b: t.list(t.text(9).kept, 20).optional }),
     values: [
       { a: true, b: null },
       { a: false, b: TEXTS },
     ],
   },
-  'text long': { column: t.text(4_096), values: ['', 'x'.repeat(4_096)] },
+  'text long': { column: t.text(4_096).kept, values: ['', 'x'.repeat(4_096)] },
 };
 
 export const ADDING: Readonly<Record<string, ColumnSample>> = {
   counter: { column: t.counter, adds: 'counter', initial: 0, values: [0, 1, -7, 2 ** 33] },
   set: { column: t.set(t.int(-9, 9)), adds: 'set', initial: [], values: [-9, -1, 0, 1, 9] },
-  'set of texts': { column: t.set(t.text(9)).default(['a']), adds: 'set', initial: ['a'], values: TEXTS },
+  'set of texts': { column: t.set(t.text(9).kept).default(['a']), adds: 'set', initial: ['a'], values: TEXTS },
 };
 
 /** Only tables with one order have these. */

@@ -76,7 +76,9 @@ export function hearOutcome(
     const found = written.entries().find(([, other]) => isOpposite(change, other) && nameOf(other) === nameOf(change));
     return found !== undefined && written.delete(found[0]);
   };
-  records.update(id, { changes: JSON.stringify(unwritten.filter((change) => !isUndone(change))) });
+  const left = unwritten.filter((change) => !isUndone(change));
+  // If rows go back without the command's events, a player can repeat those events.
+  records.update(id, { changes: JSON.stringify(left), isHalfDone: record.isHalfDone && left.length > 0 });
 }
 
 /** Returns what the studio's rule has left of a change, by writing only other columns of its row. */
@@ -118,7 +120,7 @@ export function endOutcome(state: Keeper, id: string, isRefused: boolean, contex
 }
 
 const HALF_DONE =
-  "its events, effects, moves and orders have happened. Cause them in .replied(), once the outcome is 'done'. " +
+  "its events, effects, moves and orders have happened. Cause them in .replied() or .reported(), once the outcome is 'done'. " +
   'If they should stay, write { keepsRows: true }';
 
 /** An event that `follows` runs where the last change is. */

@@ -164,8 +164,9 @@ export class RuleOrders implements PendingOrders {
     const keepsRows = undoable?.keepsRows === true;
     const hasLasting = undoable === undefined || keepsRows ? hasChanges : undoable.hasLastingChanges;
     const outcomes = Math.max(1, all.filter(({ report }) => report !== null).length);
+    const isHalfDone = hasLasting && undoable?.hasChangedRows === true;
     if (undoable !== undefined)
-      undoable.outstanding = { feature: ORDERS, outcomes, standIn, isForGood: this.#leavesGoods() };
+      undoable.outstanding = { feature: ORDERS, outcomes, standIn, isHalfDone, isForGood: this.#leavesGoods() };
     const waiting =
       standIn === undefined ? { by, isAwaited } : { by: { ...by, number: standIn.number }, isAwaited: true };
     const rule = { state, index: this.#index, call, options, payment, ...waiting };

@@ -56,7 +56,9 @@ export function applyAsking(
       if (undoable !== undefined) {
         // Its orders stand alone. If the rows went back without them, a refusal would repeat a gift.
         const keepsRows = (state.call.orders?.count ?? 0) > 0 && undoable.hasChangedRows;
-        const isHalfDone = (keepsRows || undoable.hasLastingChanges) && !requests.isHeard(asked.request, feature);
+        const isHalfDone = requests.isHeard(asked.request, feature)
+          ? !keepsRows && undoable.hasLastingChanges && undoable.hasChangedRows
+          : keepsRows || undoable.hasLastingChanges;
         undoable.outstanding = { feature: REPLIES, outcomes: 1, isHalfDone, keepsRows };
       }
       if (!openRequest(asked, context)) state.call.isOutboxFull = true;

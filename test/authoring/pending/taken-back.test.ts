@@ -59,10 +59,16 @@ const town = parts
       return goods.give(player, 'deed').reportTo('extended', { player });
     },
     cheer: ({ send, player, ask }) => (send('slain', { player }), ask(shop, 'pay', {})),
+    claim({ crops, send, goods, player, now }) {
+      crops.insert({ player, ripeAt: now + 1e6 });
+      send('slain', { player });
+      goods.give(player, 'deed').reportTo('claimed', {});
+    },
     boast: ({ send, goods, player }) => (send('slain', { player }), goods.give(player, 'deed')),
     sow: ({ crops, player, now }) => void crops.insert({ player, ripeAt: now + 10 }),
     slay: ({ send, player }) => send('slain', { player }),
   })
+  .reported('claimed', {}, () => {})
   .queries({
     all: ({ houses, chests, drops, crops, land, ledger, player }) => ({
       level: houses.get(player)?.level ?? null,
@@ -114,6 +120,8 @@ test('a row that returns runs no timer twice, and a report that makes a new row 
   await assert.rejects(async () => ann.town.boast(), /wouldn't take back its events.*\.reportTo/);
   const cheer = async () => (await ann.town.cheer(), game.pass('100 ms'));
   await assert.rejects(cheer, /town.cheer was refused, but its events.*\.replied/);
+  const claim = async () => (await ann.town.claim(), game.pass('100 ms'));
+  await assert.rejects(claim, /town.claim was refused, but its events/);
 });
 
 test('a report that changes another column of the row keeps no unpaid column', async () => {
