@@ -323,7 +323,10 @@ function openGateway(
   const accounts = openAccounts(setting, { cache, calls, home, shards, identities });
   const standsIn = (player: PlayerId): string | undefined => (presences.mapsRegion ?? presences.regionOf(player))?.name;
   const zones = openZoneRouting(setting, o.spaces, asked, probe.whereabouts);
-  const lately = (player: PlayerId): readonly number[] => presences.latestRegions(player);
+  const lately = (player: PlayerId): readonly number[] =>
+    probe.isAnyRegion === true
+      ? setting.topology.regions.map(({ number }) => number)
+      : presences.latestRegions(player, namedRegions(setting.topology));
   const regional = openRegionCalls(setting, { calls, self, home, zones, lately, standsIn: probe.standsIn ?? standsIn });
   const arrive: Store['arrive'] = (session, welcome) => store.arrive(session, welcome);
   const survey = openSurvey({ cellOf: ports.parcelOf, isLand });

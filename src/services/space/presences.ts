@@ -19,6 +19,7 @@ import { DEFAULT_TICK_MS, UNSEEN_MS } from '../../world/space/region.ts';
 import { TakenMoves } from '../../world/space/taken-moves.ts';
 import { Territory } from '../../world/space/territory.ts';
 import type { RegionPlan } from '../topology/topology.ts';
+import { regionAt } from '../../world/space/region-map.ts';
 import { MapLink, type MapViewer } from './map-link.ts';
 import { TickStamps } from './tick-stamps.ts';
 import { TilePages } from './tile-pages.ts';
@@ -30,6 +31,8 @@ const SWEEP_MS = 50;
 const REENTERS_MS = 10_000;
 /** A client's commands may name the region that its player has left for this long. Clients retry for 5 s. */
 const FORMER_REGION_MS = 8_000;
+/** A player reaches things beyond an edge that is this near: 0.02 degrees, which are 200 m even at a latitude of 85. */
+const EDGE_LON = 200_000;
 /** A line moves once a second. */
 const IN_LINE = { kind: 'unavailable', retryAfterMs: 1_000 } as const;
 
@@ -162,11 +165,14 @@ export class Presences {
     return number === undefined ? undefined : this.#territory.regionOf(number);
   }
 
-  /** Lists the region that took the player last, and the one that they have just left. */
-  latestRegions(player: PlayerId): readonly number[] {
+  /** Lists the region that took the player last, the one that they have just left, and those just beyond an edge. */
+  latestRegions(player: PlayerId, regions: readonly RegionPlan[]): readonly number[] {
     const { last, former } = this.#players.get(player) ?? {};
     const isRecent = former !== undefined && this.#nowMs - former.leftAtMs < FORMER_REGION_MS;
-    return [last?.region ?? [], (isRecent ? former.region : undefined) ?? []].flat();
+    const place = this.mapsRegion === undefined ? this.placeOf(player) : undefined;
+    const beside = [-EDGE_LON, EDGE_LON].map((east) => place && regionAt(regions, { ...place, lon: place.lon + east }));
+    const numbers = [last?.region, isRecent ? former.region : undefined, ...beside.map((region) => region?.number)];
+    return numbers.filter((number) => number !== undefined);
   }
 
   /** Returns the log in which the player stands, a zone or a region's own. During a hand-over that is the next log. */
