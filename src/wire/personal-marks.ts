@@ -9,6 +9,8 @@ export type PersonalMark = {
   readonly isUnexported?: boolean;
   /** The player in this column has written the texts. Without it, the row's first player has. */
   readonly by?: string;
+  /** The studio hasn't marked this `t.text`. An erasure blanks it, but it may be an order's token. */
+  readonly isPlain?: true;
 } & (
   | { readonly kind: 'player' | 'other' }
   /** `blank`: what stands there once its player is erased. */

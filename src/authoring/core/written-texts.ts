@@ -141,7 +141,8 @@ function markOf({ personal, isKept, isFreeText, author, kept, each, fields }: Co
   }
   if (isFreeText !== true && author === undefined) return personal;
   // Rules often give `null` a meaning, such as a chest without a lock. So even an optional text stays a text.
-  return { ...personal, kind: 'text', blank: blankOf({ ...kept, form: required(formOf(kept)) }) };
+  const blank = blankOf({ ...kept, form: required(formOf(kept)) });
+  return { ...personal, kind: 'text', blank, ...(author === undefined && { isPlain: true }) };
 }
 
 /** Whether the value has a text that belongs to a player outside it. */

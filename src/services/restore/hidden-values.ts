@@ -8,7 +8,8 @@ export const HIDDEN = '(hidden)';
 
 export function hideMarked(mark: PersonalMark | undefined, value: unknown): unknown {
   if (mark === undefined || value === null || value === undefined) return value;
-  if (mark.kind === 'text' || mark.isWithheld === true || mark.isUnexported === true) return HIDDEN;
+  if ((mark.kind === 'text' && mark.isPlain !== true) || mark.isWithheld === true || mark.isUnexported === true)
+    return HIDDEN;
   if (mark.kind === 'fields') return mapFields(value, (name, each) => hideMarked(mark.of[name], each));
   if (mark.kind !== 'list') return value;
   return Array.isArray(value) ? value.map((each) => hideMarked(mark.of, each)) : HIDDEN;
