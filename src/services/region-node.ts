@@ -323,10 +323,7 @@ function openGateway(
   const accounts = openAccounts(setting, { cache, calls, home, shards, identities });
   const standsIn = (player: PlayerId): string | undefined => (presences.mapsRegion ?? presences.regionOf(player))?.name;
   const zones = openZoneRouting(setting, o.spaces, asked, probe.whereabouts);
-  const lately = (player: PlayerId): readonly number[] =>
-    probe.isAnyRegion === true
-      ? setting.topology.regions.map(({ number }) => number)
-      : presences.latestRegions(player, namedRegions(setting.topology));
+  const lately = latestRegionsOf(setting, presences, probe);
   const regional = openRegionCalls(setting, { calls, self, home, zones, lately, standsIn: probe.standsIn ?? standsIn });
   const arrive: Store['arrive'] = (session, welcome) => store.arrive(session, welcome);
   const survey = openSurvey({ cellOf: ports.parcelOf, isLand });
@@ -409,6 +406,13 @@ function openLiveQueries(
     reaches: (node: NodeId) => setting.ports.peers.connected(node),
   };
   return { live, catchUps: new CatchUps({ clock, route, calls, live, regionFor, ...world }) };
+}
+
+function latestRegionsOf(setting: NodeSetting, presences: Spaces['presences'], { isAnyRegion }: RegionProbe) {
+  return (player: PlayerId): readonly number[] => {
+    const regions = namedRegions(setting.topology);
+    return isAnyRegion === true ? regions.map(({ number }) => number) : presences.latestRegions(player, regions);
+  };
 }
 
 /** Returns a function that names the region of the gateway's players without a position. A publish may change it. */
