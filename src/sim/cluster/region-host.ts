@@ -188,7 +188,7 @@ export class RegionHost {
         motion ? looseSpaces(this.#world, options, { life, peers, links: motion.links }) : options,
       copiedSpace: (space) => this.#copiedSpace(space),
       standsIn,
-      isAnyRegion: plan.hasOneClock !== true,
+      isAnyRegion: plan.clients > 0 || plan.hasOneClock !== true,
       whereabouts: this.#world.virtualSpace,
       playersPerCore: () => this.#world.playersPerCore,
       gatewayClock: plan.hasOneClock === true ? jumpingClock(life.clock) : undefined,
