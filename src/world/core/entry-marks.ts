@@ -91,7 +91,7 @@ export class EntryMarks {
 export class EntryEffects {
   notices: Notice[] = [];
   late: LateAnswer[] = [];
-  /** What its rules have taken of their players' shares. */
+  /** Counts what its rules have taken of their players' shares. */
   taken: (TakenByRule | Bill)[] = [];
   attribution: MoveAttribution = new MoveAttribution();
   /** The entry's command counts as not asked. */

@@ -38,7 +38,7 @@ export interface SpentShares {
   readonly isBilling: boolean;
 }
 
-/** What one rule has taken. `player` is 0 if the rule has none. */
+/** Counts what one rule has taken. `player` is 0 if the rule has none. */
 export interface TakenByRule {
   readonly player: number;
   readonly bytes: number;

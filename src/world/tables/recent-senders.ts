@@ -10,7 +10,7 @@ export interface Bill {
   /** Names an event, or a feature whose timers have run. */
   readonly cause: string;
   readonly bytes: number;
-  /** What one run has added. Nobody pays for more runs than they have caused. */
+  /** Counts what one run has added. Nobody pays for more runs than they have caused. */
   readonly runBytes: number;
 }
 
