@@ -1,4 +1,4 @@
-// Keeps short-lived notes about an account's ways in, such as an address that has just left it.
+// Keeps notes about an account's ways in, such as an address that has just left it.
 //
 // `proofs.ts` and `emails.ts` write them, and `former-proofs.ts` says what they mean. A note has the columns of a barred
 // identity, so it lies in that table (`identity-bans.ts`). Its key begins with a mark that no hash has.
@@ -20,6 +20,8 @@ const MARKS = {
   'password-used': '*',
   /** The player's address may be a thief's. Its subject is the device or session that has added it. */
   'doubtful-address': '%',
+  /** A player without a password has linked a service. Its key is a `linkKey`. */
+  'doubtful-link': '&',
 } as const;
 
 export type NoteKind = keyof typeof MARKS;
@@ -34,6 +36,19 @@ type Note = Exclude<ReturnType<Bars['barred']['get']>, undefined>;
 export function noteKey(kind: NoteKind, about: Identity | number): string {
   const identity = typeof about === 'number' ? { issuer: '', subject: String(about) } : about;
   return MARKS[kind] + hashOf(identity).slice(0, -1);
+}
+
+/** A `linkKey` names its service with this many characters, and its session with the rest. */
+const SUBJECT_LENGTH = 12;
+
+export function linkKey(service: Identity, session: number): string {
+  return (
+    noteKey('doubtful-link', service).slice(0, SUBJECT_LENGTH) + noteKey('doubtful-link', session).slice(SUBJECT_LENGTH)
+  );
+}
+
+export function isSameSubject(key: string, other: string): boolean {
+  return key.startsWith(other.slice(0, SUBJECT_LENGTH));
 }
 
 /** Returns `undefined` once the note's time is over. */

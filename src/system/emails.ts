@@ -52,6 +52,7 @@ import {
   credential,
   type Desk as Proofs,
   digest,
+  endDoubtfulLinks,
   endServices,
   IDENTITIES_MAX,
   opened,
@@ -202,6 +203,7 @@ const calls = desk
         giveAddress(state, player, asked);
       }
       if (endsFormerProofs(state)) endCodesInSession(state.proofs.desk(), player);
+      endDoubtfulLinks(state.proofs.desk(), asked);
       return setPassword(state, player, asked);
     }),
     /** Sets a new password, and ends all other ways in: sessions, devices, codes and services. Sanctions stay. */

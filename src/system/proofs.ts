@@ -39,6 +39,7 @@ import { nothing, octets } from '../wire/schema.ts';
 import { accountOf, refusalUnlessAccount } from './account-characters.ts';
 import { forgetNotes, isNote } from './account-notes.ts';
 import { endDoubt, isDoubtedBy, notePasswordUse, passDoubt } from './doubtful-addresses.ts';
+import { forgetLink, isDoubtfulLink, noteLink, noteLinkUse, passLinks } from './doubtful-links.ts';
 import {
   endCodes,
   endCodesInSession,
@@ -208,7 +209,9 @@ const calls = desk
         if (player === undefined) return reject('world-full');
         if (known === undefined) unbar(state, { issuer, subject });
         identities.put({ issuer, subject, player, linkedAtMs });
-        return opened(state, player, device);
+        const made = opened(state, player, device);
+        noteLinkUse(state, made, { issuer, subject });
+        return made;
       },
     ),
     /** The gateway has verified both the session and the identity, so a rejection may name the other player. */
@@ -225,6 +228,9 @@ const calls = desk
         if ((bannedOwnerOf(state, { issuer, subject }) ?? player) !== player) return reject('identity-banned');
         unbar(state, { issuer, subject });
         forgetEndedLink(state, { issuer, subject });
+        const isNew = identities.get({ issuer, subject }) === undefined;
+        if (isNew && endsFormerProofs(state) && !hasPassword(state.accounts.of(player)))
+          noteLink(state, { player, session }, { issuer, subject });
         identities.put({ issuer, subject, player, linkedAtMs });
         sessions.renewCharacters(player);
       },
@@ -267,10 +273,13 @@ const calls = desk
     /** Opens the session that follows a link or a registration, unless theirs has ended since. */
     openInSession: call(
       { takes: { ...inSession, ...withDevice }, returns: session, refuses: openInSession.refusals, fromGateway: true },
-      (state, { player, session, device }) =>
-        state.sessions.hasEnded(player, session) || refusalUnlessAccount(state, player) !== undefined
-          ? reject('session-ended')
-          : opened(state, player, device),
+      (state, { player, session, device }) => {
+        if (state.sessions.hasEnded(player, session) || refusalUnlessAccount(state, player) !== undefined)
+          return reject('session-ended');
+        const made = opened(state, player, device);
+        passLinks(state, session, made);
+        return made;
+      },
     ),
     /** Creates a player whose only proof is this device. A retry with the same key finds the same player. */
     enterAsGuest: call(
@@ -302,6 +311,7 @@ const calls = desk
         const isFormer = known.formerKey === key && known.keyNumber === keyNumber + 1;
         if (isPresent || isFormer) {
           const session = sessionOf(state, player);
+          if (isPresent) passLinks(state, known.sessions[0], session);
           devices.update(number, {
             key: next,
             keyNumber: keyNumber + 1,
@@ -338,7 +348,7 @@ const calls = desk
         if (!state.sessions.hasEnded(player, session)) state.sessions.endSession(player, session);
       },
     ),
-    /** Signs all other devices out. A player's first password leaves their services linked. */
+    /** Signs all other devices out. A first password ends only the links of `doubtful-links.ts`. */
     setPassword: call(
       { takes: { ...newPassword, ...inSession }, returns: session, refuses: setPassword.refusals, fromGateway: true },
       (state, { player, session, ...asked }) => {
@@ -350,6 +360,7 @@ const calls = desk
         endCodesInSession(state, player);
         const isNew = former.length > 0 && !isEqual(former, asked.credential);
         if (isNew) endServices(state, player);
+        else endDoubtfulLinks(state, { player, session });
         if (!isDoubted) passDoubt(state, made);
         else if (isNew && hasName(state.accounts.of(player))) endIdentities(state, player);
         return made;
@@ -453,6 +464,7 @@ export function removeIdentities(state: Desk, player: number, gone: readonly Ide
   for (const { issuer, subject } of gone) {
     state.identities.delete({ issuer, subject });
     barIfBanned(state, player, { issuer, subject });
+    forgetLink(state, player, { issuer, subject });
   }
 }
 
@@ -467,6 +479,16 @@ export function endServices(state: Desk, player: number): void {
   const services = state.identities.by('player', player).filter(({ issuer }) => issuer !== EMAIL_ISSUER);
   removeIdentities(state, player, services);
   if (endsFormerProofs(state)) for (const each of services) noteEndedLink(state, player, each);
+}
+
+/** Call it when this session gives its player a password. */
+export function endDoubtfulLinks(state: Desk, own: Pick<Session, 'player' | 'session'>): void {
+  for (const service of state.identities.by('player', own.player)) {
+    if (isDoubtfulLink(state, own, service)) {
+      removeIdentities(state, own.player, [service]);
+      noteEndedLink(state, own.player, service);
+    } else forgetLink(state, own.player, service);
+  }
 }
 
 interface SeenDevices {

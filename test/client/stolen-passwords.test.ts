@@ -94,6 +94,47 @@ test('a first password, a name and an address leave a service linked', async () 
   assert.equal(await resultOf(w.at().enter({ steam: 'own' })), 1);
 });
 
+const FIRST_PASSWORDS: Readonly<Record<string, (w: World, me: Me) => Promise<unknown>>> = {
+  'a name': (_w, me) => me.account.link({ name: 'ann', password }).orThrow(),
+  'an address': (w, me) => w.move(me, email),
+};
+
+for (const [way, secure] of Object.entries(FIRST_PASSWORDS)) {
+  test(`a first password with ${way} ends the service that a thief of the guest's key has linked`, async () => {
+    for (const isOnline of [true, false]) {
+      const [w, key, copy] = [new World(), memoryStore(), memoryStore()];
+      const spied = {
+        ...key,
+        setItem: (name: string, text: string) => [key, copy].forEach((each) => each.setItem(name, text)),
+      };
+      const first = await w.at(spied).enter();
+      const stored = first.session.stored;
+      const thief = await w.at(copy).enter();
+      await thief.account.link({ steam: 'of the thief' }).orThrow();
+      thief.session.close();
+      if (!isOnline) first.session.close();
+      const me = isOnline ? await w.at().resume(stored ?? assert.fail()) : await w.at(key).enter();
+      await secure(w, me);
+      me.session.close();
+      assert.equal(await resultOf(w.at().enter({ steam: 'of the thief' })), 'link-ended');
+    }
+  });
+
+  test(`a first password with ${way} keeps the service that a guest has linked on an earlier visit`, async () => {
+    for (const proof of [undefined, { steam: 'own' }]) {
+      const [w, key] = [new World(), memoryStore()];
+      const guest = await w.at(key).enter();
+      await guest.account.link({ steam: 'own' }).orThrow();
+      guest.session.close();
+      await resultOf(w.at(key).enter());
+      const me = await (proof === undefined ? w.at(key).enter() : w.at().enter(proof));
+      await secure(w, me);
+      me.session.close();
+      assert.equal(await resultOf(w.at().enter({ steam: 'own' })), 1);
+    }
+  });
+}
+
 test('a service that a new password has unlinked can be linked again, and makes a player only after a year', async () => {
   const w = new World();
   const me = await w.signUp();
