@@ -52,6 +52,18 @@ test('a healthy and ready node says so, and shows its status as JSON', async (t)
   assert.match(status.type ?? '', /application\/json/);
 });
 
+test('a request that a proxy forwards gets nothing that only operators need', async (t) => {
+  const http = await openHttp({ host: HOST, port: 0, logger: quiet, routes: fine });
+  t.after(() => http.close());
+  const statuses = async (headers = {}): Promise<readonly unknown[]> => {
+    const paths = ['/readyz', '/v1/status', '/v1/audit', '/v1/targets', '/metrics'];
+    return Promise.all(paths.map(async (path) => (await ask(http.port, 'GET', path, headers)).status));
+  };
+  assert.deepEqual(await statuses(), [200, 200, 200, 200, 200]);
+  for (const name of ['X-Forwarded-For', 'X-Real-IP', 'Forwarded'])
+    assert.deepEqual(await statuses({ [name]: '203.0.113.1' }), [200, 404, 404, 404, 404], name);
+});
+
 test('a port for players alone shows nothing that only operators need', async (t) => {
   const routes = { ...fine, calls: () => '{}' };
   const http = await openHttp({ host: HOST, port: 0, logger: quiet, routes, isPublic: true });

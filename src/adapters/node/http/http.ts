@@ -158,8 +158,6 @@ function answerer(
   hasPlayers: boolean,
 ): (request: IncomingMessage, response: ServerResponse) => void {
   const rare = rareLogger(logger);
-  const pages = isPublic ? PUBLIC_PAGES : PAGES;
-  const noSuchPath = refusal(404, `no such path: there are ${[...pages.keys()].join(', ')}`);
   return (request, response) => {
     const [path = '', query = ''] = (request.url ?? '').split('?', 2);
     if (outside !== undefined && isCallPath(path))
@@ -178,6 +176,7 @@ function answerer(
     };
     try {
       const isRead = request.method === 'GET' || request.method === 'HEAD';
+      const pages = isPublic || isForwarded(request) ? PUBLIC_PAGES : PAGES;
       const page = pages.get(path);
       const reported = supervisors?.answers.get(path);
       const isSupervisor = (): boolean =>
@@ -185,12 +184,21 @@ function answerer(
       if (page !== undefined) send(isRead ? page(routes, query, isSupervisor) : READ_ONLY);
       else if (reported !== undefined)
         send(describe(reported, { request, query, word: supervisors?.wordFor(path, query) ?? '' }));
-      else if (path !== PLAYERS_PATH) answer(request, response, noSuchPath);
+      else if (path !== PLAYERS_PATH) answer(request, response, noSuchPath(pages));
       else answer(request, response, hasPlayers ? PLAYERS_ONLY : NO_PLAYERS);
     } catch (cause) {
       failed(cause);
     }
   };
+}
+
+/** A proxy in front of a node serves players. Supervisors and Prometheus ask the node itself. Service meshes add only a protocol. */
+function isForwarded({ headers }: IncomingMessage): boolean {
+  return ['x-forwarded-for', 'x-real-ip', 'forwarded'].some((name) => name in headers);
+}
+
+function noSuchPath(pages: typeof PAGES): Reply {
+  return refusal(404, `no such path: there are ${[...pages.keys()].join(', ')}`);
 }
 
 interface Reply {
