@@ -14,7 +14,7 @@ import {
   type ModuleCode,
 } from '../../adapters/node/code/module-file.ts';
 import { fileWithRequire } from '../../adapters/node/code/freeable-commonjs.ts';
-import { tryKept } from '../../adapters/node/code/kept-module.ts';
+import { sizeFault, tryKept } from '../../adapters/node/code/kept-module.ts';
 import { secondCopyIn } from '../../adapters/node/code/own-imports.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { withEconomyActions } from '../../presets/goods-deeds.ts';
@@ -93,7 +93,9 @@ export async function readDrawnWorldFile(file: string): Promise<DrawnWorldFile> 
 export async function proveKept({ file, features, retired, code }: WorldFile): Promise<void> {
   if (code === undefined) return;
   const fault =
-    code.formerLevel === undefined ? (secondCopyFault(file, code.sources) ?? settingsFault({ file, code })) : undefined;
+    code.formerLevel === undefined
+      ? (secondCopyFault(file, code.sources) ?? settingsFault({ file, code }) ?? sizeFault(code))
+      : undefined;
   if (fault !== undefined) throw new StartError(fault);
   const cure = 'Import what it needs, or read it with readFileSync while the file loads (docs/build/change.md).';
   const exports = await tryKept(code).catch((cause: unknown) => {

@@ -41,6 +41,7 @@ import { logFolders } from '../machines/log-files.ts';
 import { readHang, removeHang, startWatchdog } from '../../adapters/node/processes/watchdog.ts';
 import { HANG_MS } from '../hangs/hang-watch.ts';
 import { hangText } from '../status/hanging-rules.ts';
+import { indentFurtherLines } from '../../base/plain-text.ts';
 
 /** A log is blocked while it changes, so the author should know if a change takes longer than this. */
 const TRIAL_MS_MAX = 60_000;
@@ -336,7 +337,7 @@ async function storedOutside(
 
 /** Returns the error message for a refused change. */
 export function refusalOf(refusal: string): string {
-  return `This change isn't possible: ${refusal}. The world is unchanged, and starts with its former features.`;
+  return `This change isn't possible: ${indentFurtherLines(refusal)}. The world is unchanged, and starts with its former features.`;
 }
 
 /** Formats the result of one log's trial. It leaves out unchanged states, and features that `world()` adds, such as `$setup`. */

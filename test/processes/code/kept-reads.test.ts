@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import test, { type TestContext } from 'node:test';
+import { CODE_BYTES_MAX } from '../../../src/adapters/node/code/code-size.ts';
 import { keepModule, loadKept, packKept, settleKept, unpackKept } from '../../../src/adapters/node/code/kept-module.ts';
 import { type LoadedModule, loadModule } from '../../../src/adapters/node/code/module-file.ts';
 import { testProject } from '../../../src/adapters/node/code/studio-project.ts';
@@ -165,6 +166,9 @@ test('a file whose kept copy would not load is refused with what to do', async (
   await assert.rejects(proveKept(await readWorldFile(file)), /copy that servers would run doesn't.*readFileSync/);
   write('world.ts', world('await 0;'));
   await assert.rejects(proveKept(await readWorldFile(file)), /awaits something on its top level/);
+  write('huge.json', JSON.stringify('x'.repeat(CODE_BYTES_MAX)));
+  write('world.ts', world("import './huge.json' with { type: 'json' };"));
+  await assert.rejects(proveKept(await readWorldFile(file)), /exceed 45 MB/);
 });
 
 test('kept code loads through a symbolic link', async (t) => {

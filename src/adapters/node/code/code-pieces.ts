@@ -7,12 +7,11 @@ import { join } from 'node:path';
 import { makeWithParents, namesIn, removeFolder } from '../files/process-files.ts';
 import { StartError } from '../start-error.ts';
 import { sha256 } from './code-digest.ts';
+import { CODE_BYTES_MAX, TOO_LARGE } from './code-size.ts';
 import { DESCRIPTION, keepReceived, keptModules, recentFiles } from './kept-module.ts';
 import { filesByHash } from './shared-files.ts';
 
 export const PIECE_BYTES: number = 1024 * 1024;
-/** A new machine gets a version in one answer of at most 64 MB, in Base64. */
-const CODE_BYTES_MAX: number = 45 * 1024 * 1024;
 /** This leaves room for a second operator. */
 const WAITING_BYTES_MAX: number = 2 * CODE_BYTES_MAX;
 /** Backups and the list of kept code pass over a folder with this ending. */
@@ -84,9 +83,6 @@ function limitedReader(): (path: string) => Buffer {
   return (path) => {
     bytes += statSync(path).size;
     if (bytes <= CODE_BYTES_MAX) return readFileSync(path);
-    throw new StartError(
-      `Nothing was published, because the world file and its imports exceed ${CODE_BYTES_MAX / 1024 / 1024} MB. ` +
-        "Machines can't pass on more. Import fewer packages or less data.",
-    );
+    throw new StartError(TOO_LARGE);
   };
 }

@@ -29,6 +29,7 @@ import { publishFile, syncFolder } from '../files/publish.ts';
 import { StartError } from '../start-error.ts';
 import { CONTENTS, type KeptContents, keptName, type KeptSource, renameSources } from './kept-contents.ts';
 import { asStudioWork } from '../processes/stray-faults.ts';
+import { CODE_BYTES_MAX, TOO_LARGE } from './code-size.ts';
 
 /** Absent if the code read no file, or if a release before 0.2.0 kept it. */
 const READS = 'reads.json';
@@ -72,6 +73,12 @@ export function keepModule(folder: string, digest: string, code: ModuleCode): vo
   if (!keptModules(folder).includes(digest)) return keepWhole(folder, digest, filesOf(code));
   if (keptReads(folder, digest) !== undefined) return;
   for (const [name, content] of readFilesOf(code)) publishFile(join(folder, digest, name), [content], 0o600);
+}
+
+/** Returns why no other machine could fetch this code, if it's too large. */
+export function sizeFault(code: ModuleCode): string | undefined {
+  const bytes = filesOf(code).reduce((sum, [, content]) => sum + Buffer.byteLength(content), 0);
+  return bytes > CODE_BYTES_MAX ? TOO_LARGE : undefined;
 }
 
 function filesOf(code: ModuleCode): readonly NamedContent[] {
