@@ -56,6 +56,7 @@ import { regionOrders } from './region-goods/orders-state.ts';
 import type { StateExtension } from './core/state-extension.ts';
 import { pendingTimers } from './pending/pending-work.ts';
 import { departingHook, hasTravelRules, travelledCommands } from './travel/travel-rules.ts';
+import { payingTables } from './goods/paying-timers.ts';
 
 const NONE: readonly Fact[] = [];
 
@@ -82,6 +83,7 @@ export function loggedFeature(o: Assembled): Feature<FeatureState> & Correctable
     uncalledRules: uncalledRules(o),
     version: tables.version,
     drawsChance: true,
+    payingTables: payingTables(name, plan),
     ...placesSeen(plan),
     ...posing(plan),
     ...entryEnd,

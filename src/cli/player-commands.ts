@@ -4,7 +4,7 @@ import { systemClock as clock } from '../adapters/node/clock.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import type { AuditRequest } from '../host/staff/audit.ts';
-import { type AskOptions, askWorld, EXIT_HELP, wholeNumber, withData, withJson } from './options.ts';
+import { type AskOptions, askWorld, EXIT_HELP, EXIT_INTERRUPTED, wholeNumber, withData, withJson } from './options.ts';
 
 const KEY_DAYS_MAX = 3_650;
 const A_YEAR = 365;
@@ -50,12 +50,19 @@ ${EXIT_HELP}`,
         args: string | undefined,
         { data, json: isJson, preview: isPreview, id, region, why, as }: CallOptions,
       ) => {
-        const { makeCall } = await import('../host/staff/calls.ts');
+        const { makeCall, sentenceOf } = await import('../host/staff/calls.ts');
+        const terminal = openTerminal();
+        let interrupted = 'Stopped. Nothing was sent.';
+        const begins = (sent: string): void => void (interrupted = sentenceOf(name, sent, { kind: 'uncertain' }));
+        const stopListening = terminal.onStop(() => {
+          terminal.note(`${interrupted}\n`);
+          process.exit(EXIT_INTERRUPTED);
+        });
         process.exitCode = await makeCall(
           { call: name, args, id, region, why, isPreview, as },
-          { folder: data, isJson },
-          { terminal: openTerminal(), clock },
-        );
+          { folder: data, isJson, begins },
+          { terminal, clock },
+        ).finally(stopListening);
       },
     );
 }

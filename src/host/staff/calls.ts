@@ -81,10 +81,10 @@ export interface CallRequest {
   readonly as?: number | undefined;
 }
 
-/** Makes a call as an operator. */
+/** Makes a call as an operator. `begins` gets its ID before it's sent. */
 export async function makeCall(
   request: CallRequest,
-  { folder, isJson }: AskOptions,
+  { folder, isJson, begins }: AskOptions & { readonly begins?: (id: string) => void },
   { terminal, clock }: CommandPorts,
 ): Promise<number> {
   const world = worldIn(folder, terminal);
@@ -94,6 +94,7 @@ export async function makeCall(
     return EXIT_USAGE;
   }
   const id = request.id ?? newId();
+  begins?.(id);
   const outcome = await callAsOperator(world, { ...request, id }, clock);
   if (isJson) terminal.print(`${JSON.stringify({ id, ...outcome })}\n`);
   else if (outcome.kind !== 'done') terminal.note(`${sentenceOf(request.call, id, outcome)}\n`);

@@ -1,8 +1,8 @@
 // Finds out what a staff call would move, by trying it in its log and taking it back.
 //
 // `outside-calls.ts` counts the result against the daily limits of the caller's key. The names of a studio's arguments
-// say nothing about that: `{ pack: 'large' }` may give 1,100 gems. The meter follows the call's events into the groups
-// that take them. It doesn't follow them into regions, because a region that is cut off must not stop the call.
+// say nothing about that: `{ pack: 'large' }` may give 1,100 gems. The meter follows the call's events into the logs
+// that take them. It says when it's unsure, and a second person then confirms the call.
 import { done, type Outcome } from '../../base/errors.ts';
 import { encodeQuery } from '../../wire/calls/command.ts';
 import { encodeWith } from '../../wire/schema.ts';
@@ -32,6 +32,11 @@ export interface GoodsMeterOptions {
   hubOf(log: number): number;
 }
 
+export interface Measured extends Amounts {
+  /** The real call may move more than its try. */
+  readonly isUnsure: boolean;
+}
+
 type Placed = TriedWork & { readonly log: number };
 
 /** Whether a call may move goods that its arguments don't name. */
@@ -46,37 +51,41 @@ export class GoodsMeter {
     this.#o = options;
   }
 
-  /** Returns nothing for a call that can't be tried, and `unavailable` if a log doesn't answer. */
-  async measure(call: GroupCall, log: number, args: Uint8Array): Promise<Outcome<Amounts>> {
+  /** Returns `unavailable` if the call's log or a group doesn't answer. */
+  async measure(call: GroupCall, log: number, args: Uint8Array): Promise<Outcome<Measured>> {
     const amounts: Amounts[] = [];
     let works: readonly Placed[] = needsMeter(call) ? [{ log, call: call.name, body: args, origin: 0 }] : [];
     /** Each tried work stands for this many. Of very many events, only the first are tried. */
     let weight = 1;
+    let isUnsure = false;
     for (let hop = 0; hop <= HOPS_MAX && works.length > 0; hop++) {
       const answers = await Promise.all(works.map((work) => this.#try(call, work)));
       const moved = answers.filter((each) => each !== undefined);
       if (moved.length < answers.length) return { kind: 'unavailable', retryAfterMs: AGAIN_MS };
       amounts.push(sumOf(moved, weight));
+      isUnsure ||= moved.some((each) => each.isUnsure);
       const events = moved.flatMap((each) => each.next).slice(0, TRIED_EVENTS_MAX);
       weight *= moved.reduce((sum, each) => sum + each.eventCount, 0) / Math.max(1, events.length);
-      works = events.filter((event) => !this.#o.isRegion(event.log));
+      works = events;
     }
-    return done(sumOf(amounts));
+    return done({ ...sumOf(amounts), isUnsure: isUnsure || works.length > 0 });
   }
 
   /** Returns `undefined` if the log doesn't answer. */
   async #try(
     call: GroupCall,
     { log, ...work }: Placed,
-  ): Promise<(Amounts & { readonly eventCount: number; readonly next: readonly Placed[] }) | undefined> {
+  ): Promise<(Measured & { readonly eventCount: number; readonly next: readonly Placed[] }) | undefined> {
     const asked = this.#o.hubOf(log);
     const group = work.call === '' ? { group: asked } : {};
     const query = { ...call, ...group, name: MOVED_GOODS, mode: 'query' as const, value: movedGoods.value };
     const body = encodeQuery({ player: 0, call: MOVED_GOODS, args: encodeWith(movedGoods.args, work) });
     const answer = await this.#o.ask(query, asked, body);
-    // A log of the previous release lacks this query, and hand-written features can't be tried.
-    if (answer.kind === 'rejected') return { ...NOTHING, eventCount: 0, next: [] };
-    if (answer.kind !== 'done') return undefined;
+    // A log of the previous release lacks this query.
+    if (answer.kind === 'rejected') return { ...NOTHING, isUnsure: false, eventCount: 0, next: [] };
+    // A region that is cut off must not stop a call elsewhere.
+    const maySkip = work.call === '' && this.#o.isRegion(log);
+    if (answer.kind !== 'done') return maySkip ? { ...NOTHING, isUnsure: true, eventCount: 0, next: [] } : undefined;
     const { events, ...moved } = answer.value as MovedGoods;
     return { ...moved, next: events.map(({ to, body: event }) => ({ log: to, call: '', body: event, origin: log })) };
   }

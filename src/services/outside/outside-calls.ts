@@ -463,11 +463,13 @@ export class OutsideCalls {
     const isMetered = rest.keyNumber !== 0 && needsMeter(call);
     const barred = isMetered ? await this.#barred(o, asked, call) : undefined;
     if (barred !== undefined) return barred;
-    const moved = isMetered ? await this.#meter.measure(call, log, args) : done(rest);
+    const moved = isMetered ? await this.#meter.measure(call, log, args) : done({ ...rest, isUnsure: false });
     if (moved.kind !== 'done') return moved;
     const shownArgs = shownArgsOf(withoutHiddenColumns(call, asked.args));
     const mayBeOwn = rest.keyNumber !== 0 && this.#o.rows?.omitsPlayers(call, asked.args) === true;
-    const needsSecond = call.needsSecond === true || rest.players.length > PLAYERS_MAX || mayBeOwn;
+    // Arguments that name goods are the studio's word for what an unsure call gives.
+    const isUncounted = moved.value.isUnsure && rest.gold + rest.items === 0;
+    const needsSecond = call.needsSecond === true || rest.players.length > PLAYERS_MAX || mayBeOwn || isUncounted;
     const wanted = {
       ...rest,
       ...largerOf(rest, moved.value),

@@ -4,7 +4,7 @@
 import { type Shape, shape } from '../calls/call-shape.ts';
 import { COMMAND_BYTES_MAX } from '../calls/command.ts';
 import { EVENT_BYTES_MAX } from '../events/events.ts';
-import { type Infer, integer, list, object, octets, text } from '../schema.ts';
+import { boolean, type Infer, integer, list, object, octets, text } from '../schema.ts';
 
 /** No feature has such a call. */
 export const MOVED_GOODS = '$moved-goods';
@@ -30,10 +30,12 @@ const moved = object({
   items: count,
   events: list(object({ to: count, body: octets(EVENT_BYTES_MAX) }), TRIED_EVENTS_MAX),
   eventCount: count,
+  /** The real call may move more: by chance, by a timer or an effect, or because it can't be tried. */
+  isUnsure: boolean(),
 });
 export type MovedGoods = Infer<typeof moved>;
 
-export const movedGoods: Shape<TriedWork, MovedGoods, 'no-preview'> = shape(tried, moved, ['no-preview']);
+export const movedGoods: Shape<TriedWork, MovedGoods, never> = shape(tried, moved, []);
 
 /** Adds amounts up, to at most `AMOUNT_MAX` of each. */
 export function sumOf(all: readonly Amounts[], times: number = 1): Amounts {

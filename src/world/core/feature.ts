@@ -315,6 +315,8 @@ export interface Feature<State = unknown> extends EngineHooks<State> {
   readonly pushes?: Readonly<Record<string, Pick<Schema<unknown>, 'form'>>>;
   /** Whether the rules use `context.chance`. The log then keeps a secret seed. */
   readonly drawsChance?: boolean;
+  /** Only a feature whose rules can reach goods has it. Lists the tables whose timers may move some. */
+  readonly payingTables?: readonly string[] | undefined;
   /** Whether the rules read the caller's position, `context.at`. */
   readonly seesPlaces?: boolean;
   /** Returns the feature's initial state. */

@@ -2,8 +2,8 @@
 //
 // `feature-reads.ts` asks here for the query `$moved-goods`. A region moves goods by orders, so these count too.
 // The answer lists the rule's other events, and the gateway tries those in their own logs.
-import { done, rejected } from '../../base/errors.ts';
-import { decodeReply, encodeReply, OF_A_SERVICE, type QueryEnvelope } from '../../wire/calls/command.ts';
+import { done } from '../../base/errors.ts';
+import { decodeReply, OF_A_SERVICE, type QueryEnvelope } from '../../wire/calls/command.ts';
 import { shape } from '../../wire/calls/call-shape.ts';
 import { isDeferred } from '../../wire/economy/journeys.ts';
 import { joined, ordered, type SentOrder } from '../../wire/economy/orders.ts';
@@ -31,6 +31,8 @@ type Tried = LocatedCall<Command> & { readonly name: string; readonly args: Uint
 
 /** Counts what a rule sends. */
 interface Sent {
+  /** An effect draws its key, so its start counts too. */
+  hasDrawn: boolean;
   readonly orders: Amounts[];
   readonly events: MovedGoods['events'][number][];
 }
@@ -55,20 +57,27 @@ export function movedGoodsReply({ player, args }: QueryEnvelope, log: PreviewedL
   if (asked instanceof Error) return refusal('unreadable-command', index);
   if (player > 0) return refusal('not-allowed', index);
   const [amounts, events]: [Amounts[], Sent['events']] = [[], []];
+  let isUnsure = false;
   for (const { part, call, name, args: bytes } of rulesOf(asked, log)) {
-    const sent: Sent = { orders: [], events: [] };
+    const sent: Sent = { hasDrawn: false, orders: [], events: [] };
     const scope = scopes.find((each) => each.parts.includes(part));
     const envelope = { ...OF_A_SERVICE, call: name, args: bytes };
     const tried =
       scope && work.tryOut(scope, { index, timeMs, command: envelope, asked: { part, call: watched(call, sent) } });
     const reply = tried && decodeReply(tried.reply);
-    if (tried === undefined || reply === undefined || isDeferred(reply))
-      return encodeReply({ ...rejected('no-preview'), order: index });
+    const { payingTables, needs } = part.feature;
+    const reachesGoods = payingTables !== undefined || needs?.includes('holdings') === true;
+    if (tried === undefined || reply === undefined || isDeferred(reply)) {
+      isUnsure ||= reachesGoods;
+      continue;
+    }
+    isUnsure ||= reachesGoods && sent.hasDrawn;
     if (reply.kind !== 'done') continue;
+    isUnsure ||= tried.rows.some(({ of, row }) => row !== null && payingTables?.includes(of) === true);
     amounts.push(amountsOf(tried.moves), sumOf(sent.orders));
     for (const event of sent.events) events.push(event);
   }
-  const value = { ...sumOf(amounts), events: events.slice(0, TRIED_EVENTS_MAX), eventCount: events.length };
+  const value = { ...sumOf(amounts), events: events.slice(0, TRIED_EVENTS_MAX), eventCount: events.length, isUnsure };
   return valueReply(movedGoods.value, done(value), index);
 }
 
@@ -92,7 +101,7 @@ function rulesOf({ call, body, origin }: TriedWork, { parts }: PreviewedLog): re
   );
 }
 
-/** Returns a command that notes its orders and events in `sent`. */
+/** Returns a command that notes its orders, events and draws in `sent`. */
 function watched(call: Command, sent: Sent): Command {
   const apply: Command['apply'] = (state, args, context) => {
     const emit: Emit = (event, values, how) => {
@@ -102,7 +111,16 @@ function watched(call: Command, sent: Sent): Command {
       else if (!event.name.startsWith('$')) sent.events.push({ to: how.to, body: encodeEvent(event, values) });
       return true;
     };
-    return call.apply(state, args, { ...context, emit });
+    const chance =
+      context.chance &&
+      new Proxy(context.chance, {
+        get(real, name): unknown {
+          sent.hasDrawn = true;
+          const member: unknown = Reflect.get(real, name);
+          return typeof member === 'function' ? member.bind(real) : member;
+        },
+      });
+    return call.apply(state, args, { ...context, emit, ...(chance && { chance }) });
   };
   return { ...call, apply };
 }

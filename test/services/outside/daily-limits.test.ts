@@ -12,19 +12,33 @@ const order = { takes: { buyer: t.player }, role: 'support' } as const;
 
 const shop = feature('linearizable', {
   goods,
-  receipts: table({ id: t.id }),
+  receipts: table({ id: t.id, endsAt: t.time.optional }),
+  parcels: table({ to: t.player.key, dueAt: t.time }),
   won: event({ winner: t.player }),
-}).commandsBy('operator', {
-  pack: call(order, ({ goods: held, receipts }, { buyer }) => {
-    receipts.insert({});
-    held.give(buyer, 'gems', { count: 1_100 });
-  }),
-  purse: call(order, ({ goods: held }, { buyer }) => void held.earn(buyer, 600)),
-  raffle: call(order, ({ send }, { buyer }) => {
-    for (let prize = 0; prize < 100; prize++) send('won', { winner: buyer });
-  }),
-  note: call(order, ({ receipts }) => void receipts.insert({})),
-});
+  cheered: event({ winner: t.player }),
+})
+  .at('receipts.endsAt', ({ receipts }, { id }) => void receipts.delete(id))
+  .at('parcels.dueAt', ({ goods: held, parcels }, { to }) => {
+    held.earn(to, 500);
+    parcels.delete(to);
+  })
+  .commandsBy('operator', {
+    box: call(order, ({ goods: held, random }, { buyer }) => void held.earn(buyer, random.int(1, 900))),
+    post: call(order, ({ parcels, now }, { buyer }) => void parcels.put({ to: buyer, dueAt: now + 60_000 })),
+    postGold: call({ ...order, takes: { buyer: t.player, gold: t.int } }, ({ parcels, now }, { buyer }) => {
+      parcels.put({ to: buyer, dueAt: now + 60_000 });
+    }),
+    cheer: call(order, ({ send }, { buyer }) => void send('cheered', { winner: buyer }, { region: 'eu' })),
+    pack: call(order, ({ goods: held, receipts }, { buyer }) => {
+      receipts.insert({});
+      held.give(buyer, 'gems', { count: 1_100 });
+    }),
+    purse: call(order, ({ goods: held }, { buyer }) => void held.earn(buyer, 600)),
+    raffle: call(order, ({ send }, { buyer }) => {
+      for (let prize = 0; prize < 100; prize++) send('won', { winner: buyer });
+    }),
+    note: call(order, ({ receipts }) => void receipts.insert({})),
+  });
 const prizes = feature('linearizable', { goods }).on(
   shop,
   'won',
@@ -32,6 +46,7 @@ const prizes = feature('linearizable', { goods }).on(
 );
 const fair = feature('regional', { goods })
   .reported('given', {}, () => {})
+  .on(shop, 'cheered', ({ goods: held }, { winner }) => void held.earn(winner, 2_000).reportTo('given'))
   .commandsBy('operator', {
     prize: call(order, ({ goods: held }, { buyer }) => {
       held.give(buyer, 'gems', { count: 30 }).reportTo('given');
@@ -77,6 +92,17 @@ for (const shards of [1, 3]) {
     ]);
   });
 }
+
+test('goods of chance or of a timer need a second person, and those of an event to a region count', async (context) => {
+  const world = await StaffedWorld.open(context, own, 1);
+  const { player: buyer } = await world.enter();
+  const may = ['shop.box', 'shop.post', 'shop.postGold', 'shop.cheer'];
+  const key = await world.keyOf('some', { role: 'program', may, goldADay: 1_500 });
+  const reasons = [];
+  for (const name of may)
+    reasons.push(reasonOf(await world.ask(name, { buyer, ...(name === 'shop.postGold' && { gold: 500 }) }, { key })));
+  assert.deepEqual(reasons, ['waiting', 'waiting', 'done', 'over-limit']);
+});
 
 test('a gift counts once for each of its players', () => {
   const gift = { gift: 1, players: 40, gold: 5, items: ['sword'], stacks: [{ kind: 'gems', count: 2 }] };
