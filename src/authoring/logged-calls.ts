@@ -20,7 +20,7 @@ import { type CheckedRule, reach } from '../world/findings/rule-reach.ts';
 import { bookedAs } from '../world/ledger/booked.ts';
 import { callName } from '../world/core/named-calls.ts';
 import { waitsForSpending } from '../world/shards/older/event-spending.ts';
-import { answerOf, asDescribed, isStandard, shapeOf } from './core/arguments.ts';
+import { answerOf, asDescribed, shapeOf } from './core/arguments.ts';
 import { applyAsking } from './requests/ask.ts';
 import { type RuleOptions, runRule } from './core/entry.ts';
 import type { FeatureState } from './core/feature-state.ts';
@@ -28,8 +28,8 @@ import { lookingCommand } from './places/looks.ts';
 import { runForOutsider } from './queries/outsider-query.ts';
 import type { Run, SomeFeature, TakenRun } from './core/plan.ts';
 import { decide } from './core/rule.ts';
-import { typedByAuthors, typedByCaller } from './core/typed-texts.ts';
-import { declaredMarks } from './core/written-texts.ts';
+import { textMarks, typedByAuthors, typedByCaller } from './core/typed-texts.ts';
+import { argumentMarks } from './core/untraced-texts.ts';
 import { readingStandIn } from './core/rule-stand-ins.ts';
 import { outsideTest, withNotHere } from './visits/visits.ts';
 import { ownerIn } from './homes/owned-events.ts';
@@ -83,8 +83,7 @@ function withGoods(o: Described, written: WrittenCommand, bare: Command<FeatureS
 }
 
 export function commandOf(o: Assembled, call: string, own: Run): Command<FeatureState> {
-  const columns = own.args === undefined || isStandard(own.args) || o.plan.isStock === true ? {} : own.args;
-  const run = typedByCaller(own, declaredMarks(columns));
+  const run = o.plan.isStock === true ? own : typedByCaller(own, textMarks(argumentMarks(own)));
   const usual = optionsOf(o, callName(o, call));
   // Staff take from a player while they hold the player's goods.
   const heedsOwners = usual.heedsOwners && o.plan.callers[call] !== 'operator';
@@ -165,7 +164,7 @@ export function takerOf(
   const valueShape = described ?? shape?.args ?? shapeOfPart((from as SomeFeature).parts[name]);
   const isOfStudio = !options.isStock && !o.name.startsWith('$');
   const runHandler = pendingHandler(o.name, options);
-  const handle = isOfStudio ? typedByAuthors(run, event.personal) : run;
+  const handle = isOfStudio ? typedByAuthors(run, textMarks(event.personal?.erased ?? event.personal?.marks)) : run;
   const plain = taker(event, (state: FeatureState, value, context) => {
     noted.shape = valueShape;
     const travel = spends?.(value) ?? undefined;

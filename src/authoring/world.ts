@@ -38,6 +38,7 @@ import {
   type WorldOptions,
 } from './options/world-options.ts';
 import { refuseKindTables } from './options/refuse-kind-tables.ts';
+import { refuseUntracedTexts } from './core/untraced-texts.ts';
 import { refuseUnownedTexts } from './core/written-texts.ts';
 import { refuseOwners } from './homes/refuse-owners.ts';
 import { refuseBags } from './bags/refuse-bags.ts';
@@ -188,6 +189,7 @@ function featureOf(name: string, feature: SomeFeature, o: WholeWorld): Feature {
   refuseKindTables(name, plan);
   refuseOwners(name, plan);
   refuseUnownedTexts(name, plan);
+  refuseUntracedTexts(name, plan);
   refuseBags(name, o.maps === undefined ? plan : { ...plan, maps: o.maps });
   const isMerging = guarantee === 'convergent' || guarantee === 'tunable';
   if (isMerging && Object.values(plan.callers).some((caller) => caller !== 'player')) {

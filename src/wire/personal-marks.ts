@@ -43,6 +43,55 @@ export function unownedTexts(marks: PersonalMarks): readonly string[] {
   return Object.keys(marks).filter((name) => marks[name]?.kind === 'text');
 }
 
+export function hasTexts(mark: PersonalMark): boolean {
+  if (mark.kind === 'fields') return Object.values(mark.of).some(hasTexts);
+  return mark.kind === 'list' ? hasTexts(mark.of) : mark.kind === 'text';
+}
+
+export interface MarkedText {
+  readonly text: string;
+  /** Its row or object names this player as the author. */
+  readonly author: number | undefined;
+  readonly isPlain: boolean;
+}
+
+/** Lists the texts of a row, also those in lists and objects. It leaves out blank ones. */
+export function textsIn(marks: PersonalMarks, row: Values, outer?: number): readonly MarkedText[] {
+  return Object.keys(marks).flatMap((name) => textsOfColumn(marks, row, name, outer));
+}
+
+export function textsOfColumn(marks: PersonalMarks, row: Values, name: string, outer?: number): readonly MarkedText[] {
+  const mark = marks[name];
+  if (mark === undefined) return [];
+  const author = mark.by === undefined ? (ownerOf(marks, row) ?? outer) : (row[mark.by] as number | null);
+  return textsAt(mark, row[name], author ?? undefined);
+}
+
+function textsAt(mark: PersonalMark, value: unknown, author: number | undefined): readonly MarkedText[] {
+  if (value === null || value === undefined) return [];
+  if (mark.kind === 'fields') return textsIn(mark.of, value as Values, author);
+  if (mark.kind === 'list') return Array.isArray(value) ? value.flatMap((each) => textsAt(mark.of, each, author)) : [];
+  const isText = mark.kind === 'text' && typeof value === 'string' && value.trim() !== '' && value !== mark.blank;
+  return isText ? [{ text: value, author, isPlain: mark.isPlain === true }] : [];
+}
+
+/** Blanks the chosen texts of a value, and takes them out of its lists. */
+export function withoutTexts(mark: PersonalMark, value: unknown, isGone: (text: unknown) => boolean): unknown {
+  if (value === null || value === undefined) return value;
+  if (mark.kind === 'text') return isGone(value) ? mark.blank : value;
+  if (mark.kind === 'fields') {
+    const fields = Object.entries(mark.of).map(([name, of]) => [
+      name,
+      withoutTexts(of, (value as Values)[name], isGone),
+    ]);
+    return { ...value, ...(Object.fromEntries(fields) as Values) };
+  }
+  if (mark.kind !== 'list') return value;
+  const all = value as readonly unknown[];
+  if (mark.of.kind === 'text') return all.filter((each) => !isGone(each));
+  return all.map((each) => withoutTexts(mark.of, each, isGone));
+}
+
 /** Returns whether such a value, or a part of it, is withheld or unexported. */
 export function hidesValues(mark: PersonalMark): boolean {
   if (mark.isWithheld === true || mark.isUnexported === true) return true;

@@ -45,3 +45,95 @@ test("an erasure blanks what its player typed into others' rows or sent by an ev
   assert.deepEqual(await cid.book.wall().orThrow(), ['repainted', 'repainted']);
   game.check();
 });
+
+const plain = t.text(40);
+const office = feature('linearizable', {
+  drafts: table({ player: t.player.key, text: plain, team: plain, dueAt: t.time }),
+  printed: table({ id: t.id, text: plain }),
+  teams: table({ player: t.player.key, team: plain }),
+  books: table({ host: t.player.key, lines: t.list(text, 9), last: t.object({ text, stars: t.int }) }),
+})
+  .commands({
+    post: takes({ text: plain }, ({ printed }, { text }) => {
+      printed.insert({ text: text.toUpperCase() });
+      printed.insert({ text: 'the weather' });
+    }),
+    draft: takes({ text: plain }, ({ drafts, player, now }, { text }) => {
+      drafts.put({ player, text, team: 'red', dueAt: now + 500 });
+    }),
+    quote: takes({ of: t.player }, ({ drafts, printed, teams, player }, { of }) => {
+      printed.insert({ text: `"${drafts.get(of)?.text}"` });
+      teams.put({ player, team: drafts.get(of)?.team ?? '' });
+    }),
+    sign: takes({ host: t.player, text }, ({ books }, { host, text }) => {
+      books.put({ host, lines: [...(books.get(host)?.lines ?? []), text], last: { text, stars: 5 } });
+    }),
+  })
+  .requests({ stamp: takes({ text: plain }, () => true) })
+  .at('drafts.dueAt', ({ drafts, printed }, { player, text }) => {
+    printed.insert({ text });
+    drafts.delete(player);
+  })
+  .queries({
+    seen: ({ printed, teams, books, player }) => ({
+      printed: printed.all().map((row) => row.text),
+      team: teams.get(player)?.team,
+      book: books.get(player),
+    }),
+  });
+const square = feature('regional', { signs: table({ id: t.id, text: plain }) })
+  .commands({ put: takes({ text: plain }, ({ ask }, { text }) => ask(office, 'stamp', { text })) })
+  .replied(office, 'stamp', ({ signs }, _outcome, { text }) => void signs.insert({ text }))
+  .queries({ signs: ({ signs }) => signs.all().map((row) => row.text) });
+
+test('an erasure blanks plain texts, texts in lists, and the copies that timers, replies and other players made', async () => {
+  const game = await simulate(world({ office, square }, { stock: [], topology: 'small' }), { seed: 1 });
+  const [ann, bob] = [await game.player('ann'), await game.player('bob')];
+  const [author, host] = [ann.session.player, bob.session.player];
+  await ann.office.post({ text: 'Elm Street' }).orThrow();
+  await bob.office.post({ text: 'hello' }).orThrow();
+  await ann.office.draft({ text: 'Oak Street' }).orThrow();
+  await bob.office.quote({ of: author }).orThrow();
+  await bob.office.sign({ host, text: 'welcome' }).orThrow();
+  await ann.office.sign({ host, text: 'Ash Street' }).orThrow();
+  await ann.square.put({ text: 'Fir Street' }).orThrow();
+  await bob.square.put({ text: 'north' }).orThrow();
+  await game.pass('1 s');
+  await game.call('erasures.erase', { player: author, by: 'support', days: 0 }).orThrow();
+  await game.pass('20 s');
+  assert.deepEqual(await bob.office.seen().orThrow(), {
+    printed: ['', 'the weather', 'HELLO', 'the weather', '', ''],
+    team: 'red',
+    book: { host, lines: ['welcome'], last: { text: '-', stars: 5 } },
+  });
+  assert.deepEqual(await bob.square.signs().orThrow(), ['', 'north']);
+  game.check();
+});
+
+test("a new file is refused if a player's text would lose its author, and loads with the line that it's told", () => {
+  const nothing = (): void => undefined;
+  const clans = (name: typeof plain) =>
+    world({
+      clans: feature('linearizable', { all: table({ name: name.key }) }).commands({
+        found: takes({ name: text }, nothing),
+      }),
+    });
+  assert.throws(() => clans(plain), /players type clans\.all\.name.*\.personal/);
+  clans(plain.personal);
+  const walls = (greeting: typeof text, to = {}) =>
+    world({
+      walls: feature('convergent', { all: table({ host: t.player.key, greeting }) }).commands({
+        sign: takes({ ...to, text }, nothing),
+      }),
+    });
+  assert.throws(() => walls(text, { host: t.player }), /who wrote walls\.all\.greeting.*writtenBy\('host'\)/);
+  walls(text.writtenBy('host'), { host: t.player });
+  walls(text);
+  const news = (columns: object, args = {}) => {
+    const from = feature('regional', { said: event({ ...columns, text }) }).commands({ say: takes(args, nothing) });
+    return world({ from, news: feature('linearizable', { all: table({ id: t.id, text }) }).on(from, 'said', nothing) });
+  };
+  assert.throws(() => news({}, { text }), /who wrote said\.text.*author: t\.player/);
+  news({ author: t.player }, { text });
+  news({});
+});

@@ -36,6 +36,7 @@ import { formOf } from '../../wire/schema.ts';
 import { NEAR_PUSH } from '../../wire/space/nearby.ts';
 import { checkedNearPush, type TellNearOptions } from './tell-near.ts';
 import type { Row } from './rows.ts';
+import { beginSources, endSources } from './typed-texts.ts';
 
 /** Describes one rule. `described.ts` makes it once, when the world loads. */
 export interface RuleOptions extends CheckedRule {
@@ -209,9 +210,11 @@ function decideRule(
   work: (context: object) => unknown,
 ): Decision<unknown> {
   let result: unknown;
+  const outerSources = beginSources();
   try {
     result = decide(options.at, work, context, options.author && new EntryStandIn(options.at, call.entry));
   } finally {
+    endSources(outerSources);
     call.isRunning = false;
     // Missing goods also explain an exception of the rule, so their fault replaces it.
     if (call.absentGoods !== undefined) throwFirst(call.absentGoods.values());

@@ -19,6 +19,8 @@ import { needsRanking, type RangeOptions, Ranking, type RankOptions } from './ra
 import { reading } from './read-watch.ts';
 import type { IsGone } from './sight.ts';
 import { nullKeyError } from './table.ts';
+import { noteRead, READ_ROWS_MAX, textMarks } from './typed-texts.ts';
+import type { PersonalMarks } from '../../wire/personal-marks.ts';
 import type { LatLon } from '../../base/earth.ts';
 import type { ListedRows } from '../../world/partitions/realm-rows.ts';
 
@@ -66,12 +68,14 @@ export class ReadRows {
   /** Explains to an author why a write fails. */
   readonly #refusal: string;
   readonly #hasDecimals: boolean;
+  readonly #texts: PersonalMarks | undefined;
 
   constructor(table: Table<Row>, refusal: string) {
     this.table = table;
     this.keys = keysOf(table.plan);
     this.#refusal = refusal;
     this.#hasDecimals = Object.values(table.plan.columns).map(formOf).some(hasDecimals);
+    this.#texts = textMarks(table.plan.erased ?? table.plan.personal);
   }
 
   /** Returns the rows that this log has, whoever owns them. Only staff read a table in this way. */
@@ -93,6 +97,7 @@ export class ReadRows {
 
   get(key: Key): Row | undefined {
     const row = this.table.get(this.keyOf(key));
+    if (this.#texts !== undefined && row !== undefined) noteRead(this.#texts, [row]);
     return row && this.given(row);
   }
 
@@ -207,6 +212,7 @@ export class ReadRows {
   protected listed(rows: readonly Row[]): readonly Row[] {
     addReadSteps(STEPS_OF.read + rows.length);
     this.watch?.lists(rows);
+    if (this.#texts !== undefined) noteRead(this.#texts, rows.slice(0, READ_ROWS_MAX));
     return reading.watch === undefined ? rows : rows.map((row) => this.given(row));
   }
 

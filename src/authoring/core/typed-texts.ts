@@ -1,73 +1,129 @@
-// Knows which texts a player has typed for the rule that runs, so that an erasure finds them in any row.
+// Knows whose texts the running rule has got or read, so that an erasure finds their copies in any row.
 //
-// `logged-calls.ts` wraps the commands and handlers that get a `t.visibleText`, and `written-texts.ts` asks at each write.
-import type { PersonalEvent } from '../../wire/events/events.ts';
-import type { PersonalMark, PersonalMarks } from '../../wire/personal-marks.ts';
+// Rules note their arguments, events and timers' rows here, `rows.ts` notes reads, and `written-texts.ts` asks at each write.
+// 1. A written text belongs to the authors of each source that it contains, or whose beginning it is.
+// 2. A plain `t.text` that no caller has typed may be a studio's word, such as a team. It counts only for rows without players.
+import { hasTexts, type MarkedText, type PersonalMarks, textsIn } from '../../wire/personal-marks.ts';
+import { hiddenIn } from '../../world/tables/hidden-values.ts';
+import { writersOf } from '../../world/tables/text-writers.ts';
 import type { Run } from './plan.ts';
-import type { Row } from './rows.ts';
 
-interface Typed {
-  readonly player: unknown;
-  readonly text: string;
+type Row = Readonly<Record<string, unknown>>;
+
+/** A write is compared with this many of the rows that its rule has read last. */
+export const READ_ROWS_MAX = 256;
+/** Shorter texts occur in others by chance. So they count only if they're equal, or if they came with the call. */
+const PART_LENGTH_MIN = 3;
+
+interface Source {
+  readonly marks: PersonalMarks;
+  readonly rows: readonly Row[];
+  /** This caller has typed all the texts. */
+  readonly typist?: number | undefined;
+  readonly earlier: Source | null;
 }
 
-let typed: readonly Typed[] = [];
+/** Says where a rule writes a text. */
+export interface TextPlace {
+  readonly isPlain: boolean;
+  /** Whether its row or object names an author. */
+  readonly isOwned: boolean;
+}
 
-/** Returns the player who has typed this text or a part of it, or 0. A rule may have trimmed it, or added to it. */
-export function typistOf(written: unknown): number {
-  if (typeof written !== 'string' || written === '') return 0;
-  return Number(typed.find(({ text }) => written.includes(text.trim()) || text.startsWith(written))?.player ?? 0);
+let given: Source | null = null;
+/** It's `undefined` between rules, so that no query decides an entry. */
+let read: Source | null | undefined;
+
+/** Call it before a rule, and pass its result to `endSources` afterwards. */
+export function beginSources(): typeof read {
+  const outer = read;
+  read ??= null;
+  return outer;
+}
+
+export function endSources(outer: typeof read): void {
+  read = outer;
+  if (outer === undefined) given = null;
+}
+
+/** Returns the marks if they have texts. */
+export function textMarks(marks: PersonalMarks = {}): PersonalMarks | undefined {
+  return hasTexts({ kind: 'fields', of: marks }) ? marks : undefined;
+}
+
+export function noteRead(marks: PersonalMarks, rows: readonly Row[]): void {
+  if (read !== undefined) read = { marks, rows, earlier: read };
+}
+
+/** Notes what the rule runs for. Without a typist, the values name their authors. */
+export function noteGiven(marks: PersonalMarks | undefined, values: unknown, typist?: number): void {
+  if (marks !== undefined && read !== undefined)
+    given = { marks, rows: [Object(values) as Row], typist, earlier: given };
 }
 
 /** `marks` are those of the command's arguments. Its caller has typed their texts. */
-export function typedByCaller(run: Run, marks: PersonalMarks): Run {
-  const all = { kind: 'fields', of: marks } as const;
-  if (!hasTexts(all)) return run;
-  const wrapped = (given: object, args: unknown): unknown => {
-    const { player } = given as Row;
-    const texts = textsIn(all, args).map((text) => ({ player, text }));
-    return during(texts, () => run(given, args));
+export function typedByCaller(run: Run, marks: PersonalMarks | undefined): Run {
+  if (marks === undefined) return run;
+  const wrapped = (context: object, args: unknown): unknown => {
+    noteGiven(marks, args, Number((context as Row)['player'] ?? 0));
+    return run(context, args);
   };
   return Object.assign(wrapped, run, { written: run.written ?? run });
 }
 
-/** An event's text belongs to its only player, or to the one that `.writtenBy` names. */
+/** An event's text belongs to its player, or to the one that `.writtenBy` names. */
 export function typedByAuthors<Value>(
-  run: (given: object, value: Value) => unknown,
-  { marks, erased }: PersonalEvent = { marks: {} },
+  run: (context: object, value: Value) => unknown,
+  marks: PersonalMarks | undefined,
 ): typeof run {
-  const columns = Object.entries(marks).flatMap(([name, mark]) => {
-    const by = erased?.[name]?.by;
-    return by !== undefined && hasTexts(mark) ? [{ name, mark, by }] : [];
-  });
-  if (columns.length === 0) return run;
-  return (given, value) => {
-    const row = value as Row;
-    const texts = columns.flatMap(({ name, mark, by }) =>
-      textsIn(mark, row[name]).map((text) => ({ player: row[by], text })),
-    );
-    return during(texts, () => run(given, value));
+  if (marks === undefined) return run;
+  return (context, value) => {
+    noteGiven(marks, value);
+    return run(context, value);
   };
 }
 
-function during(texts: readonly Typed[], rule: () => unknown): unknown {
-  const outer = typed;
-  typed = texts;
-  try {
-    return rule();
-  } finally {
-    typed = outer;
+/** Returns the players whose text this is, or contains. A rule may have trimmed it, cut it, or changed its case. */
+export function authorsOfText(text: string, place: TextPlace): readonly number[] {
+  const [written, authors] = [folded(text), new Set<number>()];
+  for (const [first, lengthMin] of [
+    [given, place.isPlain ? PART_LENGTH_MIN : 1],
+    [read, PART_LENGTH_MIN],
+  ] as const) {
+    for (const [source, row] of rowsOf(first ?? null)) {
+      for (const each of textsIn(source.marks, row)) {
+        const found = folded(each.text);
+        if (!isCopy(written, found, lengthMin)) continue;
+        // Two players may type the same words.
+        if (found === written && source.typist) return [source.typist];
+        for (const author of authorsOf(each, { source, row, place })) authors.add(author);
+      }
+    }
+  }
+  return [...authors].filter((author) => author > 0);
+}
+
+function authorsOf(
+  { text, author = 0, isPlain }: MarkedText,
+  { source, row, place }: { readonly source: Source; readonly row: Row; readonly place: TextPlace },
+): readonly number[] {
+  if (source.typist !== undefined) return [source.typist];
+  return isPlain && place.isOwned ? [] : [author, ...writersOf(text, hiddenIn(row))];
+}
+
+function* rowsOf(first: Source | null): Generator<readonly [Source, Row]> {
+  let left = READ_ROWS_MAX;
+  for (let source = first; source !== null && left > 0; source = source.earlier) {
+    for (const row of source.rows.slice(0, left)) yield [source, row];
+    left -= Math.max(1, source.rows.length);
   }
 }
 
-function hasTexts(mark: PersonalMark): boolean {
-  if (mark.kind === 'fields') return Object.values(mark.of).some(hasTexts);
-  return mark.kind === 'list' ? hasTexts(mark.of) : mark.kind === 'text';
+function isCopy(written: string, source: string, lengthMin: number): boolean {
+  if (Math.min(written.length, source.length) < lengthMin) return written === source;
+  return written.includes(source) || source.startsWith(written);
 }
 
-function textsIn(mark: PersonalMark, value: unknown): readonly string[] {
-  if (value === null || value === undefined) return [];
-  if (mark.kind === 'list') return (value as readonly unknown[]).flatMap((each) => textsIn(mark.of, each));
-  if (mark.kind === 'fields') return Object.entries(mark.of).flatMap(([name, of]) => textsIn(of, (value as Row)[name]));
-  return mark.kind === 'text' && typeof value === 'string' && value.trim() !== '' ? [value] : [];
+function folded(text: string): string {
+  return text.trim().toLowerCase();
 }

@@ -4,15 +4,17 @@
 // 1. A player may have written any `t.text`. A `t.slug`, `t.identifier` or `t.word` is the studio's.
 // 2. A text belongs to the one player whom its row or object always has. With several, `.writtenBy` names the author.
 // 3. In a row without a player, a `t.visibleText` belongs to the player whose command wrote it.
-// 4. In any row, it also belongs to a player who has typed it.
+// 4. In any row, a text also belongs to the players whose texts the rule has copied into it (`typed-texts.ts`).
 import { InvalidInputError } from '../../base/errors.ts';
 import { refuseNewCode } from '../../base/former-code.ts';
 import { blankOf, type ColumnFacts, type Columns, personalMarks } from '../../wire/columns.ts';
 import {
-  blankedIn,
+  hasTexts,
+  type MarkedText,
   markOfFields,
   type PersonalMark,
   type PersonalMarks,
+  textsOfColumn,
   unownedTexts,
 } from '../../wire/personal-marks.ts';
 import { formOf } from '../../wire/schema.ts';
@@ -26,7 +28,7 @@ import type { Call } from './entry.ts';
 import type { Following, Row } from './rows.ts';
 import type { FeaturePlan } from './plan.ts';
 import { anchorOf, isTable, type Table } from './table.ts';
-import { typistOf } from './typed-texts.ts';
+import { authorsOfText } from './typed-texts.ts';
 
 type Texts = Pick<Table, 'columns'> & Partial<Table>;
 
@@ -53,25 +55,29 @@ export function erasedMarks(table: Texts): PersonalMarks {
   return Object.fromEntries(marks);
 }
 
-/** Returns what notes the writer of each `t.visibleText` whom its row doesn't name, or `undefined` without such columns. */
+/** Returns what notes the writers of each text whom its row doesn't name, or `undefined` for a table without texts. */
 export function writerNotes(stored: Stored<Row>, call: Pick<Call, 'entry' | 'here'>): Following['written'] {
-  const { erased, personal = {} } = stored.plan;
+  const { erased = {}, personal = {} } = stored.plan;
   const unowned = unownedTexts(personal);
   // A guest's erasure must not delete the host's row, so a key stays the host's.
-  const isOwned = (name: string) => personal[name]?.kind === 'text' && !keysOf(stored.plan).includes(name);
-  const texts = unowned.length > 0 ? unowned : Object.keys(personal).filter(isOwned);
-  if (erased === undefined || texts.length === 0) return undefined;
-  const writerOf = (row: Row, name: string): number => {
-    if (unowned.length > 0) return (call.entry.player ?? 0) || typistOf(row[name]);
-    const typist = typistOf(row[name]);
-    return typist === 0 || name in blankedIn(erased, row, typist) ? 0 : typist;
+  const mayGo = (name: string): boolean => unowned.includes(name) || !keysOf(stored.plan).includes(name);
+  const columns = Object.entries(erased).flatMap(([name, mark]) => (hasTexts(mark) && mayGo(name) ? [name] : []));
+  if (columns.length === 0) return undefined;
+  const writersIn = (name: string, { text, author, isPlain }: MarkedText): readonly number[] => {
+    const found = authorsOfText(text, { isPlain, isOwned: author !== undefined });
+    if (found.length === 0 && unowned.includes(name)) return [call.entry.player ?? 0];
+    return found.filter((player) => player !== author);
   };
   return (key, former, row) => {
-    const changed = texts.filter((name) => row[name] !== former?.[name]);
+    const changed = columns.filter((name) => row[name] !== former?.[name]);
     if (changed.length === 0 || !isRevised(call.here, 'all-texts-erased')) return;
-    const staying = texts.filter((name) => !changed.includes(name)).map((name) => row[name]);
-    const written = changed.map((name) => ({ text: row[name], player: writerOf(row, name) }));
-    const hidden = withWriters(hiddenIn(row), { written, staying });
+    const written = changed.flatMap((name) => {
+      const before = new Set(textsOfColumn(erased, former ?? {}, name).map(({ text }) => text));
+      const added = textsOfColumn(erased, row, name).filter(({ text }) => !before.has(text));
+      return added.flatMap((each) => writersIn(name, each).map((player) => ({ text: each.text, player })));
+    });
+    if (written.length === 0 && hiddenIn(row).length === 0) return;
+    const hidden = withWriters(hiddenIn(row), { written, staying: columns.map((name) => row[name]) });
     if (hidden.length > 0 || hiddenIn(row).length > 0) stored.setHidden(key, hidden);
   };
 }

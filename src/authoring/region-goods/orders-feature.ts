@@ -38,6 +38,8 @@ import { type NotedRule, withNoteMarks } from './personal-notes.ts';
 import type { HasOrderAlerts, OrderAlerts } from '../../world/findings/order-alerts.ts';
 import { isMerged } from '../../world/realms/realm-end.ts';
 import type { EndingCalls } from './ending-bags.ts';
+import { noteGiven, textMarks } from '../core/typed-texts.ts';
+import { erasedMarks } from '../core/written-texts.ts';
 
 export interface ReportRule extends ReportedRun, NotedRule {
   readonly options: RuleOptions;
@@ -137,6 +139,7 @@ function takeOutcome(
     hearOutcome(state, { id, state: own }, context, () => {
       runRule(own, context, options, (given) => {
         own.call.payer = { kind: 'report', player: by.player };
+        noteGiven(textMarks(erasedMarks({ columns: rule.values })), got.values, by.player || undefined);
         return run(given, got.outcome, read(got.values));
       });
     });

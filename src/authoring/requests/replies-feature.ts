@@ -57,6 +57,8 @@ import { notePlace } from '../../world/tables/rule-use.ts';
 import { runsHere } from '../zones/runs-here.ts';
 import { ZonedRules } from '../zones/zoned-rules.ts';
 import { routesOf } from '../../world/homes/routes-feature.ts';
+import { noteGiven, textMarks } from '../core/typed-texts.ts';
+import { argumentMarks } from '../core/untraced-texts.ts';
 
 /** This covers a full outbox, and as many requests that wait for a shard. Further commands that ask are `unavailable`. */
 const OPEN_REQUESTS_MAX: number = ANSWERED_EVENTS_MAX;
@@ -292,7 +294,10 @@ function runReplied(
   // Each rule gets its own copy, so that none changes the player's answer.
   const copy: unknown = JSON.parse(JSON.stringify(outcome));
   noteCall(options.at, open.player, { outcome, args }, new OutcomeShape(() => ({ args: formOf(request.args) })));
-  runRule(state, entry, options, (given) => run(given, copy, args));
+  runRule(state, entry, options, (given) => {
+    noteGiven(textMarks(argumentMarks(request.run)), args, open.player);
+    return run(given, copy, args);
+  });
   if (state.call.isOutboxFull)
     throw new InvalidInputError('the event that it sends found no room, because too many wait for another log');
 }

@@ -19,6 +19,10 @@ import type { FeatureState } from '../core/feature-state.ts';
 import type { DueRun } from '../core/plan.ts';
 import type { ReadRows, Row } from '../core/rows.ts';
 import { type Described, optionsOf } from '../core/described.ts';
+import { noteGiven, textMarks } from '../core/typed-texts.ts';
+import { isTable } from '../core/table.ts';
+import { erasedMarks } from '../core/written-texts.ts';
+import type { PersonalMarks } from '../../wire/personal-marks.ts';
 
 // Logs replay by these figures, so they must stay.
 /** One entry runs this many timers, and the next entry goes on. */
@@ -58,6 +62,8 @@ interface DueRule extends DueRun {
   /** Its rows travel under this name. */
   readonly table: string;
   readonly rowShape: ArgumentShape;
+  /** Has the marks of its rows, if they have texts. */
+  readonly texts: PersonalMarks | undefined;
 }
 
 export interface WithTimerRunner {
@@ -88,8 +94,9 @@ export function dueRules(o: Described): ReadonlyMap<string, DueRule> {
     const name = earlier === 0 ? rule.at : `${rule.at}#${earlier + 1}`;
     const options = { ...optionsOf(o, `${o.name}.${name}`), staysHere: true } as const;
     const [part = ''] = rule.at.split('.');
-    const rowShape = shapeOfPart(o.plan.parts[part]);
-    rules.set(name, { ...rule, run: fromOwnRow(o, rule), options, table: `${o.name}.${part}`, rowShape });
+    const rows = o.plan.parts[part];
+    const [rowShape, texts] = [shapeOfPart(rows), isTable(rows) ? textMarks(erasedMarks(rows)) : undefined];
+    rules.set(name, { ...rule, run: fromOwnRow(o, rule), options, table: `${o.name}.${part}`, rowShape, texts });
   }
   return rules;
 }
@@ -159,6 +166,7 @@ function runDue(state: FeatureState, entry: Entry, { due, rule, work }: DueTask,
       // A creature's turn is no player's doing, though its row may name one.
       if (work instanceof DueRows)
         state.call.payer = { kind: 'timer', player: rule.rowShape.playerIn?.(due.row as never) || 0 };
+      noteGiven(rule.texts, due.row);
       return rule.run(context, due.row);
     };
     // A turn has no second try, because its players have moved on by then.

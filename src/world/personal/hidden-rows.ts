@@ -2,6 +2,7 @@
 //
 // `find-rows.ts` lists them beside the player's rows, and `edit-rows.ts` applies the edits. The table's plan lacks the
 // column of a hidden text, so an erasure deletes that value. Its column then returns with the default.
+import { hasTexts, type PersonalMark, textsIn, withoutTexts } from '../../wire/personal-marks.ts';
 import type { PersonalRow, RowValues } from '../../wire/personal.ts';
 import { hiddenIn } from '../tables/hidden-values.ts';
 import { keysOf } from '../tables/plan.ts';
@@ -18,8 +19,14 @@ export function hiddenRows(table: Table, row: RowValues, player: number): readon
   if (own.length === 0) return [];
   const hidden = own.filter((each) => !isWriterNote(each)).map(({ path }) => path);
   const texts = writtenBy(table, row, player).filter(([, { isUnexported }]) => isUnexported !== true);
+  const isOthers = (text: unknown): boolean => !writersOf(text, hiddenIn(row)).includes(player);
+  // The rest of a list or an object may be another player's.
+  const ownPart = (mark: PersonalMark, value: unknown): unknown => {
+    const typed = textsIn({ value: mark }, { value }).flatMap(({ text }) => (isOthers(text) ? [] : [text]));
+    return mark.kind === 'text' ? value : typed;
+  };
   const shown = {
-    ...Object.fromEntries(texts.map(([name]) => [name, row[name]])),
+    ...Object.fromEntries(texts.map(([name, mark]) => [name, ownPart(mark, row[name])])),
     ...(hidden.length > 0 && { hidden }),
   };
   // A shard finds a row that has left by its owner.
@@ -36,16 +43,16 @@ export function eraseHiddenValues(table: Table, key: Value, player: number): boo
   const texts = writtenBy(table, row, player);
   // As in rows that name their player, a key takes its row along.
   if (texts.some(([name]) => keysOf(table.plan).includes(name))) return table.delete(key);
-  const blankOf = (name: string, blank: string | null): string | null =>
-    blank !== null && table.plan.unique?.includes(name) === true ? `#${String(key)}` : blank;
-  table.update(key, Object.fromEntries(texts.map(([name, { blank }]) => [name, blankOf(name, blank)])));
+  const blankOf = (name: string, mark: PersonalMark): unknown => {
+    const blank = withoutTexts(mark, row[name], (text) => writersOf(text, hiddenIn(row)).includes(player));
+    return blank !== null && table.plan.unique?.includes(name) === true ? `#${String(key)}` : blank;
+  };
+  table.update(key, Object.fromEntries(texts.map(([name, mark]) => [name, blankOf(name, mark)])));
   table.setHidden(key, others);
   return true;
 }
 
 function writtenBy({ plan }: Table, row: RowValues, player: number) {
-  const texts = Object.entries(plan.erased ?? {}).flatMap(([name, mark]) =>
-    mark.kind === 'text' ? [[name, mark] as const] : [],
-  );
+  const texts = Object.entries(plan.erased ?? {}).filter(([, mark]) => hasTexts(mark));
   return texts.filter(([name]) => writersOf(row[name], hiddenIn(row)).includes(player));
 }

@@ -1,7 +1,7 @@
 // Lists the columns of the audit log that have texts of players, and says whose texts they are.
 //
 // A log records this with each erasure. So any later release can blank older audit files without the features' code.
-import { namesPlayers, type PersonalMark, unownedTexts } from '../../wire/personal-marks.ts';
+import { hasTexts, namesPlayers } from '../../wire/personal-marks.ts';
 import type { WrittenColumns } from '../../wire/personal.ts';
 import { REVISION, revisionHas } from '../core/revision.ts';
 import { type Fields, keyName, keysOf, type Plan } from '../tables/plan.ts';
@@ -20,17 +20,13 @@ export function writtenColumns(
     for (const marked of markedTablesOf(part, hasAllTexts)) {
       const columns = marked.written ?? columnsOf(marked);
       const { plan, name } = marked.table;
-      if (
-        hasAllTexts &&
-        plan.erased !== undefined &&
-        (Object.values(plan.erased).some(namesPlayers) || unownedTexts(plan.personal ?? {}).length > 0)
-      ) {
+      if (hasAllTexts && Object.values(plan.erased ?? {}).some((mark) => namesPlayers(mark) || hasTexts(mark))) {
         const json = JSON.stringify(withFormerColumns(columns, plan));
         written[plan.wasNamed ?? name] ??= json;
         written[name] = json;
         continue;
       }
-      if (hasTexts(columns)) written[marked.table.name] = JSON.stringify(columns);
+      if (hasPlayersTexts(columns)) written[marked.table.name] = JSON.stringify(columns);
     }
   }
   return written;
@@ -55,12 +51,7 @@ function withFormerColumns(columns: WrittenColumns, { was = {}, columns: all }: 
   };
 }
 
-function hasTexts({ marks, areDeleted: isWhole = false }: WrittenColumns): boolean {
+function hasPlayersTexts({ marks, areDeleted: isWhole = false }: WrittenColumns): boolean {
   const all = Object.values(marks);
-  return all.some(namesPlayers) && (isWhole || all.some(isWritten));
-}
-
-function isWritten(mark: PersonalMark): boolean {
-  if (mark.kind === 'fields') return Object.values(mark.of).some(isWritten);
-  return mark.kind === 'list' ? isWritten(mark.of) : mark.kind === 'text';
+  return all.some(namesPlayers) && (isWhole || all.some(hasTexts));
 }

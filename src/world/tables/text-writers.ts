@@ -16,11 +16,11 @@ export interface HiddenValue {
 const WRITER = '$writer';
 const encoder = new TextEncoder();
 
-/** Returns the players whose command wrote this value. */
-export function writersOf(text: unknown, hidden: readonly HiddenValue[]): readonly number[] {
-  const notes = typeof text === 'string' ? hidden.filter(isWriterNote) : [];
-  const sum = notes.length === 0 ? 0 : sumOf(text);
-  return notes.flatMap(({ value, authors }) => (value === sum ? authors : []));
+/** Returns the players who wrote this text, or one in this list or object. */
+export function writersOf(texts: unknown, hidden: readonly HiddenValue[]): readonly number[] {
+  const notes = hidden.filter(isWriterNote);
+  const sums = notes.length === 0 ? undefined : sumsIn(texts);
+  return notes.flatMap(({ value, authors }) => (sums?.has(value) === true ? authors : []));
 }
 
 /** The player is 0 if nobody needs a note. */
@@ -29,15 +29,15 @@ interface WrittenText {
   readonly player: number;
 }
 
-/** Returns the hidden values after a rule has written the texts `written`. `staying` are the row's other texts. */
+/** Returns the hidden values after a rule has written the texts `written`. `staying` has all texts of the row. */
 export function withWriters(
   hidden: readonly HiddenValue[],
   { written, staying }: { readonly written: readonly WrittenText[]; readonly staying: readonly unknown[] },
 ): readonly HiddenValue[] {
   if (hidden.length === 0 && written.every(({ player }) => player <= 0)) return hidden;
   const values = hidden.filter((each) => !isWriterNote(each));
-  const kept = [...staying, ...values.map(({ value }) => value)].map(sumOf);
-  const notes = hidden.filter((each) => isWriterNote(each) && kept.includes(each.value as number));
+  const kept = sumsIn([...staying, ...values.map(({ value }) => value)]);
+  const notes = hidden.filter((each) => isWriterNote(each) && kept.has(each.value));
   const added = written
     .filter(({ text, player }) => player > 0 && typeof text === 'string' && !writersOf(text, notes).includes(player))
     .map(({ text, player }) => ({ path: WRITER, value: sumOf(text), authors: [player] }));
@@ -46,6 +46,12 @@ export function withWriters(
 
 export function isWriterNote({ path }: HiddenValue): boolean {
   return path === WRITER;
+}
+
+function sumsIn(value: unknown, sums = new Set<unknown>()): ReadonlySet<unknown> {
+  if (typeof value === 'string') sums.add(sumOf(value));
+  else if (typeof value === 'object' && value !== null) for (const each of Object.values(value)) sumsIn(each, sums);
+  return sums;
 }
 
 function sumOf(text: unknown): number {

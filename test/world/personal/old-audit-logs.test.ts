@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
-import { feature, t, table, world } from 'bluemarble';
+import { feature, t, table, takes, world } from 'bluemarble';
 import { forgetErased, hasErasures } from '../../../src/adapters/node/audit/audit-log-erasures.ts';
 import { auditFileOf } from '../../../src/adapters/node/audit/audit-log-file.ts';
 import { openAuditLog, readAuditLog } from '../../../src/adapters/node/audit/audit-log-file.ts';
@@ -83,17 +83,24 @@ test('older files forget the texts of columns that a publish has renamed or hidd
   context.after(() => rmSync(folder, { recursive: true, force: true }));
   const [player, text] = [t.player.key, t.text(40)];
   const notes = table({ id: t.id, text: t.visibleText(40) });
-  const first = feature('linearizable', { mottos: table({ player, motto: text, story: text }), notes }).commands({
-    write({ mottos, notes, player }) {
-      mottos.put({ player, motto: `motto of ${player}`, story: `story of ${player}` });
-      notes.insert({ text: `note of ${player}` });
+  const walls = table({ host: player, last: text, all: t.list(text, 2) });
+  const first = feature('linearizable', { mottos: table({ player, motto: text, story: text }), notes, walls }).commands(
+    {
+      sign: takes({ text }, ({ walls }, { text }) => {
+        walls.put({ host: 9, last: text, all: [...(walls.get(9)?.all ?? []), text] });
+      }),
+      write({ mottos, notes, player }) {
+        mottos.put({ player, motto: `motto of ${player}`, story: `story of ${player}` });
+        notes.insert({ text: `note of ${player}` });
+      },
     },
-  });
+  );
   const log = new ChangingLog(world({ book: first }));
   for (const each of [1, 2]) log.ask(each, 'book.write');
+  for (const each of [2, 1]) log.ask(each, 'book.sign', { text: `greeting of ${each}` });
   log.publish(
     world({
-      book: feature('linearizable', { notes, lines: table({ player, line: text.was('motto') }).was('mottos') }),
+      book: feature('linearizable', { notes, walls, lines: table({ player, line: text.was('motto') }).was('mottos') }),
     }),
   );
   await eraseInLog(1, async (mode, body) => (mode === 'query' ? log.read(body) : log.write(body)), []);
@@ -104,5 +111,8 @@ test('older files forget the texts of columns that a publish has renamed or hidd
   const saved = (): string => JSON.stringify([...readAuditLog(folder)].map(({ line }) => line));
   await waitUntil('the file is full', () => hasErasures(folder) && saved().includes('"key":3'));
   assert.equal([...forgetErased(folder)].length, 1);
-  assert.deepEqual([...new Set(saved().match(/\w+ of \d/g))], ['motto of 2', 'story of 2', 'note of 2']);
+  assert.deepEqual(
+    [...new Set(saved().match(/\w+ of \d/g))],
+    ['motto of 2', 'story of 2', 'note of 2', 'greeting of 2'],
+  );
 });

@@ -5,9 +5,10 @@
 // Invariant: a file is replaced whole or not at all, and a second pass changes nothing.
 import { existsSync, readFileSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { decodeLines, type Fact, lineHeads } from '../../../wire/staff/audit-log.ts';
 import { EDIT_ROWS, ERASED, type WrittenColumns } from '../../../wire/personal.ts';
-import { blankedIn, isAbout, unownedTexts } from '../../../wire/personal-marks.ts';
+import { blankedIn, hasTexts, isAbout, unownedTexts, withoutTexts } from '../../../wire/personal-marks.ts';
 import { blankedRecord } from '../../../wire/staff/staff-records.ts';
 import { type FullAuditFile, fullAuditFilesIn, isTrimMark, recordsErasure } from './audit-log-file.ts';
 import { publishFile } from '../files/publish.ts';
@@ -37,6 +38,8 @@ interface Erased {
   readonly columns: Readonly<Record<string, WrittenColumns>>;
   /** Guilds whose name went with their last member, and rows that went as a whole: `<table> <key>`. */
   readonly things: Set<string>;
+  /** Has the rows that an erasure has edited, as they were afterwards. A row leaves when the pass reaches that edit. */
+  readonly edited: Map<string, Row>;
   /** A line without any of these has nothing of them. */
   readonly words: Set<string>;
 }
@@ -107,6 +110,7 @@ function forgottenIn(folder: string): Forgotten {
 function erasedIn(files: readonly FullAuditFile[], known: ReadonlySet<number>, failures: unknown[]): Erased {
   const players = new Set<number>();
   const things = new Set<string>();
+  const changed: Fact[] = [];
   let columns: Erased['columns'] = {};
   for (const { file } of files) {
     const bytes = readFileSync(file);
@@ -114,6 +118,7 @@ function erasedIn(files: readonly FullAuditFile[], known: ReadonlySet<number>, f
     const edits = tried(file, failures, () => [...decodeLines(bytes).filter(({ call }) => call === EDIT_ROWS)]);
     for (const { facts = [] } of edits ?? []) {
       for (const { of, key, row } of facts) {
+        changed.push({ of, key, row });
         if (of === GUILDS && row?.['name'] === `#${key}`) things.add(`${of} ${key}`);
         if (of !== ERASED || known.has(Number(key))) continue;
         players.add(Number(key));
@@ -125,8 +130,14 @@ function erasedIn(files: readonly FullAuditFile[], known: ReadonlySet<number>, f
   }
   const words = new Set([...players].map(String));
   for (const thing of things) words.add(thing.slice(GUILDS.length + 1));
-  for (const [table, { marks }] of Object.entries(columns)) if (unownedTexts(marks).length > 0) words.add(table);
-  return { players, columns, things, words };
+  for (const [table, { marks }] of Object.entries(columns)) if (visibleTexts(marks).length > 0) words.add(table);
+  const edited = new Map<string, Row>();
+  for (const { of, key, row } of changed) {
+    if (row === null || columns[of]?.known === undefined) continue;
+    edited.set(`${of} ${key}`, row);
+    words.add(of);
+  }
+  return { players, columns, things, edited, words };
 }
 
 /** Whether the file had anything of them. */
@@ -145,25 +156,47 @@ function rewrite(file: string, writtenAtMs: number, erased: Erased): boolean {
 /** Facts are the last of a line, as JSON: spaces take the place of what goes. */
 function blankLine(bytes: Buffer, erased: Erased): boolean {
   if (![...erased.words].some((word) => bytes.includes(word))) return false;
-  const [{ facts, player = 0 } = {}] = decodeLines(bytes);
+  const [{ facts, player = 0, call } = {}] = decodeLines(bytes);
   if (facts === undefined) return false;
   const before = Buffer.from(JSON.stringify(facts));
   let end = bytes.length;
   while (bytes[end - 1] === SPACE) end--;
   const start = end - before.length;
-  const after = Buffer.from(
-    JSON.stringify(facts.map((fact) => blankFact(withoutWritten(fact, player, erased), erased))),
-  );
+  for (const { of, key, row } of call === EDIT_ROWS ? facts : [])
+    if (isDeepStrictEqual(row, erased.edited.get(`${of} ${key}`))) erased.edited.delete(`${of} ${key}`);
+  const blanked = facts.map((fact) => blankFact(withoutWritten(withoutEdited(fact, erased), player, erased), erased));
+  const after = Buffer.from(JSON.stringify(blanked));
   if (after.equals(before) || after.length > before.length || !bytes.subarray(start, end).equals(before)) return false;
   bytes.fill(SPACE, start).set(after, start);
   setChecksum(bytes);
   return true;
 }
 
+/** A plain text in a row without players is mostly the studio's word, so a command that changes its row doesn't own it. */
+function visibleTexts(marks: WrittenColumns['marks']): readonly string[] {
+  return unownedTexts(marks).filter((name) => marks[name]?.isPlain !== true);
+}
+
+/** Only the live row knew who wrote a copied text. So its earlier lines lose the texts that the erasure's edit lacks. */
+function withoutEdited(fact: Fact, { columns, edited }: Erased): Fact {
+  const { of, key, row } = fact;
+  const after = edited.get(`${of} ${key}`);
+  if (row === null || after === undefined) return fact;
+  const blanks = Object.entries(columns[of]?.marks ?? {}).flatMap(([name, mark]) => {
+    const [was, is] = [row[name], after[name]];
+    if (typeof was !== 'string' || was === is || !hasTexts(mark)) return [];
+    if (mark.kind === 'text') return [mark.blank ?? '', `#${key}`].includes(String(is ?? '')) ? [[name, '']] : [];
+    if (was === '') return [];
+    const isGone = (text: unknown): boolean => !String(is).includes(JSON.stringify(text));
+    return [[name, JSON.stringify(withoutTexts(mark, JSON.parse(was), isGone))]];
+  });
+  return { of, key, row: { ...row, ...(Object.fromEntries(blanks) as Row) } };
+}
+
 /** A row without players loses its texts from the line on in which an erased player's command has written it. */
 function withoutWritten(fact: Fact, caller: number, { players, columns, things }: Erased): Fact {
   const { of, key, row } = fact;
-  const texts = unownedTexts(columns[of]?.marks ?? {});
+  const texts = visibleTexts(columns[of]?.marks ?? {});
   if (row === null || texts.length === 0 || columns[of]?.known === undefined) return fact;
   const thing = `written ${of} ${key}`;
   if (players.has(caller)) things.add(thing);
