@@ -11,6 +11,7 @@ import { decodeReply } from '../../../src/wire/calls/command.ts';
 import { idIn } from '../../../src/wire/economy/journeys.ts';
 import { awaitsReply } from '../../../src/wire/events/requests.ts';
 import { encodeWith } from '../../../src/wire/schema.ts';
+import { waitsForRows } from '../../../src/wire/zones/zones.ts';
 import type { Feature } from '../../../src/world/core/feature.ts';
 import { callOf } from '../../../src/world/core/named-calls.ts';
 import { SETUP } from '../../../src/world/core/world-setup.ts';
@@ -107,7 +108,7 @@ class Camp {
     const call = CALLS.get(player)?.[place];
     if (call === undefined) return;
     this.#log(REGION).askUntil(life, commandOf(player, place + 2, 'camp', call), (bytes) => {
-      if (awaitsReply(bytes)) return false;
+      if (awaitsReply(bytes) || waitsForRows(bytes)) return false;
       const reply = decodeReply(bytes);
       this.#answers.push(reply.kind === 'done' ? 'done' : reply.reason);
       this.#call(life, player, place + 1);

@@ -29,7 +29,8 @@ const field = feature('regional', { runs: table({ id: t.id, players: t.list(t.pl
 const OWN = world({ field }, { stock: [party] });
 const TOPOLOGY = withAllFeatures(seedTopology({ world: 'steps' }), OWN);
 const ECONOMY = homeIn(TOPOLOGY, party.name) ?? 0;
-const REGION = TOPOLOGY.regions[0]?.number ?? 0;
+/** Players without a position get their events there. */
+const REGION = TOPOLOGY.regions.find(({ name }) => name === 'eu')?.number ?? 0;
 const commandOf = commandsOf(OWN);
 const RACING: readonly Uint8Array[] = [
   commandOf(LEADER, 2, 'parties.queue', { name: 'vault' }),
