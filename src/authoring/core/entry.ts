@@ -268,6 +268,8 @@ export class Call implements CallUnderWay {
   /** Whether an event didn't fit into its outbox. The rule is then refused when it ends. */
   isOutboxFull = false;
   isRunning = false;
+  /** Tells one rule from the next. It's no part of the state. */
+  rulesBegun = 0;
   /** Has an error for each player whose goods the rule has read in another shard, unless the rule fetches them. */
   absentGoods: Map<number, (() => Error) | undefined> | undefined;
   /** In a world with maps, it corrects the places of players whom an earlier entry has moved to another map. */
@@ -340,6 +342,7 @@ export class Call implements CallUnderWay {
     this.pendingRefusal = undefined;
     this.isOutboxFull = false;
     this.isRunning = true;
+    this.rulesBegun += 1;
     this.absentGoods = undefined;
     this.orders?.begin();
     this.endChecks = undefined;

@@ -25,6 +25,7 @@ import { layoutCalls } from '../../world/maps/realm-layout.ts';
 import { savedPlots } from '../../world/maps/saved-plots.ts';
 import { SEATS } from '../../world/maps/seats.ts';
 import { STAYS } from '../../world/maps/stays.ts';
+import { WAITING_MOVES } from '../../world/maps/waiting-moves.ts';
 import { PLOTS, saveStays } from '../../world/terrain/terrain.ts';
 import { nestedContextOf } from '../../world/core/nested-context.ts';
 import type { Visitors } from '../../world/visits/region-visits.ts';
@@ -51,7 +52,7 @@ export interface OpenedRules {
 
 export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): Feature<Plots> {
   const deleted = { areDeleted: true as const };
-  const impulses = { [IMPULSES]: deleted, [BOOSTS]: deleted, [DEPARTURES]: deleted };
+  const impulses = { [IMPULSES]: deleted, [BOOSTS]: deleted, [DEPARTURES]: deleted, [WAITING_MOVES]: deleted };
   const seats = maps.atlas.channels && { [SEATS]: deleted };
   const ofRealms = maps.atlas.hasRealms === true ? layoutCalls : undefined;
   return vouched<PlotsFeature<Plots>>({
@@ -84,18 +85,20 @@ export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): 
       if (context === undefined) return;
       advanceMaps(plots, nowMs, context);
       if (plots.impulses.mayHaveRows) plots.impulses.advance(nowMs);
+      if (plots.waitingMoves.rows.size > 0) plots.waitingMoves.advance(context);
       openMaps(plots, hearers, context);
     },
     after(plots, context) {
       // `$zones` has ended its work by now, and would miss what the rules touch. The next entry begins with them.
       if (zoneHooksOf(context) === undefined) openMaps(plots, hearers, context);
     },
-    due({ register: { isSettled, rows }, impulses, channels }) {
+    due({ register: { isSettled, rows }, impulses, waitingMoves, channels }) {
       if (!isSettled || channels?.isSweepDue === true) return 0;
       const dueMs = Math.min(
         Number(rows.least('opensAtMs') ?? Infinity),
         Number(rows.least('dueAtMs') ?? Infinity),
         impulses.mayHaveRows ? impulses.dueAtMs : Infinity,
+        waitingMoves.rows.size > 0 ? waitingMoves.dueAtMs : Infinity,
       );
       return dueMs === Infinity ? undefined : dueMs;
     },

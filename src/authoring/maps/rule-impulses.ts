@@ -1,25 +1,29 @@
 // Implements `maps.setSpeed`, `boost`, `allowDash` and `shove`. Wrong use throws a sentence for the author.
 //
 // `rule-maps.ts` adds them to `maps`. A shove is a `move` that the client shows as a glide, so no client can ignore it.
-import { InvalidInputError, rejected } from '../../base/errors.ts';
+import { InvalidInputError } from '../../base/errors.ts';
 import { addSteps, STEPS_OF } from '../../base/step-budget.ts';
 import { BOOST_NAME_MAX, BOOSTS_MAX } from '../../wire/space/boosts.ts';
 import { DASH_METRES_MAX, GLIDE_MS_MAX } from '../../wire/space/map-calls.ts';
+import type { Spot } from '../../wire/spot.ts';
 import { movesOf } from '../../world/core/entry-moves.ts';
 import { isRevised } from '../../world/core/revision.ts';
 import { NEUTRAL_PERMILLE } from '../../world/maps/boost-stack.ts';
 import type { Plots } from '../../world/maps/plots.ts';
 import { PLAYER_SPEED_MAX } from '../../world/terrain/atlas.ts';
 import type { Call } from '../core/entry.ts';
-import { placeIn, type Sight } from '../core/sight.ts';
+import { placeIn } from '../core/sight.ts';
 import type { Maps } from './maps-api.ts';
+import { noteStun } from './rule-stuns.ts';
 
 const BOOST_MS_MAX = 3_600_000;
 const BOOST_TIMES_MAX = 100;
 const SHOVE_MS = 200;
 
 /** The parts of `maps` on which impulses build. */
-interface MapMethods extends Pick<Maps, 'ray'>, Pick<Sight, 'move'> {
+interface MapMethods extends Pick<Maps, 'ray'> {
+  /** Returns `false` if the move waits for the end of a stun. */
+  move(player: number, to: Spot, isShove: boolean): boolean;
   /** Throws unless this rule may change the player's stay. */
   begin(method: string, player: number): void;
 }
@@ -29,7 +33,7 @@ export function impulseMethods(
   call: Call,
   { begin, ray, move }: MapMethods,
 ): Pick<Maps, 'setSpeed' | 'boost' | 'allowDash' | 'shove'> {
-  const { impulses, stays, departures } = plots;
+  const { impulses, stays, departures, waitingMoves } = plots;
   const stacks = (): boolean => isRevised(call.here, 'stacked-boosts');
   const passOn = (player: number): void => {
     if (!departures.passOn(player, call.entry)) call.isOutboxFull = true;
@@ -51,8 +55,11 @@ export function impulseMethods(
       addSteps(STEPS_OF.write);
       if (!stacks()) return impulses.setBoosts(player, [{ name: '', permille, untilMs }]);
       const boost = { name: nameOf(options.name), permille: forMs === 0 ? NEUTRAL_PERMILLE : permille, untilMs };
+      if (boost.permille === 0 && !impulses.isStunned(player)) noteStun(call, player);
       if (!impulses.boost(player, boost))
         throw new InvalidInputError(`player ${player} has ${BOOSTS_MAX} boosts already: give them fewer names`);
+      const movedTo = waitingMoves.release(player, call);
+      if (movedTo !== undefined) call.noteMove(player, movedTo, true);
       passOn(player);
     },
     allowDash(player, options) {
@@ -75,18 +82,10 @@ export function impulseMethods(
       // A player in a closing door may not get out of it.
       if (!way?.metres || map?.tiles.isFree(map.tiles.tileAt(way.end), map.closed) !== true) return way;
       addSteps(STEPS_OF.write);
-      move(player, way.end);
-      impulses.shoved(player, stays.of(player), Math.ceil(overMs), call.nowMs);
+      if (move(player, way.end, true)) impulses.shoved(player, stays.of(player), Math.ceil(overMs), call.nowMs);
       return way;
     },
   };
-}
-
-/** Refuses a command that moves its own stunned player, unless it also ends the stun. Call it before each move. */
-export function holdIfStunned({ impulses }: Plots, call: Call, player: number): void {
-  const isOwnMove = call.hasCaller && call.entry.player === player;
-  if (isOwnMove && impulses.isStunned(player) && isRevised(call.here, 'stacked-boosts'))
-    call.checkAtEnd(() => (impulses.isStunned(player) ? rejected('stunned') : undefined));
 }
 
 function nameOf(name: unknown = ''): string {

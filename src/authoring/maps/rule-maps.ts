@@ -8,8 +8,7 @@ import { OBJECT_IDS } from '../../world/terrain/atlas.ts';
 import { isLargePlot, plotAt } from '../../world/terrain/plot-grid.ts';
 import { holdsMaps, type Plots } from '../../world/maps/plots.ts';
 import { seatingOf } from '../../world/maps/channel-choice.ts';
-import type { LaidMap } from '../../world/maps/laid-map.ts';
-import type { LaidStay } from '../../world/maps/stays.ts';
+import type { Destination } from '../../world/maps/waiting-moves.ts';
 import { isOutdated, isStamped, onOriginal } from '../../world/maps/place-stamps.ts';
 import { canSeeOn, walkOn } from '../../world/maps/walks.ts';
 import { zoneHooksOf } from '../../world/division/zone-guard.ts';
@@ -20,8 +19,9 @@ import { gameMapOf, objectsOf } from './game-map.ts';
 import type { Maps } from './maps-api.ts';
 import { mustBeOnChannel } from './original-places.ts';
 import { castRay } from './rays.ts';
-import { holdIfStunned, impulseMethods } from './rule-impulses.ts';
+import { impulseMethods } from './rule-impulses.ts';
 import { groundsOf, isDoorInWay } from './rule-doors.ts';
+import { closingTime, waitsForStun } from './rule-stuns.ts';
 import { plotsJoinedWith } from '../../world/maps/joined-maps.ts';
 
 /** About thirty years. */
@@ -113,8 +113,9 @@ export function mapsApi(plots: Plots, call: Call): Maps {
       if (typeof instance?.id !== 'number' || register.withId(instance.id)?.isInstance === false)
         throw new InvalidInputError('maps.close() closes only instances: pass a map whose isInstance is true');
       mustBeSpan(inMs, 'inMs', 0);
-      instances.closeAt(instance.id, call.nowMs + inMs, call.nowMs);
-      plots.copies.tell({ kind: 'closes', id: instance.id, atMs: call.nowMs + inMs });
+      const atMs = closingTime(plots, call, instance.id, call.nowMs + inMs);
+      instances.closeAt(instance.id, atMs, call.nowMs);
+      plots.copies.tell({ kind: 'closes', id: instance.id, atMs });
     },
   };
 }
@@ -138,7 +139,7 @@ function actionMethods(
     beginChange(plots, call, method);
     playerOf(plots, player, method);
   };
-  return { ray, ...impulseMethods(plots, call, { begin, ray, move: moveOnMaps(plots, call) }) };
+  return { ray, ...impulseMethods(plots, call, { begin, ray, move: tryMove(plots, call) }) };
 }
 
 function openInstance(
@@ -168,10 +169,16 @@ function openInstance(
 
 /** Returns the `move` of a rule's context. It writes the stay, which the primary follows. */
 export function moveOnMaps(plots: Plots, call: Call): (player: number, to: Spot) => void {
-  const { instances, stays } = plots;
-  return (player, to) => {
+  const move = tryMove(plots, call);
+  return (player, to) => void move(player, to, false);
+}
+
+function tryMove(plots: Plots, call: Call): (player: number, to: Spot, isShove: boolean) => boolean {
+  const { stays, waitingMoves } = plots;
+  return (player, to, isShove) => {
     beginChange(plots, call, 'move');
-    const { map, place, named } = destinationOf(plots, call, player, to);
+    const destination = destinationOf(plots, call, player, to);
+    const { map, place } = destination;
     if (!map.isGround(place)) {
       const { x, y } = map.tiles.pointOf(place);
       throw new InvalidInputError(
@@ -184,25 +191,18 @@ export function moveOnMaps(plots: Plots, call: Call): (player: number, to: Spot)
       );
     const left = stays.of(playerOf(plots, player, 'move')).map;
     if (left === map || plotsJoinedWith(plots, map.plot).includes(left.plot)) mustBeUncovered(map, place);
-    holdIfStunned(plots, call, player);
-    stays.move(player, { map, place }, call.placeBeforeMove(player));
+    if (waitsForStun(plots, call, player, isShove)) {
+      waitingMoves.add(player, destination);
+      return false;
+    }
+    waitingMoves.moveNow(player, destination, call.placeBeforeMove(player), call);
     call.noteMove(player, place, true);
-    if (left === map) return;
-    plots.channels?.moved(player, named);
-    // A player who takes the stairs must not leave their dungeon empty for a moment.
-    const reviewed = plots.register.isRevised ? [map, left] : [left, map];
-    for (const { id } of reviewed) instances.review(id, call.nowMs);
-    if (map.isInstance) instances.charge({ id: map.id, player, order: call.order }, call.nowMs);
+    return true;
   };
 }
 
 /** A place on a map with channels leads to the same spot of one of them. */
-function destinationOf(
-  plots: Plots,
-  call: Call,
-  player: number,
-  to: Spot,
-): Pick<LaidStay, 'map' | 'place'> & { named: LaidMap } {
+function destinationOf(plots: Plots, call: Call, player: number, to: Spot): Destination {
   const { register, channels } = plots;
   const known = placeToday(plots, spot.parse(to, 'the place of move()'));
   const place = known && placeAt(known, call.nowMs);

@@ -105,6 +105,12 @@ export class Impulses {
     return row !== undefined && row.boostUntilMs > 0 && row.boostPermille === 0;
   }
 
+  /** The player must be stunned. Several strong slows can stun too, until the first of them ends. */
+  stunEndOf(player: number): number {
+    const stuns = this.boostsOf(player).filter(({ permille }) => permille === 0);
+    return Math.max(this.rows.get(player)?.boostUntilMs ?? 0, ...stuns.map(({ untilMs }) => untilMs));
+  }
+
   /** Returns `false`, and changes nothing, if the player would have too many boosts. */
   boost(player: number, added: StoredBoost): boolean {
     const boosts = stacked(this.boostsOf(player), added);

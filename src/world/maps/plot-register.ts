@@ -76,6 +76,7 @@ const MARKS = {
   region: 8,
   openers: 9,
   edits: 10,
+  waitingMoves: 11,
 };
 type Mark = keyof typeof MARKS;
 

@@ -13,6 +13,10 @@ import type { PlotRow } from './plot-register.ts';
 import type { Plots } from './plots.ts';
 import { SEATS, seatsPlan } from './seats.ts';
 import { type StayRow, STAYS, staysPlan } from './stays.ts';
+import { WAITING_MOVES, waitingMovesPlan } from './waiting-moves.ts';
+
+/** A log saves these tables only once it has their mark. */
+const MARK_OF = { [BOOSTS]: 'boosts', [DEPARTURES]: 'departures', [WAITING_MOVES]: 'waitingMoves' } as const;
 
 const copying: Copying<Plots> = {
   introduce({ copies, register, floors }, zone, link) {
@@ -54,6 +58,7 @@ export class PlotZoning extends TableZoning<Plots> {
       playerTable(IMPULSES, impulsesPlan),
       playerTable(BOOSTS, boostsPlan),
       playerTable(DEPARTURES, departuresPlan),
+      playerTable(WAITING_MOVES, waitingMovesPlan),
     ]);
   }
 
@@ -70,8 +75,9 @@ export class PlotZoning extends TableZoning<Plots> {
       return super.put(plots, carried);
     }
     const { register } = plots;
-    if (carried.table === BOOSTS || carried.table === DEPARTURES) {
-      register.mark(carried.table === BOOSTS ? 'boosts' : 'departures');
+    const mark = MARK_OF[carried.table];
+    if (mark !== undefined) {
+      register.mark(mark);
       return super.put(plots, carried);
     }
     if (carried.table === SEATS) {

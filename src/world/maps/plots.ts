@@ -28,6 +28,7 @@ import { type MapsCode, PlotRegister } from './plot-register.ts';
 import type { ResetRows } from '../terrain/reset-rows.ts';
 import { Seats } from './seats.ts';
 import { type LaidStay, Stays } from './stays.ts';
+import { WaitingMoves } from './waiting-moves.ts';
 import { type ChunkChanges, MAPS_ORIGIN, PLOTS, type Terrain } from '../terrain/terrain.ts';
 
 /** Each call of `world()` makes one, and gives it to `$plots` and to all regional features. */
@@ -51,6 +52,7 @@ export class Plots implements Terrain {
   readonly edits: EditedObjects;
   readonly impulses: Impulses;
   readonly departures: Departures;
+  readonly waitingMoves: WaitingMoves;
   readonly hasDashes: boolean;
   /** The log sets it, and `.opened` writes to it. */
   resets?: ResetRows;
@@ -69,6 +71,7 @@ export class Plots implements Terrain {
     this.impulses = new Impulses(this.register, this.undoLog);
     this.seats = new Seats(this.register, this.undoLog);
     this.departures = new Departures(this, this.undoLog);
+    this.waitingMoves = new WaitingMoves(this, this.undoLog);
     this.hasDashes = maps.atlas.hasDashes === true;
     this.instances = new Instances(this.register, this.stays, visitors, this);
     this.channels = this.register.hasChannels ? new Channels(this, visitors) : undefined;
@@ -84,6 +87,7 @@ export class Plots implements Terrain {
       this.departures.rows,
       this.openers.rows,
       this.edits.rows,
+      this.waitingMoves.rows,
     ];
     this.tables = tables as readonly unknown[] as readonly Table[];
   }

@@ -29,7 +29,7 @@ function tablesInUse(plots: Plots): TablesState {
 }
 
 function isInUse(
-  { register, copies, floors, impulses, seats, departures, openers, edits }: Plots,
+  { register, copies, floors, impulses, seats, departures, openers, edits, waitingMoves }: Plots,
   table: unknown,
 ): boolean {
   if (table === impulses.rows) return impulses.isInUse;
@@ -37,6 +37,7 @@ function isInUse(
   if (table === departures.rows) return register.isMarked('departures');
   if (table === openers.rows) return register.isMarked('openers');
   if (table === edits.rows) return register.isMarked('edits');
+  if (table === waitingMoves.rows) return register.isMarked('waitingMoves');
   if (table === seats.rows) return register.isMarked('seats');
   return table === copies.reserved ? copies.isInUse : table !== floors.rows || register.isMarked('floors');
 }
