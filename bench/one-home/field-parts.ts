@@ -12,4 +12,5 @@ export const fieldParts = feature('regional', {
   gear: mirror(goods),
   experience: mirror(heroParts, 'experience'),
   earned: event({ player: t.player, xp: t.int }),
+  wounds: event({ player: t.player, hp: t.int.optional, level: t.int }),
 });

@@ -32,6 +32,17 @@ test('a shot hurts, and a medkit heals even if the leader dies', async () => {
   expect((await bob.holdings.mine().orThrow()).gold).toBe(30 - MEDKIT_GOLD);
 });
 
+test('a log-out heals nobody', async () => {
+  const { game, bob, shoot } = await duel();
+  await shoot().orThrow();
+  bob.session.close();
+  await game.pass('30 s');
+  const { position } = await game.player('bob');
+  await position.enter();
+  await game.pass('1 s');
+  expect(position.figuresOf('arena.fighters').find(({ isMe }) => isMe)?.row.health).toBe(HEALTH - 1);
+});
+
 test('a knock-out pays a bounty', async () => {
   const { game, ann, shoot } = await duel();
   for (let shots = 0; shots < HEALTH; shots++) {
