@@ -42,8 +42,6 @@ export interface RegionProbe {
   copiedSpace?(space: CopiedSpace): CopiedSpace;
   /** Returns the name of a player's region, if a test places its players itself. */
   readonly standsIn?: ((player: PlayerId) => string | undefined) | undefined;
-  /** Drawn test players have no position, and their commands must still meet every region. */
-  readonly isAnyRegion?: boolean;
   readonly whereabouts?: Whereabouts | undefined;
   /** See `NodeLoadsOptions`. */
   readonly playersPerCore?: () => number | undefined;

@@ -321,10 +321,11 @@ function openGateway(
   const profiles = new Profiles({ cache, clock, calls, presences, isHidden, realmNames: setting.links.names });
   const { identities, browser } = openIdentities(setting, cache);
   const accounts = openAccounts(setting, { cache, calls, home, shards, identities });
-  const standsIn = (player: PlayerId): string | undefined => (presences.mapsRegion ?? presences.regionOf(player))?.name;
+  const standsIn = (player: PlayerId): string | undefined =>
+    probe.standsIn?.(player) ?? (presences.mapsRegion ?? presences.regionOf(player))?.name;
   const zones = openZoneRouting(setting, o.spaces, asked, probe.whereabouts);
-  const lately = latestRegionsOf(setting, presences, probe);
-  const regional = openRegionCalls(setting, { calls, self, home, zones, lately, standsIn: probe.standsIn ?? standsIn });
+  const lately = (player: PlayerId) => presences.latestRegions(player, namedRegions(setting.topology));
+  const regional = openRegionCalls(setting, { calls, self, home, zones, lately, standsIn });
   const arrive: Store['arrive'] = (session, welcome) => store.arrive(session, welcome);
   const survey = openSurvey({ cellOf: ports.parcelOf, isLand });
   const visits = openVisits(setting, { clock, calls });
@@ -406,13 +407,6 @@ function openLiveQueries(
     reaches: (node: NodeId) => setting.ports.peers.connected(node),
   };
   return { live, catchUps: new CatchUps({ clock, route, calls, live, regionFor, ...world }) };
-}
-
-function latestRegionsOf(setting: NodeSetting, presences: Spaces['presences'], { isAnyRegion }: RegionProbe) {
-  return (player: PlayerId): readonly number[] => {
-    const regions = namedRegions(setting.topology);
-    return isAnyRegion === true ? regions.map(({ number }) => number) : presences.latestRegions(player, regions);
-  };
 }
 
 /** Returns a function that names the region of the gateway's players without a position. A publish may change it. */

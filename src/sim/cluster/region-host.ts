@@ -59,6 +59,8 @@ export class RegionHost {
   #parts: ProbedRegionParts | undefined;
   /** The latest answer to one of the gateway's calls, in bytes. */
   #heard: readonly [answer: RouteAnswer, log: number] | undefined;
+  /** A drawn player has no position, so they stand in the region that their call names. */
+  #callersRegion: string | undefined;
 
   constructor(world: World, node: number) {
     this.#world = world;
@@ -151,6 +153,7 @@ export class RegionHost {
       const { calls, regional } = this.#parts?.gateway.parts ?? {};
       const found = calls?.find(call.name);
       if (found === undefined) return;
+      this.#callersRegion = call.frame.region;
       regional?.ask({
         ...call,
         call: found,
@@ -161,6 +164,7 @@ export class RegionHost {
           settle(outcome.kind === 'unavailable' || outcome.kind === 'uncertain' ? outcome : answer, log);
         },
       });
+      this.#callersRegion = undefined;
     });
   }
 
@@ -187,8 +191,7 @@ export class RegionHost {
       spaces: (options, peers) =>
         motion ? looseSpaces(this.#world, options, { life, peers, links: motion.links }) : options,
       copiedSpace: (space) => this.#copiedSpace(space),
-      standsIn,
-      isAnyRegion: plan.clients > 0 || plan.hasOneClock !== true,
+      standsIn: (player) => this.#callersRegion ?? standsIn?.(player),
       whereabouts: this.#world.virtualSpace,
       playersPerCore: () => this.#world.playersPerCore,
       gatewayClock: plan.hasOneClock === true ? jumpingClock(life.clock) : undefined,
