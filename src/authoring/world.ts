@@ -53,6 +53,7 @@ import { actingFeature } from './acting-feature.ts';
 import { BAG_STAFF } from '../wire/economy/bags.ts';
 import { kindsOf } from './core/part-kind.ts';
 import { withChangeHandler } from './changed/changed-in-realm.ts';
+import { refuseRepeatedClaims } from './travel/repeated-claims.ts';
 import { travelFeature } from './travel/travel-feature.ts';
 import { refuseTravelRules } from './travel/travel-rules.ts';
 import { regionsInRealms } from './travel/realm-routes.ts';
@@ -122,6 +123,7 @@ function worldFrom(
   const requests = Requests.of(features, names);
   const { copies, senders } = mirrorFeatures(features, names);
   const maps = worldMapsOf(features);
+  refuseRepeatedClaims(features, maps?.atlas);
   const kinds = new Set(Object.values(features).flatMap(({ '~plan': plan }) => kindsOf(plan)));
   const helpers = [...kinds].flatMap((kind) => kind.helpers?.(features) ?? []);
   const whole = { features, names, requests, maps, isAmongBags: Object.values(features).some(hasBags) };

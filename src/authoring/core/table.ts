@@ -56,6 +56,8 @@ export interface Table<Row = unknown, Key = unknown, Free = unknown, Found = unk
   readonly shareMb?: number;
   /** Whether everybody sees a row whose audience is `null`, which `shownTo` sets. */
   readonly isPublicIfNull?: boolean;
+  /** Whether the author has said that each region and realm has its own rows, which `inEachRegion` sets. */
+  readonly isInEachRegion?: boolean;
   readonly [SHAPE]?: [Row, Key, Free, Found, Marks];
   /** Names the table's former name in its feature. The table keeps its rows. */
   was(name: string): Table<Row, Key, Free, Found, Marks>;
@@ -103,6 +105,11 @@ export interface Table<Row = unknown, Key = unknown, Free = unknown, Found = unk
    * faster. Beyond it, a command that adds rows gets `storage-used-up`. The CRDT store ignores it.
    */
   storageShare(megabytes: number): Table<Row, Key, Free, Found, Marks>;
+  /**
+   * Says that a player may have a row in each region and realm, and so claim its reward in each. `world()` asks for
+   * this if a regional rule checks a player's row, writes it and gives a reward.
+   */
+  inEachRegion(): Table<Row, Key, Free, Found, Marks>;
   /**
    * Gives each row to the player in a `t.player.key` column. With shards, the rows then live in that player's home.
    * Every read must name the owner: by the key, with `by('player', player)`, or in `where`. A player can own 1,000 rows
@@ -154,6 +161,7 @@ function described(
     | 'audience'
     | 'isPublicIfNull'
     | 'shareMb'
+    | 'isInEachRegion'
   >,
 ): Table<never, never, never, never, never> {
   return {
@@ -171,6 +179,7 @@ function described(
     shownTo: (audience, options) =>
       described({ ...facts, audience: String(audience), isPublicIfNull: options?.ifNull === 'everybody' }),
     storageShare: (megabytes) => described({ ...facts, shareMb: mustBeShare(megabytes) }),
+    inEachRegion: () => described({ ...facts, isInEachRegion: true }),
     ownedBy: (owner) => described({ ...facts, owner: String(owner) }),
     zonedBy: (column, options) => described({ ...facts, zoned: { column, of: options?.of } }),
   };

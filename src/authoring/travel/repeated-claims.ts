@@ -1,0 +1,52 @@
+// Refuses a new file in which a player could claim one reward in each realm or region.
+//
+// `world()` calls it. Each realm and region has its own regional rows, and only the studio knows whether it means that.
+// It reads the rules' source text, and looks for a claim: a player's row that one rule checks, writes and pays for.
+import { refuseNewCode } from '../../base/former-code.ts';
+import { loadingSources } from '../../base/loading-sources.ts';
+import type { Atlas } from '../../world/terrain/atlas.ts';
+import type { FeaturePlan } from '../core/plan.ts';
+import { codeIn, sourcesOf } from '../core/rule-sources.ts';
+import { having, isTable, type Table } from '../core/table.ts';
+
+const REWARD = /\b(?:send|ask)\(|\.(?:give|earn)\(/;
+/** A spot of the Earth lies in one region. */
+const PLACE_CHECK = /\b(?:isNear|standsAt)\b/;
+
+/** Throws `InvalidInputError` with the line to write. `atlas` is `undefined` on the Earth. */
+export function refuseRepeatedClaims(
+  features: Readonly<Record<string, { readonly '~plan': FeaturePlan }>>,
+  atlas: Atlas | undefined,
+): void {
+  // One region runs all maps. A test on the Earth decides itself where its players go.
+  if (atlas === undefined ? loadingSources().length === 0 : atlas.hasRealms !== true) return;
+  for (const [name, { '~plan': plan }] of Object.entries(features)) {
+    const claims = plan.guarantee === 'regional' && plan.isStock !== true ? claimsIn(plan, atlas) : undefined;
+    if (claims === undefined) continue;
+    const area = atlas === undefined ? 'region' : 'realm';
+    refuseNewCode(
+      `each ${area} has its own rows of ${name}.${claims}, so a player could claim the same reward in each. ` +
+        `Move the table and its rule to a linearizable feature. To allow one in each ${area}, write ${claims}: table({ … }).inEachRegion()`,
+    );
+  }
+}
+
+function claimsIn(plan: FeaturePlan, atlas: Atlas | undefined): string | undefined {
+  const tables = Object.entries(plan.parts).filter(([, part]) => isTable(part) && mayHoldClaims(part));
+  const rules = tables.length === 0 ? [] : sourcesOf(plan).map((source) => codeIn(source));
+  const rewarding = rules.filter((code) => REWARD.test(code) && (atlas !== undefined || !PLACE_CHECK.test(code)));
+  return tables.find(([table]) => {
+    const calls = (code: string, ...methods: readonly string[]): boolean =>
+      code.matchAll(/([\w$]+)\.(\w+)\(/g).some(([, part, method = '']) => part === table && methods.includes(method));
+    // A row that rules change or delete is a state, such as a fighter's health.
+    if (rules.some((code) => calls(code, 'update', 'add', 'delete'))) return false;
+    return rewarding.some((code) => calls(code, 'get') && calls(code, 'insert', 'put'));
+  })?.[0];
+}
+
+/** A row with a place, a bag or a look belongs to its region. */
+function mayHoldClaims(table: Table): boolean {
+  const isLocal = (['place', 'bag', 'seen'] as const).some((trait) => having(table, trait).length > 0);
+  if (isLocal || table.isInEachRegion === true || table.zoned?.of !== undefined) return false;
+  return having(table, 'key').some((name) => table.columns[name]?.['~column'].personal?.kind === 'player');
+}
