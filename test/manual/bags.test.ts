@@ -20,8 +20,7 @@ test('a corpse gets the goods of its player', () => {
   const life = feature('linearizable', parts).commands({
     die({ goods, corpses, player }) {
       const corpse = corpses.insert({ player });
-      const refused = goods.try.move(player, corpse.bag, 'all');
-      if (refused === 'may-not-give') goods.take(player, 'all');
+      goods.move(player, corpse.bag, 'all');
       return goods.of(corpse.bag)?.gold;
     },
   });

@@ -49,6 +49,8 @@ export interface CallUnderWay {
   readonly entry: EntryContext;
   /** It's false for rules that may take the goods of restricted owners, such as those of staff. */
   readonly heedsOwners: boolean;
+  /** The player who waits for this rule's answer, or else 0. */
+  readonly askingPlayer: number;
   /** Runs at the end of a rule, for each bag whose row it has deleted from this feature. A refusal undoes the rule. */
   onDroppedBag: ((dropped: DroppedBag) => Decision<never> | undefined) | undefined;
   /** Runs work whose refusals the rule may ignore. */

@@ -1,9 +1,10 @@
 // Describes a feature within its world, and gives its rules their options.
 //
 // `world.ts` and `stock-feature.ts` describe each feature that lives in a log.
-import type { RuleOptions } from './entry.ts';
+import { formOfColumns } from './argument-shapes.ts';
+import type { ReportValues, RuleOptions } from './entry.ts';
 import type { Names } from './names.ts';
-import type { FeaturePlan } from './plan.ts';
+import type { FeaturePlan, ReportedRun } from './plan.ts';
 import { sentEvents, sentPushes, type Route } from './push.ts';
 import { readerOf } from './event-schema.ts';
 
@@ -33,10 +34,13 @@ export function optionsOf({ name, plan, names, routeOf }: Described, at: string)
     events,
     isStock,
     findings: plan.findings,
-    reports:
-      plan.reported && new Map(plan.reported.map((rule) => [rule.name, readerOf(rule.values, rule.name, 'computed')])),
+    reports: plan.reported && new Map(plan.reported.map((rule) => [rule.name, reportValuesOf(rule)])),
     author: isStock ? undefined : { feature: name, rule: at },
     // The log judges a player's stock command as a whole. Other stock rules must return or take held goods.
     heedsOwners: !isStock,
   };
+}
+
+function reportValuesOf({ name, values }: ReportedRun): ReportValues {
+  return { form: formOfColumns(values), read: readerOf(values, name, 'computed') };
 }

@@ -50,12 +50,20 @@ export interface RuleOptions extends CheckedRule {
   readonly author?: RuleAuthor | undefined;
   /** Whether the rule is rejected if it takes the goods of a restricted owner. */
   readonly heedsOwners: boolean;
+  /** This player's command in another log waits for the rule. */
+  readonly askingPlayer?: number;
   /** The rule runs in this log, even if a row that it needs has moved to another zone. */
   readonly staysHere?: true;
   /** Checks the values of `reportTo`, by the name of their `.reported()` rule. */
-  readonly reports?: ReadonlyMap<string, (values: unknown) => unknown> | undefined;
+  readonly reports?: ReadonlyMap<string, ReportValues> | undefined;
   /** The result and the refusals that the author has declared with `call()`, if any. */
   readonly answered?: Answered | undefined;
+}
+
+/** Describes what `reportTo` passes on to one rule. */
+export interface ReportValues {
+  readonly form: Form;
+  readonly read: (values: unknown) => unknown;
 }
 
 /** The entry as a rule sees it. In an event handler, `origin` is the log that sent the event. */
@@ -410,6 +418,10 @@ export class Call implements CallUnderWay {
 
   get hasCaller(): boolean {
     return this.#runningRule().hasCaller === true;
+  }
+
+  get askingPlayer(): number {
+    return this.#runningRule().askingPlayer ?? (this.hasCaller ? (this.entry.player ?? 0) : 0);
   }
 
   get order(): number {

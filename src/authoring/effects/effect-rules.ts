@@ -10,7 +10,7 @@ import type { EntryContext } from '../../world/core/feature.ts';
 import { homeHooksOf } from '../../world/division/home-hooks.ts';
 import { EFFECTS, INPUT_BYTES_MAX, toJsonBytes } from '../../world/sagas/effects.ts';
 import { fittingJson } from '../core/answer.ts';
-import { outcomeForm, shapeOfPart } from '../core/argument-shapes.ts';
+import { formOfColumns, outcomeForm, shapeOfPart } from '../core/argument-shapes.ts';
 import type { Call } from '../core/entry.ts';
 import type { FeaturePlan, FinishedRun, SomeFeature, TakenRun } from '../core/plan.ts';
 import { canRead, type Finished, finished, outcomeMark, started, type Values } from './effect-events.ts';
@@ -46,13 +46,14 @@ export function withFinished(plan: FeaturePlan, part: string, run: FinishedRun):
 
 export function starterOf(name: string, effect: DescribedEffect, call: Call): EffectStarter<unknown> {
   const marked = toJsonBytes(effect.marks).length <= MARKS_BYTES_MAX && { marks: effect.marks };
-  const outcome = finished(name).name;
+  const [outcome, form] = [finished(name).name, formOfColumns(effect.takes)];
   const tryStart = (given: unknown): boolean => {
     if (!call.isRunning) throw new InvalidInputError(`only a running rule of its own feature can start ${name}`);
     const { entry, heedsOwners } = call;
     addSteps(STEPS_OF.message);
     (reach.realm ?? homeHooksOf(entry)?.guard)?.needsHub(`the effect ${name}`);
-    const input = effect.readComputedInput(given) as Values;
+    const checked = effect.readComputedInput(given);
+    const input = (call.stampPlaces?.(form, checked) ?? checked) as Values;
     fittingJson(input, `the input of ${name} has`, INPUT_BYTES_MAX);
     const to = entry.here.homeOf(EFFECTS);
     const start = { effect: name, key: newKey(entry), input: { [name]: input }, ...marked };

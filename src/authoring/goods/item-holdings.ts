@@ -17,6 +17,7 @@ import { bagNumber, isBag } from '../../wire/economy/bags.ts';
 import type { Restriction } from '../../wire/economy/restriction-calls.ts';
 import {
   allOf,
+  destroy,
   droppedRefusal,
   endOffers,
   holderIn,
@@ -288,9 +289,7 @@ function creating(tools: Tools) {
       if (refusal !== undefined) return absent.refuse('holdings.take', refusal, player, stake.gold);
       if (stake.gold + stake.items.length + stake.stacks.length > 0)
         for (const each of restrictedAs(owner)) call.takesFrom(each, 'otherwise');
-      ledger.move(holder.gold, ledger.mint, stake.gold);
-      for (const id of stake.items) ledger.burn(id);
-      ledger.stacks.burn(player, stake.stacks);
+      destroy(ledger, holder, stake);
       return undefined;
     },
   };

@@ -1,25 +1,28 @@
 // Refuses a new file in which a feature's holds would save goods from a player's `'all'`.
 //
 // `world()` calls it. Only the studio knows whether a death ends an order or spares it. This reads source text, so it
-// misses a `hold` in a helper function. `studio-holds.ts` catches that when a death meets the goods.
+// misses a `hold` in a library, and in a test also one in a helper function. `studio-holds.ts` catches that when a death meets the goods.
 import { refuseNewCode } from '../../base/former-code.ts';
 import { loadingSources } from '../../base/loading-sources.ts';
 import { isCapability } from '../core/capability.ts';
-import { rulesIn } from '../core/declared-steps.ts';
 import type { FeaturePlan } from '../core/plan.ts';
+import { ALL, codeIn, QUOTED_ALL, sourcesOf } from '../core/rule-sources.ts';
 import { isTable } from '../core/table.ts';
 import { bagColumnsOf } from './row-bags.ts';
 
-export const COMMENT_OR_TEXT: RegExp = /\/\/.*|\/\*[^]*?\*\/|(['"`])(?:\\[^]|(?!\1)[^\\])*\1/g;
 const HOLD = /([\w$]+)\s*(?:\.try\s*)?\.hold\(/g;
+const DECLARATION = /^(?=(?:export\s+)?(?:function|const|let)\s)/m;
+const DECLARED_NAME = /^(?:export\s+)?(?:function|const|let)\s+([\w$]+)/;
+const WORD = /[\w$]+/g;
 const TAKING = /\.(?:move|take)\(/g;
-const QUOTED_ALL = /(['"`])all\1/;
-const ALL = "'all'";
 
 /** Throws `InvalidInputError` with the line to write. */
 export function refuseUnendedHolds(features: Readonly<Record<string, { readonly '~plan': FeaturePlan }>>): void {
   const plans = Object.entries(features).map(([name, { '~plan': plan }]) => ({ name, plan }));
-  const holder = plans.find(({ plan }) => plan.isStock !== true && plan.endOffers === undefined && holdsGoods(plan));
+  const helpers = holdingHelpers();
+  const holder = plans.find(
+    ({ plan }) => plan.isStock !== true && plan.endOffers === undefined && holdsGoods(plan, helpers),
+  );
   if (holder === undefined) return;
   const tables = plans.flatMap(({ plan }) => Object.values(plan.parts).filter(isTable));
   const bags = ['bag', ...tables.flatMap(({ columns }) => bagColumnsOf(columns))];
@@ -31,23 +34,39 @@ export function refuseUnendedHolds(features: Readonly<Record<string, { readonly 
   );
 }
 
-function holdsGoods(plan: FeaturePlan): boolean {
-  const isHoldings = ([, name = '']: RegExpExecArray): boolean => {
+function holdsGoods(plan: FeaturePlan, helpers: ReadonlySet<string>): boolean {
+  const isHoldings = (name = ''): boolean => {
     const part = plan.parts[name];
     return isCapability(part) && part.of === 'holdings';
   };
-  return sourcesOf(plan).some((source) => source.includes('.hold(') && codeIn(source).matchAll(HOLD).some(isHoldings));
+  if (plan.guarantee !== 'linearizable' || !Object.keys(plan.parts).some((name) => isHoldings(name))) return false;
+  const holds = (code: string): boolean => code.matchAll(HOLD).some(([, name]) => isHoldings(name));
+  return sourcesOf(plan).some((source) => {
+    const code = helpers.size > 0 || source.includes('.hold(') ? codeIn(source) : '';
+    return holds(code) || callsAny(code, helpers);
+  });
 }
 
-function sourcesOf(plan: FeaturePlan): readonly string[] {
-  return rulesIn(plan).map((rule) => String(rule.written ?? rule));
+/** Names the top-level functions of the studio's modules that call `hold`, also through each other. */
+function holdingHelpers(): ReadonlySet<string> {
+  const helpers = new Set<string>();
+  if (!loadingSources().some((source) => source.includes('.hold('))) return helpers;
+  const declarations = loadingSources().flatMap((source) => codeIn(source).split(DECLARATION));
+  for (let known = -1; known < helpers.size;) {
+    known = helpers.size;
+    for (const code of declarations) {
+      const name = DECLARED_NAME.exec(code)?.[1];
+      if (name !== undefined && (code.includes('.hold(') || callsAny(code, helpers))) helpers.add(name);
+    }
+  }
+  return helpers;
 }
 
-/** Blanks comments, and every text but `'all'`. */
-function codeIn(source: string): string {
-  return source.replaceAll(COMMENT_OR_TEXT, (found) =>
-    found.length === ALL.length && QUOTED_ALL.test(found) ? ALL : ' ',
-  );
+function callsAny(code: string, names: ReadonlySet<string>): boolean {
+  const isCall = ({ 0: word, index }: RegExpExecArray): boolean =>
+    names.has(word) && code[index + word.length] === '(' && code[index - 1] !== '.';
+  // A method's own name stands first.
+  return names.size > 0 && code.matchAll(WORD).some((word) => word.index > 0 && isCall(word));
 }
 
 /** A giver counts as a player, unless it's named after a bag. */

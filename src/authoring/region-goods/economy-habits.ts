@@ -8,7 +8,7 @@ import { ORDERS } from '../../wire/economy/orders.ts';
 import { rulesIn } from '../core/declared-steps.ts';
 import type { FeaturePlan } from '../core/plan.ts';
 import { isCapability } from '../core/capability.ts';
-import { COMMENT_OR_TEXT } from '../goods/unended-holds.ts';
+import { COMMENT_OR_TEXT } from '../core/rule-sources.ts';
 
 const METHOD = /([\w$]+)\s*\.(move|take|give|earn|spend|pay|useUp|make|try\.\w+)\(/g;
 const INSTEAD: Readonly<Record<string, string>> = {

@@ -151,7 +151,10 @@ export class RuleOrders implements PendingOrders {
       throw new InvalidInputError(
         `${by.call} returns an order that nobody waits for: remove .alone(), or don't return it`,
       );
-    const all = Array.from(this.#placed.values(), (each) => ({ ...each, report: reportOf(each.report, options) }));
+    const all = Array.from(this.#placed.values(), (each) => ({
+      ...each,
+      report: reportOf(each.report, call, options),
+    }));
     const isAwaited = by.player > 0 && (payment !== undefined || all.some(({ isAlone }) => !isAlone));
     const keepsResult = isAwaited && payment === undefined && (result ?? null) !== null && !this.has(result);
     if (keepsResult && !state.hasRoomFor(by.player)) call.isOutboxFull = true;
@@ -211,15 +214,20 @@ export function checkedStake(given: ItemStake): Required<ItemStake> {
   return { gold, items: [...items], stacks: stackCounts(stackList(given.stacks)) };
 }
 
-function reportOf(report: Placed['report'], { at, author, reports }: RuleOptions): SentOrder['report'] {
+function reportOf(report: Placed['report'], call: Call, { at, author, reports }: RuleOptions): SentOrder['report'] {
   if (report === undefined) return null;
   const { name, values } = report;
-  const read = reports?.get(name);
-  if (read === undefined || author === undefined)
+  const known = reports?.get(name);
+  if (known === undefined || author === undefined)
     throw new InvalidInputError(`${at} reports to "${name}", which its feature lacks: add .reported('${name}', …)`);
+  const checked = known.read(values);
   return {
     feature: author.feature,
     name,
-    note: fittingJson(read(values), `the values of "${name}" have`, NOTE_BYTES_MAX),
+    note: fittingJson(
+      call.stampPlaces?.(known.form, checked) ?? checked,
+      `the values of "${name}" have`,
+      NOTE_BYTES_MAX,
+    ),
   };
 }

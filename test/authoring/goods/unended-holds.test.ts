@@ -41,3 +41,16 @@ test("a death in a helper counts, and a bag's 'all', a store-all and a comment d
   ])
     loadWith(harmless)();
 });
+
+const reserve = (_context: object): void => {};
+
+test('a hold counts through any number of helpers, but only for the feature that calls them', () => {
+  const forget = collectSources();
+  noteSource('export function reserve(it) {\n  pledge(it.goods);\n}\nconst pledge = (purse) => purse.hold(1, {});');
+  try {
+    assert.throws(() => world({ market: plain.commands({ order: (it) => reserve(it) }), life }), DEMAND);
+    world({ market: plain.commands({ reserve: (it) => it.player }), life });
+  } finally {
+    forget();
+  }
+});

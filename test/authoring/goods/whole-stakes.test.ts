@@ -91,13 +91,19 @@ const crypt = feature('linearizable', morgue).commands({
   forge: (it) => it.goods.give(it.player, 'sword'),
 });
 const field = feature('regional', morgue)
-  .commands({ die: (it) => it.goods.move(it.player, it.graves.put({ player: it.player }).bag, 'all').reportTo('died') })
+  .commands({
+    die: (it) => it.goods.move(it.player, it.graves.put({ player: it.player }).bag, 'all').reportTo('died'),
+    slip: (it) => void it.goods.move(it.player, it.graves.put({ player: it.player }).bag, 'all').alone(),
+    kill: takes({ victim: t.player }, (it, { victim }) =>
+      it.goods.move(victim, it.graves.put({ player: victim }).bag, 'all').reportTo('died'),
+    ),
+  })
   .queries({ buried: (it) => it.goods.of((it.graves.get(it.player) ?? assert.fail()).bag)?.items.length ?? 0 })
   .reported('died', {}, () => {});
 const cramped = world({ crypt, field }, { topology: 'small', stock: [], newPlayers: { items: ['sword', 'sword'] } });
 
 for (const shards of [1, 3]) {
-  test(`a player's 'all' overfills a corpse or a robber once, and a "store all" never, in ${shards} logs`, () =>
+  test(`a player's 'all' overfills a corpse or a robber, their own command only once, and a "store all" never, in ${shards} logs`, () =>
     simulate(cramped, { shards }, async (played) => {
       const [ann, bob] = [await played.player('ann'), await played.player('bob')];
       const [cid, dan] = [await played.player('cid'), await played.player('dan')];
@@ -110,5 +116,14 @@ for (const shards of [1, 3]) {
       assert.deepEqual([held, await bob.field.buried().orThrow()], [[0, 0, 0, 4], 2]);
       await ann.crypt.forge().orThrow();
       assert.equal(await ann.crypt.die({ keeps: false }).orThrow(), 'bag-full');
+      await dan.crypt.rob({ victim: ann.session.player }).orThrow();
+      assert.deepEqual((await ann.holdings.mine().orThrow()).items, []);
+      await bob.crypt.forge().orThrow();
+      assert.partialDeepStrictEqual(await bob.field.die(), { reason: 'bag-full' });
+      await dan.field.kill({ victim: bob.session.player }).orThrow();
+      await bob.crypt.forge().orThrow();
+      await bob.field.slip().orThrow();
+      await played.pass('1 s');
+      assert.equal(await bob.field.buried().orThrow(), 4);
     }));
 }

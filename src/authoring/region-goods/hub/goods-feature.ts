@@ -238,7 +238,7 @@ function takeOrder(state: FeatureState, order: SentOrder, context: EventContext)
   // A command that doesn't wait for its order has succeeded already, so a later ban doesn't concern it.
   const refusal = refusalIn(
     (isAwaited ? barred(by, context) : undefined) ??
-      runFor(state, { by, heedsOwners: !isByStaff }, context, (given) => runOrder(given, order)),
+      runFor(state, { by, heedsOwners: !isByStaff, isAwaited }, context, (given) => runOrder(given, order)),
   );
   oweOutcome(contentsIn(state), { ...order, refusal }, context);
   return refusal;
@@ -246,7 +246,7 @@ function takeOrder(state: FeatureState, order: SentOrder, context: EventContext)
 
 function decideSet(state: FeatureState, orders: readonly JoinedOrder[], context: EventContext): SetOutcome {
   const [first] = orders as readonly [JoinedOrder];
-  const [{ by, isByStaff, set }, work] = [first, workOf(first)];
+  const [{ by, isByStaff, isAwaited, set }, work] = [first, workOf(first)];
   for (const order of orders) fetchPlayers(state, order);
   let culprit: JoinedOrder | undefined;
   const runAll = (given: Context): unknown => {
@@ -260,8 +260,8 @@ function decideSet(state: FeatureState, orders: readonly JoinedOrder[], context:
   };
   const takeBack = nestedContextOf(context).mark();
   // A rule that has changed rows has succeeded already, so a later ban doesn't concern it.
-  const ban = first.isAwaited && !set.hasChanges ? barred(by, context) : undefined;
-  const refusal = refusalIn(ban ?? runFor(state, { by, heedsOwners: !isByStaff }, context, runAll));
+  const ban = isAwaited && !set.hasChanges ? barred(by, context) : undefined;
+  const refusal = refusalIn(ban ?? runFor(state, { by, heedsOwners: !isByStaff, isAwaited }, context, runAll));
   if (refusal !== null && work.kind === 'pay') {
     // Otherwise the audit log would name the command twice.
     takeBack();
@@ -366,7 +366,7 @@ const OPTIONS = optionsOf(described, GOODS);
 /** Runs work as the regional rule `by`. The audit log names that rule, and a command is judged by its own session. */
 function runFor(
   state: FeatureState,
-  { by, heedsOwners }: { readonly by: Caller; readonly heedsOwners: boolean },
+  { by, heedsOwners, isAwaited }: { readonly by: Caller; readonly heedsOwners: boolean; readonly isAwaited?: boolean },
   context: EventContext,
   work: (context: Context) => unknown,
 ): Decision<unknown> {
@@ -375,9 +375,9 @@ function runFor(
     means.restrictionOf(owner) ?? (owner === by.player && isBoundSession(by.session) ? 'may-not-give' : undefined);
   const entry = { ...context, within: { ...means, restrictionOf } };
   means.sends(by);
-  return runRule(state, entry, { ...OPTIONS, at: `${by.call} in the economy`, heedsOwners }, (given) =>
-    work(given as Context),
-  );
+  const askingPlayer = isAwaited === true ? by.player : 0;
+  const options = { ...OPTIONS, at: `${by.call} in the economy`, heedsOwners, askingPlayer };
+  return runRule(state, entry, options, (given) => work(given as Context));
 }
 
 /** A region may hear of a ban later than the economy. */
