@@ -212,16 +212,9 @@ test("a guest takes from a bag, but neither their own command nor another's puts
   play(1, 'bank.store', { id: 1, gold: 5 });
   assert.equal(asGuest('bank.fetch', 1).kind, 'done');
   assert.equal(asGuest('bank.store', 2).reason, 'may-not-give');
-  const goldOf = (c: Loose): unknown => [c.goods.of(2).gold, c.goods.of(bag).gold];
   assert.equal(
-    run((c) => c.goods.try.move(2, bag, 'all', { endOffers: false })),
+    run((c) => c.goods.try.move(2, bag, 'all')),
     'may-not-give',
-  );
-  assert.deepEqual(run(goldOf), [105, 0]);
-  // A death destroys them.
-  assert.deepEqual(
-    run((c) => c.goods.move(2, bag, 'all') ?? goldOf(c)),
-    [0, 0],
   );
 });
 

@@ -20,7 +20,8 @@ test('a corpse gets the goods of its player', () => {
   const life = feature('linearizable', parts).commands({
     die({ goods, corpses, player }) {
       const corpse = corpses.insert({ player });
-      goods.move(player, corpse.bag, 'all');
+      const refused = goods.try.move(player, corpse.bag, 'all');
+      if (refused === 'may-not-give') goods.take(player, 'all');
       return goods.of(corpse.bag)?.gold;
     },
   });

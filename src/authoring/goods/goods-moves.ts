@@ -18,7 +18,7 @@ import { traitsOf } from '../../world/core/stock-mark.ts';
 import { tradeLimitsOf } from '../../world/ledger/trade-limits.ts';
 import { ALL_OFFERS, endStudioHolds } from './studio-holds.ts';
 import type { CallUnderWay, DroppedBag } from '../core/capability.ts';
-import { NO_STACKS, type Stacks } from '../../wire/economy/goods.ts';
+import type { Stacks } from '../../wire/economy/goods.ts';
 import { reach } from '../../world/findings/rule-reach.ts';
 
 /** A player's number, or a row's bag. */
@@ -73,8 +73,6 @@ export function moveGoods(tools: Tools, asked: AskedMove, followsAll: boolean = 
     (isAll ? undefined : ledger.giveRefusal(giver, stake)) ??
     (isMoving ? leavingRefusal(tools, asked, stake) : undefined) ??
     (isMoving ? ledger.bagRefusal(taker, { ...stake, items: stake.items.length }, {}, size) : undefined);
-  // A guest's goods must reach nobody else, but a death still takes them.
-  if (refusal === 'may-not-give' && isForced(tools, asked)) return void destroy(ledger, giver, stake);
   if (refusal !== undefined) takeBack?.();
   else if (isMoving) {
     const [from = giver.player, to = taker.player] = [playerOf(asked.from), playerOf(asked.to)];
@@ -87,21 +85,9 @@ export function moveGoods(tools: Tools, asked: AskedMove, followsAll: boolean = 
  * A player must not save goods from `'all'` by having too many. A full receiver refuses only their own command, or a
  * "store all" could fill one chest without end.
  */
-function mayOverfill(tools: Tools, asked: AskedMove, taker: Holder): boolean {
-  const { ledger, call } = tools;
-  if (isForced(tools, asked)) return true;
-  return forfeitsAll(asked, call.here) && ledger.placesOf(taker.player) < ledger.sizeOf(taker);
-}
-
-/** Whether a player loses all their goods without asking for it. One who asks gains nothing by a refusal. */
-function isForced({ call }: Tools, asked: AskedMove): boolean {
-  return forfeitsAll(asked, call.here) && call.askingPlayer !== asked.from;
-}
-
-export function destroy(ledger: ItemLedger, holder: Holder, { gold, items, stacks = NO_STACKS }: Stake): void {
-  ledger.move(holder.gold, ledger.mint, gold);
-  for (const id of items) ledger.burn(id);
-  ledger.stacks.burn(holder.player, stacks);
+function mayOverfill({ ledger, call }: Tools, asked: AskedMove, taker: Holder): boolean {
+  if (!forfeitsAll(asked, call.here)) return false;
+  return call.askingPlayer !== asked.from || ledger.placesOf(taker.player) < ledger.sizeOf(taker);
 }
 
 /** Returns the holder of a player's goods or a bag's. Throws for a bag in shards that have no homes. */

@@ -17,7 +17,6 @@ import { bagNumber, isBag } from '../../wire/economy/bags.ts';
 import type { Restriction } from '../../wire/economy/restriction-calls.ts';
 import {
   allOf,
-  destroy,
   droppedRefusal,
   endOffers,
   holderIn,
@@ -289,7 +288,9 @@ function creating(tools: Tools) {
       if (refusal !== undefined) return absent.refuse('holdings.take', refusal, player, stake.gold);
       if (stake.gold + stake.items.length + stake.stacks.length > 0)
         for (const each of restrictedAs(owner)) call.takesFrom(each, 'otherwise');
-      destroy(ledger, holder, stake);
+      ledger.move(holder.gold, ledger.mint, stake.gold);
+      for (const id of stake.items) ledger.burn(id);
+      ledger.stacks.burn(player, stake.stacks);
       return undefined;
     },
   };

@@ -4,7 +4,7 @@ import rows from './own-game.csv';
 
 const PRICE = 1_000;
 const KINDS = dataTable(rows, { kind: t.slug(32).key, stack: t.int(1), slot: t.word('weapon', 'head').optional });
-const props = { bonus: t.int(0, 9), element: t.word('none', 'fire'), engraving: t.text(16) };
+const props = { bonus: t.int(0, 9), element: t.word('none', 'fire'), engraving: t.text(16).kept };
 const goods = holdings.with({ kinds: KINDS, props, currencies: ['gems'], bag: 12 });
 const scores = table({ season: t.int.key, player: t.player.key, points: t.int }).index({ board: ['season', 'points'] });
 
