@@ -16,6 +16,7 @@ import { loadPatternParser } from '../patterns/pattern-program.ts';
 import { isDebugged, sourceMapComment, STOPPING_STEP } from './debugged-source.ts';
 import { LoadMarks, type MarkScope } from './load-marks.ts';
 import { estimateOf } from './memory-estimate.ts';
+import { patternPlaces } from './pattern-places.ts';
 import { sizedRestsOf, type SizedValue, sizedValuesOf } from './sized-values.ts';
 import type { Position, SyntaxNode } from './syntax-node.ts';
 import { loadParser, treeOf } from './syntax-tree.ts';
@@ -130,7 +131,9 @@ function insertionsIn(tree: object | undefined): readonly Insertion[] {
   const insertions: Insertion[] = [];
   const checked: CheckedValue[] = [];
   const statementStarts = new Set<number>();
-  for (const node of nodesIn(tree)) {
+  const nodes = [...nodesIn(tree)];
+  const patternsOf = patternPlaces(nodes);
+  for (const node of nodes) {
     checked.push(...sizedValuesOf(node));
     for (const tested of testedValuesOf(node)) checked.push({ node: tested, kind: 'tested' });
     for (const pattern of patternsOf(node)) checked.push({ node: pattern, kind: 'pattern' });
@@ -149,16 +152,6 @@ function insertionsIn(tree: object | undefined): readonly Insertion[] {
   const openings = checked.map((each) => openingOf(each, statementStarts.delete(each.node.loc.start.index)));
   // The sort is stable, so a check's brackets end up inside all other text at the same place.
   return [...closings, ...insertions, ...openings].sort((one, other) => one.index - other.index);
-}
-
-/** Finds a literal, `RegExp(…)` with or without `new`, and the base of `class extends RegExp`. */
-function patternsOf(node: SyntaxNode): readonly SyntaxNode[] {
-  const isRegExp = (named: SyntaxNode | null | undefined): named is SyntaxNode =>
-    (named?.property ?? named)?.name === 'RegExp';
-  if (isRegExp(node.superClass)) return [node.superClass];
-  return node.type === 'RegExpLiteral' || (node.type !== 'OptionalCallExpression' && isRegExp(node.callee))
-    ? [node]
-    : [];
 }
 
 /** A statement that begins with a bracket would continue the previous line, if that has no semicolon. Minified code may have `else` right before it. */

@@ -4,7 +4,7 @@
 // ever stands around an argument, or around a value that is stored or returned.
 import type { SyntaxNode } from './syntax-node.ts';
 
-const WRAPPER = /^(?:Parenthesized|TS(?:As|Satisfies|NonNull))Expression$/;
+export const WRAPPER: RegExp = /^(?:Parenthesized|TS(?:As|Satisfies|NonNull))Expression$/;
 
 /** Returns the values that this node stores, returns or passes on. */
 export function storedBy(node: SyntaxNode): readonly (SyntaxNode | null | undefined)[] {

@@ -27,6 +27,7 @@ export interface SyntaxNode {
   readonly superClass?: SyntaxNode | null;
   readonly object?: SyntaxNode;
   readonly property?: SyntaxNode;
+  readonly key?: SyntaxNode;
   readonly value?: SyntaxNode | null;
   readonly argument?: SyntaxNode | null;
   readonly expression?: SyntaxNode;

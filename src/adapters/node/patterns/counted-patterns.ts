@@ -1,6 +1,6 @@
 // Makes the regular expressions of a studio's code count their work as steps.
 //
-// `code/counted-source.ts` passes each literal and each `RegExp(…)` through here. V8 still gives every result, so no
+// `code/counted-source.ts` passes all that `code/pattern-places.ts` finds through here. V8 still gives every result, so no
 // answer changes. V8's own fallback to a linear engine won't do: it still hangs with `/i`, `/u` or a look-ahead.
 // BlueMarble's own patterns stay plain, so they keep V8's fast paths.
 // Logs replay by these figures. Change one only together with the revision (`world/core/revision.ts`).
@@ -30,7 +30,9 @@ let keptCharacters = 0;
 /** `test`, `match`, `matchAll`, `replace`, `search` and `split` all call `exec`. */
 class CountedPattern extends RegExp {
   override exec(given: string): RegExpExecArray | null {
-    return countsAsFormer || !areStepsWatched() ? exec.call(this, given) : countedSearch(this, `${given}`);
+    // Packages call it on other values, to see whether they are patterns.
+    const isCounted = !countsAsFormer && areStepsWatched() && this instanceof RegExp;
+    return isCounted ? countedSearch(this, `${given}`) : exec.call(this, given);
   }
 
   override [Symbol.split](text: string, limit?: number): string[] {
@@ -48,6 +50,7 @@ const countedExec: RegExp['exec'] = Reflect.get(CountedPattern.prototype, 'exec'
 /** Returns its value. A pattern counts from now on, and so do the patterns of a class that extends the result. */
 export function countedPattern<Value>(value: Value): Value {
   if (value === RegExp) return CountedPattern as Value;
+  if (value === exec) return countedExec as Value;
   if (value instanceof RegExp && Object.getPrototypeOf(value) === RegExp.prototype)
     Reflect.setPrototypeOf(value, CountedPattern.prototype);
   return value;
