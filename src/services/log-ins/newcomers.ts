@@ -10,8 +10,11 @@ import { earlyIn, siteOf } from './networks.ts';
 
 /** A large school gets in at once. A program then makes 8,640 accounts a day, and needs 15 months to fill a world. */
 export const NEWCOMERS: Pace = { everyMs: 10_000, burst: 2_000 };
-/** It's for passwords that make or free a player, and again for characters. Further pupils can play as guests. */
-export const SIGN_UPS: Pace = { everyMs: 60_000, burst: 120 };
+/**
+ * It's for passwords that make or free a player, and again for characters. A school signs up at once, and a program
+ * must keep going. So the rate limits the program: it gains less from this burst than from one more day.
+ */
+export const SIGN_UPS: Pace = { everyMs: 60_000, burst: 1_400 };
 const PACES = { newcomers: NEWCOMERS, 'sign-ups': SIGN_UPS, characters: SIGN_UPS } as const;
 export type Share = keyof typeof PACES;
 /** `status` reports a refusal for this long. */
