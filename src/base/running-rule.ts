@@ -76,9 +76,19 @@ export function skipKey(rule: string, only?: number): string {
   return only === undefined ? SKIPPED + rule : `${SKIPPED}${rule} #${only}`;
 }
 
+/** Each hang stops nodes. After so many players, rows or events, each further one pauses the rule for everybody. */
+export const HANGS_MAX = 3;
+/** The pause is short, because a few hostile accounts can cause it. */
+export const HANG_PAUSE_MS = 60_000;
+
 /** Returns the key of a rule that is skipped for one message. */
 export function messageKey(rule: string, message: Message): string {
   return `${SKIPPED}${rule} @${message.sender}/${message.number}`;
+}
+
+/** Returns the rule of a `messageKey`, or `undefined` for any other key. */
+export function ruleOfMessage(key: string): string | undefined {
+  return key.startsWith(SKIPPED) ? /^.(.*) @\d+\/\d+$/.exec(key)?.[1] : undefined;
 }
 
 /** Returns the key of a rule that is skipped in one player's entries. */
@@ -197,8 +207,7 @@ export function enterRule(name: string): void {
   if (watcher !== undefined) marks[MARK.rule] = name === '' ? 0 : watcher.numberOf(name);
   const skipped = isEntry ? skippedInEntry : skippedInReads;
   if (skipped.size === 0) return;
-  if (skipped.has(skipKey(name)))
-    throw new SkippedRuleError(`${name} hung, so the world turned it off until the next publish`);
+  if (skipped.has(skipKey(name))) throw new SkippedRuleError(`${name} hung, so the world has turned it off`);
   const only = isEntry ? eventPlace : eventPlace || caller;
   if (skipped.has(skipKey(name, only)) || skipped.has(messageKey(name, { sender, number: sentNumber })))
     throw new SkippedRuleError(`${name} hung, so the world skipped it`);

@@ -2,7 +2,7 @@
 //
 // `sessions.ts` has one and decides by it. A session with one short answer takes some 200 bytes.
 // Bytes: a count, then by end and id each session's id, end, lowest unanswered number and answers, the newest first.
-import { type ByteReader, ByteWriter, octetText } from '../base/bytes.ts';
+import { type ByteReader, ByteWriter, octetsOf, octetText } from '../base/bytes.ts';
 import { CorruptionError } from '../base/errors.ts';
 import { NumberMap } from '../base/segmented-map.ts';
 import { loadedInSlices, type Loading, savedInSlices, type Slices } from '../base/slices.ts';
@@ -11,6 +11,10 @@ import { loadedInSlices, type Loading, savedInSlices, type Slices } from '../bas
 const RUN_ITEMS_MAX = 128;
 /** What a remembered answer counts besides its bytes: rules of logs depend on it. */
 const ANSWER_OVERHEAD_BYTES = 256;
+/** An answer is long from this size on. */
+export const LONG_BYTES_MIN = 1_024;
+/** Shortening sorts all long answers, so it makes room for many more. */
+const KEPT_PART = 0.75;
 /** Commands are numbered from 1. */
 const NO_MORE_ANSWERS = 0;
 
@@ -18,7 +22,7 @@ const NO_MORE_ANSWERS = 0;
 interface Answer {
   readonly number: number;
   /** As `octetText` makes it: as an array a few bytes take two hundred. */
-  readonly reply: string;
+  reply: string;
   next: Answer | undefined;
 }
 
@@ -32,12 +36,24 @@ export interface Session {
   highest: number;
 }
 
+export interface LongAnswers {
+  bytesMax(): number;
+  /** Returns the short reply that a repeat gets instead. */
+  withoutValue(reply: Uint8Array): Uint8Array;
+  /** Returns a number that grows with time. Without it, copies may shorten different answers. */
+  orderOf?(reply: Uint8Array): number;
+}
+
 export class SessionTable {
   readonly #byId = new NumberMap<Session>();
   readonly #byExpiry = new SortedRuns<Session>(endsBefore);
   readonly #before = new BeforeImages<Session>(copyOfSession);
   /** Of all answers, each with what it costs besides. */
   rememberedBytes = 0;
+  /** The part of `rememberedBytes` that long answers take. */
+  longBytes = 0;
+  /** Has each long answer with its session, in the order in which this copy got them. */
+  readonly #long = new Map<Answer, { readonly session: Session; order?: number }>();
 
   get size(): number {
     return this.#byId.size;
@@ -65,9 +81,7 @@ export class SessionTable {
 
   #removeExpired(nowMs: number): void {
     for (const session of this.#byExpiry.takeWhile(({ expiresAtMs }) => expiresAtMs <= nowMs)) {
-      for (let { answers } = session; answers !== undefined; answers = answers.next) {
-        this.rememberedBytes -= costOf(answers.reply);
-      }
+      for (let { answers } = session; answers !== undefined; answers = answers.next) this.#uncount(answers);
       this.#byId.delete(session.id);
     }
   }
@@ -77,6 +91,36 @@ export class SessionTable {
     session.answers = { number, reply: octetText(reply), next: session.answers };
     if (number > session.highest) session.highest = number;
     this.rememberedBytes += reply.length + ANSWER_OVERHEAD_BYTES;
+    if (reply.length < LONG_BYTES_MIN) return;
+    this.longBytes += reply.length + ANSWER_OVERHEAD_BYTES;
+    this.#long.set(session.answers, { session });
+  }
+
+  /** Takes the values from the oldest long answers, if all of them are over their limit. */
+  shorten(rules: LongAnswers): void {
+    const bytesMax = rules.bytesMax();
+    if (this.longBytes <= bytesMax) return;
+    const all = [...this.#long].map(([answer, known]) => {
+      known.order ??= rules.orderOf?.(octetsOf(answer.reply)) ?? 0;
+      return { answer, session: known.session, order: known.order };
+    });
+    // A copy that has loaded a snapshot got them in another order.
+    if (rules.orderOf !== undefined)
+      all.sort((a, b) => a.order - b.order || a.session.id - b.session.id || a.answer.number - b.answer.number);
+    for (const { answer, session } of all) {
+      if (this.longBytes <= bytesMax * KEPT_PART) return;
+      this.#before.keep(session);
+      this.#uncount(answer);
+      answer.reply = octetText(rules.withoutValue(octetsOf(answer.reply)));
+      this.rememberedBytes += costOf(answer.reply);
+    }
+  }
+
+  #uncount(answer: Answer): void {
+    this.rememberedBytes -= costOf(answer.reply);
+    if (answer.reply.length < LONG_BYTES_MIN) return;
+    this.longBytes -= costOf(answer.reply);
+    this.#long.delete(answer);
   }
 
   /** Puts the answer in place of the one that said that it comes later; `undefined`: it never was asked. */
@@ -89,7 +133,7 @@ export class SessionTable {
     for (let answer = session.answers; answer !== undefined; answer = answer.next) {
       if (answer.next === former) answer.next = former.next;
     }
-    this.rememberedBytes -= costOf(former.reply);
+    this.#uncount(former);
     if (reply !== undefined) this.remember(session, number, reply);
   }
 
@@ -103,7 +147,7 @@ export class SessionTable {
     while (answer !== undefined) {
       const { next } = answer;
       if (answer.number < number) {
-        this.rememberedBytes -= costOf(answer.reply);
+        this.#uncount(answer);
       } else {
         answer.next = kept;
         kept = answer;

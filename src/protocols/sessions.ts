@@ -6,11 +6,20 @@
 //    a refusal. An expired session always gets a refusal.
 // 2. Numbers may come in any order within a session's window. `answeredBelow`, the start of the window, only grows.
 // 3. The window bounds the answers of one session, and `SessionLimits` bounds those of all sessions.
+// 4. Long answers have a limit of their own. Beyond it, the oldest ones lose their values.
 // Source: Ongaro's thesis, section 6.3, with a window instead of one outstanding command.
 import { ByteReader, ByteWriter, octetsOf } from '../base/bytes.ts';
 import { CorruptionError } from '../base/errors.ts';
 import { atOnce, type Loading, type Slices } from '../base/slices.ts';
-import { answerTo, readSession, remembersUnder, saveSession, type Session, SessionTable } from './session-table.ts';
+import {
+  answerTo,
+  type LongAnswers,
+  readSession,
+  remembersUnder,
+  saveSession,
+  type Session,
+  SessionTable,
+} from './session-table.ts';
 import { type Applied, type AppliedEntry, restoredInSlices, slicesOf, type StateMachine } from './state-machine.ts';
 
 /** The size of a session's window. A number this far past `answeredBelow` gets `too-many-outstanding`. */
@@ -80,6 +89,8 @@ export interface SessionOptions {
   limits?(sessions: number): SessionLimits;
   /** Returns whether each session has `SESSION_SHARE_BYTES` beyond the limits. */
   hasShares?(): boolean;
+  /** Without it, long answers stay whole until their sessions end. */
+  readonly longAnswers?: LongAnswers;
   /** Returns the command that widens the limits, or `undefined` if they're wide or can't change yet. */
   widening?(): Uint8Array | undefined;
 }
@@ -94,7 +105,7 @@ export interface SessionMachine extends StateMachine {
   rememberedAnswer(command: Pick<SessionHead, 'session' | 'number'>): Uint8Array | undefined;
   /** Whether `learn` would add an answer, and there is room for its session. Throws as `learn` does. */
   lacks(session: Uint8Array, nowMs: number): boolean;
-  /** Forgets the sessions that have ended, as each command does. */
+  /** Forgets the sessions that have ended, and shortens long answers, as each command does. */
   expire(nowMs: number): void;
   /** Forgets all sessions, so that `learn` can bring those of a later state. */
   forgetAll(): void;
@@ -135,6 +146,7 @@ class ExactlyOnce implements SessionMachine {
     const applied = this.#applyInner(entry);
     if (applied.isUndone === true) return applied;
     this.#table.remember(session, head.number, applied.reply);
+    if (this.#table.longBytes > 0) this.#shortenAnswers();
     return applied;
   }
 
@@ -167,6 +179,7 @@ class ExactlyOnce implements SessionMachine {
 
   expire(nowMs: number): void {
     this.#table.expire(nowMs);
+    this.#shortenAnswers();
   }
 
   forgetAll(): void {
@@ -243,6 +256,11 @@ class ExactlyOnce implements SessionMachine {
       this.#table.answerLate(session, number, isUndone ? undefined : reply);
     }
     return applied;
+  }
+
+  #shortenAnswers(): void {
+    const { longAnswers } = this.#options;
+    if (longAnswers !== undefined) this.#table.shorten(longAnswers);
   }
 
   #limits(): SessionLimits {

@@ -335,13 +335,17 @@ function memoryWatchFor(
   },
 ): MemoryWatch {
   const [{ self, known, troubles }, { peers }] = [o, ports];
-  const toLinkedNodes = (frame: Uint8Array): void => {
+  const linked = (): readonly NodeId[] => {
     // A mere gateway stores nothing for players.
-    if (nodePlan(known.now, self).isGateway === true || !isWorldRevised(o, 'player-shares')) return;
-    for (const { id } of known.now.nodes) if (id !== self && isLinked(peers, id)) peers.send(id, frame);
+    if (nodePlan(known.now, self).isGateway === true || !isWorldRevised(o, 'player-shares')) return [];
+    const others = known.now.nodes.filter(({ id, isGateway }) => id !== self && isGateway !== true);
+    return others.map(({ id }) => id).filter((id) => isLinked(peers, id));
+  };
+  const send = (to: NodeId, frame: Uint8Array): void => {
+    peers.send(to, frame);
     peers.flush();
   };
-  return new MemoryWatch({ ...ports, troubles, toLinkedNodes });
+  return new MemoryWatch({ ...ports, troubles, node: self, topology: () => known.now, linked, send });
 }
 
 function backupFor(

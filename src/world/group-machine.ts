@@ -90,6 +90,7 @@ import {
   shortageCommand,
   shortageIn,
 } from './core/memory-budget.ts';
+import { longAnswerBytesMax, orderOfReply, withoutValue } from './core/long-answers.ts';
 import { SkippedRules, TOGGLE_RULES } from './core/skipped-rules.ts';
 import type { HomeRegistry } from './homes/home-rules.ts';
 import { savedHead, headOf } from './snapshot-head.ts';
@@ -175,6 +176,7 @@ function createOwnMachine(options: Omit<FeatureMachineOptions, 'sessions'>): Ver
     outstandingMax: (session) => (session < SERVICE_SESSIONS ? OUTSTANDING_MAX : SERVICE_OUTSTANDING_MAX),
     limits: () => inner.sessionLimits,
     hasShares: () => inner.hasShares,
+    longAnswers: { bytesMax: () => inner.longAnswerBytesMax, withoutValue, orderOf: orderOfReply },
     widening() {
       const isWide = inner.sessionLimits === WIDE_LIMITS;
       rules.crowded?.(!isWide && rules.mayChange?.() === false);
@@ -382,17 +384,21 @@ class FeatureMachine implements StateMachine {
   }
 
   #dueBudget(): Uint8Array | undefined {
-    const bytes = this.#rules.ruleBytesMax?.() ?? this.#ruleBytesMax;
+    const bytes = this.#rules.ruleBytesMax?.(this.#ruleBytesMax) ?? this.#ruleBytesMax;
     return bytes === this.#ruleBytesMax || !this.#boundsRules ? undefined : memoryBudgetCommand(bytes);
   }
 
   #dueShortage(): Uint8Array | undefined {
-    const isShort = this.#rules.isShortOfMemory?.() ?? this.#shares.isShort;
-    return isShort === this.#shares.isShort || !this.hasShares ? undefined : shortageCommand(isShort);
+    const shortage = this.#rules.shortage?.() ?? this.#shares.shortage;
+    return shortage === this.#shares.shortage || !this.hasShares ? undefined : shortageCommand(shortage);
   }
 
   get hasShares(): boolean {
     return revisionHas(this.#revision, 'player-shares');
+  }
+
+  get longAnswerBytesMax(): number {
+    return this.hasShares ? longAnswerBytesMax(this.#ruleBytesMax, this.#shares.shortage) : Infinity;
   }
 
   #dueRevision(): Uint8Array | undefined {
@@ -650,7 +656,9 @@ class FeatureMachine implements StateMachine {
 
   /** No timer runs in this entry, because it may precede the record of a rewind. */
   #toggleRules(command: CommandEnvelope, order: number): Uint8Array {
-    return this.#skipped.apply(command) ? valueReply(nothing, done(null), order) : refusal('not-allowed', order);
+    return this.#skipped.apply(command, this.#timeMs)
+      ? valueReply(nothing, done(null), order)
+      : refusal('not-allowed', order);
   }
 
   #setBudget(command: CommandEnvelope, order: number): Uint8Array {
@@ -663,9 +671,9 @@ class FeatureMachine implements StateMachine {
   }
 
   #setShortage(command: CommandEnvelope, order: number): Uint8Array {
-    const isShort = shortageIn(command);
-    if (isShort === undefined) return refusal('not-allowed', order);
-    this.#shares.setShort(isShort, this.#timeMs);
+    const shortage = shortageIn(command);
+    if (shortage === undefined) return refusal('not-allowed', order);
+    this.#shares.setShortage(shortage, this.#timeMs);
     return valueReply(nothing, done(null), order);
   }
 

@@ -24,7 +24,7 @@ import { picked, type SentEvents, type SentPushes } from './push.ts';
 import { isRejection, TOO_BUSY } from './reject.ts';
 import { decide } from './rule.ts';
 import { chargeRule, type Payer } from './rule-shares.ts';
-import { STORAGE_USED_UP } from '../../world/core/share-service.ts';
+import { STORAGE_FULL, STORAGE_USED_UP } from '../../world/core/share-service.ts';
 import { ruleUse } from '../../world/tables/rule-use.ts';
 import { EntryStandIn } from './rule-stand-ins.ts';
 import { type Reach, type Seen, sightWithin, withCheckedPlaces, type CheckPlace, type IsGone } from './sight.ts';
@@ -199,7 +199,8 @@ function runAtomically(
     decision = decideRule(call, context, options, work);
     if (decision.kind === 'done' && (ruleUse.bytes !== bytes || ruleUse.places !== places)) {
       const spent = chargeRule(call, options, { bytes, places, crowdedPlaces, overfullWrites });
-      if (spent !== undefined) decision = spent === 'storage' ? STORAGE_USED_UP : tooBusy(options);
+      if (spent === 'places') decision = tooBusy(options);
+      else if (spent !== undefined) decision = spent === 'full' ? STORAGE_FULL : STORAGE_USED_UP;
     }
   } catch (cause) {
     decision = reach.endWith(cause);

@@ -163,9 +163,8 @@ function runDue(state: FeatureState, entry: Entry, { due, rule, work }: DueTask,
   if (!countsAsFormer) enterRow(numberOf(due));
   try {
     const run = (context: object): unknown => {
-      // A creature's turn is no player's doing, though its row may name one.
-      if (work instanceof DueRows)
-        state.call.payer = { kind: 'timer', player: rule.rowShape.playerIn?.(due.row as never) || 0 };
+      const player = rule.rowShape.playerIn?.(due.row as never) || 0;
+      state.call.payer = { kind: work instanceof DueRows ? 'timer' : 'turn', player };
       noteGiven(rule.texts, due.row);
       return rule.run(context, due.row);
     };

@@ -15,8 +15,8 @@ import { skipOf, skippedText } from './skipping.ts';
 const HANG_MS_MAX = 5_000;
 /** A skip turns such work off for everybody, and a large save may be merely slow. */
 const UNASKED_MS_MAX = 30_000;
-/** Each hang stops nodes. After so many players, rows or events, the next hang turns the rule off. */
-const HANGS_MAX = 3;
+/** After so many players, rows or events, the next hang turns the rule off. Before that, nodes only pause it. */
+export const CAUSES_MAX = 100;
 /** The rest is left for operators. Beyond it, a hang waits for `bluemarble feature skip`. */
 const AUTOMATIC_SKIPS_MAX: number = SKIPS_MAX / 2;
 /** A refused skip has read the copies' files, so the next try waits. */
@@ -87,5 +87,5 @@ function hasHungOften(skips: readonly Skip[], next: Skip): boolean {
   const earlier = skips.filter(({ rule, code }) => rule === next.rule && code === next.code);
   // A cause that got its skip can hang again only in an entry that the log had already.
   const others = new Set(earlier.map(causeOf)).difference(new Set([causeOf(next)]));
-  return others.size >= HANGS_MAX;
+  return others.size >= CAUSES_MAX;
 }

@@ -3,14 +3,15 @@
 // `run-node.ts` creates it before any log opens.
 // Invariant: a node accepts a skip only if its copy hasn't finished that entry. Nodes connect only if they have accepted
 // the same skips. So a copy that finished an entry never works with one that skipped it.
+import { systemClock } from '../../adapters/node/clock.ts';
 import { openFolder, setAside } from '../../adapters/node/files/disk.ts';
 import { namesIn, publishJson, readJson } from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { startWatchdog } from '../../adapters/node/processes/watchdog.ts';
-import { skipInReads, skipKey } from '../../base/running-rule.ts';
+import { HANG_PAUSE_MS, HANGS_MAX, skipInReads, skipKey } from '../../base/running-rule.ts';
 import { COPIES_FOLDER } from '../../runtime/copy-journal.ts';
 import { outcomeFilesOf, OUTCOMES_FOLDER } from '../../runtime/outcomes/outcome-files.ts';
-import type { Logger } from '../../runtime/ports.ts';
+import type { Clock, Logger } from '../../runtime/ports.ts';
 import type { LiveFeatures } from '../../services/topology/live-features.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { Skip } from '../../wire/status/hangs.ts';
@@ -39,11 +40,43 @@ export function acceptAhead(nodeFolder: string, skip: Skip): void {
 }
 
 /** Applies the skips of queries and of other work outside entries, if they name this code. */
-export function followReadSkips(skips: readonly Skip[], digest: string): void {
-  const reads = skips.filter(({ index, code }) => index === 0 && code === digest);
-  skipInReads(
-    new Set(reads.map(({ rule, isOff, player, event }) => skipKey(rule, isOff ? undefined : event || player))),
+export function followReadSkips(skips: readonly Skip[], digest: string, paused: Iterable<string> = []): void {
+  const keys = readsOf(skips, digest).map(({ rule, isOff, player, event }) =>
+    skipKey(rule, isOff ? undefined : event || player),
   );
+  skipInReads(new Set([...keys, ...Array.from(paused, (rule) => skipKey(rule))]));
+}
+
+function readsOf(skips: readonly Skip[], digest: string): readonly Skip[] {
+  return skips.filter(({ index, code }) => index === 0 && code === digest);
+}
+
+/** Also pauses a rule that hangs again and again outside entries, as a log does for its entries. */
+export class ReadSkips {
+  readonly #clock: Clock;
+  /** The skips that each rule had at its last pause. */
+  readonly #counts = new Map<string, number>();
+  readonly #paused = new Set<string>();
+  #last: { readonly skips: readonly Skip[]; readonly digest: string } = { skips: [], digest: '' };
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  follow(skips: readonly Skip[], digest: string): void {
+    if (digest !== this.#last.digest) for (const known of [this.#counts, this.#paused]) known.clear();
+    this.#last = { skips, digest };
+    for (const [rule, { length }] of Map.groupBy(readsOf(skips, digest), (skip) => skip.rule)) {
+      if (length <= (this.#counts.get(rule) ?? HANGS_MAX)) continue;
+      this.#counts.set(rule, length);
+      this.#paused.add(rule);
+      this.#clock.wakeAt(this.#clock.monotonicMs() + HANG_PAUSE_MS, () => {
+        this.#paused.delete(rule);
+        this.follow(this.#last.skips, this.#last.digest);
+      });
+    }
+    followReadSkips(skips, digest, this.#paused);
+  }
 }
 
 function acceptedIn(nodeFolder: string): readonly unknown[] {
@@ -56,6 +89,7 @@ export class NodeSkips {
   mark = '';
   readonly #o: NodeSkipsOptions;
   #skips: readonly Skip[] = [];
+  readonly #reads = new ReadSkips(systemClock);
   #isWatched = false;
 
   /** Throws `StartError` if this node has finished a group's entry that the world has skipped. */
@@ -113,7 +147,7 @@ export class NodeSkips {
 
   #followCode(): void {
     const { data, live } = this.#o;
-    followReadSkips(this.#skips, live.digest);
+    this.#reads.follow(this.#skips, live.digest);
     if (this.#isWatched || live.digest === '') return;
     this.#isWatched = true;
     startWatchdog(data, (entry) => noteFinished(data, entry));

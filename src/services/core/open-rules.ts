@@ -2,7 +2,6 @@
 //
 // `global-node.ts` and `region-copies.ts` open the state machines of their logs with it. A change that is
 // under way or refused is a trouble of the node; one that is made is a line in the node's log.
-import { ownBytesMax } from '../../base/rule-memory.ts';
 import { HIDDEN_MESSAGE } from '../../runtime/troubles.ts';
 import { CROWDED_SESSIONS, FIRST_LIMITS } from '../../protocols/sessions.ts';
 import type { FeatureRegistry } from '../../world/core/feature-versions.ts';
@@ -134,14 +133,7 @@ function engineGoals(
   log: number,
 ): Pick<
   HomeRegistry,
-  | 'commonRevision'
-  | 'ruleBytesMax'
-  | 'isShortOfMemory'
-  | 'nearbyHomes'
-  | 'keepers'
-  | 'lastEntry'
-  | 'acceptedLoss'
-  | 'rewind'
+  'commonRevision' | 'ruleBytesMax' | 'shortage' | 'nearbyHomes' | 'keepers' | 'lastEntry' | 'acceptedLoss' | 'rewind'
 > {
   let known: Topology | undefined;
   let nearby: readonly number[] | undefined;
@@ -162,7 +154,7 @@ function engineGoals(
   };
   const commonRevision = () => worldRevision(setting);
   const [keepers, lastEntry] = [() => keepersOf(setting.topology), () => lastEntryOf(setting.topology, log)];
-  const memory = { ruleBytesMax: ownBytesMax, isShortOfMemory: () => setting.memory.isShort };
+  const memory = { ruleBytesMax: setting.memory.budgets.of(log), shortage: () => setting.memory.shortage };
   return { nearbyHomes, keepers, lastEntry, acceptedLoss, rewind, commonRevision, ...memory };
 }
 

@@ -318,7 +318,7 @@ function openFolder(
     formerCode: (name) => Iterator.from(studio?.named?.(name) ?? []).filter(isConvergent),
     secret,
     sanctions,
-    isShortOfMemory: () => setting.memory.isShort,
+    shortage: () => setting.memory.shortage,
     unlisted: (call) => targets.unlisted(call),
     takesDecimals: (call) => targets.takesDecimals(call),
   });

@@ -156,7 +156,7 @@ export type RulesListener = Pick<
   | 'mayChange'
   | 'commonRevision'
   | 'ruleBytesMax'
-  | 'isShortOfMemory'
+  | 'shortage'
   | 'revised'
   | 'entropy'
   | 'refused'

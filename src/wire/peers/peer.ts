@@ -108,7 +108,9 @@ export type PeerMessage =
   /** This shard has no room for more players, but others may have. */
   | { readonly kind: 'full-shard'; readonly log: number }
   /** The sender's heap is nearly full: see `services/core/memory-watch.ts`. */
-  | { readonly kind: 'short-of-memory' }
+  | { readonly kind: 'short-of-memory'; readonly isFull: boolean }
+  /** The sender has this memory for one rule. `asks` says that it doesn't know the receiver's. */
+  | { readonly kind: 'rule-memory'; readonly bytes: number; readonly asks: boolean }
   /** Only worlds whose links open on demand send it. */
   | { readonly kind: 'link'; readonly news: LinkNews }
   /** The sender has this revision of the topology. Nodes send it only once the topology is in the log. */
@@ -145,6 +147,7 @@ const FULL = 61;
 const TOPOLOGY_REVISION = 62;
 const FULL_SHARD = 65;
 const SHORT_OF_MEMORY = 66;
+const RULE_MEMORY = 67;
 const LINK = 70;
 const ROOM_ASKED = 90;
 const ROOM = 91;
@@ -213,8 +216,11 @@ export function encodePeerMessage(message: PeerMessage): Uint8Array {
     case 'full-shard':
       return writer.u8(FULL_SHARD).varint(message.log).finish();
     case 'short-of-memory':
+      return writer.u8(SHORT_OF_MEMORY).u8(Number(message.isFull)).finish();
+    case 'rule-memory':
+      return writer.u8(RULE_MEMORY).varint(message.bytes).u8(Number(message.asks)).finish();
     case 'full':
-      return writer.u8(message.kind === 'full' ? FULL : SHORT_OF_MEMORY).finish();
+      return writer.u8(FULL).finish();
     case 'outcomes':
       return writeRun(writer.u8(OUTCOMES).u8(message.format).varint(message.log), message.run).finish();
   }
@@ -397,7 +403,9 @@ function decodeAboutNode(tag: number, reader: ByteReader): PeerMessage {
     case FULL_SHARD:
       return { kind: 'full-shard', log: reader.varint() };
     case SHORT_OF_MEMORY:
-      return { kind: 'short-of-memory' };
+      return { kind: 'short-of-memory', isFull: reader.u8() === 1 };
+    case RULE_MEMORY:
+      return { kind: 'rule-memory', bytes: reader.varint(), asks: reader.u8() === 1 };
     case FULL:
       return { kind: 'full' };
     case OUTCOMES:

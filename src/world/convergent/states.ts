@@ -13,6 +13,7 @@ import { beginRun, duringCall, endRun, enterCall } from '../../base/running-rule
 import { atOnce, type Slices } from '../../base/slices.ts';
 import { withinBudget } from '../../base/step-budget.ts';
 import { noteCall } from '../../base/rule-call.ts';
+import { ownBytesMax } from '../../base/rule-memory.ts';
 import { undoOutput } from '../../base/rule-output.ts';
 import { encode } from '../../protocols/crdt/codec.ts';
 import type { State } from '../../protocols/crdt/state.ts';
@@ -41,8 +42,9 @@ import { Faults } from '../core/faults.ts';
 import type { Command, Surroundings } from '../core/feature.ts';
 import { argsOf, mayAsk, mayCommand, readable, refusal, replyOf, sendable, valueReply } from '../core/replies.ts';
 import { type Attempt, barredBy, mutedBy, type SanctionList } from '../core/sanctions.ts';
-import { STORAGE_USED_UP } from '../core/share-service.ts';
-import { PlayerShares, STORE_SHARE_BYTES } from '../tables/player-shares.ts';
+import { longAnswerBytesMax, withoutValue } from '../core/long-answers.ts';
+import { STORAGE_FULL, STORAGE_USED_UP } from '../core/share-service.ts';
+import { MEMORY, PlayerShares, type Shortage, STORE_SHARE_BYTES } from '../tables/player-shares.ts';
 import { LocalLimits } from '../core/step-limits.ts';
 import { DecimalTarget, ERRANDS, TaskOutbox, TooManyTasks, UnfitTarget, UnlistedTarget } from './outbox-tasks.ts';
 import type { ConvergentFeature, UpdateContext, UpdateEventContext } from './feature.ts';
@@ -81,8 +83,8 @@ export interface ConvergentStatesOptions {
   readonly formerCode?: (name: string) => Iterable<ConvergentFeature>;
   /** Out of which commands draw chance. Each copy has its own: only one decides a command, and tells the others what changed. */
   readonly secret?: () => Uint8Array;
-  /** Returns whether this node or a linked one is short of memory. */
-  readonly isShortOfMemory?: () => boolean;
+  /** Returns the worst shortage of memory at this node and the linked ones. */
+  readonly shortage?: () => Shortage;
   /** The sanctions that this node knows; `undefined` while there are none. */
   readonly sanctions?: (() => SanctionList | undefined) | undefined;
 }
@@ -123,6 +125,8 @@ export class ConvergentStates implements StateMachine {
         head: (command) => readable(command, decodeCommandHead),
         refuse: (reason, { index }) => refusal(reason, index),
         limits: () => WIDE_LIMITS,
+        hasShares: () => true,
+        longAnswers: { bytesMax: () => longAnswerBytesMax(ownBytesMax(), this.#shortage), withoutValue },
       },
     );
   }
@@ -327,9 +331,13 @@ export class ConvergentStates implements StateMachine {
     return this.#o.formerCode ?? (() => []);
   }
 
+  get #shortage(): Shortage {
+    return this.#o.shortage?.() ?? MEMORY.enough;
+  }
+
   #settleShares(nowMs: number): void {
     this.#shares.settle(nowMs);
-    this.#shares.setShort(this.#o.isShortOfMemory?.() === true, nowMs);
+    this.#shares.setShortage(this.#shortage, nowMs);
   }
 
   #decide({ index, timeMs, command: bytes }: AppliedEntry): Applied {
@@ -373,9 +381,10 @@ export class ConvergentStates implements StateMachine {
           bytes: own.kind === 'done' ? part.state.changeSize.grownBytes : 0,
           places: 0,
         };
-        if (taken.bytes > 0 && this.#shares.spent.storage.has(command.player)) {
+        const { isFull, storage } = this.#shares.spent;
+        if (taken.bytes > 0 && command.player > 0 && (isFull || storage.has(command.player))) {
           notices.length = 0;
-          return { isDone: false, value: replyOf(found, STORAGE_USED_UP, index) };
+          return { isDone: false, value: replyOf(found, isFull ? STORAGE_FULL : STORAGE_USED_UP, index) };
         }
         const value = sendable(replyOf(found, own, index));
         if (taken.bytes !== 0) this.#shares.charge(taken, timeMs);

@@ -7,8 +7,7 @@ import type { LateAnswer, Notice } from '../../protocols/state-machine.ts';
 import type { EntryChance } from './chance.ts';
 import { MoveAttribution } from './move-attribution.ts';
 import type { RollbackScope } from './rollback-scope.ts';
-import type { TakenByRule } from '../tables/player-shares.ts';
-import type { Bill } from '../tables/recent-senders.ts';
+import type { Charge } from '../tables/player-shares.ts';
 import type { EntryMoves } from './entry-moves.ts';
 
 export interface Mark {
@@ -92,7 +91,7 @@ export class EntryEffects {
   notices: Notice[] = [];
   late: LateAnswer[] = [];
   /** Counts what its rules have taken of their players' shares. */
-  taken: (TakenByRule | Bill)[] = [];
+  taken: Charge[] = [];
   attribution: MoveAttribution = new MoveAttribution();
   /** The entry's command counts as not asked. */
   isUndone = false;

@@ -35,7 +35,7 @@ import { dropEvents, retryEvents, SKIPPED_EVENTS_MAX, skippedEvents } from '../.
 import { command, type CommandContext, type Emit, type EventContext, type Feature, query } from './feature.ts';
 import { ALWAYS_EVENTS_MAX, ANSWERED_EVENTS_MAX, Outboxes } from './outboxes.ts';
 import { isRevised } from './revision.ts';
-import { billSent, sharesOf } from './share-service.ts';
+import { billSent, sendPassedBills, sharesOf } from './share-service.ts';
 import type { Bill } from '../tables/recent-senders.ts';
 import { isIdle, vouched } from './idle-promise.ts';
 import { RejectedEvent, SKIPPED_LAYOUTS, type SkippedEvent, SkippedEvents } from './skipped-events.ts';
@@ -258,6 +258,7 @@ function takeAll(
   max: number,
 ): Decision<EventCursor, never> {
   const division = divisionIn(taking);
+  sendPassedBills(taking);
   for (const { number, body } of events) {
     if (number <= cursorOf(state, origin)) continue;
     const hasRoom = state.outboxes.hasRoom(origin, max);

@@ -6,7 +6,7 @@
 // Bounded: who is as good as forgotten goes, and beyond a number the oldest.
 import type { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { earlyMs, type Pace, paidAfter } from '../../base/pace.ts';
-import { SKIPPED } from '../../base/running-rule.ts';
+import { HANG_PAUSE_MS, HANGS_MAX, ruleOfMessage, SKIPPED, skipKey } from '../../base/running-rule.ts';
 import { CHARACTERS_MAX } from '../../wire/accounts/character-calls.ts';
 
 /** How often a call of a player's may fail before it is refused without being run. */
@@ -61,6 +61,14 @@ export class Faults {
   /** The rule with this key throws instead of running, until it's turned on. See `skipKey` and `messageKey`. */
   turnOff(key: string): void {
     this.#idleUntilMs.set(key, Number.MAX_SAFE_INTEGER);
+  }
+
+  /** Turns the rule off for a short time, if this key is a further one of many messages that it has hung in. */
+  pauseAfter(key: string, nowMs: number): void {
+    const rule = ruleOfMessage(key);
+    if (rule === undefined || this.isOff(key) || this.isOff(skipKey(rule))) return;
+    const earlier = [...this.#idleUntilMs.keys()].filter((each) => ruleOfMessage(each) === rule);
+    if (earlier.length >= HANGS_MAX) this.#idleUntilMs.set(skipKey(rule), nowMs + HANG_PAUSE_MS);
   }
 
   turnOn(key: string): void {

@@ -10,6 +10,7 @@ import { boolean, integer, isWrittenAlike, list, object, type Schema, text } fro
 import type { Command, Feature } from './feature.ts';
 import type { LostValues } from '../tables/renaming.ts';
 import type { Skip } from '../../wire/status/hangs.ts';
+import type { Shortage } from '../tables/player-shares.ts';
 import { traitsOf } from './stock-mark.ts';
 
 /** A log lists this many features, with its removed ones and its marks. */
@@ -92,10 +93,10 @@ export interface FeatureRegistry {
   readonly foundingRevision?: number;
   /** Returns the highest revision that every node knows. A leader raises its log to it. */
   commonRevision?(): number;
-  /** Returns the memory that this node has for one rule. A leader records it in its log. */
-  ruleBytesMax?(): number;
-  /** Returns whether this node or a linked one is short of memory. A leader records that too. */
-  isShortOfMemory?(): boolean;
+  /** Returns the memory that every copy has for one rule, given what the log has recorded. A leader records it. */
+  ruleBytesMax?(recorded: number): number;
+  /** Returns the worst shortage of memory at this node and the linked ones. A leader records that too. */
+  shortage?(): Shortage;
   /** Called when an entry or a snapshot has set the log's revision. */
   revised?(revision: number): void;
   /** Bytes that nobody can guess, for the secret of a log whose features draw chance; absent where no log is led. */

@@ -99,7 +99,7 @@ export class SkippedRules {
     if (this.awaitsCode) this.settle(this.#log);
     const skips = this.#byIndex.get(index)?.filter((skip) => skip.timeMs === timeMs);
     if (skips === undefined) return faults.idle;
-    for (const skip of skips) if (isLasting(skip)) faults.turnOff(keyOf(skip));
+    for (const skip of skips) if (isLasting(skip)) this.#turnOff(keyOf(skip), timeMs);
     // The key of a timer's row is off by now, and the other rows run.
     const others = skips.filter(({ sender }) => sender !== DUE_ROWS);
     return new Set([...faults.idle, ...others.map(({ rule, event }) => skipKey(rule, event))]);
@@ -116,17 +116,22 @@ export class SkippedRules {
   }
 
   /** Applies such a command, which may come after a publish. Returns false if it's invalid. */
-  apply(command: CommandEnvelope): boolean {
+  apply(command: CommandEnvelope, timeMs: number): boolean {
     const asked = argsOf(toggles, command.args);
     if (asked instanceof InvalidInputError || !mayCommand('service', command)) return false;
     for (const each of asked) {
       this.#sent.add(nameOf(each));
       if (each.code !== this.#log.code) continue;
-      if (each.isOff) this.#faults().turnOff(each.key);
+      if (each.isOff) this.#turnOff(each.key, timeMs);
       else this.#faults().turnOn(each.key);
     }
     this.settle(this.#log);
     return true;
+  }
+
+  #turnOff(key: string, timeMs: number): void {
+    if (this.#log.barsPlayers === true) this.#faults().pauseAfter(key, timeMs);
+    this.#faults().turnOff(key);
   }
 }
 

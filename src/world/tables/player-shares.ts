@@ -5,9 +5,9 @@
 // 2. Nobody knows who added a row. So bytes that timers and other players free are split evenly among all who owe.
 // 3. Time pays too. So the log forgets most players within minutes.
 // 4. If rules without a player keep adding more than is freed, the players who caused them get bills.
-// 5. While a node is short of memory, the share is small.
+// 5. While a node is short of memory, the share is small. While its heap is full, nobody has one.
 import type { ByteReader, ByteWriter } from '../../base/bytes.ts';
-import { type Bill, loadCounts, RecentSenders, saveCounts } from './recent-senders.ts';
+import { type Bill, loadPassed, type PassedBill, RecentSenders, type Relayed, savePassed } from './recent-senders.ts';
 
 /** A player may add this much to a log at once. That is about 200,000 small rows. */
 export const STORAGE_SHARE_BYTES = 32_000_000;
@@ -27,6 +27,12 @@ const DAY_MS = 86_400_000;
 const UNBILLED_BYTES = 1_000_000;
 /** Creatures that timers add offset those that players delete. Lasting growth must not eat all later refunds. */
 const UNOWNED_BYTES_MAX = 2 * UNBILLED_BYTES;
+/** Bills wait for the log's next delivery of events. Beyond so many, the oldest one is dropped. */
+const PASSED_BILLS_MAX = 256;
+
+/** Says how scarce the nodes' memory is. */
+export const MEMORY = { enough: 0, short: 1, full: 2 } as const;
+export type Shortage = (typeof MEMORY)[keyof typeof MEMORY];
 
 /** The players who have used up a share. An entry keeps this value, so it never changes. */
 export interface SpentShares {
@@ -36,6 +42,10 @@ export interface SpentShares {
   readonly places: ReadonlySet<number>;
   /** Whether the growth by rules without a player is billed. */
   readonly isBilling: boolean;
+  /** A heap is so full that no player and no timer can add rows. */
+  readonly isFull: boolean;
+  /** The log still has to send these. */
+  readonly passed: readonly PassedBill[];
 }
 
 /** Counts what one rule has taken. `player` is 0 if the rule has none. */
@@ -47,7 +57,17 @@ export interface TakenByRule {
   readonly causes?: readonly string[] | undefined;
 }
 
-export const NONE_SPENT: SpentShares = { storage: new Set(), timers: new Set(), places: new Set(), isBilling: false };
+/** `sent` lists the passed bills that have left the log. */
+export type Charge = TakenByRule | Bill | Relayed | { readonly sent: readonly PassedBill[] };
+
+export const NONE_SPENT: SpentShares = {
+  storage: new Set(),
+  timers: new Set(),
+  places: new Set(),
+  isBilling: false,
+  isFull: false,
+  passed: [],
+};
 
 export class PlayerShares {
   spent: SpentShares = NONE_SPENT;
@@ -60,35 +80,36 @@ export class PlayerShares {
   /** Freed bytes that nobody owed. Rules without a player may add them again, so only new highs are billed. */
   #spareBytes = 0;
   #settledAtMs = 0;
-  #isShort = false;
+  #shortage: Shortage = MEMORY.enough;
 
   constructor(bytesMax: number = STORAGE_SHARE_BYTES) {
     this.#usualBytesMax = bytesMax;
   }
 
   get isEmpty(): boolean {
-    const hasCounts = this.#bytes.size + this.#places.size > 0 || !this.#senders.isEmpty;
-    return !hasCounts && this.#freedBytes === 0 && this.#spareBytes === 0 && !this.#isShort;
+    const hasCounts = this.#bytes.size + this.#places.size + this.spent.passed.length > 0 || !this.#senders.isEmpty;
+    return !hasCounts && this.#freedBytes === 0 && this.#spareBytes === 0 && this.#shortage === MEMORY.enough;
   }
 
-  /** Whether memory is short. */
-  get isShort(): boolean {
-    return this.#isShort;
+  get shortage(): Shortage {
+    return this.#shortage;
   }
 
-  setShort(isShort: boolean, nowMs: number): void {
-    if (isShort === this.#isShort) return;
+  setShortage(shortage: Shortage, nowMs: number): void {
+    if (shortage === this.#shortage) return;
     if (this.isEmpty) this.#settledAtMs = nowMs;
-    this.#isShort = isShort;
+    this.#shortage = shortage;
     this.#findSpent();
   }
 
-  charge(taken: TakenByRule | Bill, nowMs: number): void {
+  charge(taken: Charge, nowMs: number): void {
     if (this.isEmpty) this.#settledAtMs = nowMs;
-    if ('cause' in taken) {
-      for (const [player, bytes] of this.#senders.split(taken)) this.#owe({ player, bytes, places: 0 });
-    } else if (taken.player === 0) this.#free(-taken.bytes);
-    else this.#owe(taken);
+    if ('player' in taken) {
+      if (taken.player === 0) this.#free(-taken.bytes);
+      else this.#owe(taken);
+    } else if ('cause' in taken) this.#split(taken);
+    else if ('source' in taken) this.#senders.addRelayed(taken);
+    else this.spent = { ...this.spent, passed: this.spent.passed.filter((each) => !taken.sent.includes(each)) };
   }
 
   /** Pays debts with the passed time and the freed bytes, if that is due. */
@@ -111,9 +132,10 @@ export class PlayerShares {
 
   save(writer: ByteWriter): void {
     writer.varint(this.#settledAtMs).varint(this.#freedBytes + UNOWNED_BYTES_MAX);
-    writer.varint(this.#spareBytes).u8(Number(this.#isShort));
+    writer.varint(this.#spareBytes).u8(this.#shortage);
     for (const counts of [this.#bytes, this.#places]) saveCounts(writer, counts);
     this.#senders.save(writer);
+    savePassed(writer, this.spent.passed);
   }
 
   static load(reader: ByteReader): PlayerShares {
@@ -121,19 +143,28 @@ export class PlayerShares {
     shares.#settledAtMs = reader.varint();
     shares.#freedBytes = reader.varint() - UNOWNED_BYTES_MAX;
     shares.#spareBytes = reader.varint();
-    shares.#isShort = reader.u8() === 1;
+    shares.#shortage = reader.u8() as Shortage;
     for (const counts of [shares.#bytes, shares.#places]) loadCounts(reader, counts);
     shares.#senders.load(reader);
+    shares.spent = { ...NONE_SPENT, passed: loadPassed(reader) };
     shares.#findSpent();
     return shares;
   }
 
   get #bytesMax(): number {
-    return this.#isShort ? SHORT_SHARE_BYTES : this.#usualBytesMax;
+    return this.#shortage === MEMORY.enough ? this.#usualBytesMax : SHORT_SHARE_BYTES;
   }
 
   get #isBilling(): boolean {
     return this.#freedBytes <= -UNBILLED_BYTES;
+  }
+
+  #split(bill: Bill): void {
+    for (const part of this.#senders.split(bill)) {
+      if ('player' in part) this.#owe({ ...part, places: 0 });
+      else if (part.log === 0) this.#split(part.bill);
+      else this.spent = { ...this.spent, passed: [...this.spent.passed, part].slice(-PASSED_BILLS_MAX) };
+    }
   }
 
   #owe({ player, bytes, places, causes }: TakenByRule): void {
@@ -183,6 +214,17 @@ export class PlayerShares {
       timers: over(this.#bytes, TIMER_SHARES * this.#bytesMax),
       places: over(this.#places, CROWDED_PLACES_MAX),
       isBilling: this.#isBilling,
+      isFull: this.#shortage === MEMORY.full,
+      passed: this.spent.passed,
     };
   }
+}
+
+function saveCounts(writer: ByteWriter, counts: ReadonlyMap<number, number>): void {
+  writer.varint(counts.size);
+  for (const [player, count] of counts) writer.varint(player).varint(count);
+}
+
+function loadCounts(reader: ByteReader, counts: Map<number, number>): void {
+  for (let left = reader.varint(); left > 0; left--) counts.set(reader.varint(), reader.varint());
 }

@@ -1,7 +1,15 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { PREVIOUS_REVISION, REVISE, REVISION } from '../../../src/world/core/revision.ts';
-import { DUE_ROWS, MARK, MARK_COUNT, skipInReads, skipKey, watchRules } from '../../../src/base/running-rule.ts';
+import {
+  DUE_ROWS,
+  HANG_PAUSE_MS,
+  MARK,
+  MARK_COUNT,
+  skipInReads,
+  skipKey,
+  watchRules,
+} from '../../../src/base/running-rule.ts';
 import { feature, holdings, t, table, takes, world } from '../../../src/index.ts';
 import { simulate } from '../../../src/sim/simulate/index.ts';
 import type { Skip } from '../../../src/wire/status/hangs.ts';
@@ -60,6 +68,18 @@ test("a skip costs one call, and the client's retry gets the same answer", () =>
   assert.equal(first.kind === 'rejected' && first.reason, 'faulty-call');
   assert.deepEqual(group.answer('smith.melt', group.apply(command)), first);
   assert.deepEqual(ask(group, 'melt'), [2]);
+});
+
+test('a rule that has hung for four players pauses for a minute, and then runs for the others', () => {
+  const group = groupWith(
+    ...[1, 2, 3, 4].map((player) => ({ ...SKIP, index: 2 * player, sender: 900 + player, player })),
+  );
+  const melt = (player: number): string => group.ask(player, 'smith.melt').kind;
+  const ofHonest = [1, 2, 3, 4].map((player) => [melt(9), melt(player)][0]);
+  group.machine.restore(group.machine.snapshot());
+  assert.deepEqual([...ofHonest, melt(9)], ['done', 'done', 'done', 'done', 'rejected']);
+  group.timeMs += HANG_PAUSE_MS;
+  assert.equal(melt(9), 'done');
 });
 
 test('a skip leaves another entry at the same index alone', () => {
