@@ -213,17 +213,25 @@ export function encodePeerMessage(message: PeerMessage): Uint8Array {
       return writer.u8(TOPOLOGY_REVISION).varint(message.revision).finish();
     case 'link':
       return writeLinkNews(writer.u8(LINK), message.news).finish();
-    case 'full-shard':
-      return writer.u8(FULL_SHARD).varint(message.log).finish();
-    case 'short-of-memory':
-      return writer.u8(SHORT_OF_MEMORY).u8(Number(message.isFull)).finish();
-    case 'rule-memory':
-      return writer.u8(RULE_MEMORY).varint(message.bytes).u8(Number(message.asks)).finish();
-    case 'full':
-      return writer.u8(FULL).finish();
     case 'outcomes':
       return writeRun(writer.u8(OUTCOMES).u8(message.format).varint(message.log), message.run).finish();
+    case 'full':
+    case 'full-shard':
+    case 'short-of-memory':
+    case 'rule-memory':
+      return writeRoom(writer, message).finish();
   }
+}
+
+/** These messages say how much room a node has. */
+function writeRoom(
+  writer: ByteWriter,
+  message: Extract<PeerMessage, { kind: 'full' | 'full-shard' | 'short-of-memory' | 'rule-memory' }>,
+): ByteWriter {
+  if (message.kind === 'full') return writer.u8(FULL);
+  if (message.kind === 'full-shard') return writer.u8(FULL_SHARD).varint(message.log);
+  if (message.kind === 'short-of-memory') return writer.u8(SHORT_OF_MEMORY).u8(Number(message.isFull));
+  return writer.u8(RULE_MEMORY).varint(message.bytes).u8(Number(message.asks));
 }
 
 /**

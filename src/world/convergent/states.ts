@@ -376,11 +376,8 @@ export class ConvergentStates implements StateMachine {
       if (hasTrial) this.#run(command, timeMs, () => tryCommand(command, apply));
       const reply = this.#change(part, () => {
         const own = this.#run(command, timeMs, apply);
-        const taken = {
-          player: command.player,
-          bytes: own.kind === 'done' ? part.state.changeSize.grownBytes : 0,
-          places: 0,
-        };
+        const grown = own.kind === 'done' ? part.state.changeSize.grownBytes : 0;
+        const taken = { player: command.player, bytes: grown, places: 0 };
         const { isFull, storage } = this.#shares.spent;
         if (taken.bytes > 0 && command.player > 0 && (isFull || storage.has(command.player))) {
           notices.length = 0;
