@@ -97,7 +97,7 @@ test('the addresses of one site share their sign-ups', async () => {
   const clock = new VirtualClock();
   const newcomers = new Newcomers({ clock, cache: new MemoryCache(clock), secrets });
   const signUp = (number: number) => newcomers.charge(`2001:db8:7:${(number % 256).toString(16)}00::/56`, ['sign-ups']);
-  assert.equal(await passing(2_000, signUp), WIDER_SHARE * SIGN_UPS.burst);
+  assert.equal(await passing(2 * WIDER_SHARE * SIGN_UPS.burst, signUp), WIDER_SHARE * SIGN_UPS.burst);
 });
 
 test('an address at its limit of sign-ups frees no guest either, but its guests and other addresses go on', async () => {
