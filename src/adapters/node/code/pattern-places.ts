@@ -10,12 +10,12 @@ type Named = SyntaxNode | null | undefined;
 /** Returns the function that lists such expressions for one of the module's `nodes`. */
 export function patternPlaces(nodes: Iterable<SyntaxNode>): (node: SyntaxNode) => readonly SyntaxNode[] {
   const names = namesOfRegExp(nodes);
-  const isRegExp = (named: Named): named is SyntaxNode => names.has(nameOf(named) ?? '');
+  const isRegExp = (named: Named): boolean => names.has(nameOf(named) ?? '');
   const isExec = (named: Named): named is SyntaxNode =>
     named?.type === 'MemberExpression' &&
     nameOf(named) === 'exec' &&
     (named.object?.type === 'RegExpLiteral' ||
-      (nameOf(named.object) === 'prototype' && names.has(nameOf(named.object?.object) ?? '')));
+      (nameOf(named.object) === 'prototype' && isRegExp(named.object?.object)));
   const makesPattern = ({ type, callee, arguments: given }: SyntaxNode): boolean =>
     type !== 'OptionalCallExpression' &&
     (isRegExp(callee) ||
@@ -23,7 +23,7 @@ export function patternPlaces(nodes: Iterable<SyntaxNode>): (node: SyntaxNode) =
       (['call', 'apply'].includes(nameOf(callee) ?? '') && isRegExp(callee?.object)) ||
       (nameOf(callee) === 'construct' && isRegExp(given?.[0])));
   return (node) => {
-    if (isRegExp(node.superClass)) return [node.superClass];
+    if (node.superClass && isRegExp(node.superClass)) return [node.superClass];
     const execs = [node.object, node.init, node.right, ...(node.arguments ?? [])].filter(isExec);
     return node.type === 'RegExpLiteral' || makesPattern(node) ? [node, ...execs] : execs;
   };
