@@ -93,7 +93,9 @@ const likes = feature('convergent', { given: table({ player: t.player.key, count
 
 function board(guarantee: 'linearizable' | 'regional' | 'convergent') {
   const motto = t.visibleText(40);
-  return feature(guarantee as 'regional', { mottos: table({ player: t.player.key, motto }) }).commands({
+  return feature(guarantee as 'regional', {
+    mottos: table({ player: t.player.key, motto: motto.writtenBy('player') }),
+  }).commands({
     write: takes({ motto, after: t.player }, ({ mottos, player }, args) => {
       console.log('read', mottos.get(args.after)?.motto);
       mottos.put({ player, motto: args.motto });

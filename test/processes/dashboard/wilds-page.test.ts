@@ -2,12 +2,14 @@
 //
 // The world behind it is made of shipped nodes in this process, and its links are those of the browser.
 import assert from 'node:assert/strict';
+import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import type { Page } from 'playwright-core';
 import { WebSocketServer } from 'ws';
 import { openGamePage } from '../../../src/adapters/node/http/game-page.ts';
+import { answerGuestCookie } from '../../../src/adapters/node/http/guest-cookie.ts';
 import { ThingsInSight } from '../../../src/client/things.ts';
 import type { PlayerLink } from '../../../src/runtime/ports.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
@@ -69,7 +71,8 @@ async function grown(): Promise<SeedWorld> {
 async function opened(t: TestContext, seed: SeedWorld, eyes: Eyes): Promise<string> {
   const { players } = seed.node(REGION);
   assert.ok(players !== undefined);
-  const gateway = new WebSocketServer({ host: '127.0.0.1', port: 0, path: '/v1/ws' });
+  const server = createServer((request, response) => answerGuestCookie({ request, response }, request.url ?? ''));
+  const gateway = new WebSocketServer({ server, path: '/v1/ws' });
   let links = 1;
   gateway.on('connection', (socket) => {
     const link: PlayerLink = {
@@ -87,7 +90,7 @@ async function opened(t: TestContext, seed: SeedWorld, eyes: Eyes): Promise<stri
     });
     socket.on('close', () => players.closed(link));
   });
-  await new Promise<void>((resolve) => gateway.on('listening', resolve));
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   let [isOver, thenMs] = [false, performance.now()];
   const goOn = async (): Promise<void> => {
     const nowMs = performance.now();
@@ -101,7 +104,7 @@ async function opened(t: TestContext, seed: SeedWorld, eyes: Eyes): Promise<stri
   t.after(() => {
     isOver = true;
     for (const socket of gateway.clients) socket.terminate();
-    gateway.close();
+    server.close().closeAllConnections();
   });
   return `ws://127.0.0.1:${(gateway.address() as AddressInfo).port}`;
 }
