@@ -41,7 +41,8 @@ import { withoutBags } from '../wire/economy/bags.ts';
 import { querySight } from './queries/query-sight.ts';
 import { type Described, optionsOf } from './core/described.ts';
 import { askedAgain, pendingCommand, type RunCommand } from './pending/pending-command.ts';
-import { pendingHandler } from './pending/pending-work.ts';
+import { meetsUnpaid, pendingHandler, type RunHandler } from './pending/pending-work.ts';
+import { RejectedEvent } from '../world/core/skipped-events.ts';
 import { fateOf } from './events/rejected-events.ts';
 import { isRevised } from '../world/core/revision.ts';
 import type { Requests } from './requests/requests.ts';
@@ -83,7 +84,8 @@ function withGoods(o: Described, written: WrittenCommand, bare: Command<FeatureS
 }
 
 export function commandOf(o: Assembled, call: string, own: Run): Command<FeatureState> {
-  const run = o.plan.isStock === true ? own : typedByCaller(own, textMarks(argumentMarks(own)));
+  const typed = o.plan.isStock === true ? own : typedByCaller(own, textMarks(argumentMarks(own)));
+  const run = meetsUnpaid(o) ? withOwnValues(typed) : typed;
   const usual = optionsOf(o, callName(o, call));
   // Staff take from a player while they hold the player's goods.
   const heedsOwners = usual.heedsOwners && o.plan.callers[call] !== 'operator';
@@ -115,6 +117,21 @@ export function commandOf(o: Assembled, call: string, own: Run): Command<Feature
   const brought =
     spends === undefined ? plainCommand : travelling((args) => withinBudget(options.at, spends, args), plainCommand);
   return asDescribed(run, run.anyRegion === true ? { ...brought, anyRegion: true } : brought);
+}
+
+/** A rule may change its values, and `pending-rule.ts` may run it a second time. */
+function withOwnValues<Rule extends (context: never, values: never) => unknown>(rule: Rule): Rule {
+  return Object.assign((context: never, values: never) => rule(context, copyOf(values) as never), rule);
+}
+
+/** `structuredClone` takes twenty times as long. */
+function copyOf(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null || Object.isFrozen(value)) return value;
+  if (Array.isArray(value)) return value.map(copyOf);
+  if (Object.getPrototypeOf(value) !== Object.prototype) return value;
+  const copy: Record<string, unknown> = { ...value };
+  for (const name in copy) if (typeof copy[name] === 'object') copy[name] = copyOf(copy[name]);
+  return copy;
 }
 
 function shapeFor({ isAmongBags }: Assembled, by: Command['by'], run: Run): ReturnType<typeof shapeOf> {
@@ -156,15 +173,18 @@ export function beginQuery(rule: CheckedRule, { call }: FeatureState, asked: Que
 }
 
 export function takerOf(
-  o: Described,
+  o: Assembled,
   { from, event: name, shape, described, run, by, spends, owner }: TakenRun,
 ): EventTaker<FeatureState> {
   const event = shape ?? o.names.event(from as SomeFeature, name, o.name);
   const options = optionsOf(o, `${o.name} on ${event.name}`);
   const valueShape = described ?? shape?.args ?? shapeOfPart((from as SomeFeature).parts[name]);
   const isOfStudio = !options.isStock && !o.name.startsWith('$');
-  const runHandler = pendingHandler(o.name, options);
-  const handle = isOfStudio ? typedByAuthors(run, textMarks(event.personal?.erased ?? event.personal?.marks)) : run;
+  const runHandler: RunHandler = meetsUnpaid(o)
+    ? pendingHandler(o.name, options)
+    : (state, context, work) => runRule(state, context, options, work);
+  const typed = isOfStudio ? typedByAuthors(run, textMarks(event.personal?.erased ?? event.personal?.marks)) : run;
+  const handle = meetsUnpaid(o) ? withOwnValues(typed) : typed;
   const plain = taker(event, (state: FeatureState, value, context) => {
     noted.shape = valueShape;
     const travel = spends?.(value) ?? undefined;
@@ -179,6 +199,7 @@ export function takerOf(
       return handle(given, value);
     };
     const decision = runHandler(state, context, work, handled);
+    if (decision instanceof RejectedEvent) return decision;
     // Nobody repeats an event as a player repeats a call. The log keeps an event that throws.
     // A stock handler must not throw, because that reports a fault of the engine.
     if (state.call.isOutboxFull && !options.isStock)

@@ -54,7 +54,7 @@ import { economyLedger, goodsRecordOf } from './goods/held-record.ts';
 import { bagColumns } from './goods/row-bags.ts';
 import { regionOrders } from './region-goods/orders-state.ts';
 import type { StateExtension } from './core/state-extension.ts';
-import { pendingTimers } from './pending/pending-work.ts';
+import { pendingWork } from './pending/pending-work.ts';
 import { departingHook, hasTravelRules, travelledCommands } from './travel/travel-rules.ts';
 import { payingTables } from './goods/paying-timers.ts';
 
@@ -160,7 +160,7 @@ function stateMaker(
   ];
   return (needed) => {
     const state = createState(o, needed, { plans, reach: reachOf(o.plan), extensions });
-    return Object.assign(state, pendingTimers(state), o.methods?.(state.reading as never));
+    return Object.assign(state, pendingWork(o, state), o.methods?.(state.reading as never));
   };
 }
 

@@ -8,7 +8,7 @@ import { Random } from '../../src/base/random.ts';
 import { FIRST_ZONE_AT } from '../../src/sim/simulate/division.ts';
 
 const STARTS = ['order', 'cost', 'request', 'timer', 'handler'] as const;
-const WRITES = ['insert', 'delete', 'count', 'tally', 'set'] as const;
+const WRITES = ['insert', 'delete', 'count', 'tally', 'set', 'send', 'copy'] as const;
 const RULES_PER_ROUND = 16;
 /** One place lies in the zone, and the other in the region's own log. */
 const PLACES = [FIRST_ZONE_AT, { ...FIRST_ZONE_AT, lat: FIRST_ZONE_AT.lat - 900_000 }] as const;
@@ -43,6 +43,9 @@ function yardOf(isChanged: boolean) {
   const parts = feature('regional', {
     goods,
     started: event(asked),
+    cheered: event({ player: t.player, number: t.int }),
+    cheers: table({ player: t.player.key, sum: t.counter }),
+    copies: table({ mill: t.int.key.index, number: t.int.key }).zonedBy('mill', { of: 'mills' }),
     mills: table({ id: t.id, place: t.place, turns: t.counter, ...(isChanged && { paint: t.int.default(3) }) }),
     marks: table({ mill: t.int.key.index, number: t.int.key }).zonedBy('mill', { of: 'mills' }),
     tickets: table({ player: t.player.key, number: t.int.key, ...(isChanged && { isNew: t.flag.default(true) }) }),
@@ -50,7 +53,10 @@ function yardOf(isChanged: boolean) {
     levels: table({ player: t.player.key, level: t.int }),
     jobs: table({ id: t.id, mill: t.int.index, rule: t.object(asked), at: t.time }).zonedBy('mill', { of: 'mills' }),
   });
-  type Context = Pick<ContextOf<typeof parts>, 'goods' | 'mills' | 'marks' | 'tickets' | 'tallies' | 'levels'>;
+  type Context = Pick<
+    ContextOf<typeof parts>,
+    'goods' | 'mills' | 'marks' | 'tickets' | 'tallies' | 'levels' | 'copies' | 'send'
+  >;
   const count = (it: Context, { writes, player, mill }: Rule, by: number): void => {
     const place = it.mills.get(mill)?.place;
     if (place && writes.includes('count')) it.mills.add(mill, { place, turns: by });
@@ -59,6 +65,9 @@ function yardOf(isChanged: boolean) {
   const write = (it: Context, rule: Rule): void => {
     const { writes, number, player, mill } = rule;
     count(it, rule, number);
+    if (writes.includes('send')) it.send('cheered', { player, number });
+    // A copy of another rule's mark stays, even if that rule is refused.
+    if (writes.includes('copy')) for (const mark of it.marks.by('mill', mill)) it.copies.put(mark);
     if (writes.includes('insert')) it.marks.insert({ mill, number });
     if (writes.includes('delete')) it.tickets.delete({ player, number });
     if (writes.includes('set')) it.levels.put({ player, level: (it.levels.get(player)?.level ?? 0) + number });
@@ -96,19 +105,20 @@ function yardOf(isChanged: boolean) {
       handler: takes(asked, ({ send }, rule) => send('started', rule)),
     })
     .queries({
-      mill: takes({ id: t.int }, ({ mills, marks }, { id }) => {
+      mill: takes({ id: t.int }, ({ mills, marks, copies }, { id }) => {
         const mill = mills.get(id);
-        return mill
-          ? { turns: mill.turns, marks: marks.by('mill', id).map(({ number }) => number) }
-          : reject('no-mill');
+        const numbers = (rows: typeof marks) => rows.by('mill', id).map(({ number }) => number);
+        return mill ? { turns: mill.turns, marks: numbers(marks), copies: numbers(copies) } : reject('no-mill');
       }),
-      mine: takes({ count: t.int }, ({ tickets, tallies, levels, player }, { count: length }) => ({
+      mine: takes({ count: t.int }, ({ tickets, tallies, levels, cheers, player }, { count: length }) => ({
         torn: Array.from({ length }, (_, at) => at + 1).filter((number) => !tickets.get({ player, number })),
         sum: tallies.get(player)?.sum ?? 0,
         level: levels.get(player)?.level ?? 0,
+        cheers: cheers.get(player)?.sum ?? 0,
       })),
     })
     .on(parts, 'started', (it, rule) => void order(it, rule))
+    .on(parts, 'cheered', ({ cheers }, { player, number }) => void cheers.add(player, { sum: number }))
     .at('jobs.at', (it, { id, rule }) => {
       it.jobs.delete(id);
       order(it, rule);
@@ -161,8 +171,7 @@ async function playRule({ players, mills, random, pick, played }: Play, number: 
     player: me.session.player,
     mill: pick(mills),
     price: pick([1, 2, 1_000]),
-    // Only commands wait for the rows of others.
-    writes: WRITES.filter((each) => random.integer(0, 2) > 0 && (isCommand || each !== 'set')),
+    writes: WRITES.filter(() => random.integer(0, 2) > 0),
     hearer: isCommand ? pick(['none', 'listens', 'undoes'] as const) : 'none',
   };
   const { kind } = await me.yard[start](rule);
@@ -202,13 +211,23 @@ async function judge({ players, mills, played, count, seed, shape }: Play): Prom
   const where = `in seed ${seed} of a ${shape} world`;
   assert.equal(seals.length, done.length, `each rule happens once ${where}`);
   for (const mill of mills) {
-    const { turns, marks } = await players[0].yard.mill({ id: mill }).orThrow();
+    const { turns, marks, copies } = await players[0].yard.mill({ id: mill }).orThrow();
+    assert.deepEqual(
+      copies.filter((each) => !marks.includes(each)),
+      [],
+      `a rule has read an unpaid row ${where}`,
+    );
     const found = [turns, marks.toSorted((one, other) => one - other)];
     assert.deepEqual(found, [sum('count', { mill }), numbers('insert', { mill })], `a mill is out of step ${where}`);
   }
   for (const me of players) {
     const of = { player: me.session.player };
-    const wanted = { torn: numbers('delete', of), sum: sum('tally', of), level: sum('set', of) };
+    const wanted = {
+      torn: numbers('delete', of),
+      sum: sum('tally', of),
+      level: sum('set', of),
+      cheers: sum('send', of),
+    };
     assert.deepEqual(await me.yard.mine({ count }).orThrow(), wanted, `a player is out of step ${where}`);
   }
   for (const { rule, answer } of played)

@@ -15,6 +15,7 @@ import { withPlayer } from '../../world/visits/region-visits.ts';
 import { ofTables } from '../../world/tables/of-tables.ts';
 import { ABSENT_MS } from '../../world/division/zone-guard.ts';
 import { type FollowedRule, type RuleOptions, runRule } from '../core/entry.ts';
+import { UNPAID_MS, WAITS_FOR_ROWS, type WithPendingWork } from '../core/unpaid-waits.ts';
 import type { FeatureState } from '../core/feature-state.ts';
 import { type Described, optionsOf } from '../core/described.ts';
 import { playersPlan } from '../mirrors/copies.ts';
@@ -119,12 +120,17 @@ function tryRules(
 ): boolean {
   const within = nestedContextOf(entry);
   const takeBack = within.mark();
-  let isDone = false;
+  const { runOther = runRule.bind(undefined, state.owner) } = state.owner as WithPendingWork;
+  let [isDone, againMs] = [false, AGAIN_MS];
   noteCall(options.at, entry.player);
   try {
     isDone = isPerRealm(runs[0]?.run)
       ? sendChange(feature, entry.player, entry)
-      : runs.every(({ run }) => runRule(state.owner, entry, options, (given) => run(given)).kind === 'done');
+      : runs.every(({ run }) => {
+          const decision = runOther(entry, options, (given) => run(given), true);
+          if (decision === WAITS_FOR_ROWS) againMs = UNPAID_MS;
+          return decision.kind === 'done';
+        });
   } catch (cause) {
     takeBack();
     if (guard?.wasAbsent() === true) return false;
@@ -134,7 +140,7 @@ function tryRules(
   if (isDone) state.settle(entry.player, entry.nowMs);
   else {
     takeBack();
-    state.players.update(entry.player, { dueMs: entry.nowMs + AGAIN_MS });
+    state.players.update(entry.player, { dueMs: entry.nowMs + againMs });
   }
   return true;
 }

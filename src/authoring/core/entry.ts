@@ -114,7 +114,7 @@ export interface Outstanding {
   readonly outcomes: number;
   /** A rule without a caller gets this number in place of its command's, and names a player of its orders. */
   readonly standIn?: { readonly number: number; readonly player: number } | undefined;
-  /** The command has lasting changes, and no rule hears of its outcome. */
+  /** The command keeps its rows, and no rule hears of its outcome. */
   readonly isHalfDone?: boolean;
   /** An order of the command stands alone, and its rows stay with it. */
   readonly keepsRows?: boolean;
@@ -126,11 +126,13 @@ export interface Outstanding {
 export interface UndoableRule {
   /** The author wants the command's changes to stay. */
   readonly keepsRows: boolean;
-  /** The rule has sent an event, moved a player or changed anything else that is no row of a studio. */
-  readonly hasLastingChanges: boolean;
   readonly hasChangedRows: boolean;
-  /** The rule's orders or its request set it. */
-  outstanding: Outstanding | undefined;
+  /** The rule's orders or its request call it, before they send anything. */
+  waitFor(outstanding: Outstanding): void;
+  /** This run will be undone, and a second one will replace it. */
+  readonly runsAgain: boolean;
+  /** Returns the work that must replace the run that has just succeeded, if any. */
+  secondRun(options: RuleOptions, work: (context: object) => unknown): typeof work | undefined;
 }
 
 /** Collects a regional rule's orders for goods, and sends them to the economy if the rule succeeds. */
@@ -206,6 +208,11 @@ function runAtomically(
     decision = reach.endWith(cause);
   }
   decision = reach.end() ?? decision;
+  const again = decision.kind === 'done' ? call.undoable?.secondRun(options, work) : undefined;
+  if (again !== undefined) {
+    takeBack();
+    return runAtomically(call, entry, options, again);
+  }
   callWatcher?.decided(decision);
   if (decision.kind === 'rejected') takeBack();
   return decision;
@@ -279,6 +286,8 @@ export class Call implements CallUnderWay {
   isRunning = false;
   /** Tells one rule from the next. It's no part of the state. */
   rulesBegun = 0;
+  /** Whether the rule has sent a push. */
+  hasTold = false;
   /** Has an error for each player whose goods the rule has read in another shard, unless the rule fetches them. */
   absentGoods: Map<number, (() => Error) | undefined> | undefined;
   /** In a world with maps, it corrects the places of players whom an earlier entry has moved to another map. */
@@ -352,6 +361,7 @@ export class Call implements CallUnderWay {
     this.isOutboxFull = false;
     this.isRunning = true;
     this.rulesBegun += 1;
+    this.hasTold = false;
     this.absentGoods = undefined;
     this.orders?.begin();
     this.endChecks = undefined;
@@ -500,12 +510,14 @@ export class Call implements CallUnderWay {
   readonly tell = (player: number, push: string, value: unknown): void => {
     const { name, valueOf } = this.#runningRule().pushes(push);
     addSteps(STEPS_OF.message);
+    this.hasTold = true;
     this.#runningEntry().tell(playerId(player), name, valueOf(value));
   };
 
   readonly tellRegion = (push: string, value: unknown): void => {
     const { name, valueOf } = this.#runningRule().pushes(push);
     addSteps(STEPS_OF.message);
+    this.hasTold = true;
     this.#runningEntry().tellRegion(name, valueOf(value));
   };
 
@@ -516,6 +528,7 @@ export class Call implements CallUnderWay {
   ): void => {
     const { name, valueOf } = this.#runningRule().pushes(push);
     addSteps(STEPS_OF.message);
+    this.hasTold = true;
     if (this.isGone?.(around) === true) return;
     if (typeof around === 'object') this.checkPlace?.('tellNear()', around);
     const call = { around, movedTo: this.#movedTo?.get(around), metres, push: name, value: valueOf(value), options };

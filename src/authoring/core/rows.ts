@@ -163,11 +163,13 @@ export class ReadRows {
 
   newest(max: number): readonly Row[] {
     this.watch?.scans('by age');
+    reading.watch?.searches(this.table);
     return this.listed(this.table.newest(max));
   }
 
   oldest(max: number): readonly Row[] {
     this.watch?.scans('by age');
+    reading.watch?.searches(this.table);
     const rows: Row[] = [];
     for (const row of this.table) {
       if (rows.length >= max) break;
@@ -336,6 +338,7 @@ export class WrittenRows extends ReadRows {
     if (this.isGone?.(place) === true) return [];
     this.checkPlace?.(place);
     this.watch?.looksAround(placeAt(place, this.#following.nowMs()), metres);
+    reading.watch?.looksAround(this.table, placeAt(place, this.#following.nowMs()), metres);
     return this.listed(rowsNear(this.table, this.#place, { place, metres, nowMs: this.#following.nowMs() }));
   }
 

@@ -3,6 +3,7 @@
 // A change is plain data, because it waits in a table as JSON, travels between zones and outlives a publish.
 import type { HiddenValue } from '../../world/tables/hidden-values.ts';
 import type { LatLon } from '../../base/earth.ts';
+import type { Spot } from '../../wire/spot.ts';
 import type { Value } from '../../world/tables/slots.ts';
 import type { Row } from '../core/rows.ts';
 import type { TileWrite } from '../layers/tile-writes.ts';
@@ -49,8 +50,24 @@ export interface TakenEvent {
   /** Holds the bytes as `octetText` writes them. */
   readonly body: string;
   readonly player: number;
+  /** The event has waited before. */
+  readonly isRetry: boolean;
   readonly authors: readonly number[];
 }
+
+/** A rule has called this method, and it takes effect once the outcome is `done`. */
+export interface HeldCall {
+  readonly kind: 'call';
+  readonly feature: string;
+  /** It's absent for a method of the rule's context. */
+  readonly part?: string;
+  readonly method: string;
+  /** Holds the JSON of the list of arguments. */
+  readonly args: string;
+  readonly authors: readonly number[];
+}
+
+export type PendingEntry = Change | TakenEvent | HeldCall;
 
 /** Says how a rule has used a row, a tile or a bag. Without `columns`, it has used all of it. */
 export interface Use {
@@ -58,6 +75,12 @@ export interface Use {
   readonly owner: number;
   readonly columns?: Readonly<Record<string, 'set' | 'raised' | 'lowered'>>;
   readonly isTally?: true;
+  /** Only the use of a row names its table. */
+  readonly table?: string;
+  /** Has the earlier and the later value of each changed column by which rules can find the row. */
+  readonly found?: Readonly<Record<string, readonly unknown[]>>;
+  /** The row has come to these places, or left them. */
+  readonly places?: readonly Spot[];
 }
 
 /** Names the row or tile. A report may run under newer code, so the caller passes the present names. */

@@ -4,8 +4,10 @@
 // An erasure deletes the changes of its player, and their rows then stay as they are.
 import { blankedIn, type PersonalMarks, playersNamedIn } from '../../wire/personal-marks.ts';
 import type { PersonalRules } from '../../world/hooks/personal-rules.ts';
+import { asWrittenBy } from '../../world/personal/event-shapes.ts';
 import { hiddenIn } from '../../world/tables/hidden-values.ts';
 import type { Row } from '../core/rows.ts';
+import type { HandledEvent } from '../events/rejected-events.ts';
 import { entriesOf, type PendingRecord, type WithPending } from './pending-rows.ts';
 
 /** Lists the players whose erasure changes a row or an event. `marksFor` returns the marks of one player's erasure. */
@@ -16,6 +18,11 @@ export function authorsOf(
 ): readonly number[] {
   const wrote = (player: number): boolean => Object.keys(blankedIn(marksFor(player), values, player)).length > 0;
   return [...playersNamedIn(marks, values).filter(wrote), ...hiddenIn(values).flatMap(({ authors }) => authors)];
+}
+
+export function authorsOfEvent({ event: { personal }, value }: Omit<HandledEvent, 'at'>): readonly number[] {
+  const [marks, values] = [personal?.erased ?? personal?.marks ?? {}, Object(value) as Row];
+  return authorsOf(marks, values, (player) => asWrittenBy(player, marks, values));
 }
 
 /** One edit erases a player in all records of the feature. */

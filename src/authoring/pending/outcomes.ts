@@ -1,4 +1,4 @@
-// Ends a waiting command when its outcome comes: it takes the changes of a refused one back, and ends the locks.
+// Ends a waiting command when its outcome comes: it makes the held calls, or takes the changes back.
 //
 // `$orders` and `$replies` call it in the entry that answers the player.
 // 1. The studio's own rule runs first. What it writes stays as that rule leaves it.
@@ -18,8 +18,10 @@ import type { FeatureState } from '../core/feature-state.ts';
 import { WrittenRows } from '../core/rows.ts';
 import type { ZonedRules } from '../zones/zoned-rules.ts';
 import { type Change, subjectOf } from './changes.ts';
+import { makeCalls } from './held-calls.ts';
 import { changesIn, entriesOf, type PendingRecord, type WithPending } from './pending-rows.ts';
 import { isHere, putBack, targetOf } from './put-back.ts';
+import { noteRefusal } from './refused-locks.ts';
 import { namesOf, RuleWrites } from './rule-writes.ts';
 
 type Keeper = WithPending & { readonly zoned: ZonedRules };
@@ -35,6 +37,16 @@ export function recordIdOf({ session, number }: CommandId): string {
 /** Names the record of a rule without a caller. */
 export function standInId(number: number, { here }: Pick<EventContext, 'here'>): string {
   return `${here.number}:${number}`;
+}
+
+/** Makes the calls that a rule has held back. Call it for an outcome that is `done`, before the studio's rule. */
+export function releaseCalls({ pending: { records } }: Keeper, id: string, context: EventContext): void {
+  const record = records.get(id);
+  const entries = record === undefined ? [] : entriesOf(record);
+  const calls = entries.filter((each) => each.kind === 'call');
+  if (record === undefined || calls.length === 0) return;
+  records.update(id, { changes: JSON.stringify(entries.filter((each) => each.kind !== 'call')) });
+  makeCalls(calls, record, context);
 }
 
 /** Returns the handlers of the events by which a command's end reaches other zones. */
@@ -77,8 +89,7 @@ export function hearOutcome(
     return found !== undefined && written.delete(found[0]);
   };
   const left = unwritten.filter((change) => !isUndone(change));
-  // If rows go back without the command's events, a player can repeat those events.
-  records.update(id, { changes: JSON.stringify(left), isHalfDone: record.isHalfDone && left.length > 0 });
+  records.update(id, { changes: JSON.stringify(left) });
 }
 
 /** Returns what the studio's rule has left of a change, by writing only other columns of its row. */
@@ -114,14 +125,18 @@ export function endOutcome(state: Keeper, id: string, isRefused: boolean, contex
   if (record.isHalfDone) report(record, HALF_DONE, context);
   for (const taken of entriesOf(record).filter((each) => each.kind === 'event')) {
     const events = eventStateIn(runningFeaturesOf(context)) as EventState;
-    keepRejected(events, { ...taken, body: octetsOf(taken.body) }, new RejectedEvent(taken.player), context);
+    keepRejected(events, { ...taken, body: octetsOf(taken.body) }, new RejectedEvent(taken.player), {
+      ...context,
+      isRetry: taken.isRetry,
+    });
   }
+  noteRefusal(state.pending, record, context.nowMs);
   takeBack(state, record, context, false);
 }
 
 const HALF_DONE =
-  "its events, effects, moves and orders have happened. Cause them in .replied() or .reported(), once the outcome is 'done'. " +
-  'If they should stay, write { keepsRows: true }';
+  "its rows stay with its order that stands alone. Place that order in .replied(), once the outcome is 'done'. " +
+  'If both should stay, write { keepsRows: true }';
 
 /** An event that `follows` runs where the last change is. */
 function takeBack(state: Keeper, record: PendingRecord, context: EventContext, follows: boolean): void {

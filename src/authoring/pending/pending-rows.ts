@@ -1,4 +1,4 @@
-// Keeps the changes of rules that wait for the economy, and the locks that keep other commands off those rows.
+// Keeps the changes of rules that wait for the economy, and the locks that keep other rules off those rows.
 //
 // `$orders` and `$replies` each have these tables. Source: `docs/internals/goods.md`.
 // 1. A command's record is in its player's partition, and so is the lock on a player's row. All else stays in its log.
@@ -9,7 +9,7 @@ import { createTable } from '../../world/tables/of-tables.ts';
 import type { RowOf } from '../../world/tables/plan.ts';
 import type { Table } from '../../world/tables/table.ts';
 import type { UndoLog } from '../../world/tables/undo-log.ts';
-import type { Change, TakenEvent, Use } from './changes.ts';
+import type { Change, PendingEntry, Use } from './changes.ts';
 
 /** One command can keep this many rows and tiles for its outcome. */
 export const PENDING_CHANGES_MAX = 4_096;
@@ -33,16 +33,24 @@ const recordColumns = {
   log: count,
   /** This many outcomes are still to come. */
   outcomes: count,
-  /** The command has also done something that can't go back, and no rule hears of its outcome. */
+  /** The command's rows stay with an order that stands alone, and no rule hears of its outcome. */
   isHalfDone: boolean(),
-  /** Holds the JSON of a list of `Change` and `TakenEvent`. */
+  /** Holds the JSON of a list of `PendingEntry`. */
   changes: anyText,
   /** Has the owner of each lock. */
   owners: list(count, 2 ** 20),
   dueMs: count,
 };
 export type PendingRecord = RowOf<typeof recordColumns>;
-const lockColumns = { record: anyText, subject: anyText, player: count, use: anyText, dueMs: count };
+const lockColumns = { record: anyText, subject: anyText, table: anyText, player: count, use: anyText, dueMs: count };
+type Lock = RowOf<typeof lockColumns>;
+/** Each rule that reads a locked table asks for its uses. */
+const parsed = new WeakMap<Lock, Use>();
+
+function useOf(lock: Lock): Use {
+  if (!parsed.has(lock)) parsed.set(lock, JSON.parse(lock.use) as Use);
+  return parsed.get(lock) as Use;
+}
 
 function plansOf(feature: string) {
   // The earlier values may have columns that no player may see.
@@ -51,7 +59,7 @@ function plansOf(feature: string) {
   const locks = { ...HIDDEN, name: `${feature}.locks`, columns: lockColumns } as const;
   return {
     records: { ...records, personal },
-    locks: { ...locks, key: ['record', 'subject'], by: ['record', 'subject', 'player'] },
+    locks: { ...locks, key: ['record', 'subject'], by: ['record', 'subject', 'table', 'player'] },
   } as const;
 }
 
@@ -59,12 +67,17 @@ export function pendingZoning(feature: string): readonly ZonedTable[] {
   return Object.values(plansOf(feature)).map((plan) => playerTable(plan.name, plan));
 }
 
-export function entriesOf({ changes }: PendingRecord): readonly (Change | TakenEvent)[] {
-  return JSON.parse(changes) as readonly (Change | TakenEvent)[];
+export function entriesOf({ changes }: PendingRecord): readonly PendingEntry[] {
+  return JSON.parse(changes) as readonly PendingEntry[];
 }
 
 export function changesIn(record: PendingRecord): readonly Change[] {
-  return entriesOf(record).filter((each) => each.kind !== 'event');
+  return entriesOf(record).filter((each) => each.kind === 'row' || each.kind === 'tile');
+}
+
+/** Returns when the rule has run. */
+export function keptAtMs({ dueMs }: PendingRecord): number {
+  return dueMs - KEPT_MS_MAX;
 }
 
 export interface WithPending {
@@ -76,7 +89,7 @@ export class PendingRows {
   readonly feature: string;
   readonly records: Table<PendingRecord, string>;
   readonly tables: readonly Table[];
-  readonly #locks: Table<RowOf<typeof lockColumns>>;
+  readonly #locks: Table<Lock>;
 
   constructor(feature: string, undoLog: UndoLog) {
     const plans = plansOf(feature);
@@ -97,25 +110,40 @@ export class PendingRows {
 
   /** Returns how waiting commands have used this row, tile or bag. */
   usesOf(subject: string): readonly Use[] {
-    return this.#locks.by('subject', subject).map(({ use }) => JSON.parse(use) as Use);
+    return this.#locks.by('subject', subject).map(useOf);
   }
 
-  /** Returns the changes of this player's commands that still have locks here. */
-  changesOf(player: number): readonly Change[] {
-    const locking = this.records.by('player', player).filter(({ id }) => this.#locks.count('record', id) > 0);
-    return locking.flatMap(changesIn);
+  /** Returns how waiting commands have used the rows of this table. */
+  usesIn(table: string): readonly Use[] {
+    return this.#locks.by('table', table).map(useOf);
+  }
+
+  /** Notes that the named work must wait until this time. The note travels with `player`. */
+  pause(work: string, player: number, dueMs: number): void {
+    this.#locks.put({ record: work, subject: work, table: '', player, use: '', dueMs });
+  }
+
+  pausedUntilMs(work: string): number {
+    return this.#locks.by('record', work)[0]?.dueMs ?? 0;
   }
 
   keep(
     record: Omit<PendingRecord, 'changes' | 'owners' | 'dueMs'>,
-    { changes, uses }: { readonly changes: readonly (Change | TakenEvent)[]; readonly uses: readonly Use[] },
+    { changes, uses }: { readonly changes: readonly PendingEntry[]; readonly uses: readonly Use[] },
     nowMs: number,
   ): void {
     const owners = uses.map(({ owner }) => owner);
     this.records.put({ ...record, changes: JSON.stringify(changes), owners, dueMs: nowMs + KEPT_MS_MAX });
     for (const use of uses) {
-      const { subject, owner: player } = use;
-      this.#locks.put({ record: record.id, subject, player, use: JSON.stringify(use), dueMs: nowMs + LOCKED_MS_MAX });
+      const { subject, table = '', owner: player } = use;
+      this.#locks.put({
+        record: record.id,
+        subject,
+        table,
+        player,
+        use: JSON.stringify(use),
+        dueMs: nowMs + LOCKED_MS_MAX,
+      });
     }
   }
 

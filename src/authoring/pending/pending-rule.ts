@@ -1,7 +1,10 @@
 // Runs one regional rule, and keeps its changes if it then waits for the economy.
 //
-// `pending-command.ts` uses it for players' commands, and `pending-work.ts` for timers and event handlers.
+// `pending-command.ts` uses it for players' commands, and `pending-work.ts` for rules without a caller.
+// 1. A rule builds on each unpaid change that it reads or overwrites. It's then undone, and must run again later.
+// 2. If a waiting rule has done more than change rows, it runs again at once, and holds those calls back.
 import { type Decision, InvalidInputError } from '../../base/errors.ts';
+import { outputMark, undoOutput } from '../../base/rule-output.ts';
 import { ORDERS } from '../../wire/economy/orders.ts';
 import { REPLIES } from '../../wire/events/requests.ts';
 import { isSameValue } from '../../wire/staff/row-search.ts';
@@ -12,10 +15,16 @@ import { nestedContextOf } from '../../world/core/nested-context.ts';
 import type { RunningFeature } from '../../world/core/running-features.ts';
 import { type Entry, type Outstanding, type RuleOptions, runRule, type UndoableRule } from '../core/entry.ts';
 import type { FeatureState } from '../core/feature-state.ts';
-import { subjectOf, type TakenEvent } from './changes.ts';
+import { WAITS_FOR_ROWS } from '../core/unpaid-waits.ts';
+import { type HeldCall, mustWait, subjectOf, type TakenEvent, type Use, useOfBag } from './changes.ts';
+import { holdCalls, makeCalls } from './held-calls.ts';
 import { recordIdOf, standInId } from './outcomes.ts';
 import { PENDING_CHANGES_MAX, type PendingRows, type WithPending } from './pending-rows.ts';
+import { mayLock } from './refused-locks.ts';
 import { RuleWrites, type Write } from './rule-writes.ts';
+import { UnsettledReads } from './unsettled-reads.ts';
+
+type Work = (context: object) => unknown;
 
 export class PendingRule implements UndoableRule {
   outstanding: Outstanding | undefined;
@@ -25,6 +34,10 @@ export class PendingRule implements UndoableRule {
   readonly #context: EntryContext;
   readonly #changedBefore: number;
   readonly #movedBefore: number;
+  readonly #printed = outputMark;
+  #hasCallsToHold = false;
+  /** Only the second run has it. */
+  #held: HeldCall[] | undefined;
 
   constructor(state: FeatureState, context: EntryContext, keepsRows: boolean) {
     this.#state = state;
@@ -43,19 +56,68 @@ export class PendingRule implements UndoableRule {
     return this.writes.count > 0;
   }
 
-  get hasLastingChanges(): boolean {
-    const changed = nestedContextOf(this.#context).changed() - (this.#state.call.orders?.changed ?? 0);
-    return changed - this.#changedBefore > this.writes.count || this.#moved !== this.#movedBefore;
+  get #hasMoreThanRows(): boolean {
+    const { orders, hasTold, causes } = this.#state.call;
+    const changed = nestedContextOf(this.#context).changed() - (orders?.changed ?? 0);
+    return (
+      hasTold ||
+      causes !== undefined ||
+      changed - this.#changedBefore > this.writes.count ||
+      this.#moved !== this.#movedBefore
+    );
   }
 
-  run(options: RuleOptions, work: (context: object) => unknown): Decision<unknown> {
+  waitFor(outstanding: Outstanding): void {
+    this.outstanding = outstanding;
+    this.#hasCallsToHold = !this.keepsRows && outstanding.keepsRows !== true && this.#hasMoreThanRows;
+  }
+
+  get runsAgain(): boolean {
+    return this.#hasCallsToHold && this.#held === undefined && this.#state.call.author !== undefined;
+  }
+
+  secondRun(options: RuleOptions, work: Work): Work | undefined {
+    if (!this.runsAgain) return undefined;
+    const held: HeldCall[] = (this.#held = []);
+    this.outstanding = undefined;
+    this.writes.forget();
+    undoOutput(this.#printed);
+    return (given) => work(holdCalls(given, this.#state.call, options, held));
+  }
+
+  run(options: RuleOptions, work: Work): Decision<unknown> {
     const { call } = this.#state;
     call.undoable = this;
+    let decision: Decision<unknown>;
     try {
-      return this.writes.during(() => runRule(this.#state, this.#context, options, work));
+      decision = this.writes.during(() => runRule(this.#state, this.#context, options, work));
     } finally {
       call.undoable = undefined;
     }
+    // A rule that reads where it has moved a player may order nothing in its second run.
+    if (this.#held !== undefined && this.outstanding === undefined && decision.kind === 'done')
+      makeCalls(this.#held, { rule: options.at, player: (this.#context as Entry).player ?? 0 }, this.#context);
+    return decision;
+  }
+
+  /** Returns `WAITS_FOR_ROWS` if the rule would build on an unpaid change. */
+  runOrWait(options: RuleOptions, work: Work): Decision<unknown> {
+    const [context, lockers] = [this.#context as Entry, lockersIn(this.#context)];
+    if (lockers.length === 0) return this.run(options, work);
+    const [takeBack, reads] = [nestedContextOf(context).mark(), new UnsettledReads(lockers, context.nowMs)];
+    const decision = reads.during(() => this.run(options, work));
+    // A player can repeat a refused command, but nobody repeats another rule so soon.
+    if (decision.kind !== 'done') return options.hasCaller !== true && reads.mustWait([]) ? WAITS_FOR_ROWS : decision;
+    const [writes, bags] = [this.changed(), this.#state.call.orders?.bags() ?? []];
+    const uses = [...writes.flatMap((write) => write.uses), ...bags.map(useOfBag)];
+    const isLocked = (use: Use): boolean =>
+      lockers.some((each) => each.usesOf(use.subject).some((first) => mustWait(use, first)));
+    const wouldLock = this.outstanding !== undefined && writes.length > 0 && options.hasCaller === true;
+    const rests = wouldLock && !mayLock(lockers, context.player ?? 0, context.nowMs);
+    if (!rests && !uses.some(isLocked) && !reads.mustWait(uses)) return decision;
+    takeBack();
+    undoOutput(this.#printed);
+    return WAITS_FOR_ROWS;
   }
 
   /** Lists the rows and tiles that the rule has changed. */
@@ -68,10 +130,11 @@ export class PendingRule implements UndoableRule {
     const [context, { outstanding }] = [this.#context, this];
     if (outstanding === undefined || this.keepsRows) return;
     const { feature, outcomes, isHalfDone = false, standIn, keepsRows = false } = outstanding;
+    const others = [...(this.#held ?? []), ...(taken === undefined ? [] : [taken])];
     const goesBack = ({ change }: Write): boolean =>
       change.after !== null || outstanding.isForGood?.(change.before) !== true;
     const writes = keepsRows ? [] : all.filter(goesBack);
-    if (writes.length === 0 && !isHalfDone && taken === undefined) return;
+    if (writes.length === 0 && !isHalfDone && others.length === 0) return;
     if (writes.length > PENDING_CHANGES_MAX)
       throw new InvalidInputError(
         `${rule} changes more than ${PENDING_CHANGES_MAX} rows and tiles that a refusal must take back: change them once the outcome is 'done'`,
@@ -85,7 +148,7 @@ export class PendingRule implements UndoableRule {
         : { id: standInId(standIn.number, context), player: 0, carrier: standIn.player };
     const record = { ...named, rule, log: context.here.number, outcomes, isHalfDone };
     const keeper = keepers.find((each) => each.feature === feature);
-    keeper?.keep(record, { changes: taken === undefined ? changes : [...changes, taken], uses }, context.nowMs);
+    keeper?.keep(record, { changes: [...changes, ...others], uses }, context.nowMs);
   }
 }
 

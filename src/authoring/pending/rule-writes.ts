@@ -51,6 +51,11 @@ export class RuleWrites {
     }
   }
 
+  /** Call it when the log has undone the rule. */
+  forget(): void {
+    this.#tiles.length = 0;
+  }
+
   /** Counts the rule's steps in the undo logs that a refusal takes back. */
   get count(): number {
     return this.#states.reduce((sum, { undoLog }, at) => sum + undoLog.sizeSince(this.#marks[at] ?? 0), 0);
@@ -116,7 +121,12 @@ function rowWrite(table: OwnTable, { key, before, after }: WrittenRow): readonly
     ...(before !== undefined && hiddenIn(before).length > 0 && { hidden: hiddenIn(before) }),
     ...standing(state, place),
   };
-  const use = { subject: subjectOf(change), owner, ...(tally && { isTally: true as const }) };
+  const use = {
+    subject: subjectOf(change),
+    owner,
+    ...(tally && { isTally: true as const }),
+    ...finding(table, before, after),
+  };
   const unique = (stored.plan.unique ?? [])
     .filter((name) => before?.[name] !== after?.[name])
     .flatMap((name) =>
@@ -126,6 +136,19 @@ function rowWrite(table: OwnTable, { key, before, after }: WrittenRow): readonly
     return [{ change, uses: [{ ...use, columns: columnUses(rows, first, after) }, ...unique] }];
   const bags = after === undefined ? [] : (stored.plan.bags ?? []).map((column) => after[column]).filter(isBag);
   return [{ change, uses: [use, ...unique, ...bags.map((bag) => useOfBag(bagNumber(bag)))] }];
+}
+
+/** Says which searches give another result if the change goes back. */
+function finding({ stored: { name, plan }, rows }: OwnTable, before?: Row, after?: Row): Partial<Use> {
+  const both = [before, after].filter((each) => each !== undefined);
+  const indexed = [keysOf(plan), plan.unique, plan.by, plan.ordered].flatMap((each) => each ?? []);
+  const changed = indexed.filter((column) => !isSameValue(before?.[column], after?.[column]));
+  const places = both.flatMap((row) => WrittenRows.placeIn(rows, row) ?? []);
+  return {
+    table: name,
+    found: Object.fromEntries(changed.map((column) => [column, both.map((row) => row[column])])),
+    ...(!isSameValue(places[0], places[1]) && { places }),
+  };
 }
 
 function standing({ plots }: WithPlots, place: Spot | undefined): Pick<RowChange, 'on'> {

@@ -1,27 +1,30 @@
-// Finds out whether a command has read a change that a refusal may still take back.
+// Finds out whether a rule has read a change that a refusal may still take back.
 //
-// Otherwise a player could order a licence that they can't pay, and claim its prize before the refusal comes.
-// Only the player's own changes count. If all did, one player could hold up their neighbours with refused commands.
-import { isSameValue } from '../../wire/staff/row-search.ts';
+// Otherwise a player could order a stall that they can't pay, and a friend could empty it before the refusal comes.
+import { distanceMm, type LatLon } from '../../base/earth.ts';
+import { placeAt } from '../../wire/spot.ts';
 import type { Value } from '../../world/tables/slots.ts';
 import type { Table } from '../../world/tables/table.ts';
 import { reading, type ReadWatch } from '../core/read-watch.ts';
 import type { Row } from '../core/rows.ts';
 import type { TileWrite } from '../layers/tile-writes.ts';
-import { type Change, nameOfSubject, subjectOf, type Use } from './changes.ts';
+import { nameOfSubject, type Use } from './changes.ts';
+import type { PendingRows } from './pending-rows.ts';
 
 export class UnsettledReads implements ReadWatch {
-  readonly #changes: readonly Change[];
-  readonly #bySubject: ReadonlyMap<string, readonly Change[]>;
+  readonly #lockers: readonly PendingRows[];
+  readonly #nowMs: number;
+  /** Most tables have no locks, so their rows need no name. */
+  readonly #byTable = new Map<string, readonly Use[]>();
   /** Lets a rule that reads a row twice get the same object. */
   readonly #given = new Map<Row, Row>();
   /** Has the changed columns that the rule has read, by their row. */
   readonly #columns = new Map<string, Set<string>>();
   #hasRead = false;
 
-  constructor(changes: readonly Change[]) {
-    this.#changes = changes;
-    this.#bySubject = Map.groupBy(changes, (change) => subjectOf(change));
+  constructor(lockers: readonly PendingRows[], nowMs: number) {
+    this.#lockers = lockers;
+    this.#nowMs = nowMs;
   }
 
   during<Result>(rule: () => Result): Result {
@@ -42,56 +45,75 @@ export class UnsettledReads implements ReadWatch {
     return this.#hasRead || this.#columns.entries().some(hasUnwritten);
   }
 
-  finds({ name }: Table<Row>, key: Value): void {
-    this.#hasRead ||= this.#bySubject.get(nameOfSubject(name, key))?.some(isWholeRow) === true;
+  finds(table: Table<Row>, key: Value): void {
+    this.#hasRead ||= this.#usesOf(table, key).some(isWholeRow);
+  }
+
+  startsAt(table: Table<Row>, key: Value, column: string): void {
+    this.#hasRead ||= this.#usesOf(table, key).some((use) => hasChanged(use, column));
   }
 
   findsTile(layer: string, at: TileWrite['at']): void {
-    this.#hasRead ||= this.#bySubject.has(nameOfSubject(layer, at));
+    this.#hasRead ||= this.#lockers.some((each) => each.usesOf(nameOfSubject(layer, at)).length > 0);
   }
 
   searches({ name, plan }: Table<Row>, index?: string, value?: unknown): void {
-    const isFound = (change: Change): boolean => {
-      const former = isTally(change) ? null : change.before;
-      if (index === undefined) return former === null || change.after === null;
-      // Any column may decide a compound or computed index.
-      if (!Object.hasOwn(plan.columns, index)) return true;
-      const [before, after] = [former?.[index], change.after?.[index]];
+    const isFound = (use: Use): boolean => {
+      const isNewOrGone = isWholeRow(use) || use.isTally === true;
+      if (index === undefined) return isNewOrGone;
+      // Any column may decide a computed index.
+      if (!Object.hasOwn(plan.columns, index))
+        return isNewOrGone || (plan.compound?.get(index)?.some((column) => hasChanged(use, column)) ?? true);
       const mayMatch = (each: unknown): boolean => value === undefined || each === value || Array.isArray(each);
-      return !isSameValue(before, after) && (mayMatch(before) || mayMatch(after));
+      return (isNewOrGone || hasChanged(use, index)) && (use.found?.[index]?.some(mayMatch) ?? true);
     };
-    this.#hasRead ||= this.#changes.some((change) => `${change.feature}.${change.part}` === name && isFound(change));
+    this.#hasRead ||= this.#usesIn(name).some(isFound);
+  }
+
+  looksAround({ name }: Table<Row>, middle: LatLon, metres: number): void {
+    this.#hasRead ||= this.#usesIn(name).some(({ places = [] }) =>
+      places.some((place) => distanceMm(middle, placeAt(place, this.#nowMs)) <= metres * 1_000),
+    );
   }
 
   gives(table: Table<Row>, row: Row): Row {
-    const subject = nameOfSubject(table.name, table.keyOf(row));
-    const changes = this.#bySubject.get(subject);
-    if (changes === undefined) return row;
-    this.#hasRead ||= changes.some(isWholeRow);
-    if (!this.#given.has(row)) this.#given.set(row, this.#watched(subject, row, changes));
+    const uses = this.#usesOf(table, table.keyOf(row));
+    if (uses.length === 0) return row;
+    this.#hasRead ||= uses.some(isWholeRow);
+    if (!this.#given.has(row)) this.#given.set(row, this.#watched(row, uses));
     return this.#given.get(row) as Row;
   }
 
+  #usesIn(table: string): readonly Use[] {
+    let uses = this.#byTable.get(table);
+    if (uses === undefined) this.#byTable.set(table, (uses = this.#lockers.flatMap((each) => each.usesIn(table))));
+    return uses;
+  }
+
+  #usesOf({ name }: Table<Row>, key: Value): readonly Use[] {
+    const inTable = this.#usesIn(name);
+    return inTable.length === 0 ? inTable : this.#lockers.flatMap((each) => each.usesOf(nameOfSubject(name, key)));
+  }
+
   /** Copies the row, with a getter for each changed column. */
-  #watched(subject: string, row: Row, changes: readonly Change[]): Row {
+  #watched(row: Row, uses: readonly Use[]): Row {
     const fields: PropertyDescriptorMap = Object.getOwnPropertyDescriptors(row);
+    const { subject } = uses[0] as Use;
     const read = this.#columns.get(subject) ?? new Set<string>();
     this.#columns.set(subject, read);
-    const isChanged = (name: string) =>
-      changes.some(({ before, after }) => !isSameValue(before?.[name], after?.[name]));
-    for (const name of Object.keys(row).filter(isChanged)) {
+    for (const name of Object.keys(row).filter((column) => uses.some((use) => hasChanged(use, column)))) {
       fields[name] = { enumerable: true, get: () => (read.add(name), row[name]) };
       // Such a row exists only because of its counters.
-      if (changes.some(isTally)) read.add(name);
+      if (uses.some(({ isTally }) => isTally)) read.add(name);
     }
     return Object.create(Object.getPrototypeOf(row) as object | null, fields) as Row;
   }
 }
 
-function isTally(change: Change): boolean {
-  return change.kind === 'row' && change.isTally === true;
+function hasChanged({ columns }: Use, column: string): boolean {
+  return columns === undefined || Object.hasOwn(columns, column);
 }
 
-function isWholeRow({ before, after }: Change): boolean {
-  return before === null || after === null;
+function isWholeRow({ columns }: Use): boolean {
+  return columns === undefined;
 }

@@ -32,7 +32,7 @@ import type { FeatureState } from '../core/feature-state.ts';
 import type { Run } from '../core/plan.ts';
 import { TOO_BUSY } from '../core/reject.ts';
 import { partNamed } from '../core/part-named.ts';
-import { WAITS_FOR_ROWS } from '../pending/pending-command.ts';
+import { WAITS_FOR_ROWS } from '../core/unpaid-waits.ts';
 import { answerCommand } from '../requests/replies-feature.ts';
 import { decide } from '../core/rule.ts';
 import { type Cost, costRefusals } from './cost-types.ts';

@@ -2,7 +2,7 @@
 //
 // `rule-orders.ts` calls it. Source: `docs/internals/goods.md`.
 // 1. The region checks orders between bags itself. Their refusal undoes the rule, with its rows.
-// 2. Only the economy can check a player's goods. A refusal then takes back only rows, so other changes need a report.
+// 2. Only the economy can check a player's goods. A refusal then takes the rule back, or needs a report.
 // 3. No report can undo an order that stands alone. So a command with one has only joined orders that the region checks.
 import { type Decision, InvalidInputError, rejected } from '../../base/errors.ts';
 import { BAG_BUSY, bagNumber, isBag } from '../../wire/economy/bags.ts';
@@ -32,10 +32,8 @@ export interface EndedRule {
   readonly by: Caller;
   /** The rule has changed a row, sent an event, moved a player or placed an order that stands alone. */
   readonly hasChanges: boolean;
-  /** Some of those changes would stay after a refusal. */
+  /** Those changes would stay after a refusal, although the author hasn't asked for that. */
   readonly hasLasting: boolean;
-  /** The author wants them to stay. */
-  readonly keepsRows: boolean;
   /** A player waits for the joined orders. */
   readonly isAwaited: boolean;
   readonly payment: Payment | undefined;
@@ -73,7 +71,7 @@ function earlyRefusal(
   const { options, hasChanges, isAwaited } = rule;
   const mustBeSure = options.hasCaller === true && (hasChanges || !isAwaited);
   if (orders.some(({ work }) => namesPlayer(work))) {
-    if (mustBeSure && (!isAwaited || (rule.hasLasting && !rule.keepsRows)))
+    if (mustBeSure && (!isAwaited || rule.hasLasting))
       throw new InvalidInputError(`${options.at} ${isAwaited ? HALF_DONE : UNANSWERED}`);
     return undefined;
   }
@@ -101,9 +99,9 @@ function holdRefusal(
   return refusalOf('goods-held', held);
 }
 
+/** Only a log that is still being upgraded takes no command back. */
 const HALF_DONE =
-  "orders a player's goods, and a refusal wouldn't take back its events, effects and moves. Take a price with costs. " +
-  "Or add .reportTo('moved', values) to an order, and cause those in .reported('moved', …)";
+  "orders a player's goods, and a refusal wouldn't take back its changes until the upgrade ends: add .reportTo(name)";
 const UNPAID =
   'has an order with .alone(), which would happen even if the economy refused the others. ' +
   "Add .alone() to all of them, and take a price with costs. Or place that order in .reported(), once the others are 'done'";
@@ -127,7 +125,7 @@ function send(rule: EndedRule, orders: readonly ReadyOrder[], foresight: Foresig
   if (payment !== undefined) sent.unshift({ work: JSON.stringify(payment), report: null, bags: [] });
   const common = { by, isAwaited, isByStaff: !rule.options.heedsOwners };
   for (const [at, order] of sent.entries()) {
-    const set = { id, at, of: sent.length, hasChanges: rule.hasLasting && !rule.keepsRows };
+    const set = { id, at, of: sent.length, hasChanges: rule.hasLasting };
     if (!sendToEconomy(joined, { ...common, ...order, set }, call.entry)) call.isOutboxFull = true;
   }
 }

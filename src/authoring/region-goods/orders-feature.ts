@@ -26,7 +26,7 @@ import { type RuleOptions, runRule } from '../core/entry.ts';
 import type { FeatureState } from '../core/feature-state.ts';
 import type { ReportedRun } from '../core/plan.ts';
 import { partNamed } from '../core/part-named.ts';
-import { endOutcome, hearOutcome, pendingTakers, recordIdOf, standInId } from '../pending/outcomes.ts';
+import { endOutcome, hearOutcome, pendingTakers, recordIdOf, releaseCalls, standInId } from '../pending/outcomes.ts';
 import { pendingPersonal } from '../pending/erased-changes.ts';
 import { pendingZoning } from '../pending/pending-rows.ts';
 import { isRevised } from '../../world/core/revision.ts';
@@ -127,6 +127,7 @@ function takeOutcome(
   const [guard, id] = [state.zoned.follow(context), by.player === 0 ? standInId(by.number, context) : recordIdOf(by)];
   // The player's partition has the command's earlier rows.
   if (by.player > 0 && isRevised(context.here, 'rows-taken-back')) guard?.touches(by.player);
+  if (refusal === null) releaseCalls(state, id, context);
   if (rule === undefined || report === null) {
     // The search sends the outcome to the bag's zone, behind the bag's contents.
     // A rule without a caller has left its earlier rows in this log.

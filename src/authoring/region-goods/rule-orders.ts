@@ -3,7 +3,7 @@
 // `region-part.ts` gives one to the call of each feature that lists the goods.
 // 1. The rule's changes and its orders belong to one entry. So the log keeps both, or neither.
 // 2. `joined-orders.ts` sends them, so the economy does all of them or none.
-// 3. A refusal takes a command's rows back. If the command has other changes, a report must hear of the refusal.
+// 3. A refusal takes the rule's rows back, and drops its held calls.
 import { type Decision, InvalidInputError } from '../../base/errors.ts';
 import { addSteps, STEPS_OF } from '../../base/step-budget.ts';
 import { WHY_UNTESTABLE } from '../../base/untestable.ts';
@@ -164,23 +164,20 @@ export class RuleOrders implements PendingOrders {
     // An order that stands alone happens in any case, so the rows must stay with it.
     const standIn = options.hasCaller === true || hasAlone ? undefined : this.#standInFor(all);
     const undoable = (isAwaited && !hasAlone) || standIn !== undefined ? call.undoable : undefined;
-    const keepsRows = undoable?.keepsRows === true;
-    const hasLasting = undoable === undefined || keepsRows ? hasChanges : undoable.hasLastingChanges;
+    const hasLasting = undoable === undefined && hasChanges;
     const outcomes = Math.max(1, all.filter(({ report }) => report !== null).length);
-    const isHalfDone = hasLasting && undoable?.hasChangedRows === true;
-    if (undoable !== undefined)
-      undoable.outstanding = { feature: ORDERS, outcomes, standIn, isHalfDone, isForGood: this.#leavesGoods() };
+    undoable?.waitFor({ feature: ORDERS, outcomes, standIn, isForGood: this.#leavesGoods() });
     const waiting =
       standIn === undefined ? { by, isAwaited } : { by: { ...by, number: standIn.number }, isAwaited: true };
     const rule = { state, index: this.#index, call, options, payment, ...waiting };
-    return sendJoined({ ...rule, hasChanges, hasLasting, keepsRows }, all);
+    return sendJoined({ ...rule, hasChanges, hasLasting }, all);
   }
 
-  /** A timer or handler waits for its orders too, if no report hears of them and all its changes can go back. */
+  /** A rule without a caller waits for its orders too, if no report hears of them. */
   #standInFor(all: readonly ReadyOrder[]): Outstanding['standIn'] {
     const { undoable, entry } = this.#call;
     const player = all.flatMap(({ work }) => playersNamedBy(work)).find((each) => each > 0 && !isBagNumber(each));
-    const mayWait = undoable?.hasLastingChanges === false && all.every(({ report }) => report === null);
+    const mayWait = undoable !== undefined && all.every(({ report }) => report === null);
     return mayWait && player !== undefined ? { number: nextEventSerial(entry), player } : undefined;
   }
 

@@ -46,6 +46,8 @@ export function applyAsking(
       return ASKED;
     };
     const decision = runCommand(state, context, (given) => {
+      // The rule may run a second time.
+      asked = undefined as NewRequest | undefined;
       // A part with the name `ask` keeps it.
       const result = run(Object.hasOwn(given, 'ask') ? given : Object.assign(given, { ask }), args);
       if (asked === undefined || isRejection(result)) return result;
@@ -56,12 +58,10 @@ export function applyAsking(
       if (undoable !== undefined) {
         // Its orders stand alone. If the rows went back without them, a refusal would repeat a gift.
         const keepsRows = (state.call.orders?.count ?? 0) > 0 && undoable.hasChangedRows;
-        const isHalfDone = requests.isHeard(asked.request, feature)
-          ? !keepsRows && undoable.hasLastingChanges && undoable.hasChangedRows
-          : keepsRows || undoable.hasLastingChanges;
-        undoable.outstanding = { feature: REPLIES, outcomes: 1, isHalfDone, keepsRows };
+        const isHalfDone = keepsRows && !requests.isHeard(asked.request, feature);
+        undoable.waitFor({ feature: REPLIES, outcomes: 1, isHalfDone, keepsRows });
       }
-      if (!openRequest(asked, context)) state.call.isOutboxFull = true;
+      if (undoable?.runsAgain !== true && !openRequest(asked, context)) state.call.isOutboxFull = true;
       return null;
     });
     return asked !== undefined && decision.kind === 'done' ? AWAITS_REPLY : decision;

@@ -47,7 +47,7 @@ import { OutcomeShape } from '../core/argument-shapes.ts';
 import { type RuleOptions, runRule } from '../core/entry.ts';
 import type { FeatureState } from '../core/feature-state.ts';
 import { partNamed } from '../core/part-named.ts';
-import { endOutcome, hearOutcome, pendingTakers, recordIdOf as idOf } from '../pending/outcomes.ts';
+import { endOutcome, hearOutcome, pendingTakers, recordIdOf as idOf, releaseCalls } from '../pending/outcomes.ts';
 import { pendingPersonal } from '../pending/erased-changes.ts';
 import { PendingRows, pendingZoning } from '../pending/pending-rows.ts';
 import type { RepliedRun } from '../core/plan.ts';
@@ -144,10 +144,10 @@ export function repliesFeature(
 ): Feature<State> {
   const runRules = (state: State, open: OpenRequest, answer: Reply, context: EventContext): void => {
     close(state, open);
-    const outcome = outcomeOf(answer);
-    const asker = partNamed(open.feature, context);
+    const [outcome, asker] = [outcomeOf(answer), partNamed(open.feature, context)];
     const request = requests.find(open.call);
     const [id, own] = [idOf(answer), asker?.state as FeatureState];
+    if (outcome.kind === 'done') releaseCalls(state, id, context);
     for (const rule of open.args === ERASED_ARGS ? [] : rules) {
       if (rule.request === request && rule.feature === asker?.feature.name)
         hearOutcome(state, { id, state: own }, context, () => runReplied(rule, own, { open, outcome, context }));
@@ -274,7 +274,7 @@ function outcomeOf({ reply: bytes, isUndone }: Reply): Decision<unknown> {
   return reply.kind === 'done' ? done(decodeWith(anything, reply.value)) : rejected(reply.reason, reply.detail);
 }
 
-/** Clients take `TOO_BUSY` for a call that hasn't happened. But the asking command has run, and its events stay. */
+/** Clients take `TOO_BUSY` for a call that hasn't happened. But the asking command has run under its number. */
 function forCaller(outcome: Decision<unknown>): Decision<unknown> {
   const isBusy = outcome.kind === 'rejected' && outcome.reason === TOO_BUSY;
   return isBusy ? rejected('too-busy') : outcome;

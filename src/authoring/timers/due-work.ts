@@ -4,7 +4,6 @@
 import { refuseNewCode } from '../../base/former-code.ts';
 import { countsAsFormer } from '../../base/rule-memory.ts';
 import { enterRow, leaveRow } from '../../base/running-rule.ts';
-import type { Decision } from '../../base/errors.ts';
 import { StepLimitError } from '../../base/step-budget.ts';
 import { type ArgumentShape, noteCall } from '../../base/rule-call.ts';
 import { shapeOfPart } from '../core/argument-shapes.ts';
@@ -18,6 +17,7 @@ import { type Entry, type FollowedRule, type RuleOptions, runRule } from '../cor
 import type { FeatureState } from '../core/feature-state.ts';
 import type { DueRun } from '../core/plan.ts';
 import type { ReadRows, Row } from '../core/rows.ts';
+import { UNPAID_MS, WAITS_FOR_ROWS, type WithPendingWork } from '../core/unpaid-waits.ts';
 import { type Described, optionsOf } from '../core/described.ts';
 import { noteGiven, textMarks } from '../core/typed-texts.ts';
 import { isTable } from '../core/table.ts';
@@ -64,16 +64,6 @@ interface DueRule extends DueRun {
   readonly rowShape: ArgumentShape;
   /** Has the marks of its rows, if they have texts. */
   readonly texts: PersonalMarks | undefined;
-}
-
-export interface WithTimerRunner {
-  /** Replaces `runRule` in a feature whose timers can order goods. */
-  readonly runTimer?: (
-    entry: Entry,
-    options: RuleOptions,
-    work: (context: object) => unknown,
-    due: DueRow,
-  ) => Decision<unknown>;
 }
 
 interface DueTask {
@@ -162,16 +152,22 @@ function runDue(state: FeatureState, entry: Entry, { due, rule, work }: DueTask,
   };
   if (!countsAsFormer) enterRow(numberOf(due));
   try {
-    const run = (context: object): unknown => {
+    const run = (context: object, row: Row): unknown => {
       const player = rule.rowShape.playerIn?.(due.row as never) || 0;
       state.call.payer = { kind: work instanceof DueRows ? 'timer' : 'turn', player };
       noteGiven(rule.texts, due.row);
-      return rule.run(context, due.row);
+      return rule.run(context, row);
     };
-    // A turn has no second try, because its players have moved on by then.
-    const runTimer = work instanceof DueRows ? (state as WithTimerRunner).runTimer : undefined;
-    const decision = runTimer?.(entry, rule.options, run, due) ?? runRule(state, entry, rule.options, run);
+    const isTimer = work instanceof DueRows;
+    const decision =
+      (state as WithPendingWork).runDue?.(entry, rule.options, { due, isTimer, run }) ??
+      runRule(state, entry, rule.options, (given) => run(given, due.row));
     if (guard?.wasAbsent() === true) return waitForRows();
+    if (decision === WAITS_FOR_ROWS) {
+      work.postpone(due, entry.nowMs + UNPAID_MS);
+      // Only the primary can repeat a meeting.
+      return isTimer;
+    }
     if (decision.kind === 'rejected') work.postpone(due, againMs);
     else work.done(due);
   } catch (cause) {

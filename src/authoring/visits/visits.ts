@@ -16,6 +16,7 @@ import type { FeaturePlan, Run } from '../core/plan.ts';
 import { hasJoined, isWaiting, regionVisits, type Visitors, type Waiting } from '../../world/visits/region-visits.ts';
 import { realmVisits, visits } from './visits-feature.ts';
 import { whereabouts } from '../events/whereabouts.ts';
+import type { WithPendingWork } from '../core/unpaid-waits.ts';
 import { ground } from '../zones/rule-ground.ts';
 import { mirroredIn } from '../mirrors/mirror-source.ts';
 import type { Copies } from '../mirrors/copies.ts';
@@ -110,8 +111,9 @@ export function hearing(
 
 function heard(runs: readonly Run[], options: RuleOptions): Command<FeatureState> {
   const apply = (state: FeatureState, { player }: { readonly player: number }, context: CommandContext) => {
+    const { runOther = runRule.bind(undefined, state) } = state as WithPendingWork;
     for (const run of runs)
-      runRule(state, { ...context, player }, options, (given) => {
+      runOther({ ...context, player }, options, (given) => {
         ground.startAtPlayer(player);
         return run(given);
       });

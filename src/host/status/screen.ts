@@ -38,6 +38,7 @@ import { type GroupView, type NodeCondition, type NodeView, type WorldView } fro
 import type { HoldingsTotals } from '../../wire/status/world-view.ts';
 import { hubSentences } from './homes-view.ts';
 import { orderSentences } from './orders-view.ts';
+import { waitingSentences } from './skipped-events.ts';
 import { realmLines } from './realm-lines.ts';
 import { MISSING_BACKUP } from './missing-backup.ts';
 import { withFewRealms } from '../../wire/status/realm-views.ts';
@@ -95,6 +96,7 @@ export function renderScreen(
     ...troubleLines(view, size),
     ...warningLines(CHANGE, view.unfinished ?? [], size),
     ...warningLines(NOTE, view.hasOlderShards === true ? [SWITCH_ADVICE] : [], size),
+    ...warningLines(NOTE, waitingSentences(view), size),
     ...warningLines(RISK, presentRisks(view), size),
     ...warningLines(FINDING, view.findings?.map(({ text, times }) => `${text} (runs: ${times})`) ?? [], size),
     ...warningLines(ORDERS, orderSentences(view), size),

@@ -36,7 +36,7 @@ import { loadView, overloadedRegions } from './overloaded-regions.ts';
 import { slowQueries, slowRules } from './long-pauses.ts';
 import { strandedGoods } from './removed-goods.ts';
 import { sealedCopy } from './sealed-copy.ts';
-import { keptEvents } from './skipped-events.ts';
+import { keptEvents, waitingView } from './skipped-events.ts';
 import { emptySites, mostlyBlankRegions, stalledRecounts } from './stuck-logs.ts';
 import { copiesNeeded, isRecount } from '../../world/placement/copy-steps.ts';
 import { waitingErrands } from './waiting-errands.ts';
@@ -116,6 +116,7 @@ export function viewOf(
       ...[...now.statuses].flatMap(([node, { troubles }]) => troubles.map((trouble) => ({ node, ...trouble }))),
     ],
     ...rulesView(now),
+    ...waitingView(audited),
     archive: [...now.statuses.values()].flatMap(({ archive }) => archive ?? []),
     ...(around.backup && { backup: around.backup }),
     ...(lacksBackup(topology, [...now.statuses.values()]) && { lacksBackup: true }),

@@ -5,11 +5,11 @@
 import type { DueRow } from '../../authoring/core/due-rows.ts';
 import { runRule, type RuleTap } from '../../authoring/core/entry.ts';
 import type { FeatureState } from '../../authoring/core/feature-state.ts';
-import { WAITS_FOR_ROWS } from '../../authoring/pending/pending-command.ts';
 import { PendingRule } from '../../authoring/pending/pending-rule.ts';
+import { WAITS_FOR_ROWS, type WithPendingWork } from '../../authoring/core/unpaid-waits.ts';
 import { type OpenCost, OrdersState } from '../../authoring/region-goods/orders-state.ts';
 import { isEqual } from '../../base/bytes.ts';
-import { type Decision, done, invariant } from '../../base/errors.ts';
+import { type Decision, done, invariant, rejected } from '../../base/errors.ts';
 import { playerId } from '../../base/id.ts';
 import type { Applied } from '../../protocols/state-machine.ts';
 import { decodeReply } from '../../wire/calls/command.ts';
@@ -39,6 +39,8 @@ import { realmsIn } from '../../world/realms/realms-feature.ts';
 const TRIED_PUSH = '$tried';
 
 export class DividedLog implements FeatureWatcher {
+  /** An event of these features has waited for an unpaid row here. */
+  readonly #waitedFor = new Set<string>();
   readonly here: Surroundings;
   readonly #machine: VersionedMachine;
   readonly #watch = new EffectWatch();
@@ -123,6 +125,7 @@ export class DividedLog implements FeatureWatcher {
       intercept(state, 'endRows', (end) => this.#keepUp(feature, end));
     } else if (isAuthored(state) && isRepeated(feature)) {
       state.call.tap = this.#tapOf(feature, state);
+      this.#watchWaits(feature, state);
       intercept(state.turns, 'postpone', (postpone) => this.#keepUp(feature, postpone));
       if (state.timers === undefined) intercept(state.due, 'postpone', (postpone) => this.#keepUp(feature, postpone));
     }
@@ -157,7 +160,9 @@ export class DividedLog implements FeatureWatcher {
     const guard = this.#watch.ledger?.guard;
     if (guard instanceof SlotWatch) tried.keptBy = guard.needs?.cause;
     if (rule.kind === 'event' && this.#isWaiting && this.#inner === undefined) return done(null);
+    if (decision === WAITS_FOR_ROWS && rule.kind === 'event') this.#waitedFor.add(rule.feature);
     if (decision === WAITS_FOR_ROWS) return WAITS_FOR_ROWS;
+    if (this.#waitedFor.has(rule.feature)) tried.mayOvertake = true;
     const place = this.#tries.push(tried) - 1;
     if (effects.decision === undefined) throw effects.cause;
     if (this.#isQuery) return effects.decision;
@@ -177,13 +182,31 @@ export class DividedLog implements FeatureWatcher {
         next = undefined;
         const kind = due === undefined ? 'other' : entry.look === undefined ? 'timer' : 'turn';
         const keepsRows = state.call.undoable?.keepsRows;
+        // This log's own rule must keep its changes, because their locks hold up later rules.
         const run: Rule['run'] = (own, context) =>
-          keepsRows === undefined
+          keepsRows === undefined || own === state
             ? runRule(own as FeatureState, context, options, work)
             : new PendingRule(own as FeatureState, context, keepsRows).run(options, work);
         return this.run({ kind, name: options.at, feature, due, run }, state, entry);
       },
     };
+  }
+
+  /** A timer that waits for an unpaid row counts as rejected, because calls may overtake it. */
+  #watchWaits({ name: feature }: Feature, state: FeatureState & WithPendingWork): void {
+    const { runDue } = state;
+    if (runDue === undefined) return;
+    const watched: typeof runDue = (entry, options, task) => {
+      const decision = runDue(entry, options, task);
+      if (decision === WAITS_FOR_ROWS && task.isTimer)
+        this.run(
+          { kind: 'timer', name: options.at, feature, due: task.due, run: () => rejected('waits') },
+          state,
+          entry,
+        );
+      return decision;
+    };
+    Object.assign(state, { runDue: watched });
   }
 
   /** A refund takes back the push of the rule that refused, although that refusal stands. */

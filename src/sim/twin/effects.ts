@@ -1,6 +1,7 @@
 // Notes what one run of a rule does, and says how two runs differ.
 //
 // `divided-log.ts` and `whole-log.ts` watch their rules with the same class, so both sides are measured alike.
+import { nestedContextOf } from '../../world/core/nested-context.ts';
 import type { Decision } from '../../base/errors.ts';
 import { shortened } from '../../base/shortened.ts';
 import { type RoutedEvent, routedEvent } from '../../wire/economy/homes.ts';
@@ -91,7 +92,20 @@ export class EffectWatch {
         return isSent;
       },
     };
-    return { ...context, ...outputs };
+    if (!('within' in context)) return { ...context, ...outputs };
+    const within = nestedContextOf(context);
+    return { ...context, ...outputs, within: { ...within, mark: () => this.#forgetting(within.mark()) } };
+  }
+
+  /** A rule that holds its calls back undoes them, and goes on. */
+  #forgetting(takeBack: () => void): () => void {
+    const { pushes, events } = this.#now ?? noEffects();
+    const [told, sent] = [pushes.length, events.length];
+    return () => {
+      pushes.splice(told);
+      events.splice(sent);
+      takeBack();
+    };
   }
 
   /** Runs a rule, and fills in its effects. It catches the rule's exception. */

@@ -46,6 +46,7 @@ export class EventLine {
       return { kind: 'count', divided: 'the handler runs again', whole: 'the handler runs once' };
     const earlier = line.slice(0, line.indexOf(event));
     line.splice(earlier.length, 1);
+    if (run.mayOvertake === true) return undefined;
     // The log keeps an event whose handler threw, and an operator may retry it.
     if (run.effects.decision === undefined) this.#counts.delete(`${log} ${run.name} ${value}`);
     const passed = isOrdered && earlier.find((each) => each.from === event.from && each.owner === event.owner);

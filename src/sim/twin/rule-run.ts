@@ -54,6 +54,8 @@ export function noChoices(): Choices {
 }
 
 export interface RuleRun extends Rule {
+  /** An earlier event of its feature may still wait for an unpaid row. */
+  mayOvertake?: true;
   readonly log: number;
   readonly context: RuleContext;
   /** Has the rows of `surroundingTables` before the rule, by table. */

@@ -22,6 +22,8 @@ interface Waiting extends DueRow {
 }
 
 export class TimerLine {
+  /** Names the timers that have run. A refused order can bring such a row back, and its timer then rests. */
+  readonly #ran = new Set<string>();
   readonly #whole: WholeLog;
   readonly #due = new Map<string, Waiting>();
   readonly #perRealm: ReadonlySet<string>;
@@ -52,6 +54,7 @@ export class TimerLine {
     const waiting = this.#due.get(id);
     if (waiting?.forMs !== due.forMs)
       return { kind: 'count', divided: 'the timer runs', whole: 'the timer is not due' };
+    this.#ran.add(`${id} ${due.forMs}`);
     if (hasEffect(effects)) this.#due.delete(id);
     else waiting.isResting = true;
     return undefined;
@@ -64,7 +67,8 @@ export class TimerLine {
     if (decision?.kind === 'rejected' && decision.reason === OTHER_REALM) return undefined;
     for (const { rule, table: name, column, key, forMs, isResting } of this.#due.values()) {
       const table = this.#whole.tables.get(name);
-      if (isResting || forMs >= context.nowMs || table === undefined) continue;
+      if (isResting || this.#ran.has(`${rule} ${key} ${forMs}`) || forMs >= context.nowMs || table === undefined)
+        continue;
       // A timer with `perRealm` waits for its slot to come home. A realm's list waits for no timer.
       if (choices.realm === undefined && this.#perRealm.has(rule)) continue;
       const rows = [...(choices.realm === undefined ? (found.get(table) ?? []) : foundByKey)] as Row[];
@@ -79,7 +83,9 @@ export class TimerLine {
   /** Returns the timers that were due by this time, and have never run. */
   lost(byMs: number): readonly TwinDifference[] {
     this.advance(byMs);
-    const lost = [...this.#due.values()].filter(({ isResting, forMs }) => !isResting && forMs <= byMs);
+    const lost = [...this.#due.values()].filter(
+      ({ rule, key, isResting, forMs }) => !isResting && forMs <= byMs && !this.#ran.has(`${rule} ${key} ${forMs}`),
+    );
     const contrast = { kind: 'count', divided: 'the timer never runs', whole: 'the timer runs' } as const;
     return lost.map(({ rule, key }) => ({ rule, where: `for row ${key} ${AT_THE_END}`, ...contrast }));
   }

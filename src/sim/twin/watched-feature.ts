@@ -1,6 +1,8 @@
 // Wraps a feature, so that each of its commands, queries, event handlers and due work passes one function.
 //
 // `divided-log.ts` makes its state machine of such features. The rules that a feature starts itself pass its `RuleTap`.
+import { WAITS_FOR_ROWS } from '../../authoring/core/unpaid-waits.ts';
+import { RejectedEvent } from '../../world/core/skipped-events.ts';
 import { type Decision, done } from '../../base/errors.ts';
 import type { EntryContext, Feature, NeededStates } from '../../world/core/feature.ts';
 import { callName, isEngineCall } from '../../world/core/named-calls.ts';
@@ -44,7 +46,18 @@ function watchedCalls(feature: Feature, watcher: FeatureWatcher): Partial<Featur
   const events = feature.events?.map((taker) => {
     const event = taker.event.name;
     const rule = { kind: 'event', name: `${feature.name} on ${event}`, event } as const;
-    return { ...taker, take: through(rule, (...words) => done(taker.take(...words) ?? null)) };
+    let waiting: RejectedEvent | undefined;
+    const watched = through(rule, (...words) => {
+      const result: unknown = taker.take(...words);
+      waiting = result instanceof RejectedEvent && result.dueMs !== undefined ? result : undefined;
+      return waiting === undefined ? done(result ?? null) : WAITS_FOR_ROWS;
+    });
+    // The log must keep an event that waits for an unpaid row.
+    const take = (...words: Parameters<Run>): unknown => {
+      const decision = watched(...words);
+      return decision === WAITS_FOR_ROWS ? waiting : decision;
+    };
+    return { ...taker, take };
   });
   return {
     commands: mapped(feature.commands, (command, call) => {

@@ -147,6 +147,8 @@ export interface WorldView {
   readonly troubles: readonly TroubleView[];
   /** The rules that zones or shards would break. */
   readonly findings?: readonly Finding[];
+  /** Counts the rejected events that logs try again by themselves. It's absent if there are none. */
+  readonly waitingEvents?: number;
   /** The refused orders of regional rules, since the nodes' start or the last publish. */
   readonly refusedOrders?: readonly RefusedOrders[];
   /** Has a sentence for each rule that may lose or double goods. */

@@ -31,7 +31,14 @@ import {
 import { isMirrorEvent } from '../../wire/events/mirrors.ts';
 import { integer } from '../../wire/schema.ts';
 import { wideFormOf } from '../../wire/events/wide-events.ts';
-import { dropEvents, retryEvents, SKIPPED_EVENTS_MAX, skippedEvents } from '../../wire/events/skipped-events.ts';
+import {
+  dropEvents,
+  EXCESS_EVENT_BYTES,
+  retryEvents,
+  SKIPPED_EVENTS_MAX,
+  skippedEvents,
+  waitingEvents,
+} from '../../wire/events/skipped-events.ts';
 import { command, type CommandContext, type Emit, type EventContext, type Feature, query } from './feature.ts';
 import { ALWAYS_EVENTS_MAX, ANSWERED_EVENTS_MAX, Outboxes } from './outboxes.ts';
 import { isRevised } from './revision.ts';
@@ -125,6 +132,7 @@ export function eventsFeature(number: number, bound: readonly BoundTaker[], isKe
         }),
       ),
       skipped: query('service', skippedEvents, ({ skipped }: EventState) => done(skipped.counts())),
+      waiting: query('service', waitingEvents, ({ skipped }: EventState) => done(skipped.waiting)),
     },
     takeAgain: (state, event, context) =>
       takeAddressed(takers, state, event, takingOf({ takers, state, context }, event.origin)),
@@ -161,8 +169,18 @@ function retryWaiting(takers: Takers, state: EventState, context: CommandContext
     outboxes.hasRoom(origin, ALWAYS_EVENTS_MAX) && skipped.size < SKIPPED_EVENTS_MAX / 2;
   for (let room = RETRIED_PER_ENTRY_MAX, due; room > 0 && (due = skipped.takeDue(context.nowMs, canRun)); room--) {
     const { taker = '', body, origin } = due;
-    takeAddressed(takers, state, { taker, body }, takingOf({ takers, state, context }, origin));
+    const taking: Taking & Retry = { ...takingOf({ takers, state, context }, origin), isRetry: true };
+    takeAddressed(takers, state, { taker, body }, taking);
   }
+}
+
+interface Retry {
+  readonly isRetry?: boolean;
+}
+
+/** Returns whether the handler's event has waited before. */
+export function isRetry(context: EventContext & Retry): boolean {
+  return context.isRetry === true;
 }
 
 /** Keeps an event that a handler has rejected. It reports only now, because a divided log may first undo the handler. */
@@ -170,11 +188,15 @@ export function keepRejected(
   { skipped }: Pick<EventState, 'skipped'>,
   event: SkippedEvent,
   rejected: RejectedEvent,
-  context: EventContext,
+  context: EventContext & Retry,
 ): void {
-  const lost = 'a rejected event is lost, because the log keeps too many. Retry or drop the skipped events';
-  const why = skipped.keepRejected(event, rejected, context.nowMs) ? rejected.why : lost;
-  if (why !== undefined) nestedContextOf(context).failed(event.event, new InvalidInputError(why));
+  const { here, nowMs } = context;
+  if (skipped.keepRejected(event, rejected, nowMs) && !isRetry(context)) {
+    const bill = { cause: event.event, bytes: EXCESS_EVENT_BYTES, runBytes: EXCESS_EVENT_BYTES, hops: 0 };
+    if (event.origin === here.number) sharesOf(here)?.took(bill);
+    else context.emit(billSent, bill, { to: event.origin, keep: 'latest' });
+  }
+  if (rejected.why !== undefined) nestedContextOf(context).failed(event.event, new InvalidInputError(rejected.why));
 }
 
 function deliveryCommands(takers: Takers): Feature<EventState>['commands'] {

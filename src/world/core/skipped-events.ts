@@ -39,9 +39,17 @@ export class RejectedEvent {
   /** Explains to the author why the event doesn't wait. */
   readonly why: string | undefined;
 
-  constructor(waitsFor: number | undefined, why?: string) {
+  /** It's absent unless the event needs another time than the usual one. */
+  readonly dueMs: number | undefined;
+
+  constructor(waitsFor: number | undefined, why?: string, dueMs?: number) {
     this.why = why;
     this.waitsFor = waitsFor;
+    this.dueMs = dueMs;
+  }
+
+  static until(dueMs: number, player: number): RejectedEvent {
+    return new RejectedEvent(player, undefined, dueMs);
   }
 }
 
@@ -96,6 +104,11 @@ export class SkippedEvents {
     return this.#rows.size - this.#waiting.size;
   }
 
+  /** Counts the events that the log tries again by itself. */
+  get waiting(): number {
+    return this.#waiting.size;
+  }
+
   /** When the next waiting event is tried again, in Unix milliseconds. */
   get dueMs(): number | undefined {
     return this.#waiting.size === 0 ? undefined : (this.#waiting.least('dueMs') as number);
@@ -125,14 +138,15 @@ export class SkippedEvents {
     this.#insert(skipped);
   }
 
-  /** Returns `false` if the event finds no room, and is lost. */
-  keepRejected(skipped: SkippedEvent, { waitsFor: player }: RejectedEvent, nowMs: number): boolean {
-    const hasShare = player === 0 || this.#waiting.count('player', player ?? 0) < PLAYER_WAITING_EVENTS_MAX;
-    if (player !== undefined && hasShare && this.#waiting.size < WAITING_EVENTS_MAX)
-      this.#waiting.insert({ id: this.#insert(skipped), player, dueMs: nowMs + AGAIN_MS });
-    else if (this.size < REJECTED_EVENTS_MAX) this.#insert(skipped);
-    else return false;
-    return true;
+  /** Returns whether the event exceeds a share, so that its senders must pay for it. Throws if both lists are full. */
+  keepRejected(skipped: SkippedEvent, { waitsFor, dueMs }: RejectedEvent, nowMs: number): boolean {
+    const [isForOperator, player] = [waitsFor === undefined && this.size < REJECTED_EVENTS_MAX, waitsFor ?? 0];
+    if (isForOperator || this.waiting >= WAITING_EVENTS_MAX) {
+      this.keep(skipped);
+      return !isForOperator;
+    }
+    this.#waiting.insert({ id: this.#insert(skipped), player, dueMs: dueMs ?? nowMs + AGAIN_MS });
+    return this.#waiting.count('player', player) > PLAYER_WAITING_EVENTS_MAX || this.waiting > WAITING_EVENTS_MAX / 2;
   }
 
   /** Takes the next waiting event whose time has come off the list. Those that `canRun` refuses wait on. */

@@ -58,17 +58,9 @@ const town = parts
       houses.update(player, { level: 9 });
       return goods.give(player, 'deed').reportTo('extended', { player });
     },
-    cheer: ({ send, player, ask }) => (send('slain', { player }), ask(shop, 'pay', {})),
-    claim({ crops, send, goods, player, now }) {
-      crops.insert({ player, ripeAt: now + 1e6 });
-      send('slain', { player });
-      goods.give(player, 'deed').reportTo('claimed', {});
-    },
-    boast: ({ send, goods, player }) => (send('slain', { player }), goods.give(player, 'deed')),
     sow: ({ crops, player, now }) => void crops.insert({ player, ripeAt: now + 10 }),
     slay: ({ send, player }) => send('slain', { player }),
   })
-  .reported('claimed', {}, () => {})
   .queries({
     all: ({ houses, chests, drops, crops, land, ledger, player }) => ({
       level: houses.get(player)?.level ?? null,
@@ -117,11 +109,6 @@ test('a row that returns runs no timer twice, and a report that makes a new row 
   await game.pass('100 ms');
   assert.deepEqual(answers.map(said), ['not-enough-gold', 'bag-full', 'bag-full']);
   assert.deepEqual(await all(), { ...NOTHING, level: 1, rung: 1, rows: 1 });
-  await assert.rejects(async () => ann.town.boast(), /wouldn't take back its events.*\.reportTo/);
-  const cheer = async () => (await ann.town.cheer(), game.pass('100 ms'));
-  await assert.rejects(cheer, /town.cheer was refused, but its events.*\.replied/);
-  const claim = async () => (await ann.town.claim(), game.pass('100 ms'));
-  await assert.rejects(claim, /town.claim was refused, but its events/);
 });
 
 test('a report that changes another column of the row keeps no unpaid column', async () => {

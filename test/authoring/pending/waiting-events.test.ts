@@ -8,12 +8,17 @@ import { UndoLog } from '../../../src/world/tables/undo-log.ts';
 
 const EVENT = { event: 'boss.slain', origin: 1, body: Uint8Array.of(7), taker: 'loot' };
 
-test("a greedy player's events fill only their share and a part of the skipped list", () => {
+test("a player's events beyond their share still wait, and only those cost their senders", () => {
   const list = new SkippedEvents(new UndoLog());
-  let kept = 0;
-  while (list.keepRejected(EVENT, new RejectedEvent(1), 0)) kept += 1;
-  assert.deepEqual([kept, list.size], [PLAYER_WAITING_EVENTS_MAX + REJECTED_EVENTS_MAX, REJECTED_EVENTS_MAX]);
-  assert.ok(list.keepRejected(EVENT, new RejectedEvent(2), 0));
+  while (!list.keepRejected(EVENT, new RejectedEvent(1), 0));
+  assert.deepEqual([list.waiting, list.size], [PLAYER_WAITING_EVENTS_MAX + 1, 0]);
+  assert.equal(list.keepRejected(EVENT, new RejectedEvent(2), 0), false);
+});
+
+test('events that a handler rejects for good fill only a part of the skipped list, and the others wait', () => {
+  const list = new SkippedEvents(new UndoLog());
+  for (let at = 0; at < REJECTED_EVENTS_MAX + 3; at++) list.keepRejected(EVENT, new RejectedEvent(undefined), 0);
+  assert.deepEqual([list.waiting, list.size], [3, REJECTED_EVENTS_MAX]);
   assert.doesNotThrow(() => list.keep(EVENT));
 });
 
