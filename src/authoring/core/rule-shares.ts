@@ -75,11 +75,16 @@ export function chargeRule(
   return undefined;
 }
 
-/** Returns the player who pays for the rule at once, or 0. */
-function playerOf({ entry, payer }: ChargedCall, isLasting: boolean): number {
+/** Returns the player whose command, request, order, log-in or timer has caused the rule, or 0. */
+export function actorOf({ entry, payer }: ChargedCall): number {
   if (payer === undefined) return entry.player ?? 0;
+  return payer.kind === 'event' || payer.kind === 'turn' ? 0 : payer.player;
+}
+
+/** Returns the player who pays for the rule at once, or 0. */
+function playerOf(call: ChargedCall, isLasting: boolean): number {
   // A creature's row may name its prey, so that player pays only for rows that nobody deletes again.
-  return payer.kind === 'event' || (payer.kind === 'turn' && !isLasting) ? 0 : payer.player;
+  return call.payer?.kind === 'turn' && isLasting ? call.payer.player : actorOf(call);
 }
 
 function sourceOf({ entry, payer }: ChargedCall, author: RuleAuthor | undefined): Source | undefined {

@@ -8,6 +8,7 @@ import { rejected } from '../../base/errors.ts';
 import { isRevised } from '../../world/core/revision.ts';
 import type { Plots } from '../../world/maps/plots.ts';
 import type { Call } from '../core/entry.ts';
+import { actorOf } from '../core/rule-shares.ts';
 
 /** Lists the players whom each feature's latest rule has stunned. */
 const newlyStunned = new WeakMap<Call, { readonly rule: number; readonly players: Set<number> }>();
@@ -37,11 +38,6 @@ export function closingTime(plots: Plots, call: Call, instance: number, atMs: nu
   if (!call.hasCaller) return Math.max(atMs, ...held.map((player) => plots.impulses.stunEndOf(player)));
   for (const player of held) refuseIfStunned(plots, call, player);
   return atMs;
-}
-
-/** Returns the player whose command, request, order, log-in or row has caused the rule. An event names nobody. */
-function actorOf({ payer, entry }: Call): number | undefined {
-  return payer === undefined || payer.kind === 'event' ? entry.player : payer.player;
 }
 
 function isHeld({ impulses }: Plots, call: Call, player: number): boolean {

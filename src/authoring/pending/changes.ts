@@ -6,6 +6,7 @@ import type { LatLon } from '../../base/earth.ts';
 import type { Spot } from '../../wire/spot.ts';
 import type { Value } from '../../world/tables/slots.ts';
 import type { Row } from '../core/rows.ts';
+import type { Payer } from '../core/rule-shares.ts';
 import type { TileWrite } from '../layers/tile-writes.ts';
 
 interface Changed {
@@ -64,6 +65,8 @@ export interface HeldCall {
   readonly method: string;
   /** Holds the JSON of the list of arguments. */
   readonly args: string;
+  /** Says who has caused the call. A stun holds that player's own move. */
+  readonly payer: Payer;
   readonly authors: readonly number[];
 }
 

@@ -10,6 +10,7 @@ import { zoneHooksOf } from '../../world/division/zone-guard.ts';
 import { type Call, type RuleOptions, runRule } from '../core/entry.ts';
 import type { FeatureState } from '../core/feature-state.ts';
 import { partNamed } from '../core/part-named.ts';
+import { actorOf, type Payer } from '../core/rule-shares.ts';
 import type { HeldCall } from './changes.ts';
 import { authorsOfEvent } from './erased-changes.ts';
 
@@ -37,7 +38,7 @@ export function holdCalls(given: object, call: Call, options: RuleOptions, held:
     const hold = (method: string, args: readonly unknown[]): unknown => {
       const result = tried(call, () => (of[method] as Method)(...args));
       const made = laterCall({ ...(part !== undefined && { part }), method, args }, result);
-      if (made !== undefined) held.push(described(made, call, options));
+      if (made !== undefined) held.push({ ...described(made, call, options), payer: laterPayer(call, method) });
       return result;
     };
     const methods = names.filter((name) => typeof of[name] === 'function');
@@ -76,7 +77,16 @@ function laterCall(made: Made, result: unknown): Made | undefined {
   return result === false ? undefined : { ...made, method };
 }
 
-function described({ args, ...named }: Made, { entry }: Call, { author, events }: RuleOptions): HeldCall {
+/** No share refuses a report or an event. An event's shove is nobody's own move. */
+function laterPayer(call: Call, method: string): Payer {
+  return call.payer?.kind === 'event' && method !== 'shove' ? call.payer : { kind: 'report', player: actorOf(call) };
+}
+
+function described(
+  { args, ...named }: Made,
+  { entry }: Call,
+  { author, events }: RuleOptions,
+): Omit<HeldCall, 'payer'> {
   const [name, value] = args;
   const authors = named.method === 'send' ? authorsOfEvent({ event: events(name as string).shape, value }) : [];
   return {
@@ -96,13 +106,17 @@ export function makeCalls(
   context: EntryContext,
 ): void {
   const entry = player > 0 ? { ...context, player } : context;
-  for (const { feature, part, method, args } of calls) {
+  let firstRule: number | undefined;
+  for (const { feature, part, method, args, payer } of calls) {
     const state = partNamed(feature, context)?.state as (FeatureState & WithHeldOptions) | undefined;
     const takeBack = nestedContextOf(context).mark();
     try {
       if (state === undefined) throw new InvalidInputError(`the world no longer has "${feature}"`);
       const options = { ...state.heldOptions, at: `${rule} after its outcome` };
       const decision = runRule(state, entry, options, (given) => {
+        // The calls count as one rule, which may stun a player and then move them.
+        state.call.rulesBegun = firstRule ??= state.call.rulesBegun;
+        state.call.payer = payer;
         const made = (Object(part === undefined ? given : (given as Methods)[part]) as Methods)[method];
         if (typeof made !== 'function') throw new InvalidInputError(`"${feature}" no longer has ${part ?? method}`);
         made(...(JSON.parse(args) as readonly unknown[]));

@@ -8,14 +8,17 @@ const pit = { rows: ['....'], objects: [{ type: 'spawn', x: 1.5, y: 0.5 }] };
 const goods = holdings.with({ kinds: [{ kind: 'rune', stack: 9 }] });
 const STUN = { times: 0, forMs: 10_000 };
 
-const ferry = feature('linearizable', { goods, booked: event({ player: t.player }) })
+const ferry = feature('linearizable', { goods, booked: event({ player: t.player, fare: t.int }) })
   .requests({ pay: takes({}, (it) => (it.goods.spend(it.player, 10) ? reject('poor') : undefined)) })
-  .commands({ book: ({ send, player }) => send('booked', { player }, { player }) });
+  .commands({
+    book: takes({ fare: t.int }, ({ send, player }, { fare }) => send('booked', { player, fare }, { player })),
+  });
 
 const duel = feature('regional', {
   maps: tilemaps({ pit, moor: pit, jail: pit, vault: pit }, { start: 'pit', instanced: ['vault'] }),
   goods,
-  recalls: table({ player: t.player.key, at: t.time }),
+  recalls: table({ player: t.player.key, at: t.time, fare: t.int }),
+  hawks: table({ id: t.id, place: t.place, prey: t.player, turnsAt: t.time.optional }),
 })
   .commands({
     stun: takes({ foe: t.player }, ({ maps }, { foe }) => maps.boost(foe, STUN)),
@@ -23,7 +26,18 @@ const duel = feature('regional', {
     jail: takes({ foe: t.player }, ({ maps, move }, { foe }) => move(foe, maps.get('jail').spawn)),
     ask: ({ ask }) => ask(ferry, 'pay', {}),
     order: ({ goods, player }) => goods.take(player, { gold: 10 }).reportTo('paid', { player }),
-    recall: ({ recalls, player, now }) => void recalls.put({ player, at: now + 500 }),
+    recall: takes(
+      { fare: t.int },
+      ({ recalls, player, now }, { fare }) => void recalls.put({ player, fare, at: now + 500 }),
+    ),
+    hunt: takes({ foe: t.player }, ({ hawks, maps, now }, { foe }) => {
+      hawks.insert({ place: maps.get('pit').spawn, prey: foe, turnsAt: now });
+    }),
+    surrender({ maps, move, goods, player }) {
+      maps.boost(player, STUN);
+      move(player, maps.get('jail').spawn);
+      return goods.take(player, { gold: 10 });
+    },
     descend: ({ maps, move, player }) => move(player, maps.open('vault')?.spawn ?? maps.get('pit').spawn),
     leave: takes({ inMs: t.int }, ({ maps, player }, { inMs }) => maps.close(maps.of(player), { inMs })),
     faint({ maps, move, player }) {
@@ -37,11 +51,23 @@ const duel = feature('regional', {
     else move(player, maps.get('moor').spawn);
   })
   .reported('paid', { player: t.player }, ({ maps, move }, _, { player }) => move(player, maps.get('moor').spawn))
-  .on(ferry, 'booked', ({ maps, move }, { player }) => move(player, maps.get('moor').spawn))
-  .at('recalls.at', ({ maps, move, recalls }, { player }) => {
+  .on(ferry, 'booked', ({ maps, move, goods }, { player, fare }) => {
+    move(player, maps.get('moor').spawn);
+    if (fare > 0) goods.take(player, { gold: fare });
+  })
+  .at('recalls.at', ({ maps, move, recalls, goods }, { player, fare }) => {
     recalls.delete(player);
     move(player, maps.get('moor').spawn);
-  });
+    if (fare > 0) goods.take(player, { gold: fare });
+  })
+  .at(
+    'hawks.turnsAt',
+    ({ maps, move, hawks }, { id, prey }) => {
+      hawks.delete(id);
+      move(prey, maps.get('moor').spawn);
+    },
+    { sees: 10 },
+  );
 
 async function begin() {
   const game = await simulate(world({ ferry, duel }, { topology: 'small', newPlayers: { gold: 100 } }));
@@ -56,15 +82,16 @@ async function begin() {
   return { game, ann, bob, foe: { foe: bob.session.player }, mapAfter };
 }
 
-test('a move by a reply, a report, a timer or an event waits for the end of the stun', async () => {
+test('a move by a reply, a report, a timer or an event waits for the end of the stun, also if it costs gold', async () => {
   const { game, ann, bob, foe, mapAfter } = await begin();
-  for (const flee of [() => bob.duel.ask(), () => bob.duel.order(), () => bob.duel.recall(), () => bob.ferry.book()]) {
+  const others = [0, 1].flatMap((fare) => [() => bob.duel.recall({ fare }), () => bob.ferry.book({ fare })]);
+  for (const flee of [() => bob.duel.ask(), () => bob.duel.order(), ...others]) {
     await ann.duel.jail(foe).orThrow();
     await ann.duel.stun(foe).orThrow();
     assert.equal((await flee()).kind, 'done');
     assert.deepEqual([await mapAfter(8), await mapAfter(3)], ['jail', 'moor']);
   }
-  assert.equal((await bob.holdings.mine().orThrow()).gold, 80);
+  assert.equal((await bob.holdings.mine().orThrow()).gold, 78);
   game.check();
 });
 
@@ -92,6 +119,19 @@ test('a jailer overrides a waiting move, and a rule may move the player whom it 
   await bob.duel.faint().orThrow();
   assert.equal(await mapAfter(1), 'moor');
   assert.partialDeepStrictEqual(await bob.duel.faint(), { reason: 'stunned' });
+});
+
+test('a creature carries its stunned prey off at once', async () => {
+  const { ann, foe, mapAfter } = await begin();
+  await ann.duel.stun(foe).orThrow();
+  await ann.duel.hunt(foe).orThrow();
+  assert.equal(await mapAfter(2), 'moor');
+});
+
+test('a command that costs gold may stun its player, and then move them', async () => {
+  const { bob, mapAfter } = await begin();
+  await bob.duel.surrender().orThrow();
+  assert.equal(await mapAfter(1), 'jail');
 });
 
 test("a stunned player can't close their instance before the stun ends", async () => {
