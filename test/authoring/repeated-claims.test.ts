@@ -46,6 +46,20 @@ test('a row that a rule deletes again is no claim', () => {
   world({ land: land(true), gift: gift.left(({ claimed, player }) => void claimed.delete(player)) });
 });
 
+test('a row that a helper changes, or that no rule checks, is no claim', () => {
+  const tally = feature('regional', { kills: table({ player: t.player.key, count: t.int }), won }).commands({
+    hit({ kills, player, send }) {
+      kills.put({ player, count: (kills.get(player)?.count ?? 0) + 1 });
+      send('won', { player });
+    },
+  });
+  world({ land: land(true), tally });
+  during(collectSources(), () => {
+    noteSource('export const forget = ({ claimed }, player) => claimed.delete(player);');
+    world({ land: land(true), gift });
+  });
+});
+
 test('a file for the Earth is refused too, unless the reward lies at one place', () => {
   const shrine = feature('regional', { positions, marks, won }).commands({
     pray: takes({}, ({ marks, isNear, player, send }) => {

@@ -1,7 +1,8 @@
 // Refuses a new file in which a feature's holds would save goods from a player's `'all'`.
 //
 // `world()` calls it. Only the studio knows whether a death ends an order or spares it. This reads source text, so it
-// misses a `hold` in a library, and in a test also one in a helper function. `studio-holds.ts` catches that when a death meets the goods.
+// misses a `hold` in a library, and in a test also one in a helper function. `studio-holds.ts` catches that when a death
+// meets the goods.
 import { refuseNewCode } from '../../base/former-code.ts';
 import { loadingSources } from '../../base/loading-sources.ts';
 import { isCapability } from '../core/capability.ts';
@@ -11,7 +12,7 @@ import { isTable } from '../core/table.ts';
 import { bagColumnsOf } from './row-bags.ts';
 
 const HOLD = /([\w$]+)\s*(?:\.try\s*)?\.hold\(/g;
-const DECLARATION = /^(?=(?:export\s+)?(?:function|const|let)\s)/m;
+const DECLARATION = /^(?=(?:export|function|const|let|var|class|async)\s)/m;
 const DECLARED_NAME = /^(?:export\s+)?(?:function|const|let)\s+([\w$]+)/;
 const WORD = /[\w$]+/g;
 const TAKING = /\.(?:move|take)\(/g;

@@ -10,6 +10,7 @@ import { codeIn, sourcesOf } from '../core/rule-sources.ts';
 import { having, isTable, type Table } from '../core/table.ts';
 
 const REWARD = /\b(?:send|ask)\(|\.(?:give|earn)\(/;
+const CONDITION = /\bif\b|&&|\|\||(?<!\?)\?(?![?.])/;
 /** A spot of the Earth lies in one region. */
 const PLACE_CHECK = /\b(?:isNear|standsAt)\b/;
 
@@ -34,13 +35,16 @@ export function refuseRepeatedClaims(
 function claimsIn(plan: FeaturePlan, atlas: Atlas | undefined): string | undefined {
   const tables = Object.entries(plan.parts).filter(([, part]) => isTable(part) && mayHoldClaims(part));
   const rules = tables.length === 0 ? [] : sourcesOf(plan).map((source) => codeIn(source));
-  const rewarding = rules.filter((code) => REWARD.test(code) && (atlas !== undefined || !PLACE_CHECK.test(code)));
+  const rewarding = rules.filter(
+    (code) => REWARD.test(code) && CONDITION.test(code) && (atlas !== undefined || !PLACE_CHECK.test(code)),
+  );
   return tables.find(([table]) => {
     const calls = (code: string, ...methods: readonly string[]): boolean =>
       code.matchAll(/([\w$]+)\.(\w+)\(/g).some(([, part, method = '']) => part === table && methods.includes(method));
-    // A row that rules change or delete is a state, such as a fighter's health.
-    if (rules.some((code) => calls(code, 'update', 'add', 'delete'))) return false;
-    return rewarding.some((code) => calls(code, 'get') && calls(code, 'insert', 'put'));
+    if (!rewarding.some((code) => calls(code, 'get') && calls(code, 'insert', 'put'))) return false;
+    // A row that rules or their helpers change or delete is a state, such as a fighter's health.
+    const modules = loadingSources().map((source) => codeIn(source));
+    return ![...rules, ...modules].some((code) => calls(code, 'update', 'add', 'delete'));
   })?.[0];
 }
 

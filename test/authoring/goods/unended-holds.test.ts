@@ -44,6 +44,18 @@ test("a death in a helper counts, and a bag's 'all', a store-all and a comment d
 
 const reserve = (_context: object): void => {};
 
+test("a hold in the statement after a helper isn't that helper's", () => {
+  const forget = collectSources();
+  noteSource(
+    'const reserve = (it) => {};\nexport default world({ lots: parts.joined((it) => it.goods.hold(1, {})) });',
+  );
+  try {
+    world({ market: plain.commands({ order: (it) => reserve(it) }), life });
+  } finally {
+    forget();
+  }
+});
+
 test('a hold counts through any number of helpers, but only for the feature that calls them', () => {
   const forget = collectSources();
   noteSource('export function reserve(it) {\n  pledge(it.goods);\n}\nconst pledge = (purse) => purse.hold(1, {});');
