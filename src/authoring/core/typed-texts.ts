@@ -21,6 +21,15 @@ interface Source {
   /** This caller has typed all the texts. */
   readonly typist?: number | undefined;
   readonly earlier: Source | null;
+  /** The first write fills it, because a rule may write thousands of texts. */
+  texts?: readonly SourceText[];
+}
+
+interface SourceText extends MarkedText {
+  readonly row: Row;
+  /** The row's place in its source. */
+  readonly at: number;
+  readonly folded: string;
 }
 
 /** Says where a rule writes a text. */
@@ -90,33 +99,32 @@ export function authorsOfText(text: string, place: TextPlace): readonly number[]
     [given, place.isPlain ? PART_LENGTH_MIN : 1],
     [read, PART_LENGTH_MIN],
   ] as const) {
-    for (const [source, row] of rowsOf(first ?? null)) {
-      for (const each of textsIn(source.marks, row)) {
-        const found = folded(each.text);
-        if (!isCopy(written, found, lengthMin)) continue;
+    for (let source = first, left = READ_ROWS_MAX; source && left > 0; source = source.earlier) {
+      for (const each of (source.texts ??= textsOf(source))) {
+        if (each.at >= left || !isCopy(written, each.folded, lengthMin)) continue;
         // Two players may type the same words.
-        if (found === written && source.typist) return [source.typist];
-        for (const author of authorsOf(each, { source, row, place })) authors.add(author);
+        if (each.folded === written && source.typist) return [source.typist];
+        for (const author of authorsOf(each, source, place)) authors.add(author);
       }
+      left -= Math.max(1, source.rows.length);
     }
   }
   return [...authors].filter((author) => author > 0);
 }
 
 function authorsOf(
-  { text, author = 0, isPlain }: MarkedText,
-  { source, row, place }: { readonly source: Source; readonly row: Row; readonly place: TextPlace },
+  { text, author = 0, isPlain, row }: SourceText,
+  source: Source,
+  place: TextPlace,
 ): readonly number[] {
   if (source.typist !== undefined) return [source.typist];
   return isPlain && place.isOwned ? [] : [author, ...writersOf(text, hiddenIn(row))];
 }
 
-function* rowsOf(first: Source | null): Generator<readonly [Source, Row]> {
-  let left = READ_ROWS_MAX;
-  for (let source = first; source !== null && left > 0; source = source.earlier) {
-    for (const row of source.rows.slice(0, left)) yield [source, row];
-    left -= Math.max(1, source.rows.length);
-  }
+function textsOf({ marks, rows }: Source): readonly SourceText[] {
+  return rows.flatMap((row, at) =>
+    textsIn(marks, row).map((each) => ({ ...each, row, at, folded: folded(each.text) })),
+  );
 }
 
 function isCopy(written: string, source: string, lengthMin: number): boolean {
