@@ -14,6 +14,10 @@ type Row = Readonly<Record<string, unknown>>;
 export const READ_ROWS_MAX = 256;
 /** Shorter texts occur in others by chance. So they count only if they're equal, or if they came with the call. */
 const PART_LENGTH_MIN = 3;
+/** A shorter plain text begins a player's text by chance, as "wolf" begins "Wolfgang". */
+const CUT_LENGTH_MIN = 8;
+/** Only Latin letters count, because some scripts have no spaces between words. */
+const LETTER = /[a-z]/;
 
 interface Source {
   readonly marks: PersonalMarks;
@@ -101,7 +105,7 @@ export function authorsOfText(text: string, place: TextPlace): readonly number[]
   ] as const) {
     for (let source = first, left = READ_ROWS_MAX; source && left > 0; source = source.earlier) {
       for (const each of (source.texts ??= textsOf(source))) {
-        if (each.at >= left || !isCopy(written, each.folded, lengthMin)) continue;
+        if (each.at >= left || !isCopy(written, each.folded, lengthMin, place)) continue;
         // Two players may type the same words.
         if (each.folded === written && source.typist) return [source.typist];
         for (const author of authorsOf(each, source, place)) authors.add(author);
@@ -127,9 +131,18 @@ function textsOf({ marks, rows }: Source): readonly SourceText[] {
   );
 }
 
-function isCopy(written: string, source: string, lengthMin: number): boolean {
+function isCopy(written: string, source: string, lengthMin: number, { isPlain }: TextPlace): boolean {
   if (Math.min(written.length, source.length) < lengthMin) return written === source;
-  return written.includes(source) || source.startsWith(written);
+  if (!isPlain) return written.includes(source) || source.startsWith(written);
+  return hasWords(written, source) || (written.length >= CUT_LENGTH_MIN && source.startsWith(written));
+}
+
+/** A short source counts only as whole words, so "flash" doesn't contain the name "Ash". */
+function hasWords(written: string, source: string): boolean {
+  if (source.length >= CUT_LENGTH_MIN) return written.includes(source);
+  for (let at = written.indexOf(source); at >= 0; at = written.indexOf(source, at + 1))
+    if (!LETTER.test(written.charAt(at - 1) + written.charAt(at + source.length))) return true;
+  return false;
 }
 
 function folded(text: string): string {
