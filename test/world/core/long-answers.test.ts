@@ -13,6 +13,8 @@ import { MEMORY } from '../../../src/world/tables/player-shares.ts';
 const HERE = { number: 2, name: 'economy', otherRegions: [], homeOf: () => undefined };
 const PAGE = 'w'.repeat(50_000);
 const SESSIONS = 250;
+/** The snapshot has these sessions in reverse. Some of them must keep their values to the end. */
+const LOADED = 180;
 const LIMIT = 8_000_000;
 const parts = () => ({ pages: table({ id: t.int.key }) });
 
@@ -35,8 +37,8 @@ test("a log's oldest long answers lose their values, alike at a copy that has lo
   one.apply({ index: 1, timeMs: 1, command: memoryBudgetCommand(LIMIT) });
   for (let session = 1; session <= SESSIONS; session++) {
     assert.equal(ask(one, session), 'done');
-    if (session === 100) other.restore(one.snapshot());
-    else if (session > 100) ask(other, session);
+    if (session === LOADED) other.restore(one.snapshot());
+    else if (session > LOADED) ask(other, session);
   }
   assert.ok(one.snapshot().length < LIMIT);
   assert.equal(Buffer.compare(one.snapshot(), other.snapshot()), 0);
