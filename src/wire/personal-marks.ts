@@ -1,6 +1,7 @@
 // Marks of columns: what a value says of players, also within lists and objects.
 //
 // `columns.ts` makes them, `world/personal` reads rows with them. Pure functions of a mark and a value.
+import { crc32c } from '../base/crc32c.ts';
 
 export type PersonalMark = {
   /** Exports about somebody else leave it out. */
@@ -20,6 +21,8 @@ export type PersonalMark = {
 );
 /** By column, in their order. */
 export type PersonalMarks = Readonly<Record<string, PersonalMark>>;
+
+const encoder = new TextEncoder();
 
 type Values = Readonly<Record<string, unknown>>;
 
@@ -73,6 +76,11 @@ function textsAt(mark: PersonalMark, value: unknown, author: number | undefined)
   if (mark.kind === 'list') return Array.isArray(value) ? value.flatMap((each) => textsAt(mark.of, each, author)) : [];
   const isText = mark.kind === 'text' && typeof value === 'string' && value.trim() !== '' && value !== mark.blank;
   return isText ? [{ text: value, author, isPlain: mark.isPlain === true }] : [];
+}
+
+/** Names a text in a note of its writer. */
+export function sumOfText(text: unknown): number {
+  return crc32c(encoder.encode(String(text)));
 }
 
 /** Blanks the chosen texts of a value, and takes them out of its lists. */

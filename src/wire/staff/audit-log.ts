@@ -31,6 +31,8 @@ export interface Fact {
   readonly key: number | string;
   /** The row's new columns, or `null` if it was deleted. */
   readonly row: Readonly<Record<string, number | string>> | null;
+  /** Has the player and the checksum of each text whose row doesn't name its writer. An erasure goes by them. */
+  readonly writers?: readonly (readonly [player: number, sum: number])[];
 }
 
 /** What caused a move. */

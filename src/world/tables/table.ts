@@ -15,6 +15,7 @@ import { areSameRows, type ChangedColumn, changedColumns, changedRow, columnFaul
 import { type Column, deepFrozen } from './row-form.ts';
 import { ComingIndexes, type RowSlots } from './coming-indexes.ts';
 import { RowKey } from './compound-key.ts';
+import { writersIn } from './text-writers.ts';
 import { hiddenIn, type HiddenValue, type Hiding, withHidden } from './hidden-values.ts';
 import type { Bounds } from './ordered-index.ts';
 import { type Fields, keyName, keysOf, type Plan } from './plan.ts';
@@ -344,11 +345,13 @@ export class Table<Row extends object = object, Key extends Value = Value> {
 
   /** What the archive has of a row: numbers and texts. */
   factOf(key: Value, row: object | undefined): Fact {
-    return {
+    const fact = {
       of: this.name,
       key: this.#key.shown(key),
       row: row === undefined ? null : (this.plan.archived?.(row as never) ?? this.#form.archived(row as AnyRow)),
     };
+    const writers = this.#mayHide && row !== undefined ? writersIn(hiddenIn(row as AnyRow)) : undefined;
+    return writers === undefined ? fact : { ...fact, writers };
   }
 
   save(writer: ByteWriter): void {

@@ -2,7 +2,8 @@
 //
 // A rule's write notes it among the row's hidden values, and erasures ask here. A note has the text's checksum instead
 // of its column, so it outlasts renames.
-import { crc32c } from '../../base/crc32c.ts';
+import { sumOfText } from '../../wire/personal-marks.ts';
+import type { Fact } from '../../wire/staff/audit-log.ts';
 
 export interface HiddenValue {
   /** Names a column, or a field as `column.field`. */
@@ -14,7 +15,6 @@ export interface HiddenValue {
 
 /** No column has this name. */
 const WRITER = '$writer';
-const encoder = new TextEncoder();
 
 /** Returns the players who wrote this text, or one in this list or object. */
 export function writersOf(texts: unknown, hidden: readonly HiddenValue[]): readonly number[] {
@@ -40,8 +40,15 @@ export function withWriters(
   const notes = hidden.filter((each) => isWriterNote(each) && kept.has(each.value));
   const added = written
     .filter(({ text, player }) => player > 0 && typeof text === 'string' && !writersOf(text, notes).includes(player))
-    .map(({ text, player }) => ({ path: WRITER, value: sumOf(text), authors: [player] }));
+    .map(({ text, player }) => ({ path: WRITER, value: sumOfText(text), authors: [player] }));
   return [...values, ...notes, ...added];
+}
+
+/** Returns the notes for an audit line, which outlasts the row. */
+export function writersIn(hidden: readonly HiddenValue[]): Fact['writers'] {
+  const notes = hidden.filter(isWriterNote);
+  if (notes.length === 0) return undefined;
+  return notes.flatMap(({ value, authors }) => authors.map((player) => [player, value as number] as const));
 }
 
 export function isWriterNote({ path }: HiddenValue): boolean {
@@ -49,12 +56,7 @@ export function isWriterNote({ path }: HiddenValue): boolean {
 }
 
 function sumsIn(value: unknown, sums = new Set<unknown>()): ReadonlySet<unknown> {
-  if (typeof value === 'string') sums.add(sumOf(value));
+  if (typeof value === 'string') sums.add(sumOfText(value));
   else if (typeof value === 'object' && value !== null) for (const each of Object.values(value)) sumsIn(each, sums);
   return sums;
-}
-
-function sumOf(text: unknown): number {
-  const bytes = encoder.encode(String(text));
-  return crc32c(bytes, 0, bytes.length);
 }

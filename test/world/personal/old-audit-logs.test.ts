@@ -78,7 +78,7 @@ test('older files of the audit log forget what an erased player wrote, and keep 
   assert.deepEqual([hasErasures(folder), saved()], [false, after]);
 });
 
-test('older files forget the texts of columns that a publish has renamed or hidden, and of rows without players', async (context) => {
+test('older files forget the texts of columns that a publish has renamed or hidden, and of deleted rows and those without players', async (context) => {
   const folder = mkdtempSync(join(tmpdir(), 'bm-forgetting-'));
   context.after(() => rmSync(folder, { recursive: true, force: true }));
   const [player, text] = [t.player.key, t.text(40)];
@@ -89,6 +89,10 @@ test('older files forget the texts of columns that a publish has renamed or hidd
       sign: takes({ text }, ({ walls }, { text }) => {
         walls.put({ host: 9, last: text, all: [...(walls.get(9)?.all ?? []), text] });
       }),
+      scrawl: takes({ text }, ({ walls }, { text }) => {
+        walls.put({ host: 8, last: text, all: [...(walls.get(8)?.all ?? []), text] });
+      }),
+      wipe: ({ walls }) => void walls.delete(8),
       write({ mottos, notes, player }) {
         mottos.put({ player, motto: `motto of ${player}`, story: `story of ${player}` });
         notes.insert({ text: `note of ${player}` });
@@ -97,6 +101,8 @@ test('older files forget the texts of columns that a publish has renamed or hidd
   );
   const log = new ChangingLog(world({ book: first }));
   for (const each of [1, 2]) log.ask(each, 'book.write');
+  for (const each of [1, 2]) log.ask(each, 'book.scrawl', { text: `scrawl of ${each}` });
+  log.ask(2, 'book.wipe');
   for (const each of [2, 1]) log.ask(each, 'book.sign', { text: `greeting of ${each}` });
   log.publish(
     world({
@@ -113,6 +119,6 @@ test('older files forget the texts of columns that a publish has renamed or hidd
   assert.equal([...forgetErased(folder)].length, 1);
   assert.deepEqual(
     [...new Set(saved().match(/\w+ of \d/g))],
-    ['motto of 2', 'story of 2', 'note of 2', 'greeting of 2'],
+    ['motto of 2', 'story of 2', 'note of 2', 'scrawl of 2', 'greeting of 2'],
   );
 });

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { decodeLines, type Fact, lineHeads } from '../../../wire/staff/audit-log.ts';
 import { EDIT_ROWS, ERASED, type WrittenColumns } from '../../../wire/personal.ts';
-import { blankedIn, hasTexts, isAbout, unownedTexts, withoutTexts } from '../../../wire/personal-marks.ts';
+import { blankedIn, hasTexts, isAbout, sumOfText, unownedTexts, withoutTexts } from '../../../wire/personal-marks.ts';
 import { blankedRecord } from '../../../wire/staff/staff-records.ts';
 import { type FullAuditFile, fullAuditFilesIn, isTrimMark, recordsErasure } from './audit-log-file.ts';
 import { publishFile } from '../files/publish.ts';
@@ -164,7 +164,11 @@ function blankLine(bytes: Buffer, erased: Erased): boolean {
   const start = end - before.length;
   for (const { of, key, row } of call === EDIT_ROWS ? facts : [])
     if (isDeepStrictEqual(row, erased.edited.get(`${of} ${key}`))) erased.edited.delete(`${of} ${key}`);
-  const blanked = facts.map((fact) => blankFact(withoutWritten(withoutEdited(fact, erased), player, erased), erased));
+  const blanked = facts.map((fact) => {
+    const rest = blankFact(withoutWritten(withoutEdited(withoutNoted(fact, erased), erased), player, erased), erased);
+    const writers = fact.writers?.filter(([writer]) => !erased.players.has(writer)) ?? [];
+    return writers.length === 0 ? rest : { ...rest, writers };
+  });
   const after = Buffer.from(JSON.stringify(blanked));
   if (after.equals(before) || after.length > before.length || !bytes.subarray(start, end).equals(before)) return false;
   bytes.fill(SPACE, start).set(after, start);
@@ -177,7 +181,38 @@ function visibleTexts(marks: WrittenColumns['marks']): readonly string[] {
   return unownedTexts(marks).filter((name) => marks[name]?.isPlain !== true);
 }
 
-/** Only the live row knew who wrote a copied text. So its earlier lines lose the texts that the erasure's edit lacks. */
+/** Blanks the texts that the line notes as an erased player's. The result has no notes. */
+function withoutNoted(fact: Fact, { players, columns, things, words }: Erased): Fact {
+  if (fact.writers === undefined) return fact;
+  const { of, key, row, writers } = fact;
+  const sums = new Set(writers.flatMap(([player, sum]) => (players.has(player) ? [sum] : [])));
+  if (row === null || sums.size === 0) return { of, key, row };
+  const isGone = (text: unknown): boolean => sums.has(sumOfText(text));
+  if (typeof key === 'string' && [key, ...key.split('/')].some(isGone)) {
+    things.add(`${of} ${key}`);
+    words.add(JSON.stringify(key).slice(1, -1));
+    return { of, key: '', row: null };
+  }
+  const blanks = Object.entries(row).flatMap(([name, value]) => {
+    if (typeof value !== 'string') return [];
+    if (isGone(value)) return [[name, '']];
+    // The column may have another name by now, so its lists and objects have no marks.
+    const isNested = columns[of]?.marks[name]?.kind !== 'text' && /^[[{]/.test(value);
+    const blank = (json: string): string => (isGone(stringIn(json)) ? '""' : json);
+    return isNested ? [[name, value.replaceAll(/"(?:[^"\\]|\\.)*"/g, blank)]] : [];
+  });
+  return { of, key, row: { ...row, ...(Object.fromEntries(blanks) as Row) } };
+}
+
+function stringIn(json: string): unknown {
+  try {
+    return JSON.parse(json);
+  } catch {
+    return json;
+  }
+}
+
+/** A row's earlier lines may lack a writer's note. So they lose the texts that the erasure's edit lacks. */
 function withoutEdited(fact: Fact, { columns, edited }: Erased): Fact {
   const { of, key, row } = fact;
   const after = edited.get(`${of} ${key}`);
