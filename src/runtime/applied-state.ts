@@ -293,7 +293,11 @@ export class AppliedState {
     const untilMs = beganMs + APPLY_MS_MAX;
     for (const entry of entries) {
       const isOwn = entry.term === ledTerm;
+      if (isOwn) shares?.later.enter(this.#o.number);
+      else if (entry.kind !== 'command') shares?.later.forget(this.#o.number);
       const pushes = this.#applyOne(entry, notify, isOwn);
+      // The command's player hasn't caused the timers that were due in its entry.
+      if (isOwn) beganMs += shares?.later.leave() ?? 0;
       const endedMs = clock.monotonicMs();
       if (isOwn && entry.kind === 'command') shares?.charge('command', entry.data, endedMs - beganMs, pushes);
       if (endedMs >= untilMs) break;

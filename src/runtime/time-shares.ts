@@ -5,9 +5,11 @@
 // 1. An account's costly calls begin one by one, with gaps for everybody else. They keep their order.
 // 2. An account that goes on using more than its share, and far more than most others, is refused until it has paid.
 // 3. Live queries have a meter of their own, so a slow one never costs its player a command.
-// Invariants: each call either runs or is refused, once. An account that is alone at a node meets no limit.
+// 4. The timers and handlers that an account causes count as its calls do: see `later-time.ts`.
+// Invariants: each call either runs or is refused, once. An account that is alone meets no limit, unless it slows other nodes.
 import type { Notice } from '../protocols/state-machine.ts';
 import { payerOf } from '../wire/calls/query-caller.ts';
+import { LaterTime, type LaterTimeOptions } from './later-time.ts';
 import type { Clock } from './ports.ts';
 import { SLOW_MS, SlowCalls } from './slow-calls.ts';
 import type { WaitingCall } from './waiting-line.ts';
@@ -87,6 +89,7 @@ class Account {
 
 /** A log reports the time and the pushes of a call that it has run. */
 export interface TimeCharges {
+  readonly later: Pick<LaterTime, 'enter' | 'leave' | 'forget'>;
   charge(mode: Mode, body: Uint8Array, ms: number, pushes?: readonly Pick<Notice, 'player' | 'region'>[]): void;
 }
 
@@ -94,9 +97,11 @@ export interface TimeSharesOptions {
   readonly clock: Clock;
   /** Finds the account that a player is a character of. It never calls `found` if it fails. */
   readonly findAccount: (player: number, found: (account: number) => void) => void;
+  readonly tell?: LaterTimeOptions['tell'];
 }
 
 export class TimeShares implements TimeCharges {
+  readonly later: LaterTime;
   readonly #o: TimeSharesOptions;
   /** By the account's number. A character counts as an account until it's looked up. */
   readonly #accounts = new Map<number, Account>();
@@ -104,9 +109,12 @@ export class TimeShares implements TimeCharges {
   readonly #slowCalls = new SlowCalls();
   #censusAtMs = 0;
   #medianDebtMs = 0;
+  /** Other nodes have lately billed an account, so it doesn't count as alone until then. */
+  #billedUntilMs = 0;
 
   constructor(options: TimeSharesOptions) {
     this.#o = options;
+    this.later = new LaterTime({ clock: options.clock, tell: options.tell, charge: this.#chargeLater.bind(this) });
   }
 
   /** Runs the call now or soon, or refuses it. The world's own calls run at once. */
@@ -119,7 +127,7 @@ export class TimeShares implements TimeCharges {
     account.seenMs = nowMs;
     const meter = meterOf(account, payer);
     if (meter.waiting !== undefined) meter.waiting.push({ mode, body, run, refuse, sinceMs: nowMs });
-    else if (this.#accounts.size === 1) run();
+    else if (this.#accounts.size === 1 && nowMs >= this.#billedUntilMs) run();
     else if (this.#refuses(meter, nowMs)) refuse(RETRY_AFTER_MS);
     else if (this.#takeTurn(meter, mode, body, nowMs)) run();
     else this.#serveLater(meter, [{ mode, body, run, refuse, sinceMs: nowMs }]);
@@ -147,10 +155,29 @@ export class TimeShares implements TimeCharges {
     meter.expectedCallMs = Math.max(confirmedMs, keptMs);
     const floodWeight = meter.streakMs > FLOOD_AFTER_MS ? FLOOD_WEIGHT : 1;
     if (confirmedMs >= SLOW_MS) meter.streakMs += confirmedMs;
-    const weight = isStrict ? Math.min(ms * ms, WEIGHT_MAX) : floodWeight;
-    const debtMs = this.#debtOf(meter, nowMs) + ms * weight + pushesMs;
-    meter.debtMs = Math.min(debtMs, BURST_MS + this.#share * REFUSED_MS_MAX);
-    account.unknownMs += ms + pushesMs;
+    this.#owe(meter, ms * (isStrict ? strictWeight(ms) : floodWeight) + pushesMs, nowMs);
+    this.#lookUp(player, account, ms + pushesMs);
+  }
+
+  #chargeLater(player: number, spentMs: number, isFar: boolean): void {
+    const account = this.#accounts.get(this.#accountOfCharacter.get(player) ?? player);
+    if (account === undefined || (this.#accounts.size === 1 && !isFar)) return;
+    const [meter, ms, nowMs] = [account.calls, Math.min(spentMs, CALL_MS_MAX), this.#o.clock.monotonicMs()];
+    if (isFar) this.#billedUntilMs = nowMs + PRESENT_MS;
+    const isStrict = nowMs < meter.strictUntilMs;
+    this.#owe(meter, isStrict ? ms * strictWeight(ms) : ms, nowMs);
+    // The bills come late, so only gaps keep the next burst of cheap commands small.
+    if (isStrict || meter.debtMs > BURST_MS)
+      meter.expectedCallMs = Math.max(meter.expectedCallMs, Math.min(ms, KEPT_MS_MAX));
+    this.#lookUp(player, account, ms);
+  }
+
+  #owe(meter: Meter, ms: number, nowMs: number): void {
+    meter.debtMs = Math.min(this.#debtOf(meter, nowMs) + ms, BURST_MS + this.#share * REFUSED_MS_MAX);
+  }
+
+  #lookUp(player: number, account: Account, usedMs: number): void {
+    account.unknownMs += usedMs;
     if (account.unknownMs < LOOK_UP_AFTER_MS) return;
     account.unknownMs = 0;
     this.#o.findAccount(player, (found) => this.#join(player, found));
@@ -233,8 +260,12 @@ export class TimeShares implements TimeCharges {
     });
     for (const [player, number] of this.#accountOfCharacter)
       if (!this.#accounts.has(number)) this.#accountOfCharacter.delete(player);
-    this.#medianDebtMs = debts.sort((one, other) => other - one)[this.#accounts.size >> 1] ?? 0;
+    this.#medianDebtMs = debts.sort((one, other) => other - one)[Math.max(1, this.#accounts.size >> 1)] ?? 0;
   }
+}
+
+function strictWeight(ms: number): number {
+  return Math.min(ms * ms, WEIGHT_MAX);
 }
 
 function timeOfPushes(pushes: readonly Pick<Notice, 'player' | 'region'>[]): number {

@@ -2,6 +2,7 @@
 //
 // `host/run-node.ts` opens the ports and calls `startWorldNode`; tests hand in ports of their own. What is
 // peculiar to a kind of node is in its role; links, readiness, status and the end are here.
+import { encodePeerMessage } from '../wire/peers/peer.ts';
 import { CorruptionError } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
 import { isLinked, type PlayerListener } from '../runtime/ports.ts';
@@ -26,7 +27,7 @@ import { MomentClock } from './moments/moment-clock.ts';
 import { nodeSizes } from './monitoring/node-sizes.ts';
 import { listenToPeers } from './peer-listener.ts';
 import { findAccount } from './log-ins/find-account.ts';
-import { MemoryWatch } from './core/memory-watch.ts';
+import { MemoryWatch, type MemoryWatchOptions } from './core/memory-watch.ts';
 import { PlayerRoom } from './core/player-room.ts';
 import { Preparations } from './core/preparations.ts';
 import { networkOf } from './topology/network.ts';
@@ -317,24 +318,38 @@ function sharedParts(
   const forBackup = { clock: ports.clock, moment, troubles, topologyLog, limits, requests };
   const backup = backupFor(given, forBackup, known);
   const parts = { topologyLog, reconciler, links, moment, backup, preparations, outcomeChecks, playerRoom };
-  const shares = new TimeShares({
-    clock: ports.clock,
-    findAccount: (player, found) => findAccount(later.route(), known.now, player, found),
-  });
-  const memory = memoryWatchFor(ports, { self: node, known, releases, troubles });
+  const keepers = linkedKeepers(ports.peers, { self: node, known, releases });
+  const shares = timeSharesFor(ports.clock, keepers, later, known);
+  const memory = new MemoryWatch({ ...ports, ...keepers, troubles, node, topology: () => known.now });
   const setting = settingOf({ ...given, ...parts, shares, memory, ports, troubles, releases, threw, printed }, known);
   countOrdersAfresh(setting);
   return { ...parts, setting, known, common };
 }
 
-function memoryWatchFor(
-  ports: NodeSetting['ports'],
-  o: Pick<NodeSetting, 'releases' | 'troubles'> & {
+function timeSharesFor(
+  clock: NodeSetting['ports']['clock'],
+  { linked, send }: Pick<MemoryWatchOptions, 'linked' | 'send'>,
+  later: LaterParts,
+  known: KnownTopology,
+): TimeShares {
+  return new TimeShares({
+    clock,
+    findAccount: (player, found) => findAccount(later.route(), known.now, player, found),
+    tell(bills) {
+      for (const id of linked()) send(id, encodePeerMessage({ kind: 'time-bills', bills }));
+    },
+  });
+}
+
+/** Reaches the linked nodes that keep logs, once players have shares. */
+function linkedKeepers(
+  peers: NodeSetting['ports']['peers'],
+  o: Pick<NodeSetting, 'releases'> & {
     readonly self: NodeId;
     readonly known: KnownTopology;
   },
-): MemoryWatch {
-  const [{ self, known, troubles }, { peers }] = [o, ports];
+): Pick<MemoryWatchOptions, 'linked' | 'send'> {
+  const { self, known } = o;
   const linked = (): readonly NodeId[] => {
     // A mere gateway stores nothing for players.
     if (nodePlan(known.now, self).isGateway === true || !isWorldRevised(o, 'player-shares')) return [];
@@ -345,7 +360,7 @@ function memoryWatchFor(
     peers.send(to, frame);
     peers.flush();
   };
-  return new MemoryWatch({ ...ports, troubles, node: self, topology: () => known.now, linked, send });
+  return { linked, send };
 }
 
 function backupFor(

@@ -39,6 +39,7 @@ export function listenToPeers(parts: ListeningParts, role: NodeRole, probe: Node
         else if (message.kind === 'full-shard') setting.playerRoom.heardFullShard(message.log);
         else if (message.kind === 'short-of-memory') setting.memory.heardShort(message);
         else if (message.kind === 'rule-memory') setting.memory.budgets.heard(from, message);
+        else if (message.kind === 'time-bills') setting.shares.later.heard(message.bills);
         else if (message.kind === 'link') for (const part of [links, setting.releases]) part?.heard(from, message.news);
         else if (message.kind === 'map') {
           topologyLog.hinted(message.revision);

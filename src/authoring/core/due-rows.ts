@@ -4,6 +4,7 @@
 // and those that are tried again, wait in `again`. So a row that waits for its time costs nothing besides its index.
 // `feature-state.ts` makes one for each feature.
 import { InvalidInputError } from '../../base/errors.ts';
+import { laterWatcher, timerWork } from '../../base/later-work.ts';
 import type { Value } from '../../world/tables/slots.ts';
 import type { Table } from '../../world/tables/table.ts';
 import type { CarriedTimers } from '../../world/partitions/carried-values.ts';
@@ -130,6 +131,7 @@ export class DueRows implements DueWork, MovingTimers {
     for (const { at, table: own, column } of this.#columns) {
       const forMs = row[column] as number | null;
       if (own !== table || forMs === null || forMs === former?.[column]) continue;
+      laterWatcher?.caused(timerWork(table.name, key));
       if (this.#reached.isPast(at, forMs, key)) this.postpone({ at, key, row, forMs }, forMs);
     }
   }

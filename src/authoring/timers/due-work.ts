@@ -1,6 +1,7 @@
 // Runs the timers of a feature: the rules of `.at` for rows whose time has come.
 //
 // `due-rows.ts` finds those rows. Each timer runs as one rule of an entry.
+import { laterWatcher, timerWork } from '../../base/later-work.ts';
 import { refuseNewCode } from '../../base/former-code.ts';
 import { countsAsFormer } from '../../base/rule-memory.ts';
 import { enterRow, leaveRow } from '../../base/running-rule.ts';
@@ -150,6 +151,9 @@ function runDue(state: FeatureState, entry: Entry, { due, rule, work }: DueTask,
     work.postpone(due, entry.nowMs + ABSENT_MS);
     return false;
   };
+  // A creature's turns are the world's work, whoever is near.
+  const watcher = work instanceof DueRows ? laterWatcher : undefined;
+  watcher?.begin(undefined, timerWork(rule.table, due.key), rule.rowShape.playerIn?.(due.row as never) || 0);
   if (!countsAsFormer) enterRow(numberOf(due));
   try {
     const run = (context: object, row: Row): unknown => {
@@ -178,6 +182,7 @@ function runDue(state: FeatureState, entry: Entry, { due, rule, work }: DueTask,
     work.postpone(due, atMs);
   } finally {
     leaveRow();
+    watcher?.end();
   }
   return true;
 }

@@ -9,6 +9,7 @@
 // - `clock` answers `clock-asked`, so that a node notices a wrong clock.
 // - `release` lists the rules that a node can run.
 // - `prepared` says that a copy of a log can change its rules without a pause.
+import { readTimeBills, type TimeBill, writeTimeBills } from './time-bills.ts';
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { type NodeId, nodeId } from '../../base/id.ts';
@@ -111,6 +112,8 @@ export type PeerMessage =
   | { readonly kind: 'short-of-memory'; readonly isFull: boolean }
   /** The sender has this memory for one rule. `asks` says that it doesn't know the receiver's. */
   | { readonly kind: 'rule-memory'; readonly bytes: number; readonly asks: boolean }
+  /** Handlers have taken the sender this time: see `runtime/later-time.ts`. */
+  | { readonly kind: 'time-bills'; readonly bills: readonly TimeBill[] }
   /** Only worlds whose links open on demand send it. */
   | { readonly kind: 'link'; readonly news: LinkNews }
   /** The sender has this revision of the topology. Nodes send it only once the topology is in the log. */
@@ -148,6 +151,7 @@ const TOPOLOGY_REVISION = 62;
 const FULL_SHARD = 65;
 const SHORT_OF_MEMORY = 66;
 const RULE_MEMORY = 67;
+const TIME_BILLS = 68;
 const LINK = 70;
 const ROOM_ASKED = 90;
 const ROOM = 91;
@@ -215,10 +219,7 @@ export function encodePeerMessage(message: PeerMessage): Uint8Array {
       return writeLinkNews(writer.u8(LINK), message.news).finish();
     case 'outcomes':
       return writeRun(writer.u8(OUTCOMES).u8(message.format).varint(message.log), message.run).finish();
-    case 'full':
-    case 'full-shard':
-    case 'short-of-memory':
-    case 'rule-memory':
+    default:
       return writeRoom(writer, message).finish();
   }
 }
@@ -226,11 +227,12 @@ export function encodePeerMessage(message: PeerMessage): Uint8Array {
 /** These messages say how much room a node has. */
 function writeRoom(
   writer: ByteWriter,
-  message: Extract<PeerMessage, { kind: 'full' | 'full-shard' | 'short-of-memory' | 'rule-memory' }>,
+  message: Extract<PeerMessage, { kind: 'full' | 'full-shard' | 'short-of-memory' | 'rule-memory' | 'time-bills' }>,
 ): ByteWriter {
   if (message.kind === 'full') return writer.u8(FULL);
   if (message.kind === 'full-shard') return writer.u8(FULL_SHARD).varint(message.log);
   if (message.kind === 'short-of-memory') return writer.u8(SHORT_OF_MEMORY).u8(Number(message.isFull));
+  if (message.kind === 'time-bills') return writeTimeBills(writer.u8(TIME_BILLS), message.bills);
   return writer.u8(RULE_MEMORY).varint(message.bytes).u8(Number(message.asks));
 }
 
@@ -414,6 +416,8 @@ function decodeAboutNode(tag: number, reader: ByteReader): PeerMessage {
       return { kind: 'short-of-memory', isFull: reader.u8() === 1 };
     case RULE_MEMORY:
       return { kind: 'rule-memory', bytes: reader.varint(), asks: reader.u8() === 1 };
+    case TIME_BILLS:
+      return { kind: 'time-bills', bills: readTimeBills(reader) };
     case FULL:
       return { kind: 'full' };
     case OUTCOMES:

@@ -12,6 +12,7 @@
 //    rejects it because goods were refused, the log tries it again by itself.
 // 6. Several features may take one event, in the log's order. Each fails alone, and only those that failed get it again.
 // 7. In a divided log, a handler may be undone. The division then sends the event on, or runs it later (`division.ts`).
+import { laterWatcher } from '../../base/later-work.ts';
 import { crc32c } from '../../base/crc32c.ts';
 import { enterMessage, LOG_SENDERS } from '../../base/running-rule.ts';
 import { type Decision, done, InvalidInputError, invariant, rejected } from '../../base/errors.ts';
@@ -368,9 +369,15 @@ function takeHere(bound: BoundTaker, body: Uint8Array, context: Taking): TakerFa
   const read = readEvent(body, () => wideFormOf(event));
   if (read.kind === 'read') {
     // An event that waits in a divided log, or goes on to another, has no number any more. So its bytes name it.
-    enterMessage(LOG_SENDERS + context.origin, crc32c(body));
-    const outcome: unknown = bound.taker.take(bound.state(), read.args, context);
-    return outcome === 'threw' || outcome === 'stock-threw' || outcome instanceof RejectedEvent ? outcome : undefined;
+    const sum = crc32c(body);
+    enterMessage(LOG_SENDERS + context.origin, sum);
+    laterWatcher?.begin(context.origin, sum, 0);
+    try {
+      const outcome: unknown = bound.taker.take(bound.state(), read.args, context);
+      return outcome === 'threw' || outcome === 'stock-threw' || outcome instanceof RejectedEvent ? outcome : undefined;
+    } finally {
+      laterWatcher?.end();
+    }
   }
   if (read.kind === 'unreadable') {
     const why = `an event that other rules sent was skipped: ${read.why}. Give each new column of an event a default`;

@@ -9,6 +9,8 @@
 //    from each other: an event that is taken makes room at its origin for the one that answers it, so no
 //    more than a limit and a reserve can wait on both ways together, and one of them has room.
 // 4. The undo log takes back what an entry has emitted and forgotten, numbers included.
+import { crc32c } from '../../base/crc32c.ts';
+import { laterWatcher } from '../../base/later-work.ts';
 import { type ByteReader, type ByteWriter, readList } from '../../base/bytes.ts';
 import { CorruptionError, invariant } from '../../base/errors.ts';
 import { Queue } from '../../base/queue.ts';
@@ -72,6 +74,7 @@ export class Outboxes {
     if (keep === 'always' && !isAnswer && !this.hasRoom(to, ALWAYS_EVENTS_MAX)) return false;
     const box = this.#boxes.get(to) ?? EMPTY;
     if (keep === 'always' && !isAnswer) notePlace(box.always.size, ALWAYS_EVENTS_MAX);
+    laterWatcher?.caused(crc32c(body));
     const isCrowded = keep === 'latest' && box.latest.size >= LATEST_EVENTS_MAX;
     if (isCrowded) noteLimit('latest-events');
     const waiting = isCrowded ? box.latest.without(1) : box[keep];

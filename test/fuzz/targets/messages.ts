@@ -41,6 +41,11 @@ const READERS = [
   ...WORDS.map((word) => readerOf(word, encodeWord, decodeWord)),
   readerOf({ kind: 'rule-memory', bytes: 53e6, asks: true }, encodePeerMessage, decodePeerMessage),
   readerOf({ kind: 'short-of-memory', isFull: true }, encodePeerMessage, decodePeerMessage),
+  readerOf(
+    { kind: 'time-bills', bills: [{ log: 2, work: 4e9, ms: 12, hops: 1 }] },
+    encodePeerMessage,
+    decodePeerMessage,
+  ),
   readerOf({ kind: 'full-shard', log: 7 }, encodePeerMessage, decodePeerMessage),
   readerOf({ kind: 'pose', player: 1, epoch: 2, row: '{"aim":90}' }, encodeSpaceMessage, decodeSpaceMessage),
   readerOf({ kind: 'tell-near', ...NEAR }, encodeSpaceMessage, decodeSpaceMessage),
