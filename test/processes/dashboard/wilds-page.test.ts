@@ -71,7 +71,10 @@ async function grown(): Promise<SeedWorld> {
 async function opened(t: TestContext, seed: SeedWorld, eyes: Eyes): Promise<string> {
   const { players } = seed.node(REGION);
   assert.ok(players !== undefined);
-  const server = createServer((request, response) => answerGuestCookie({ request, response }, request.url ?? ''));
+  const logger = { log: () => {} };
+  const server = createServer((request, response) =>
+    answerGuestCookie({ request, response, logger }, request.url ?? ''),
+  );
   const gateway = new WebSocketServer({ server, path: '/v1/ws' });
   let links = 1;
   gateway.on('connection', (socket) => {
