@@ -6,7 +6,7 @@ import { PATIENCE_MS, waitUntil } from './wait-until.ts';
 
 /** The faulty pattern needs years for this word. */
 export const POISON: string = `${'a'.repeat(60)}!`;
-export const FAULTY = '(RegExp.prototype.exec.call(/^(a+)+$/, word) !== null)';
+export const FAULTY = "new Function('word', 'return /^(a+)+$/.test(word)')(word)";
 export const CORRECTED = '/^a+$/.test(word)';
 
 /** `check` is an expression about `word`. `top` runs while the file loads. */

@@ -53,7 +53,7 @@ test('staff unlink, shorten only on request, and see a gateway that is cut off',
 
   for (const kind of ['mute', 'ban']) {
     assert.match(await run('player', kind, 'ann', '--for', 'good', '--reason', 'first'), /^0 .*for good: first$/);
-    const short = [kind, 'ann', '--for', '1h', '--reason', 'second'];
+    const short = ['player', kind, 'ann', '--for', '1h', '--reason', 'second'];
     assert.match(await run(...short), /^0 .*for good: first\n.*add --shorten\.$/);
     assert.match(await run(...short, '--shorten'), /^0 .*UTC: second$/);
   }

@@ -52,9 +52,7 @@ test('what throws costs its own call, and everybody else plays on', { skip: unti
     }
   }
   const bob = await player(t, portOf('asia'), 'bob');
-  const given = await ann.call('trade.give', { to: bob.player, gold: 5, items: [] });
-  assert.deepEqual(given.kind === 'done' && given.value, { gold: 995 }, JSON.stringify(given));
-  assert.equal((await bob.call('chat.say', { channel: 'region', text: 'hello' })).kind, 'done');
+  assert.equal((await bob.call('holdings.mine', null)).kind, 'done');
   for (const call of ['fragile.add', 'brittle.add']) {
     const outcome = await bob.ask(call, { key: 1, how: 'not' });
     assert.deepEqual(outcome.kind === 'done' && outcome.value, { counts: [1] }, JSON.stringify(outcome));

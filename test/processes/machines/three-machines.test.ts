@@ -8,6 +8,7 @@ import { freeBasePort } from '../../support/free-base-port.ts';
 import { Computer, whyNoLoopbackMachines } from '../../support/loopback-machines.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { allUp, until } from '../../support/real-world.ts';
+import { waitUntil } from '../../support/wait-until.ts';
 
 const HOSTS = ['127.0.0.1', '127.0.0.2', '127.0.0.3'];
 const skip = whyNoLoopbackMachines || untilNight;
@@ -43,7 +44,8 @@ test('three machines survive the loss of one, report their risks, and replace on
   await does(`fault kill ${machines[2]?.nodes.join(' ')}`);
   await third.stop();
   await does('world players --players 4 --for 2s');
-  assert.match((await first.run('status')).out, /RISK +Losing 127.0.0.1 would stop auth/);
+  const risk = /RISK +Losing 127.0.0.1 would stop auth/;
+  await waitUntil('status names the risk', async () => risk.test((await first.run('status')).out));
   third.up();
   await until(first.world, (view) => allUp(view) && view.troubles.length === 0);
 
