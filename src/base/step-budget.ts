@@ -4,6 +4,7 @@
 // No clock is involved, so all copies of a log end the same rule at the same step.
 // Logs replay by these figures. Change one only together with the revision (`world/core/revision.ts`).
 import { stackFrom } from './errors.ts';
+import { beginPatterns, rewindPatterns } from './moved-patterns.ts';
 import { isSealed, standIn } from './sealing/stand-in.ts';
 import { RuleError, ruleUnderWay } from './rule-guard.ts';
 import { BYTES_MAX, bytesMax, countsAsFormer } from './rule-memory.ts';
@@ -203,6 +204,7 @@ export function withinBudget<Result, Given = undefined>(
   const outerRule = runningRule;
   const outerLimit = runningLimit;
   const outerOverrun = overrun;
+  const outerPatterns = beginPatterns();
   runningLimit = limits.of(rule);
   runningRule = rule;
   bytesLeft = bytesMax;
@@ -218,6 +220,7 @@ export function withinBudget<Result, Given = undefined>(
     runningRule = outerRule;
     runningLimit = outerLimit;
     overrun = outerOverrun;
+    rewindPatterns(outerPatterns);
   }
 }
 
@@ -246,6 +249,7 @@ export function markBudget(): () => number {
   return () => {
     const progress = stepsTaken() + ((rowsRead.count - rowsBefore) >>> 0);
     [limits, stepsLeft, runningRule, runningLimit, overrun] = marked;
+    if (!isWithinBudget()) rewindPatterns(undefined);
     return progress;
   };
 }

@@ -144,3 +144,22 @@ function validPattern(source: string, flags: string): RegExp | undefined {
     throw cause;
   }
 }
+
+test("a module's pattern begins each rule at the start of its text, and keeps its place within the rule", () => {
+  const [rude, letter] = [countedPattern(/damn/g), countedPattern(/\w/y)];
+  const twoLetters = (word: string): unknown => {
+    const first = letter.exec(word)?.[0];
+    assert.ok(withinBudget('index', () => rude.test('oh damn')));
+    return [first, letter.exec(word)?.[0]];
+  };
+  for (let call = 0; call < 3; call++) assert.deepEqual(withinBudget('rule', twoLetters, 'abc'), ['a', 'b']);
+});
+
+test('a filter with more patterns than the node keeps still finds most of their programs', () => {
+  const patterns = Array.from({ length: 1_000 }, (_, at) => new RegExp(`${'a'.repeat(190)}${at}`));
+  // The first rounds push out the programs of other tests.
+  for (let round = 0; round < 4; round++) for (const each of patterns) programOf(each);
+  const programs = patterns.map((each) => programOf(each));
+  const found = patterns.filter((each, at) => programOf(each) === programs[at]);
+  assert.ok(found.length > 600 && found.length < 1_000, `${found.length} programs`);
+});

@@ -4,9 +4,10 @@
 // answer changes. V8's own fallback to a linear engine won't do: it still hangs with `/i`, `/u` or a look-ahead.
 // BlueMarble's own patterns stay plain, so they keep V8's fast paths.
 // Logs replay by these figures. Change one only together with the revision (`world/core/revision.ts`).
+import { noteSearch } from '../../../base/moved-patterns.ts';
 import { countsAsFormer } from '../../../base/rule-memory.ts';
 import { type Guard, guardOf } from '../../../base/sealing/guard.ts';
-import { areStepsWatched, countSteps } from '../../../base/step-budget.ts';
+import { areStepsWatched, countSteps, isWithinBudget } from '../../../base/step-budget.ts';
 import { type Flags, lettersOf } from './character-tests.ts';
 import { compilePattern, type PatternProgram } from './pattern-program.ts';
 import { PATTERN_HINT, PatternWalk } from './pattern-walk.ts';
@@ -17,8 +18,10 @@ const PLAIN_WORK_PER_OP = 16;
 /** V8 does this much work in under a tenth of a second. */
 const PLAIN_WORK_MAX = 100_000_000;
 const PLAIN_WORK_PER_STEP = 32;
-/** The programs of so many characters take about 50 MB. Beyond it, all are made again. No count depends on it. */
+/** The programs of so many characters take about 50 MB. Beyond it, some are dropped. No count depends on it. */
 const KEPT_CHARACTERS_MAX = 200_000;
+/** One in so many programs is dropped. So a filter whose patterns don't all fit still finds most of them. */
+const DROPPED_EVERY = 16;
 /** Even an empty pattern takes room. */
 const CHARACTERS_OF_PROGRAM = 20;
 
@@ -32,7 +35,12 @@ class CountedPattern extends RegExp {
   override exec(given: string): RegExpExecArray | null {
     // Packages call it on other values, to see whether they are patterns.
     const isCounted = !countsAsFormer && areStepsWatched() && this instanceof RegExp;
-    return isCounted ? countedSearch(this, `${given}`) : exec.call(this, given);
+    if (!isCounted) return exec.call(this, given);
+    try {
+      return countedSearch(this, `${given}`);
+    } finally {
+      if (isWithinBudget()) noteSearch(this);
+    }
   }
 
   override [Symbol.split](text: string, limit?: number): string[] {
@@ -107,12 +115,17 @@ export function programOf(pattern: RegExp): PatternProgram | undefined {
   const letters = lettersOf(flags);
   const known = programs.get(source);
   if (known?.has(letters) === true) return known.get(letters);
-  if (keptCharacters > KEPT_CHARACTERS_MAX) {
-    programs.clear();
-    keptCharacters = 0;
-  }
+  while (keptCharacters > KEPT_CHARACTERS_MAX) dropSomePrograms();
   const program = compilePattern(source, flags);
   programs.set(source, (programs.get(source) ?? new Map()).set(letters, program));
   keptCharacters += source.length + CHARACTERS_OF_PROGRAM;
   return program;
+}
+
+function dropSomePrograms(): void {
+  for (const [at, [source, byFlags]] of [...programs].entries()) {
+    if (at % DROPPED_EVERY !== 0) continue;
+    programs.delete(source);
+    keptCharacters -= byFlags.size * (source.length + CHARACTERS_OF_PROGRAM);
+  }
 }
