@@ -137,3 +137,35 @@ test("a new file is refused if a player's text would lose its author, and loads 
   news({ author: t.player }, { text });
   news({});
 });
+
+test('an erasure blanks texts that a rule has filtered or shortened, and no line that only resembles them', async () => {
+  const inn = feature('linearizable', {
+    heroes: table({ player: t.player.key, name: text }),
+    lines: table({ id: t.id, line: t.text(99) }),
+  })
+    .commands({
+      name: takes({ name: text }, ({ heroes, player }, { name }) => void heroes.put({ player, name })),
+      say: takes({ text }, ({ lines }, { text }) => {
+        lines.newest(1);
+        lines.insert({ line: text.replaceAll(/damn|笨蛋/g, '****') });
+        lines.insert({ line: 'The bell rings at noon' });
+      }),
+      slay: takes({ foe: t.player }, ({ heroes, lines }, { foe }) => {
+        const name = heroes.get(foe)?.name ?? '';
+        for (const line of [`${name.slice(0, 11)}… fell`, name.replace(' ', '-'), 'A hero fell'])
+          lines.insert({ line });
+      }),
+    })
+    .queries({ all: ({ lines }) => lines.all().map(({ line }) => line) });
+  const game = await simulate(world({ inn }, { stock: [], topology: 'small' }), { seed: 1 });
+  const [ann, bob] = [await game.player('ann'), await game.player('bob')];
+  await ann.inn.name({ name: 'Annabel Miller' }).orThrow();
+  for (const text of ['damn, I live at the Elm Street', '我住在笨蛋榆树街']) await ann.inn.say({ text }).orThrow();
+  await bob.inn.say({ text: 'the damn Elm Street' }).orThrow();
+  await bob.inn.slay({ foe: ann.session.player }).orThrow();
+  await game.call('erasures.erase', { player: ann.session.player, by: 'support', days: 0 }).orThrow();
+  await game.pass('20 s');
+  const bell = 'The bell rings at noon';
+  const left = ['', bell, '', bell, 'the **** Elm Street', bell, '', '', 'A hero fell'];
+  assert.deepEqual(await bob.inn.all().orThrow(), left);
+});

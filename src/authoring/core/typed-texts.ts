@@ -2,7 +2,8 @@
 //
 // Rules note their arguments, events and timers' rows here, `rows.ts` notes reads, and `written-texts.ts` asks at each write.
 // 1. A written text belongs to the authors of each source that it contains, or whose beginning it is.
-// 2. A plain `t.text` that no caller has typed may be a studio's word, such as a team. It counts only for rows without players.
+// 2. A filter may have changed it. So it also belongs to a single source of which it has half the letters.
+// 3. A plain `t.text` that no caller has typed may be a studio's word, such as a team. It counts only for rows without players.
 import { hasTexts, type MarkedText, type PersonalMarks, textsIn } from '../../wire/personal-marks.ts';
 import { hiddenIn } from '../../world/tables/hidden-values.ts';
 import { writersOf } from '../../world/tables/text-writers.ts';
@@ -18,6 +19,9 @@ const PART_LENGTH_MIN = 3;
 const CUT_LENGTH_MIN = 8;
 /** Only Latin letters count, because some scripts have no spaces between words. */
 const LETTER = /[a-z]/;
+
+/** Spaces and punctuation. It names no Unicode property, because those differ between versions of Node.js. */
+const WORD_GAP = /[\s!-/:-@[-`{-~…]+/;
 
 interface Source {
   readonly marks: PersonalMarks;
@@ -96,16 +100,22 @@ export function typedByAuthors<Value>(
   };
 }
 
-/** Returns the players whose text this is, or contains. A rule may have trimmed it, cut it, or changed its case. */
+/** Returns the players whose text this is, or contains. A rule may have trimmed it, cut it, filtered it, or changed its case. */
 export function authorsOfText(text: string, place: TextPlace): readonly number[] {
   const [written, authors] = [folded(text), new Set<number>()];
+  let isTyped = false;
   for (const [first, lengthMin] of [
     [given, place.isPlain ? PART_LENGTH_MIN : 1],
     [read, PART_LENGTH_MIN],
   ] as const) {
     for (let source = first, left = READ_ROWS_MAX; source && left > 0; source = source.earlier) {
       for (const each of (source.texts ??= textsOf(source))) {
-        if (each.at >= left || !isCopy(written, each.folded, lengthMin, place)) continue;
+        if (each.at >= left) break;
+        // The lines of a chat resemble each other by chance, and so may what the caller has typed.
+        const mayBeChanged = first === given || (source.rows.length === 1 && !isTyped);
+        const isFound = isCopy(written, each.folded, lengthMin, place);
+        if (!isFound && !(mayBeChanged && isChangedCopy(written, each.folded))) continue;
+        isTyped ||= source.typist !== undefined;
         // Two players may type the same words.
         if (each.folded === written && source.typist) return [source.typist];
         for (const author of authorsOf(each, source, place)) authors.add(author);
@@ -143,6 +153,17 @@ function hasWords(written: string, source: string): boolean {
   for (let at = written.indexOf(source); at >= 0; at = written.indexOf(source, at + 1))
     if (!LETTER.test(written.charAt(at - 1) + written.charAt(at + source.length))) return true;
   return false;
+}
+
+function isChangedCopy(written: string, source: string): boolean {
+  const words = new Set(written.split(WORD_GAP));
+  const parts = source.split(WORD_GAP);
+  // A cut word counts, and so does a piece of a script without spaces.
+  const isKept = (word: string): boolean =>
+    word.length < PART_LENGTH_MIN ? parts.includes(word) : source.includes(word);
+  const kept = [...words].filter(isKept).join('').length;
+  const keptMin = LETTER.test(source) ? CUT_LENGTH_MIN : PART_LENGTH_MIN;
+  return kept >= keptMin && 2 * kept >= [...new Set(parts)].join('').length;
 }
 
 function folded(text: string): string {
