@@ -37,6 +37,7 @@ import {
   tradeLimitsBy,
   type WorldOptions,
 } from './options/world-options.ts';
+import { refuseUnfitDefaults } from './options/refuse-defaults.ts';
 import { refuseKindTables } from './options/refuse-kind-tables.ts';
 import { refuseUntracedTexts } from './core/untraced-texts.ts';
 import { refuseUnownedTexts } from './core/written-texts.ts';
@@ -189,6 +190,7 @@ function featureOf(name: string, feature: SomeFeature, o: WholeWorld): Feature {
   refuseTradeRules(name, plan);
   refuseTravelRules(name, plan);
   refuseKindTables(name, plan);
+  refuseUnfitDefaults(name, plan);
   refuseOwners(name, plan);
   refuseUnownedTexts(name, plan);
   refuseUntracedTexts(name, plan);

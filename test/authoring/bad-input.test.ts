@@ -8,12 +8,25 @@ import { AuthoredGroup } from '../support/authored-group.ts';
 type Loose = Readonly<Record<string, (...words: readonly unknown[]) => null>>;
 const loose = (typed: unknown): Loose => typed as Loose;
 
-const notes = table({ note: t.id, text: t.text(10), name: t.text(9).unique.optional, tags: t.list(t.text(9), 3).default([]), at: t.time });
-const parts = { holdings, notes, scores: table({ game: t.text(9).key, player: t.player.key, score: t.int }), told: push({ gold: t.int }) };
+const notes = table({
+  note: t.id,
+  text: t.text(10),
+  name: t.text(9).unique.optional,
+  tags: t.list(t.text(9), 3).default([]),
+  at: t.time,
+});
+const parts = {
+  holdings,
+  notes,
+  scores: table({ game: t.text(9).key, player: t.player.key, score: t.int }),
+  told: push({ gold: t.int }),
+};
 
 const wrong = feature('linearizable', parts)
   .commands({
-    write: takes({ text: t.text(20), name: t.text(9).optional }, ({ notes: all, now }, { text, name }) => all.insert({ text, name, at: now })),
+    write: takes({ text: t.text(20), name: t.text(9).optional }, ({ notes: all, now }, { text, name }) =>
+      all.insert({ text, name, at: now }),
+    ),
     careless: ({ notes: all, holdings: purses, player, now }) => {
       purses.hold(player, { gold: 5_000 });
       return all.insert({ text: 'paid', at: now });
@@ -81,7 +94,13 @@ test('a mistake in a rule costs one call, and is reported with a sentence', () =
   assert.equal(ask('wrong.late'), 'no');
   assert.equal(ask('wrong.count'), 0);
   assert.deepEqual(ask('holdings.mine'), before);
-  assert.deepEqual(ask('wrong.write', { text: 'hello' }), { note: 1, text: 'hello', name: null, tags: [], at: group.timeMs });
+  assert.deepEqual(ask('wrong.write', { text: 'hello' }), {
+    note: 1,
+    text: 'hello',
+    name: null,
+    tags: [],
+    at: group.timeMs,
+  });
 });
 
 test('values are held to their columns, and unique ones are had once', () => {
@@ -89,7 +108,10 @@ test('values are held to their columns, and unique ones are had once', () => {
   const ask = group.player(1);
   assert.equal(ask('wrong.write', { text: 'longer than ten' }), 'faulty-call');
   assert.match(group.faults.pop() ?? '', /wrong.notes.text must be text, 0 to 10 characters/);
-  assert.throws(() => ask('wrong.write', { text: 'longer than twenty characters' }), /args.text must be text, 0 to 20 characters/);
+  assert.throws(
+    () => ask('wrong.write', { text: 'longer than twenty characters' }),
+    /args.text must be text, 0 to 20 characters/,
+  );
   ask('wrong.write', { text: 'one', name: 'a' });
   assert.equal(ask('wrong.write', { text: 'two', name: 'a' }), 'faulty-call');
   assert.match(group.faults.pop() ?? '', /another row has the wrong.notes.name "a" already: look with by\(\) first/);
@@ -102,7 +124,10 @@ test('more rows than an answer can have are refused before they cost much', () =
   const ask = group.player(1);
   for (let count = 0; count < 1_000; count++) ask('wrong.write', { text: 'ten letter' });
   assert.equal(ask('wrong.all'), 'faulty-call');
-  assert.match(group.faults.pop() ?? '', /an answer has more than 60000 characters: return a part of it, as all\(after, max\) does/);
+  assert.match(
+    group.faults.pop() ?? '',
+    /an answer has more than 60000 characters: return a part of it, as all\(after, max\) does/,
+  );
   assert.equal(ask('wrong.count'), 1_000);
 });
 
@@ -110,13 +135,42 @@ test('what is wrong with a world is found before it starts', () => {
   const one = feature('linearizable', { notes });
   const odd = (typed: unknown): never => typed as never;
   assert.throws(() => table({ key: t.id, title: odd(String) }), /"title" is no column: t has int, text/);
-  assert.throws(() => table(odd({ player: t.player, count: t.counter })), /a table needs a key: write .key behind a column.* columns player, count/);
-  assert.throws(() => world({ odd: one.at(odd('notes.text'), () => {}) }), /"odd" waits for notes.text, which is no column of time: make it t.time/);
-  assert.throws(() => feature('linearizable', odd({ notes: 5 })), /"notes" is no part of a feature: make it with table\(\), push\(\) or event\(\)/);
-  assert.throws(() => feature('linearizable', { $notes: notes }), /"\$notes" can't name a part: leave out dots, and a dollar/);
+  assert.throws(() => table({ key: t.id, title: odd(t.text) }), /"title" is no column: call it, as in t\.text\(…\)/);
+  for (const unfit of [t.visibleText(9).default(''), t.int(1, 9).default(0), t.word('red').default(odd('blue'))]) {
+    const heroes = feature('linearizable', { all: table({ key: t.id, unfit }) });
+    assert.throws(() => world({ heroes }), /the default of heroes\.all\.unfit .* write \.optional/);
+  }
+  assert.throws(
+    () => table(odd({ player: t.player, count: t.counter })),
+    /a table needs a key: write .key behind a column.* columns player, count/,
+  );
+  assert.throws(
+    () => world({ odd: one.at(odd('notes.text'), () => {}) }),
+    /"odd" waits for notes.text, which is no column of time: make it t.time/,
+  );
+  assert.throws(
+    () => feature('linearizable', odd({ notes: 5 })),
+    /"notes" is no part of a feature: make it with table\(\), push\(\) or event\(\)/,
+  );
+  assert.throws(
+    () => feature('linearizable', { $notes: notes }),
+    /"\$notes" can't name a part: leave out dots, and a dollar/,
+  );
   assert.throws(() => world({ session: one }), /clients have a "session" of their own/);
-  assert.throws(() => world({ odd: one.commands(Object.fromEntries(['then'].map((name) => [name, () => null]))) }), /await would call odd.then/);
-  assert.throws(() => world({ odd: feature('linearizable', { notes, told: push({}) }).commands({ told: () => null }) }), /players would find two things as odd.told/);
-  assert.throws(() => world({ odd: feature(odd('ephemeral'), { notes }) }), /"odd" is ephemeral, but only positions are so far/);
-  assert.throws(() => reject(odd('bad-arguments')), /the world itself refuses with "bad-arguments": choose another word/);
+  assert.throws(
+    () => world({ odd: one.commands(Object.fromEntries(['then'].map((name) => [name, () => null]))) }),
+    /await would call odd.then/,
+  );
+  assert.throws(
+    () => world({ odd: feature('linearizable', { notes, told: push({}) }).commands({ told: () => null }) }),
+    /players would find two things as odd.told/,
+  );
+  assert.throws(
+    () => world({ odd: feature(odd('ephemeral'), { notes }) }),
+    /"odd" is ephemeral, but only positions are so far/,
+  );
+  assert.throws(
+    () => reject(odd('bad-arguments')),
+    /the world itself refuses with "bad-arguments": choose another word/,
+  );
 });

@@ -396,7 +396,10 @@ export function mustBeColumns(given: unknown): Columns {
   for (const [name, column] of Object.entries(given)) {
     const isColumn =
       (typeof column === 'object' || typeof column === 'function') && column !== null && '~column' in column;
-    if (!isColumn) throw new InvalidInputError(`"${name}" is no column: t has ${Object.keys(t).join(', ')}`);
+    if (isColumn) continue;
+    const [uncalled] = Object.entries(t).find(([, maker]) => maker === column) ?? [];
+    const advice = uncalled ? `call it, as in t.${uncalled}(…)` : `t has ${Object.keys(t).join(', ')}`;
+    throw new InvalidInputError(`"${name}" is no column: ${advice}`);
   }
   return given as Columns;
 }
