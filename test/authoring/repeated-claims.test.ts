@@ -42,6 +42,19 @@ test('a world with realms is refused for a gift or a daily reward, until its tab
   during(enterLoad(true), () => world({ land: land(true), gift }));
 });
 
+test("a flag in a hero's row is a claim too, unless a rule clears it", () => {
+  const heroes = table({ player: t.player.key, hasKit: t.flag });
+  const kit = feature('regional', { heroes, won }).commands({
+    claim({ heroes, player, send }) {
+      if (heroes.get(player)?.hasKit !== false) return reject('claimed');
+      heroes.update(player, { hasKit: true });
+      send('won', { player });
+    },
+  });
+  assert.throws(() => world({ land: land(true), kit }), /kit\.heroes/);
+  world({ land: land(true), kit: kit.left(({ heroes, player }) => void heroes.update(player, { hasKit: false })) });
+});
+
 test('a row that a rule deletes again is no claim', () => {
   world({ land: land(true), gift: gift.left(({ claimed, player }) => void claimed.delete(player)) });
 });

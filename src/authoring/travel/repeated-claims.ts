@@ -38,14 +38,27 @@ function claimsIn(plan: FeaturePlan, atlas: Atlas | undefined): string | undefin
   const rewarding = rules.filter(
     (code) => REWARD.test(code) && CONDITION.test(code) && (atlas !== undefined || !PLACE_CHECK.test(code)),
   );
-  return tables.find(([table]) => {
+  return tables.find(([table, part]) => {
     const calls = (code: string, ...methods: readonly string[]): boolean =>
       code.matchAll(/([\w$]+)\.(\w+)\(/g).some(([, part, method = '']) => part === table && methods.includes(method));
-    if (!rewarding.some((code) => calls(code, 'get') && calls(code, 'insert', 'put'))) return false;
+    const checking = rewarding.filter((code) => calls(code, 'get'));
+    if (checking.length === 0) return false;
+    const all = [...rules, ...loadingSources().map((source) => codeIn(source))];
+    const uses = (...methods: readonly string[]): boolean => all.some((code) => calls(code, ...methods));
+    const flags = isTable(part) && !uses('put', 'delete') ? Object.keys(part.columns) : [];
+    const updating = checking.filter((code) => calls(code, 'update'));
+    if (flags.some((flag) => isSetForGood(flag, updating, all))) return true;
     // A row that rules or their helpers change or delete is a state, such as a fighter's health.
-    const modules = loadingSources().map((source) => codeIn(source));
-    return ![...rules, ...modules].some((code) => calls(code, 'update', 'add', 'delete'));
+    return checking.some((code) => calls(code, 'insert', 'put')) && !uses('update', 'add', 'delete');
   })?.[0];
+}
+
+/** Whether one of these rules reads the column and sets it to `true`, and no code writes another value there. */
+function isSetForGood(column: string, rules: readonly string[], all: readonly string[]): boolean {
+  const name = column.replaceAll(/\W/g, '.');
+  const [reads, sets] = [new RegExp(`\\.${name}\\b`), new RegExp(`\\b${name}: true\\b`)];
+  const clears = new RegExp(`\\.update\\([^;]*(?:[\\s{,]${name}\\b(?!: true)|\\.{3})`);
+  return rules.some((code) => reads.test(code) && sets.test(code)) && !all.some((code) => clears.test(code));
 }
 
 /** A row with a place, a bag or a look belongs to its region. */
