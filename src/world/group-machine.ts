@@ -75,7 +75,7 @@ import type { VersionedMachine } from './versioned-machine.ts';
 import { SagaStates } from './sagas/saga-states.ts';
 import type { SanctionList } from './core/sanctions.ts';
 import { argsOf, mayCommand, readable, refusal, valueReply } from './core/replies.ts';
-import { waitsForRows } from '../wire/zones/zones.ts';
+import { waitsForRows } from '../wire/calls/under-way.ts';
 import { SpaceRules } from './space-rules.ts';
 import { shownNotice } from './hooks/shown-rows.ts';
 import { statesOf, type Step } from './core/rollback-scope.ts';

@@ -2,7 +2,7 @@
 //
 // `pending/pending-work.ts` gives a feature's state these methods. Timers, visits and `.changed` call them.
 import { type Decision, rejected } from '../../base/errors.ts';
-import { PENDING_ROWS, UNDER_WAY } from '../../wire/zones/zones.ts';
+import { PENDING_ROWS, UNDER_WAY } from '../../wire/calls/under-way.ts';
 import type { DueRow } from './due-rows.ts';
 import type { Entry, RuleOptions } from './entry.ts';
 import type { Row } from './rows.ts';

@@ -17,7 +17,7 @@ import type { ReadBound } from '../../wire/calls/levels.ts';
 import type { PlayerFrame } from '../../wire/clients/player.ts';
 import { asRepeatOnly, outcomeOfRepeat, staysWithPlayer } from './foreign-commands.ts';
 import type { CallAsk, GroupCall, GroupCalls } from './group-calls.ts';
-import { PENDING_ROWS } from '../../wire/zones/zones.ts';
+import { PENDING_ROWS } from '../../wire/calls/under-way.ts';
 import { askZones, isRedirect } from './zone-calls.ts';
 import type { RegionPlan } from '../topology/topology.ts';
 import type { ZoneRouting } from './zone-routing.ts';

@@ -5,7 +5,8 @@
 // Invariant: a command ends as `unavailable` only if no attempt at any log can have run.
 import type { Outcome } from '../../base/errors.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import { ELSEWHERE, UNDER_WAY } from '../../wire/zones/zones.ts';
+import { UNDER_WAY } from '../../wire/calls/under-way.ts';
+import { ELSEWHERE } from '../../wire/zones/zones.ts';
 import type { CallAsk, GroupCalls } from './group-calls.ts';
 import { ASK_DEADLINE_MS } from './route.ts';
 

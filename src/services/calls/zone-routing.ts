@@ -4,7 +4,8 @@
 import type { PlayerId } from '../../base/id.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { serviceCommand } from '../../wire/calls/command.ts';
-import { GATHER, UNDER_WAY } from '../../wire/zones/zones.ts';
+import { UNDER_WAY } from '../../wire/calls/under-way.ts';
+import { GATHER } from '../../wire/zones/zones.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import { zonedFeatures } from '../../world/zones/zoned-features.ts';
 import type { AskingRoute, GroupCall } from './group-calls.ts';

@@ -22,7 +22,8 @@ import {
   serviceQuery,
   serviceValue,
 } from '../../wire/calls/command.ts';
-import { GATHER, UNDER_WAY } from '../../wire/zones/zones.ts';
+import { UNDER_WAY } from '../../wire/calls/under-way.ts';
+import { GATHER } from '../../wire/zones/zones.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import { traitsOf } from '../../world/core/stock-mark.ts';
 

@@ -20,7 +20,7 @@ import { unwatchArgs, WATCH, watchArgs, WATCHES_MAX, type WatchRefusal } from '.
 import type { CommonRefusal } from '../../wire/clients/player.ts';
 import type { NewsMessage } from '../../wire/peers/peer.ts';
 import type { Infer } from '../../wire/schema.ts';
-import { UNDER_WAY } from '../../wire/zones/zones.ts';
+import { UNDER_WAY } from '../../wire/calls/under-way.ts';
 import { type GroupCall, type GroupCalls, isOfStore } from '../calls/group-calls.ts';
 import { type Gathering, isRedirect, nextLogOf, type Redirect } from '../calls/zone-calls.ts';
 import { askNews, askResult, shownOf } from './live-asks.ts';

@@ -25,7 +25,7 @@ import {
 } from '../../wire/calls/saga-calls.ts';
 import { withStamp } from '../../wire/staff/rewind-stamp.ts';
 import { isStaffSession, WENT_BACK } from '../../wire/staff/staff-calls.ts';
-import { UNDER_WAY } from '../../wire/zones/zones.ts';
+import { UNDER_WAY } from '../../wire/calls/under-way.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import { isSagaFeature, type SagaFeature } from '../../world/sagas/feature.ts';
 import { SagaStates } from '../../world/sagas/saga-states.ts';

@@ -3,7 +3,6 @@
 // Primaries and gateways make these calls as services. Players never see them, nor these refusals.
 import { TILE_SHIFT_MAX, TILE_SHIFT_MIN } from '../../base/zone-tiles.ts';
 import { shape } from '../calls/call-shape.ts';
-import { decodeReply } from '../calls/command.ts';
 import { boolean, type Infer, integer, list, nothing, object, text } from '../schema.ts';
 import { LOG_NUMBER_MAX } from '../topology/topology-calls.ts';
 
@@ -15,16 +14,6 @@ export const ZONES = '$zones';
  * space and the players to gather there may follow.
  */
 export const ELSEWHERE = 'in-another-zone';
-/** The log didn't run the call, because rows that it needs are under way. The gateway sends it again shortly. */
-export const UNDER_WAY = 'rows-under-way';
-/** With this detail, the rows wait for the outcome of another command. A region without zones gives it too. */
-export const PENDING_ROWS = 'pending';
-
-/** Returns whether a command was undone, because its rows wait for the outcome of another. */
-export function waitsForRows(bytes: Uint8Array): boolean {
-  const reply = decodeReply(bytes);
-  return reply.kind === 'rejected' && reply.reason === UNDER_WAY && reply.detail === PENDING_ROWS;
-}
 
 /** The command needs things of two zones, so no log can run it. Players get this refusal, and sessions keep it. */
 export const ACROSS_ZONES = 'across-zones';
