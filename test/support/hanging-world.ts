@@ -23,7 +23,9 @@ const words = (guarantee) =>
     shouted: event({ player: t.player, ...said }),
   })
     .commands({
-      say: takes(said, ({ counts, player }, { word }) => [counts.add(player, { count: 1 }).count, check(word)][0]),
+      say: takes(said, ({ counts, player }, { word }) => [counts.add(player, { count: 1 }).count, check(word)][0], {
+        ...(guarantee === 'regional' && { anyRegion: true }),
+      }),
       later: takes(said, ({ alarms, player, now }, { word }) => alarms.insert({ player, word, at: now + 500 }).id),
       shout: takes(said, ({ send, player }, { word }) => void send('shouted', { player, word })),
     })

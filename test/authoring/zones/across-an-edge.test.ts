@@ -12,7 +12,7 @@ import type { RunningFeature } from '../../../src/world/core/running-features.ts
 import { changesToReport } from '../../../src/world/visits/region-visits.ts';
 import { zonesFeature } from '../../../src/world/zones/zones-feature.ts';
 import { TURN, TURNS_WAIT, turnsOf } from '../../../src/wire/space/turns.ts';
-import { UNDER_WAY } from '../../../src/wire/zones/zones.ts';
+import { UNDER_WAY } from '../../../src/wire/calls/under-way.ts';
 import { type Answer, AskedGroup } from '../../support/asked-group.ts';
 import { NOWHERE } from '../../support/entry-context.ts';
 import { LogLinks } from '../../support/log-links.ts';

@@ -11,6 +11,7 @@ import { onlyThese } from '../../../src/world/core/feature-versions.ts';
 import { createVersionedMachine } from '../../../src/world/group-machine.ts';
 import { AskedGroup } from '../../support/asked-group.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
+import { memory } from '../../support/plenty-of-memory.ts';
 
 test('status has the sentence by which a call failed, whatever was thrown', () => {
   const clock = new VirtualClock();
@@ -43,7 +44,13 @@ test("new rules end the troubles of a studio's code in their log, and no others"
   const clock = new VirtualClock();
   const troubles = new Troubles(clock);
   const ports = { clock, logger: { log: () => {} } };
-  const setting = { ports, troubles, features: [], topology: { groups: [], regions: [] } } as unknown as NodeSetting;
+  const setting = {
+    ports,
+    troubles,
+    features: [],
+    topology: { groups: [], regions: [] },
+    memory,
+  } as unknown as NodeSetting;
   const failed = failedFeatures(setting);
   failed({ log: 'economy', at: 'shop.buy', cause: 'empty' });
   failed({ log: 'economy', at: 'trade.give', cause: 'a bug', isStock: true });
@@ -67,7 +74,13 @@ function afterTimerFailed(agoMs: number) {
   const store = { read: () => writes.at(-1) ?? [], write: (all: readonly KeptFollowUp[]) => void writes.push(all) };
   let troubles = new Troubles(clock);
   const ports = { clock, logger: { log: () => {} } };
-  const setting = { ports, troubles, features: [], topology: { groups: [], regions: [] } } as unknown as NodeSetting;
+  const setting = {
+    ports,
+    troubles,
+    features: [],
+    topology: { groups: [], regions: [] },
+    memory,
+  } as unknown as NodeSetting;
   const failed = failedFeatures(setting);
   const log = new AskedGroup(features, here, () => createVersionedMachine(onlyThese(features), here, failed).machine);
   troubles.keepFollowUps(store, clock);

@@ -5,6 +5,7 @@ import type { NodeSetting } from '../../../src/services/core/node-role.ts';
 import { openRules } from '../../../src/services/core/open-rules.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { stockFeatures } from '../../../src/presets/registry.ts';
+import { memory } from '../../support/plenty-of-memory.ts';
 
 test('rules that a log refuses again and again are one line and one trouble', () => {
   const topology = seedTopology({ world: 'mine' });
@@ -13,7 +14,10 @@ test('rules that a log refuses again and again are one line and one trouble', ()
   const lines: string[] = [];
   const troubles = new Troubles({ monotonicMs: () => 0 });
   const ports = { logger: { log: (_level: string, event: string) => void lines.push(event) } };
-  const rules = openRules({ topology, features: stockFeatures, ports, troubles } as unknown as NodeSetting, group);
+  const rules = openRules(
+    { topology, features: stockFeatures, ports, troubles, memory } as unknown as NodeSetting,
+    group,
+  );
   for (let leaders = 0; leaders < 3; leaders++) rules.refused?.('add migrate[1]');
   assert.deepEqual(lines, ['rules-refused']);
   assert.match(
@@ -38,7 +42,7 @@ test('while an upgrade is not over, an operator is told of a log that runs out o
   };
   const ports = { logger: { log() {} } };
   const rules = openRules(
-    { topology, features: stockFeatures, ports, troubles, releases } as unknown as NodeSetting,
+    { topology, features: stockFeatures, ports, troubles, releases, memory } as unknown as NodeSetting,
     group,
   );
   const said = (): string =>
@@ -69,7 +73,7 @@ test('an operator is told that a log waits for new indexes, as long as it does',
     troubles,
     preparations: { of: () => preparation },
   };
-  const rules = openRules(setting as unknown as NodeSetting, group);
+  const rules = openRules({ ...setting, memory } as unknown as NodeSetting, group);
   const said = (): string =>
     troubles
       .list()
@@ -92,7 +96,7 @@ test('a copy that is still joining, or whose log is opening, reports no wait for
     const troubles = new Troubles({ monotonicMs: () => 0 });
     const topology = { ...seed, groups: [{ ...group, ...changes }, ...rest], ...world };
     const setting = { topology, node: 1, features: stockFeatures, troubles, releases: { awaited, watch() {} } };
-    openRules(setting as unknown as NodeSetting, group).settled?.(false);
+    openRules({ ...setting, memory } as unknown as NodeSetting, group).settled?.(false);
     return troubles.list()[0]?.text ?? '';
   };
   const joining = { members: [2, 3, 4], wanted: [1, 2, 3] };

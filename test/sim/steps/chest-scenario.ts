@@ -11,7 +11,7 @@ import { decodeReply } from '../../../src/wire/calls/command.ts';
 import { idIn } from '../../../src/wire/economy/journeys.ts';
 import { awaitsReply } from '../../../src/wire/events/requests.ts';
 import { encodeWith } from '../../../src/wire/schema.ts';
-import { waitsForRows } from '../../../src/wire/zones/zones.ts';
+import { waitsForRows } from '../../../src/wire/calls/under-way.ts';
 import type { Feature } from '../../../src/world/core/feature.ts';
 import { callOf } from '../../../src/world/core/named-calls.ts';
 import { SETUP } from '../../../src/world/core/world-setup.ts';

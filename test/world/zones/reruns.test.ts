@@ -6,7 +6,7 @@ import { takes } from '../../../src/authoring/builder/takes.ts';
 import { world } from '../../../src/authoring/world.ts';
 import { KEY_BYTES } from '../../../src/base/keyed-hash.ts';
 import { turnsOf } from '../../../src/wire/space/turns.ts';
-import { UNDER_WAY } from '../../../src/wire/zones/zones.ts';
+import { UNDER_WAY } from '../../../src/wire/calls/under-way.ts';
 import { type Chance, NEW_SECRET } from '../../../src/world/core/chance.ts';
 import { placeIn, QUARTERS } from '../../sim/steps/zones/zone-game.ts';
 import { EAST, START_MS, type TailedLog, WEST, ZonedRegion } from '../../sim/steps/zones/zoned-region.ts';

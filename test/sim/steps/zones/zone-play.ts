@@ -5,7 +5,8 @@
 import { Random } from '../../../../src/base/random.ts';
 import { TileOwners, type TileOwner } from '../../../../src/base/zone-tiles.ts';
 import { LATER } from '../../../../src/wire/economy/journeys.ts';
-import { ELSEWHERE, UNDER_WAY, ZONES } from '../../../../src/wire/zones/zones.ts';
+import { UNDER_WAY } from '../../../../src/wire/calls/under-way.ts';
+import { ELSEWHERE, ZONES } from '../../../../src/wire/zones/zones.ts';
 import { lastMoveIn } from '../../../../src/world/zones/lost-moves.ts';
 import { piecesOf } from '../../../../src/world/zones/tile-moves.ts';
 import { type Order, ownersOf, type Trace, wrongAtEnd, wrongTiles } from './zone-checks.ts';
