@@ -296,7 +296,7 @@ test("a region's copy that finished a call and missed its skip starts empty", on
   for (const machine of machines) start(machine);
   await until(one.world, isWhole);
   const [ann, bob] = [await enter(t, one.world), await enter(t, one.world)];
-  await promote(one.world, 'west', 'spare');
+  await promote(one.world, 'east', 'spare');
   const poisoned = ann('local.say', POISON);
   await named(one.world, /west, east: local\.say/);
   assert.match(await run(one.world, ['feature', 'skip', 'local.say'], 1), /spare finished local\.say/);
@@ -307,7 +307,7 @@ test("a region's copy that finished a call and missed its skip starts empty", on
 
   start(three);
   await until(one.world, isWhole);
-  await promote(one.world, 'west', 'spare');
+  await promote(one.world, 'east', 'spare');
   assert.equal(await bob('local.say'), 2);
   await Promise.all(machines.map((machine) => machine.stop()));
 });
