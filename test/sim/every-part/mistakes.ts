@@ -80,7 +80,11 @@ export const LATER_MISTAKES: readonly Mistake[] = [
     'an order misses the other player',
     (census) => addGoods(census.goods, markOf(census, 'gifted').value, 'gold', -GIFT_GOLD),
   ],
-  ['goods', 'a chest ends without its goods', (census) => census.tables['camp.marks']?.push(...lostChest(census))],
+  [
+    'goods',
+    'a chest ends without its goods',
+    (census, known) => census.tables['camp.marks']?.push(...lostChest(census, known)),
+  ],
   [
     'erasures',
     "a traveller's text follows them",
@@ -175,8 +179,10 @@ function markOf(census: Census, step: string): Mark {
 }
 
 /** A player has stored wood in a chest that is gone, and its bag still has the wood. */
-function lostChest({ goods }: Census): readonly Mark[] {
-  const [mark, bag] = [{ player: 1, note: -1, times: 1 }, 9_999];
+function lostChest({ goods }: Census, { erased }: Known): readonly Mark[] {
+  // The check excuses the chest of an erased heir.
+  const player = [1, 2, 3].find((each) => !erased.has(each)) ?? assert.fail();
+  const [mark, bag] = [{ player, note: -1, times: 1 }, 9_999];
   addGoods(goods, FIRST_BAG + bag, 'wood', 1);
   return Object.entries({ built: bag, asked: bag, chopped: 1, stored: 1 }).map(([step, value]) => ({
     ...mark,
