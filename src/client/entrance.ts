@@ -156,7 +156,9 @@ export class Entrance<World> {
     const error = new CallError('enter', this.enter);
     const keys = new DeviceKeys(this.#store(), this.#urls);
     if (areOptions(by))
-      return this.#entering({ ...this.#make(), keys }, error, (client) => enterByDevice(client, keys, by));
+      return this.#entering({ ...this.#make(), keys }, error, (client) =>
+        enterByDevice(client, keys, { ...by, ...given }),
+      );
     const known = options.remember === true ? keys : undefined;
     const fresh = { ...this.#make(), keys };
     if ('code' in by)

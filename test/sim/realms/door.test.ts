@@ -5,6 +5,7 @@ import { DeviceKeys } from '../../../src/client/device-keys.ts';
 import { memoryStore } from '../../../src/client/device-store.ts';
 import { Entrance } from '../../../src/client/entrance.ts';
 import { HeardCalls } from '../../../src/client/known-calls.ts';
+import type { Player } from '../../../src/client/player.ts';
 import { byDevice } from '../../../src/client/proofs.ts';
 import { clientAt, clusterOf, settled, SHAPES, start, until, who } from '../../support/door-game.ts';
 import { realmsStore, sessionStore } from 'bluemarble/stores';
@@ -251,4 +252,42 @@ test('a realm beside the name and the password counts like the option', async ()
     players.map(({ session }) => session.realm),
     ['eu', 'eu', 'asia'],
   );
+});
+
+test("a guest's options count in the second argument too", async () => {
+  const game = await start('founded');
+  await game.addRealm('eu', { playersMax: 1 });
+  const make = () => ({ client: clientAt(game, 'asia-1'), calls: new HeardCalls() });
+  const entrance = new Entrance([], make, memoryStore);
+  // The types refuse these calls, but a page in JavaScript can make them.
+  const enter = (first: object | undefined, options: object) => entrance.enter(first as never, options);
+  assert.equal((await settled(game, enter(undefined, { realm: 'eu' }))).session.realm, 'eu');
+  const places = new Set<number>();
+  const inLine = (place: number) => places.add(place);
+  for (const first of [undefined, {}, { realm: 'asia' }]) void enter(first, { realm: 'eu', inLine }).outcome();
+  await until(game, () => places.size === 3);
+});
+
+test('each guest who logs out lets one player of the queue in, and a refused log-out keeps the seat', async () => {
+  const game = await start('founded');
+  await game.addRealm('asia', { playersMax: 12 });
+  const seated: Player<unknown>[] = [];
+  for (let guest = 0; guest < 30; guest++) {
+    const make = () => ({ client: clientAt(game, `asia-${1 + (guest % 3)}`), calls: new HeardCalls() });
+    const entering = new Entrance([], make, memoryStore).enter({ realm: 'asia', inLine() {} }).outcome();
+    void entering.then((outcome) => outcome.kind === 'done' && seated.push(outcome.value));
+  }
+  await until(game, () => seated.length === 12);
+  const first = [...seated];
+  const refused = await settled(game, Promise.all(first.map(({ session }) => session.logOut())));
+  assert.deepEqual(
+    new Set(refused.map((outcome) => outcome.kind === 'rejected' && outcome.reason)),
+    new Set(['last-proof']),
+  );
+  await game.pass('5 s');
+  assert.equal(seated.length, 12);
+  for (const { session } of first) void session.logOut({ abandonGuest: true });
+  await until(game, () => seated.length === 24, 4);
+  await game.pass('6 s');
+  assert.equal(seated.length, 24);
 });
