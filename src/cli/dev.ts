@@ -10,7 +10,7 @@ import { PING_MS_MAX, pingOf } from '../base/ping.ts';
 import { indentFurtherLines } from '../base/plain-text.ts';
 import type { News } from '../dev/development.ts';
 import type { PastTime } from '../host/core/past-time.ts';
-import { EXIT_HELP, folder, pastTime, PORT, wholeNumber } from './options.ts';
+import { EXIT_HELP, folder, names, pastTime, PORT, refuseUnused, wholeNumber } from './options.ts';
 import { DATA_FOLDER, DEV_FOLDER } from './running-dev.ts';
 import { version } from './version.ts';
 import { besidePage } from './beside-page.ts';
@@ -28,6 +28,7 @@ interface DevOptions {
   readonly reset: boolean;
   readonly port: number;
   readonly page?: string;
+  readonly realms?: readonly string[];
   readonly json: boolean;
   readonly ping: number;
   readonly jitter: number;
@@ -47,6 +48,7 @@ export function devCommand(program: Command, script: string): void {
     .option('--page <folder>', "serve your game's web page from this folder, on --port minus 10", folder)
     .option('--data <folder>', 'where the world stores its data', folder, folder(DEV_FOLDER))
     .option('--reset', 'delete the data of earlier runs first', false)
+    .option('--realms <names>', 'run these realms: eu,asia', names)
     .option(
       '--ping <ms>',
       "delay players' frames, so that a round trip takes this long",
@@ -64,6 +66,9 @@ If a file has an error, the world keeps the last version that worked.
 Data is kept for the next start.
 While it runs, commands such as \`status\`, \`feature call\` and \`player who\` find it from the same folder.
 
+--realms needs \`realms: true\` in tilemaps(). A stored world gains the new names, and never loses a realm.
+To see a queue, lower a realm's limit with \`realm set\`.
+
 With --at, --data names the real world (default: ${DATA_FOLDER}). The copy runs the code of that time in
 ${PAST_FOLDER}, on free ports, and calls nothing outside. To try other code in it, use \`publish\`.
 
@@ -71,6 +76,7 @@ Examples:
   bluemarble dev
   bluemarble dev my-world.ts --page ./page
   bluemarble dev --reset
+  bluemarble dev --realms eu,asia
   bluemarble dev --ping 150 --jitter 30
   bluemarble dev --at "10m ago"
 ${EXIT_HELP}`,
@@ -91,6 +97,7 @@ async function runPast(options: DevOptions, command: Command, script: string): P
   }
   if (options.ping + options.jitter > 0)
     throw new StartError("A copy of your real world can't delay frames. Leave out --ping and --jitter, or --at.");
+  refuseUnused(command, ['--realms'], 'The copy has the realms of your real world.');
   const isGiven = (name: string): boolean => command.getOptionValueSource(name) !== 'default';
   const copy = {
     of: { folder: isGiven('data') ? options.data : folder(DATA_FOLDER), address: options.backup },
@@ -120,6 +127,7 @@ async function run(file: string, options: DevOptions): Promise<void> {
   const development = new Development({
     file,
     basePort: port,
+    realms: options.realms,
     folder: data,
     isAnew,
     version: version(),
@@ -163,6 +171,7 @@ function sentenceOf(news: News): string {
       return [
         `Your world runs at ${news.address}. Save a file to change it, and press Ctrl-C to end it.`,
         `See it and its tables:  ${news.page}`,
+        ...realmLines(news.realms.map(({ name }) => name)),
         `Its data is in ${here(news.folder)}. \`--reset\` begins with an empty world.`,
       ].join('\n');
     case 'saved':
@@ -181,6 +190,13 @@ function sentenceOf(news: News): string {
     case 'type-error':
       return news.text;
   }
+}
+
+function realmLines(realms: readonly string[]): readonly string[] {
+  if (realms.length === 0) return [];
+  return [
+    `Its realms: ${realms.join(', ')}. To see a queue, run \`bluemarble realm set ${realms.at(-1)} --players-max 1\`.`,
+  ];
 }
 
 function here(path: string): string {

@@ -15,7 +15,7 @@ export const DATA_FOLDER = '.bluemarble';
 export const DEV_FOLDER = '.bluemarble-dev';
 
 /** Developers try these on `dev`, and staff run them on the real world. */
-const FOR_BOTH = /^(?:player|feature|rows|access|fault|down)\b/;
+const FOR_BOTH = /^(?:player|feature|rows|access|fault|down|realm set)\b/;
 
 const USE_UP = 'To try it, start your world with `bluemarble up --world world.ts`.';
 const NO_AUDIT_LOG = `\`dev\` keeps no audit log. ${USE_UP}`;

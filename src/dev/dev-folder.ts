@@ -18,6 +18,7 @@ import {
   keptFile,
   keptLogIns,
 } from '../host/core/kept-code.ts';
+import { editedOffline } from '../host/core/logged-topology.ts';
 import { movedBy } from '../host/core/topology-file.ts';
 import { remembered, todaysStock } from '../host/core/kept-code.ts';
 import type { WorldFile } from '../host/core/world-file.ts';
@@ -27,6 +28,7 @@ import { COPIES_FOLDER, type CopyStorage } from '../runtime/copy-journal.ts';
 import { Journal } from '../runtime/journal.ts';
 import type { NodePorts } from '../services/core/node-role.ts';
 import type { IncarnationStore } from '../services/topology/incarnations.ts';
+import { withHistory } from '../services/topology/lineage.ts';
 import { STORE_NAME } from '../services/topology/store-plan.ts';
 import { type NodePlan, seedTopology, type Topology } from '../services/topology/topology.ts';
 import type { LogIns } from '../wire/accounts/log-ins.ts';
@@ -93,7 +95,7 @@ export class DevFolder {
       ...found,
       folder: path,
       basePort,
-      topology: movedBy(found.topology, basePort - found.basePort),
+      topology: editedOffline(found.topology, movedBy(found.topology, basePort - found.basePort)),
     };
     this.key = loadOrCreateWorldKey(`${path}/${KEY_FILE}`);
   }
@@ -153,15 +155,25 @@ export class DevFolder {
 
   /** The next run goes on with this save. */
   keep({ file, topology }: Save): void {
+    const stored = this.#world?.topology;
     const world = {
       folder: this.path,
       basePort: this.#basePort,
-      topology,
+      // The nodes may have changed the topology while the logs took the save.
+      topology: stored && isLater(stored, topology) ? withHistory(stored, topology) : topology,
       own: remembered(file),
       stock: todaysStock(file.features),
     };
     saveWorld(world);
     this.#world = { ...world, file };
+  }
+
+  /** Stores a topology of the world's log. The next run must know every node and log that has data here. */
+  adopt(later: Topology): void {
+    const world = this.#world;
+    if (world === undefined || !isLater(later, world.topology)) return;
+    this.#world = { ...world, topology: withHistory(later, world.topology) };
+    saveWorld({ ...this.#world, file: undefined });
   }
 
   incarnationsOf({ name }: NodePlan): IncarnationStore {
@@ -188,6 +200,10 @@ export class DevFolder {
   }
 }
 
+function isLater(one: Topology, other: Topology): boolean {
+  return (one.revision ?? 0) > (other.revision ?? 0);
+}
+
 function openCopy(folder: string): CopyStorage {
   const disk = openUnsynced(folder);
   return {
@@ -198,7 +214,7 @@ function openCopy(folder: string): CopyStorage {
 }
 
 // The nodes of a world that runs in one process: three for all groups, three for all regions. Groups and regions are
-// those of a new world, with the fewest copies that a world can have.
+// those of a new world, with the fewest copies that a world can have. Each further realm adds three nodes.
 
 const GLOBALS: readonly NodeId[] = [1, 2, 3].map(nodeId);
 

@@ -15,29 +15,32 @@ import { openIssuers } from '../adapters/issuers/open-issuers.ts';
 import { changeInPlace } from '../host/publish/publishing.ts';
 import type { WorldFile } from '../host/core/world-file.ts';
 import { pauseFor } from '../runtime/in-pieces.ts';
-import type { Clock, Entropy, Issuers, Logger, PeerListener, Peers } from '../runtime/ports.ts';
+import type { Clock, Entropy, Issuers, Logger } from '../runtime/ports.ts';
 import type { NodePorts } from '../services/core/node-role.ts';
 import { markUpgraded } from '../host/core/world-format.ts';
 import { formerEngines } from '../host/core/former-engines.ts';
 import { startWorldNode, type WorldNode } from '../services/node.ts';
 import { isOfRules } from '../services/core/open-rules.ts';
 import { Incarnations } from '../services/topology/incarnations.ts';
-import { withAllFeatures } from '../presets/world-topology.ts';
+import type { EditResult } from '../services/core/topology-edits.ts';
+import type { StudioCode, WorldCode } from '../services/topology/log-rules.ts';
 import { SavedCode } from '../services/topology/saved-code.ts';
 import { logFeaturesOf, type NodePlan, type Topology } from '../services/topology/topology.ts';
 import { findOtherVersion, worldFeatures } from '../presets/registry.ts';
 import type { Fault } from '../world/core/entry-work.ts';
 import type { LostValues } from '../world/tables/renaming.ts';
 import { unnamedLosses } from '../presets/changes/unnamed-losses.ts';
-import { contentOf, type DevFolder, devTopology, type Save } from './dev-folder.ts';
+import { contentOf, type DevFolder, GATEWAY, type Save } from './dev-folder.ts';
+import { missingRealms, newDevTopology, type WantedRealms, withAddedRealms } from './dev-realms.ts';
+import { ProcessLinks } from './process-links.ts';
 
 const LOOK_MS = 5;
 
-export interface DevWorldOptions extends Pick<NodePorts, 'secrets' | 'effects' | 'loadLand' | 'parcelOf' | 'fail'> {
+export interface DevWorldOptions
+  extends WantedRealms, Pick<NodePorts, 'secrets' | 'effects' | 'loadLand' | 'parcelOf' | 'fail'> {
   readonly clock: Clock;
   readonly entropy: Entropy;
   readonly version: string;
-  readonly basePort: number;
   readonly folder: DevFolder;
   /** Gets each exception of a studio's code. `keep` lets `bluemarble replay` find a call that has no entry. */
   threw(fault: Fault, keep?: () => void): void;
@@ -55,7 +58,8 @@ export class DevWorld {
   readonly #nodes = new Map<NodeId, WorldNode>();
   /** The contents of all files that were in force in this run: an author may take a change back. */
   readonly #former = new Set<string>();
-  #inForce: Save | undefined;
+  #inForce: WorldFile | undefined;
+  #studio: StudioCode | undefined;
   /** The logs have found these losses since the last save began. */
   #lost: LostValues[] = [];
 
@@ -66,9 +70,11 @@ export class DevWorld {
     this.#code = new SavedCode(findOtherVersion, (digest) => worldFeatures(options.folder.featuresOf(digest)));
   }
 
-  /** As it is by now; nodes of the first one stay. */
+  /** Once the world has begun. */
   get topology(): Topology {
-    return this.#inForce?.topology ?? devTopology(this.#o.basePort);
+    const { world } = this.#o.folder;
+    invariant(world !== undefined, 'the world has begun');
+    return world.topology;
   }
 
   /** Once the world has begun. */
@@ -98,9 +104,14 @@ export class DevWorld {
     // Whatever ends the process from here on, the next run knows by which code the logs began.
     folder.keep(save);
     this.#code.want(first.digest);
-    this.#start(save);
-    await this.#settled();
-    this.#inForce = save;
+    this.#inForce = first;
+    this.#studio = {
+      ...this.#code.begin((lost) => this.#lost.push(...lost)),
+      engines: formerEngines(folder.path, first.digest),
+      logIns: (digest) => folder.logInsOf(digest),
+      skips: () => folder.skips(),
+    };
+    await this.#runAll();
     this.#former.add(contentOf(first));
     markUpgraded(folder.path);
     return isLast;
@@ -111,7 +122,7 @@ export class DevWorld {
    * was. One at a time.
    */
   async take(read: WorldFile): Promise<void> {
-    const before = this.#inForce;
+    const before = this.#inForce && { file: this.#inForce, topology: this.topology };
     const isWayBack = this.#former.has(contentOf(read));
     const save = this.#changeTo(this.#o.folder.named(read), isWayBack);
     if (before !== undefined && !isWayBack) await this.#refuseLosses(before, save);
@@ -128,6 +139,32 @@ export class DevWorld {
     throw new StartError(why);
   }
 
+  /** Adds the wanted realms that the world lacks, and resolves once they take players. Rejects with `StartError`. */
+  async addRealms(): Promise<void> {
+    const names = missingRealms(this.topology, this.#o.realms);
+    if (names.length === 0) return;
+    let result: EditResult;
+    do result = await this.changeTopology((now, code) => withAddedRealms(now, names, code), 'add-realm');
+    while (result.kind === 'unavailable');
+    if (result.kind === 'refused') throw new StartError(result.sentence);
+    await this.#runAll();
+  }
+
+  /** If the result is `done`, all running nodes have the change. */
+  async changeTopology(
+    edit: (now: Topology, code: WorldCode) => Topology | string,
+    change: string,
+  ): Promise<EditResult> {
+    const result = await this.node(GATEWAY).changeTopology((now) => edit(now, this.#codeNow), {
+      by: 'operator',
+      change,
+    });
+    const revision = result.kind === 'done' ? (result.topology.revision ?? 0) : 0;
+    do await pauseFor(this.#o.clock, LOOK_MS);
+    while ([...this.#nodes.values()].some((node) => (node.topology().revision ?? 0) < revision));
+    return result;
+  }
+
   /** Whatever is under way comes to nothing. */
   async stop(): Promise<void> {
     const nodes = [...this.#nodes.values()];
@@ -139,12 +176,8 @@ export class DevWorld {
   /** Throws `StartError` for what the world can't have. */
   #changeTo(file: WorldFile, wasInForce: boolean): Save {
     this.#code.keep(file.digest, worldFeatures(file.features));
-    const {
-      folder: { world },
-      basePort,
-    } = this.#o;
-    if (world === undefined)
-      return { file, topology: withAllFeatures(devTopology(basePort, file.features), file.features) };
+    const { world } = this.#o.folder;
+    if (world === undefined) return { file, topology: newDevTopology(this.#o, file.features) };
     // Another topology for each save: it shows pages that there are other calls.
     return { file, topology: { ...changeInPlace(world, file, wasInForce).topology } };
   }
@@ -171,20 +204,32 @@ export class DevWorld {
   }
 
   #switchGateways(save: Save): void {
-    this.#inForce = save;
+    this.#inForce = save.file;
     for (const node of this.#nodes.values()) node.become?.();
   }
 
-  #start({ topology, file }: Save): void {
-    const studio = {
-      ...this.#code.begin((lost) => this.#lost.push(...lost)),
-      engines: formerEngines(this.#o.folder.path, file.digest),
-      logIns: (digest: string) => this.#o.folder.logInsOf(digest),
-      skips: () => this.#o.folder.skips(),
-    };
-    const features = this.#code.featuresOf(file.digest);
-    for (const plan of topology.nodes) {
-      const given = { topology, features, studio, node: plan.id, ports: this.#portsOf(plan, topology) };
+  get #codeNow(): WorldCode {
+    const digest = this.#inForce?.digest ?? '';
+    return { features: this.#code.featuresOf(digest), studio: this.#studio && { ...this.#studio, digest } };
+  }
+
+  /** Resolves once all nodes are ready, and all realms are open. The log may know more nodes than the folder did. */
+  async #runAll(): Promise<void> {
+    const isOpening = (node: WorldNode): boolean =>
+      node.topology().realms?.some(({ state }) => state === 'opening') === true;
+    for (;;) {
+      this.#startMissingNodes();
+      await this.#settled();
+      if (this.#code.refusal !== undefined || ![...this.#nodes.values()].some(isOpening)) return;
+      await pauseFor(this.#o.clock, LOOK_MS);
+    }
+  }
+
+  #startMissingNodes(): void {
+    const { topology } = this;
+    const code = this.#codeNow;
+    for (const plan of topology.nodes.filter(({ id }) => !this.#nodes.has(id))) {
+      const given = { ...code, topology, node: plan.id, ports: this.#portsOf(plan, topology) };
       // The node's log has a call only once in ten seconds, which is too seldom for somebody who has just changed it.
       const threw = (fault: Fault): void =>
         this.#o.threw(fault, () => fault.place && given.ports.keepFailedCall?.(fault.place));
@@ -210,6 +255,7 @@ export class DevWorld {
         this.#o.reachedLimit?.(`A failed call can't be kept for \`bluemarble replay\`: ${String(cause)}`),
       ),
       followUps: overdueFile(`${folder.path}/${plan.name}`, this.#logger),
+      adopted: (later) => folder.adopt(later),
       issuers: this.#issuers,
       showMail: ({ to, subject, code }) =>
         this.#o.printed?.(`Mail to ${to}: ${subject}${code === null ? '' : `: ${code}`}`),
@@ -228,54 +274,4 @@ export class DevWorld {
         this.#o.threw({ log: '', at: `logIns.${String(facts['service'])}`, cause: facts['where'] });
     },
   };
-}
-
-// Links between nodes of one process: the `Peers` port without sockets. A frame arrives when the loop next runs, and none
-// is lost unless its node is gone.
-
-interface Frame {
-  readonly to: NodeId;
-  readonly bytes: Uint8Array;
-}
-
-class ProcessLinks {
-  readonly #clock: Pick<Clock, 'defer'>;
-  readonly #listeners = new Map<NodeId, PeerListener>();
-
-  constructor(clock: Pick<Clock, 'defer'>) {
-    this.#clock = clock;
-  }
-
-  /** A node's end of all its links. They stand while both nodes listen. */
-  join(self: NodeId): Peers {
-    let queued: Frame[] = [];
-    return {
-      send: (to, bytes) => {
-        if (this.#listeners.has(to)) queued.push({ to, bytes });
-      },
-      flush: () => {
-        const frames = queued;
-        queued = [];
-        if (frames.length > 0) this.#clock.defer(() => this.#carry(self, frames));
-      },
-      connected: (to) => this.#listeners.has(to),
-      listen: (listener) => {
-        const others = [...this.#listeners];
-        this.#listeners.set(self, listener);
-        for (const [other, theirs] of others) {
-          listener.up(other);
-          theirs.up(self);
-        }
-      },
-      close: () => {
-        this.#listeners.delete(self);
-        for (const theirs of this.#listeners.values()) theirs.lost(self);
-        return Promise.resolve();
-      },
-    };
-  }
-
-  #carry(from: NodeId, frames: readonly Frame[]): void {
-    for (const { to, bytes } of frames) this.#listeners.get(to)?.received(from, bytes);
-  }
 }

@@ -1,6 +1,6 @@
 // What an author sees of a world that takes each saved file: when one is in force, and what is wrong with it.
 //
-// `cli/dev.ts` runs it until Ctrl-C. Only the first file of a new world must be right: later the world goes on as it was.
+// `cli/dev.ts` runs it until Ctrl-C. A file must be right only to begin a world or to add a realm.
 import type { Ping } from '../base/ping.ts';
 import { Random } from '../base/random.ts';
 import { shellWord } from '../base/shell-word.ts';
@@ -18,21 +18,15 @@ import { StartError } from '../adapters/node/start-error.ts';
 import { landWhenAsked } from '../host/machines/booting.ts';
 import { settleCode } from '../host/core/kept-code.ts';
 import { retiredNotes } from '../host/code/retired-notes.ts';
-import { READINGS } from '../host/operator.ts';
-import type { Answer } from '../host/supervisor/questions.ts';
 import { forSupervisors, routesOf } from '../host/core/ask-node.ts';
-import { openCopies, type OpenedPage, openPage, statusAuthorization } from '../host/page/open-page.ts';
-import type { NodeFacts } from '../host/status/view.ts';
-import { hasStockFeature } from '../host/core/stock-in-world.ts';
-import { repeat } from '../host/core/waits.ts';
-import { Watch } from '../host/status/watch.ts';
 import { proveKept, readWorldFile, unkeptNotes, type WorldFile } from '../host/core/world-file.ts';
-import type { World } from '../host/core/world-folder.ts';
 import type { Clock } from '../runtime/ports.ts';
-import type { NodePlan } from '../services/topology/topology.ts';
+import type { NodePlan, Topology } from '../services/topology/topology.ts';
 import { DevFolder, devTopology, GATEWAY } from './dev-folder.ts';
 import { bagWarnings } from '../world/ledger/bag-changes.ts';
 import { delayedPlayers } from './delayed-players.ts';
+import { type DevPage, openDevPage } from './dev-page.ts';
+import { type DevRealm, devRealms, missingRealms, plannedTopology, type WantedRealms } from './dev-realms.ts';
 import { DevWorld } from './dev-world.ts';
 import { compareIfInDoubt } from './two-processes.ts';
 import { openEffectHost } from '../adapters/node/processes/effect-host.ts';
@@ -45,14 +39,18 @@ const LATE_MS = 5;
 const SLOWNESS = 10;
 const HOST = '127.0.0.1';
 const LOOK_MS = 50;
-/** At the nodes, for the page. */
-const PAGE_LOOK_MS = 1_000;
 /** Different errors of rules that are shown of one save. */
 const SHOWN_MAX = 100;
 
 export type News =
   /** `page`: where the world is seen in a browser, with the operator's key. `folder`: of its data. */
-  | { readonly kind: 'ready'; readonly address: string; readonly page: string; readonly folder: string }
+  | {
+      readonly kind: 'ready';
+      readonly address: string;
+      readonly page: string;
+      readonly folder: string;
+      readonly realms: readonly DevRealm[];
+    }
   | { readonly kind: 'saved'; readonly file: string; readonly tookMs: number; readonly players: number }
   | { readonly kind: 'refused'; readonly file: string; readonly why: string }
   | ({
@@ -71,10 +69,9 @@ export type News =
   | { readonly kind: 'warning'; readonly text: string }
   | { readonly kind: 'type-error'; readonly text: string };
 
-export interface DevelopmentOptions {
+export interface DevelopmentOptions extends WantedRealms {
   /** The world file. */
   readonly file: string;
-  readonly basePort: number;
   /** Where the world keeps its data; absolute. */
   readonly folder: string;
   /** The data of earlier runs are removed. */
@@ -110,16 +107,7 @@ export class Development {
   /** Resolves once players can come. Rejects with `StartError` for a file or a port that must be changed first. */
   async start(): Promise<void> {
     const { basePort, file, notify } = this.#o;
-    const { nodes } = devTopology(basePort);
-    const taken = await takenPort(
-      HOST,
-      nodes.map(({ httpPort }) => httpPort),
-    );
-    if (taken !== undefined) {
-      throw new StartError(
-        `Port ${taken} is in use: end the world that runs there, or choose another first port with --port.`,
-      );
-    }
+    await refuseTakenPorts(devTopology(basePort));
     const answer = async (question: unknown): Promise<unknown> =>
       this.#page?.answer(question) ?? { kind: 'refused', sentence: 'The world is starting.' };
     const folder = await DevFolder.open({ ...this.#o, answer });
@@ -127,11 +115,10 @@ export class Development {
     this.#open.push(() => folder.release());
     await settleCode(folder.path);
     const world = this.#worldIn(folder);
-    const read = await this.#read().catch((cause: unknown) => this.#refused(cause, folder.world !== undefined));
-    this.#open.push(() => world.stop());
-    const isInForce = await world.begin(read);
+    const { read, isInForce } = await this.#begin(world, folder);
     if (isInForce) this.#digest = read?.digest ?? '';
-    for (const node of nodes) this.#open.push(await openNodeServer(world, node, folder.key, this.#o.ping));
+    for (const node of world.topology.nodes)
+      this.#open.push(await openNodeServer(world, node, folder.key, this.#o.ping));
     this.#page = await openDevPage(world, { kept: () => folder.world ?? notBegun(), clock });
     const page = this.#page;
     // Players hear from their nodes that they are to go, before the ports close.
@@ -144,6 +131,7 @@ export class Development {
       address: `ws://${HOST}:${basePort + GATEWAY}`,
       page: page.operatorAddress,
       folder: folder.path,
+      realms: devRealms(world.topology),
     });
     if (isInForce) this.#checkTypes();
     else if (read !== undefined) await this.#take(world, file);
@@ -167,6 +155,23 @@ export class Development {
   /** Shows an error of work that the author's code left running. */
   showStray(cause: unknown): void {
     this.#threw({ log: '', at: 'code outside of rules', cause });
+  }
+
+  /** Starts the nodes of all realms. A stored world runs its last file, unless it gains a realm. */
+  async #begin(world: DevWorld, folder: DevFolder): Promise<{ read: WorldFile | undefined; isInForce: boolean }> {
+    const stored = folder.world;
+    const gainsRealms = stored !== undefined && missingRealms(stored.topology, this.#o.realms).length > 0;
+    const read = await this.#read().catch((cause: unknown) =>
+      this.#refused(cause, stored !== undefined && !gainsRealms),
+    );
+    await refuseTakenPorts(plannedTopology(this.#o, stored, read));
+    this.#open.push(() => world.stop());
+    const isInForce = await world.begin(read);
+    if (!gainsRealms || read === undefined) return { read, isInForce };
+    // The last file may lack `realms: true`.
+    if (!isInForce) await world.take(read);
+    await world.addRealms();
+    return { read, isInForce: true };
   }
 
   #worldIn(folder: DevFolder): DevWorld {
@@ -283,12 +288,20 @@ export class Development {
   }
 }
 
+async function refuseTakenPorts({ nodes }: Topology): Promise<void> {
+  const ports = nodes.map(({ httpPort }) => httpPort);
+  const taken = await takenPort(HOST, ports);
+  if (taken === undefined) return;
+  throw new StartError(
+    `Port ${taken} is in use: end the world that runs there, or choose another first port with --port.`,
+  );
+}
+
 function notBegun(): never {
   throw new Error('the world has begun before its page is opened');
 }
 
-// Where others on this machine reach the world: a port for each node, as in a world of many processes, and the page that shows
-// it. The page and its looks are those of `bluemarble up`.
+// Where others on this machine reach the world: a port for each node, as in a world of many processes.
 
 /** Closes the port. Throws `StartError` where it is taken. */
 async function openNodeServer(
@@ -311,60 +324,6 @@ async function openNodeServer(
     logInPages: node.logInPages,
   });
   return () => listener.close().finally(() => delayed?.stop());
-}
-
-interface DevPage extends Pick<OpenedPage, 'operatorAddress' | 'close'> {
-  /** What an operator asks by a command or on the page; never rejects. */
-  answer(question: unknown): Promise<Answer>;
-}
-
-/** Throws `StartError` where no port is to be had for it. */
-async function openDevPage(
-  world: DevWorld,
-  { kept, clock }: { kept(): World; readonly clock: Clock },
-): Promise<DevPage> {
-  const answer = async (question: unknown): Promise<Answer> => {
-    const asked: Readonly<Record<string, unknown>> = { ...(question as object | null) };
-    const { kind } = asked;
-    const read = READINGS.get(String(kind));
-    const hasStock = (feature: string): boolean => hasStockFeature(kept(), feature);
-    if (read !== undefined) return read({ counted: () => watch.count(), copies: openCopies(kept), hasStock }, asked);
-    if (kind === 'page') return { kind, address: page.operatorAddress };
-    if (kind !== 'status') return { kind: 'refused', sentence: ONE_PROCESS };
-    await watch.look();
-    return { kind, view: watch.view };
-  };
-  const page = await openPage({ world: kept, clock, answer, isOneProcess: true });
-  const watch = new Watch({
-    get topology() {
-      return world.topology;
-    },
-    clock,
-    authorization: statusAuthorization(kept),
-    facts: () => world.topology.nodes.map(({ name }) => factsOf(name)),
-    linkFaults: () => [],
-    inHand: () => undefined,
-    crowd: () => undefined,
-  });
-  const looks = repeat(clock, PAGE_LOOK_MS, async () => {
-    for (const { kind, text } of await watch.look()) page.broadcaster.happened(kind, text);
-    page.broadcaster.looked(watch);
-  });
-  return {
-    answer,
-    operatorAddress: page.operatorAddress,
-    close() {
-      void looks.stop();
-      return page.close();
-    },
-  };
-}
-
-const ONE_PROCESS =
-  "`bluemarble dev` runs the world in one process, so it can't do that. Start the world with `bluemarble up` instead.";
-
-function factsOf(name: string): NodeFacts {
-  return { name, condition: 'up', pid: process.pid, selfExits: 0, outsideEnds: 0, cause: undefined };
 }
 
 // A clock that stands still while its process does: for nodes that share one loop. A compiler or a browser beside them

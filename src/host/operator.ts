@@ -26,6 +26,7 @@ import { transferLeadership } from './repair/transferring.ts';
 import { saveCopies } from './repair/save-copies.ts';
 import { type Selection, selectNodes, SELECTORS_MAX } from './faults/selectors.ts';
 import type { WorldView } from './status/view.ts';
+import type { Topology } from '../services/topology/topology.ts';
 import type { LookOptions } from './status/watch.ts';
 import { missingStock } from './core/stock-in-world.ts';
 import { pauseUntil } from './core/waits.ts';
@@ -220,7 +221,12 @@ async function skip(world: Operated, { saga, why }: Asked): Promise<Answer> {
 }
 
 async function realms({ changeable, view }: Operated): Promise<Answer> {
-  const [now, topology] = [await view(), changeable?.topology()];
+  const now = await view();
+  return listRealms(changeable?.topology(), now);
+}
+
+/** Answers `realm list`, also for `dev`. */
+export function listRealms(topology: Topology | undefined, now: WorldView): Answer {
   if (topology?.regions.some(({ features }) => features.includes(PLOTS)) !== true)
     return refused('Only a world with maps has realms. See docs/scale/realms.md.');
   return { kind: 'realms', realms: realmViews(topology, realmsOf(topology), now) };

@@ -18,9 +18,15 @@ const LEVELS: Readonly<Record<string, keyof DevLogger>> = {
 
 export type DevLogger = Readonly<Record<'info' | 'warn' | 'error', (text: string) => void>>;
 
+/** A realm, and the address of one of its gateways. */
+interface DevRealm {
+  readonly name: string;
+  readonly address: string;
+}
+
 /** `why` has the last lines that `dev` wrote. */
 export type DevStart =
-  | { readonly kind: 'ready'; readonly address: string }
+  | { readonly kind: 'ready'; readonly address: string; readonly realms: readonly DevRealm[] }
   | { readonly kind: 'ended'; readonly why: string };
 
 export interface DevCommand {
@@ -34,6 +40,7 @@ interface NewsLine {
   readonly kind: string;
   readonly sentence: string;
   readonly address?: string;
+  readonly realms?: readonly DevRealm[];
 }
 
 export class DevProcess {
@@ -64,9 +71,9 @@ export class DevProcess {
     this.#closed = new Promise((resolve) => child.on('close', () => resolve()));
     this.started = new Promise((resolve) => {
       createInterface(child.stdout).on('line', (line) => {
-        const { kind, sentence, address } = newsIn(line);
+        const { kind, sentence, address, realms = [] } = newsIn(line);
         show(LEVELS[kind] ?? 'info', sentence);
-        if (kind === 'ready' && address !== undefined) resolve({ kind, address });
+        if (kind === 'ready' && address !== undefined) resolve({ kind, address, realms });
       });
       child.on('close', () => {
         this.hasEnded = true;

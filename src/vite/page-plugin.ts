@@ -6,10 +6,9 @@ import type { DevLogger, DevStart } from './dev-process.ts';
 import { checkHidden, hidingOptions, type ResolvedConfig } from './hidden-folders.ts';
 import { type EnvConfig, pageAddress } from './page-address.ts';
 import { SharedDev } from './shared-dev.ts';
+import { proxiedPaths, worldProxy } from './world-proxy.ts';
 
 const ADDRESS = 'globalThis.BLUEMARBLE_URL';
-/** With `vite --host`, other devices reach the players' path through Vite. The world itself listens only on loopback. */
-const PREFIX = '/bluemarble/';
 
 interface PageOptions {
   /** The words after `bluemarble dev`. */
@@ -29,14 +28,11 @@ interface DevServer {
   readonly ws: { send(message: { readonly type: 'full-reload' }): void };
   close(): Promise<void>;
 }
-interface ProxyOptions {
-  target?: string;
-}
 
 export function pagePlugin({ words, data, address: option }: PageOptions): { readonly name: string } {
   let address: string | undefined;
   let world: ServedWorld | undefined;
-  let proxy: ProxyOptions | undefined;
+  let isProxied = false;
   const plugin = {
     name: 'bluemarble',
     config(config: UserConfig, { mode }: { readonly mode: string }): object {
@@ -44,27 +40,20 @@ export function pagePlugin({ words, data, address: option }: PageOptions): { rea
       address = pageAddress(option, config, mode);
       const hidden = hidingOptions(root, data, server?.fs?.deny !== undefined);
       if (address !== undefined) return { server: hidden, define: { [ADDRESS]: JSON.stringify(address) } };
-      if (!server?.host) return { server: hidden };
-      const toWorld = {
-        ws: true,
-        // An open page dials again before a restarted world has named its port. With `false`, Vite refuses the page.
-        bypass: async () => ((await world?.latest)?.kind === 'ready' ? undefined : false),
-        rewrite: (path: string) => path.slice(PREFIX.length - 1),
-        configure: (_server: unknown, options: ProxyOptions) => void (proxy = options),
-      };
-      return { server: { ...hidden, proxy: { [`^${PREFIX}v1/(?:ws(?:\\?|$)|log-in/_guest/)`]: toWorld } } };
+      isProxied = Boolean(server?.host);
+      return { server: isProxied ? { ...hidden, proxy: worldProxy(() => world?.latest) } : hidden };
     },
     configResolved: (config: ResolvedConfig): void => checkHidden(config, data),
     configureServer(server: DevServer): void {
       if (address !== undefined)
         return server.config.logger.info(`[bluemarble] The page uses the world at ${address}, so none starts here.`);
-      world = new ServedWorld(server, words, data, (target) => proxy && Object.assign(proxy, { target }));
+      world = new ServedWorld(server, words, data);
     },
     async transformIndexHtml(): Promise<readonly object[]> {
       const start = await world?.start();
       if (start === undefined) return [];
       if (start.kind === 'ended') throw new Error(`Your world didn't start.\n${start.why}`);
-      const children = `${ADDRESS} = ${JSON.stringify(proxy === undefined ? start.address : PREFIX)};`;
+      const children = `${ADDRESS} = ${JSON.stringify(isProxied ? proxiedPaths(start) : start.address)};`;
       return [{ tag: 'script', children, injectTo: 'head-prepend' }];
     },
   };
@@ -77,13 +66,11 @@ class ServedWorld {
   latest: Promise<DevStart> | undefined;
   readonly #shared: SharedDev;
   readonly #server: DevServer;
-  readonly #ready: (address: string) => void;
   #hasFailed = false;
 
-  constructor(server: DevServer, words: readonly string[], data: string, ready: (address: string) => void) {
+  constructor(server: DevServer, words: readonly string[], data: string) {
     const { root: folder, logger } = server.config;
     this.#server = server;
-    this.#ready = ready;
     this.#shared = SharedDev.of(resolve(folder, data));
     const release = this.#shared.use({ command: { folder, words }, logger });
     // No hook tells a plug-in which of two servers is closing.
@@ -101,7 +88,6 @@ class ServedWorld {
 
   async #start(): Promise<DevStart> {
     const start = await this.#shared.start();
-    if (start.kind === 'ready') this.#ready(start.address);
     if (start.kind === 'ready' && this.#hasFailed) this.#server.ws.send({ type: 'full-reload' });
     this.#hasFailed = start.kind === 'ended';
     return start;

@@ -1,7 +1,6 @@
 // `bluemarble dev` as an author uses it: files are saved while a player is connected.
 import assert from 'node:assert/strict';
-import { execFile, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFile } from 'node:child_process';
 import {
   existsSync,
   mkdirSync,
@@ -16,9 +15,8 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { checkTypes, SavedFiles } from '../../../src/adapters/node/code/studio-project.ts';
 import { connect } from '../../../src/client/index.ts';
-import type { News } from '../../../src/dev/development.ts';
 import { feature, t as type, table, world } from '../../../src/index.ts';
-import { freeBasePort } from '../../support/free-base-port.ts';
+import { devProject } from '../../support/dev-project.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 import type ownChat from '../../support/own-chat-world.ts';
 import { untilNight } from '../../support/nightly.ts';
@@ -35,43 +33,9 @@ const waves = feature('linearizable', { counts: table({ player: type.player.key,
 const _saved = world({ waves, claps: waves, cheers: waves });
 
 async function developing(t: TestContext) {
-  const folder = studioFolder(t);
-  writeFileSync(join(folder, 'waves.ts'), WAVES);
-  writeFileSync(join(folder, 'world.ts'), WORLD);
-  const port = await freeBasePort();
-  /** As editors do that write a new file and give it the old name. */
-  const save = (name: string, source: string): void => {
-    writeFileSync(join(folder, `${name}.draft`), source);
-    renameSync(join(folder, `${name}.draft`), join(folder, name));
-  };
-  return { folder, save, run: (...words: readonly string[]) => running(t, folder, ['--port', String(port), ...words]) };
-}
-
-function running(t: TestContext, folder: string, options: readonly string[]) {
-  const words = [...PROGRAM, 'dev', '--json', ...options];
-  const child = spawn(process.execPath, words, { cwd: folder, stdio: ['ignore', 'pipe', 'inherit'] });
-  t.after(() => child.kill('SIGKILL'));
-  let text = '';
-  child.stdout.setEncoding('utf8').on('data', (part: string) => (text += part));
-  let heard = 0;
-  /** The next news of that kind. */
-  const next = <Kind extends News['kind']>(kind: Kind): Promise<Extract<News, { kind: Kind }>> =>
-    waitUntil(`the world says "${kind}"`, () => {
-      assert.equal(child.exitCode, null, text);
-      const all = text
-        .split('\n')
-        .slice(0, -1)
-        .map((line) => JSON.parse(line) as News);
-      const place = all.findIndex((news, at) => at >= heard && news.kind === kind);
-      if (place < 0) return undefined;
-      heard = place + 1;
-      return all[place] as Extract<News, { kind: Kind }>;
-    });
-  const end = async (): Promise<void> => {
-    child.kill('SIGINT');
-    assert.deepEqual(await once(child, 'exit'), [0, null]);
-  };
-  return { next, end };
+  const project = await devProject(t, WORLD);
+  project.save('waves.ts', WAVES);
+  return project;
 }
 
 /** A slow machine may not answer the first time. */

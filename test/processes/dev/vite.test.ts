@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import test, { after, type TestContext } from 'node:test';
 import { fetchPackages } from '../../../bench/fetch-packages.ts';
 import { openBrowser, openWindow, withoutBrowser } from '../../support/browser.ts';
+import { CAMPS_FILE } from '../../support/dev-realms-world.ts';
 import { freeBasePort } from '../../support/free-base-port.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
@@ -34,6 +35,17 @@ const PAGE = `
 import { connect } from 'bluemarble/client';
 const me = await connect().enter();
 document.title = 'waved ' + (await me.waves.wave().orThrow()).count;
+`;
+const TRAVELLING_PAGE = `
+import { connect } from 'bluemarble/client';
+const names = (await connect().realms()).value.map(({ name }) => name);
+const me = await connect().enter({ realm: 'us' });
+const stays = [];
+for (const next of ['asia', 'eu', undefined]) {
+  stays.push(me.session.realm + ' ' + (await me.hero.train().orThrow()));
+  if (next) await me.session.travel(next).orThrow();
+}
+document.title = names + ': ' + stays.join(', ');
 `;
 const TESTS = `
 import { simulate } from 'bluemarble/test';
@@ -166,6 +178,22 @@ test('with --host, a page that dials before the world runs waits for it', { skip
   socket.close();
   assert.equal(type, 'open');
 });
+
+test(
+  'with --host, a page enters another realm and travels through Vite',
+  { skip: untilNight || withoutBrowser },
+  async (t) => {
+    const { write, configure, vite: start } = project(t);
+    const port = await freeBasePort();
+    write('world.ts', CAMPS_FILE);
+    write('page.js', TRAVELLING_PAGE);
+    configure({ port, args: ['--realms', 'eu,asia,us'] });
+    await start('--port', String(port + VITE), '--host', '127.0.0.1').says(/Its realms: eu, asia, us/);
+    const { page } = await openWindow(await openBrowser(t), `http://127.0.0.1:${port + VITE}`);
+    await page.waitForFunction('document.title !== ""');
+    assert.equal(await page.title(), 'eu,asia,us: us 1, asia 2, eu 3');
+  },
+);
 
 test('Vitest loads maps and sheets, and checks rules as `bluemarble test` does', { skip: untilNight }, async (t) => {
   const { folder, write, configure, run } = project(t);
