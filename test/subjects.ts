@@ -34,6 +34,7 @@ export const SUBJECTS: Readonly<Record<string, readonly string[]>> = {
     'email',
     '/mail/',
     'mail-sender',
+    'mail-queue',
     'session',
     '/visits',
     'attendance',

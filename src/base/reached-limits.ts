@@ -36,6 +36,7 @@ export type Limit =
   | 'removed-maps'
   | 'leftover-rows'
   | 'line-places'
+  | 'unsent-mails'
   | 'zone-erasures'
   | 'slot-repairs'
   | 'doubled-items'

@@ -15,19 +15,26 @@ interface ServerOptions {
   readonly allowInsecureAuth: boolean;
   readonly disableReverseLookup: boolean;
   onAuth(logIn: { username: string; password: string }, session: unknown, answer: Answer): void;
-  onData(stream: Readable, session: { envelope: { rcptTo: { address: string }[] } }, answer: Answer): void;
+  onData(stream: Readable, session: Session, answer: Answer): void;
+  onRcptTo(to: { address: string }, session: unknown, answer: Answer): void;
+}
+interface Session {
+  readonly envelope: { rcptTo: { address: string }[] };
+  readonly hostNameAppearsAs: string;
 }
 type Answer = (error: Error | null, result?: object) => void;
 
 export interface ReceivedMail {
   readonly to: readonly string[];
+  /** The name by which the client has greeted. */
+  readonly greeting: string;
   /** The headers and the body. */
   readonly text: string;
 }
 
 let load: NodeJS.Require | undefined;
 
-/** With `secure`, it has a certificate that nobody trusts. */
+/** With `secure`, it has a certificate that nobody trusts. It refuses an address such as `451@example.com` with that code. */
 export async function startSmtpServer(t: Ending, secure = false): Promise<{ url: string; mails: ReceivedMail[] }> {
   const mails: ReceivedMail[] = [];
   load ??= fetchedPackages(['smtp-server@3.21.7']);
@@ -37,9 +44,11 @@ export async function startSmtpServer(t: Ending, secure = false): Promise<{ url:
     disableReverseLookup: true,
     onAuth: ({ username, password }, _session, answer) =>
       password === SMTP_PASSWORD ? answer(null, { user: username }) : answer(new Error('wrong password')),
-    onData: (stream, { envelope }, answer) =>
+    onRcptTo: ({ address }, _session, answer) =>
+      answer(/^\d{3}@/.test(address) ? Object.assign(new Error('no'), { responseCode: parseInt(address) }) : null),
+    onData: (stream, { envelope, hostNameAppearsAs: greeting }, answer) =>
       void text(stream).then((whole) => {
-        mails.push({ to: envelope.rcptTo.map(({ address }) => address), text: whole });
+        mails.push({ to: envelope.rcptTo.map(({ address }) => address), greeting, text: whole });
         answer(null);
       }),
   });

@@ -3,7 +3,7 @@
 // World files pass `smtpMailer` as the option `email`, and `services/log-ins/mail-sender.ts` calls it.
 import { InvalidInputError } from '../../base/errors.ts';
 import { type Mail, type Mailer, readAddress } from '../../wire/accounts/email.ts';
-import { DRIVER, smtpDriver, smtpServerAt } from './smtp-driver.ts';
+import { DRIVER, greetingOf, rethrowMarked, smtpDriver, smtpServerAt } from './smtp-driver.ts';
 
 /** The options of `smtpMailer`. */
 export interface SmtpOptions {
@@ -29,9 +29,12 @@ export function smtpMailer({ from, secret = 'SMTP_URL', compose = (mail) => mail
     async send(mail, { secrets }) {
       if (readAddress(mail.to) !== mail.to) throw new InvalidInputError('a mail needs one plain address');
       const { subject, text, html } = compose(mail);
-      const transport = (await smtpDriver()).createTransport(smtpServerAt(secrets[secret] ?? ''));
+      const server = { ...smtpServerAt(secrets[secret] ?? ''), name: greetingOf(from) };
+      const transport = (await smtpDriver()).createTransport(server);
       try {
-        await transport.sendMail({ from, to: { name: '', address: mail.to }, subject, text, html });
+        await transport
+          .sendMail({ from, to: { name: '', address: mail.to }, subject, text, html })
+          .catch(rethrowMarked);
       } finally {
         transport.close();
       }

@@ -1,15 +1,22 @@
 // Words the world's mails, and hands them to the studio's mailer.
 //
 // `email-log-ins.ts` calls it, and never waits for it: the time of an answer must not show whether a mail went out.
-// A mailer runs as one try of an effect, with the same secrets, limits and care for messages. No log queues a mail,
-// because it would then store the code. A player whose mail is lost asks for another.
+// A mailer runs as one try of an effect, with the same secrets, limits and care for messages. Mails wait in memory,
+// because a log would store the code. A player whose mail is lost asks for another.
+import { noteLimit } from '../../base/reached-limits.ts';
 import type { Clock, EffectHost, Logger } from '../../runtime/ports.ts';
 import type { Mail, Mailer } from '../../wire/accounts/email.ts';
 import { toJsonBytes } from '../../world/sagas/effects.ts';
 import { type TriedEffect, tryEffect } from '../sagas/effect-try.ts';
+import { MailQueue, type TryResult } from './mail-queue.ts';
 
 const TRY_MS = 30_000;
-const UNDER_WAY_MAX = 200;
+/** A mail counts as failed after this many deferrals, although its tries go on. */
+const DEFERRALS_REPORTED = 4;
+/** With these HTTP statuses, a service asks for a later try. */
+const BUSY_STATUSES: readonly unknown[] = [408, 429, 502, 503];
+/** With these causes, `fetch` hasn't reached the service. */
+const UNREACHED_CODES: readonly unknown[] = ['ECONNREFUSED', 'EAI_AGAIN', 'UND_ERR_CONNECT_TIMEOUT'];
 /** A mistyped address fails too, so `status` reports only this many failures in a row. */
 const FAILURES_REPORTED = 3;
 /** It reports them for this long, unless a later mail goes out. */
@@ -39,16 +46,17 @@ export interface MailSenderOptions {
 
 export class MailSender {
   readonly #o: MailSenderOptions;
-  #underWay = 0;
+  readonly #queue: MailQueue;
   #failure: { readonly text: string; readonly atMs: number; readonly count: number } | undefined;
 
   constructor(options: MailSenderOptions) {
     this.#o = options;
+    this.#queue = new MailQueue(options.clock);
   }
 
-  /** Whether the mailer has all the mails that it may have at once. */
+  /** Whether so many mails wait that players must ask for their codes later. */
   get isBusy(): boolean {
-    return this.#underWay >= UNDER_WAY_MAX;
+    return this.#queue.isFull;
   }
 
   send({ to, purpose, code }: Pick<Mail, 'to' | 'purpose' | 'code'>): void {
@@ -57,11 +65,12 @@ export class MailSender {
       '\n\n',
     );
     const mail = { to, purpose, code, subject, text };
-    const { clock, showMail } = this.#o;
+    const { showMail } = this.#o;
     if (showMail !== undefined) return showMail(mail);
-    this.#underWay += 1;
-    // The player's answer leaves first.
-    clock.wakeAt(clock.monotonicMs() + 1, () => this.#try(mail));
+    this.#queue.add({
+      attempt: (tries, ended) => this.#try(mail, tries, ended),
+      dropped: () => noteLimit('unsent-mails'),
+    });
   }
 
   /** Returns a warning for operators, or `undefined` while mails go out. */
@@ -76,20 +85,40 @@ export class MailSender {
     return `the option email failed to send the last ${failure.count} mails: ${failure.text}. Look for effect-failed in the node's log`;
   }
 
-  #try(mail: Mail): void {
+  #try(mail: Mail, tries: number, ended: (result: TryResult) => void): void {
     const mailer = this.#o.mailer();
+    let isDeferred = false;
     const effect: TriedEffect | undefined = mailer && {
       secrets: mailer.secrets ?? [],
       tryMs: TRY_MS,
       refuses: [],
       readInput: (given) => given,
       readResult: () => null,
-      run: (_input, { secrets, signal }) => mailer.send(mail, { secrets, signal }),
+      async run(_input, { secrets, signal }) {
+        try {
+          return await mailer.send(mail, { secrets, signal });
+        } catch (cause) {
+          isDeferred = isDeferral(cause);
+          throw cause;
+        }
+      },
     };
     tryEffect(effect, { call: 'email.send', key: mail.purpose, args: toJsonBytes(null) }, this.#o, (said) => {
-      this.#underWay -= 1;
-      const [count, atMs] = [(this.#failure?.count ?? 0) + 1, this.#o.clock.monotonicMs()];
-      this.#failure = said.outcome === 'done' ? undefined : { text: said.reason, atMs, count };
+      if (said.outcome === 'done') this.#failure = undefined;
+      else this.#noteFailure(said.reason, isDeferred ? tries === DEFERRALS_REPORTED : tries <= DEFERRALS_REPORTED);
+      ended(said.outcome === 'done' ? 'sent' : isDeferred ? 'deferred' : 'failed');
     });
   }
+
+  /** `counts` is true at most once for each mail. */
+  #noteFailure(text: string, counts: boolean): void {
+    this.#failure = { text, atMs: this.#o.clock.monotonicMs(), count: (this.#failure?.count ?? 0) + Number(counts) };
+  }
+}
+
+/** Whether a mailer's error says that the mail didn't go out, and that a later try may work. */
+function isDeferral(error: unknown): boolean {
+  const { isTemporary, status, cause } = Object(error) as Readonly<Record<string, unknown>>;
+  if (typeof isTemporary === 'boolean') return isTemporary;
+  return BUSY_STATUSES.includes(status) || UNREACHED_CODES.includes(Object(cause).code);
 }

@@ -59,6 +59,8 @@ const SENTENCES: Readonly<Record<Limit, string>> = {
     "Over 256 maps were removed, so a new map may take the oldest one's place. Delete stored places on removed maps",
   'line-places':
     'Over 100,000 players left the log-in line of a gateway, so the earliest lose their places. Add gateways',
+  'unsent-mails':
+    "The mail service didn't take a mail within 10 minutes, so a player didn't get it. Check that service and its limits",
   'zone-erasures':
     'A zone or shard remembers 100,000 erased players, and now forgets the oldest. Finish moves that `bluemarble status` lists',
   'doubled-items':

@@ -91,6 +91,9 @@ export interface MailMeans {
 export interface Mailer {
   /** The environment variables of the gateways that `send` needs. */
   readonly secrets?: readonly string[];
-  /** Sends one mail, and throws if that fails. It runs at a gateway like an effect, so it can use `fetch`. */
+  /**
+   * Sends one mail, and throws if that fails. It runs at a gateway like an effect, so it can use `fetch`. The gateway tries
+   * again if the error has `isTemporary: true`, or the `status` 408, 429, 502 or 503.
+   */
   send(mail: Mail, means: MailMeans): unknown;
 }
