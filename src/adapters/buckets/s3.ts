@@ -7,6 +7,7 @@ import type * as S3 from '@aws-sdk/client-s3';
 import type { BucketObject } from '../../runtime/ports.ts';
 import { missingDriver } from '../node/keys/engine-tls.ts';
 import { isBucketKey, type S3Address } from './address.ts';
+import { followRegion } from './bucket-region.ts';
 import { checkSize, type KeyRange, type ObjectStore } from './object-store.ts';
 import { type RepeatOptions, Repeats } from './repeats.ts';
 
@@ -142,15 +143,18 @@ export class S3Store implements ObjectStore {
     if (this.#connection !== undefined) return this.#connection;
     const api = await import('@aws-sdk/client-s3').catch(missingDriver('@aws-sdk/client-s3', 'a backup in S3'));
     const { endpoint, region = process.env['AWS_REGION'] || 'us-east-1' } = this.#address;
+    const known = { region };
     const agents = this.#repeats && { httpAgent: RESTORE_AGENT, httpsAgent: RESTORE_AGENT };
     const settings: S3.S3ClientConfig = {
-      region,
-      ...(endpoint === undefined ? { followRegionRedirects: true } : { endpoint, forcePathStyle: true }),
+      region: async () => known.region,
+      ...(endpoint !== undefined && { endpoint, forcePathStyle: true }),
       requestChecksumCalculation: 'WHEN_REQUIRED',
       responseChecksumValidation: 'WHEN_REQUIRED',
       requestHandler: { connectionTimeout: CONNECT_MS_MAX, socketTimeout: SILENT_MS_MAX, ...agents },
     };
-    return (this.#connection ??= { api, client: new api.S3Client(settings) });
+    const client = new api.S3Client(settings);
+    if (endpoint === undefined) followRegion(client, known);
+    return (this.#connection ??= { api, client });
   }
 }
 
