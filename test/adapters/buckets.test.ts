@@ -1,6 +1,17 @@
 // Tests the buckets in a folder and in memory, and the addresses of buckets.
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdtempSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import test, { type TestContext } from 'node:test';
@@ -43,6 +54,29 @@ test('a folder that goes away is not taken for an empty bucket, and works when i
   assert.ok(!existsSync(folder));
   renameSync(`${folder}.away`, folder);
   await done(bucket.put('b', BYTES));
+});
+
+test("no wrong clock removes another node's upload, and a crashed node's draft goes after an hour", async (t) => {
+  const { folder, bucket } = inFolder(t);
+  const [drafts, hourMs] = [join(folder, '.drafts'), 3_600_000];
+  const time = { wallMs: Date.now(), passedMs: 0 };
+  t.mock.method(Date, 'now', () => time.wallMs);
+  t.mock.method(performance, 'now', () => time.passedMs);
+  const begin = (name: string, atMs: number): void => {
+    writeFileSync(join(drafts, name), BYTES);
+    utimesSync(join(drafts, name), atMs / 1_000, atMs / 1_000);
+  };
+  const left = async (): Promise<readonly string[]> => (await done(bucket.put('a', BYTES)), readdirSync(drafts).sort());
+  mkdirSync(drafts, { recursive: true });
+  begin('behind', time.wallMs - 24 * hourMs);
+  begin('ahead', time.wallMs + 2_400 * hourMs);
+  assert.deepEqual(await left(), ['ahead', 'behind']);
+  time.wallMs += 48 * hourMs;
+  time.passedMs += hourMs - 1;
+  assert.deepEqual(await left(), ['ahead', 'behind']);
+  begin('new', time.wallMs - 24 * hourMs);
+  time.passedMs += 1;
+  assert.deepEqual(await left(), ['new']);
 });
 
 test("only the owner can read an object, and no key leaves the bucket's folder", async (t) => {

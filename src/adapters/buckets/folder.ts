@@ -13,7 +13,7 @@ import { checkSize, type KeyRange, type ObjectStore } from './object-store.ts';
 const DRAFTS = '.drafts';
 /** They have the world's key and players' data. */
 const OWN_NAMES = [DRAFTS, 'files', 'index', 'logs'];
-/** An older draft belongs to a process that has crashed. */
+/** A draft that stays for this long belongs to a process that has crashed. */
 const DRAFT_MS_MAX = 3_600_000;
 const TROUBLES: Readonly<Record<string, string>> = {
   ENOSPC: 'is full',
@@ -30,7 +30,8 @@ export class FolderStore implements ObjectStore {
   #last: Promise<unknown> = Promise.resolve();
   /** This belongs to the call that runs now. */
   #running: AbortSignal | undefined;
-  #sweptMs: number | undefined;
+  /** The drafts that the last sweep has left, and its monotonic time. */
+  #swept: { readonly names: ReadonlySet<string>; readonly atMs: number } | undefined;
 
   constructor(folder: string) {
     this.#root = resolve(folder);
@@ -91,7 +92,7 @@ export class FolderStore implements ObjectStore {
       this.#running = signal;
       try {
         // A share that was unmounted must not look like an empty bucket, or be made again on the local disk.
-        if (this.#sweptMs !== undefined) await stat(join(this.#root, DRAFTS));
+        if (this.#swept !== undefined) await stat(join(this.#root, DRAFTS));
         return await work();
       } finally {
         this.#running = undefined;
@@ -101,15 +102,17 @@ export class FolderStore implements ObjectStore {
     return result;
   }
 
+  /** Removes the drafts that the last sweep saw too. A file's time proves nothing, because any clock may be wrong. */
   async #prepareDrafts(): Promise<void> {
-    const [drafts, oldMs] = [join(this.#root, DRAFTS), Date.now() - DRAFT_MS_MAX];
-    if (this.#sweptMs !== undefined && this.#sweptMs > oldMs) return;
+    if (this.#swept !== undefined && performance.now() - this.#swept.atMs < DRAFT_MS_MAX) return;
+    const drafts = join(this.#root, DRAFTS);
     await makeFolder(drafts);
+    const names = new Set<string>();
     for (const name of await readdir(drafts)) {
-      const found = await stat(join(drafts, name)).catch(ignoreMissing);
-      if (found !== undefined && found.mtimeMs < oldMs) await rm(join(drafts, name), { force: true });
+      if (this.#swept?.names.has(name) === true) await rm(join(drafts, name), { force: true });
+      else names.add(name);
     }
-    this.#sweptMs = Date.now();
+    this.#swept = { names, atMs: performance.now() };
     // A `.gitignore` of another user must not stop the backup.
     await Promise.try(() => keepOutOfRepository(this.#root, OWN_NAMES)).catch(() => {});
   }
