@@ -1,10 +1,11 @@
 // The hooks of `bluemarble/react`. Each takes `undefined` for a query or push, so `me?.pack.mine` works before a log-in.
 import { useEffect, useInsertionEffect, useMemo, useRef, useSyncExternalStore } from 'react';
 import { argsKey } from '../client/args-key.ts';
-import { type Live, liveStore } from '../client/stores/live-store.ts';
-import { pushStore } from '../client/stores/push-store.ts';
+import { type Live, liveStore, LOADING } from '../client/stores/live-store.ts';
+import { NONE, pushStore } from '../client/stores/push-store.ts';
 import {
   type EnteredPlayer,
+  IDLE,
   type SessionState,
   type SessionStore,
   sessionStore,
@@ -27,7 +28,7 @@ export interface SessionHook<Me> extends SessionState<Me>, Pick<SessionStore<Me>
  */
 export function useSession<Me extends EnteredPlayer>(start?: WayIn<Me>, name?: string): SessionHook<Me> {
   const store = sessionStore<Me>(name);
-  const session = useStore(store);
+  const session = useStore<SessionState<Me>>(store, IDLE);
   const starts = start !== undefined && session.state === 'idle';
   useEffect(() => {
     if (starts) store.enterOnce(start);
@@ -69,7 +70,10 @@ export function useLiveState<Args, Result>(
   args: NoInfer<Args>,
 ): Live<Result>;
 export function useLiveState(query: WatchedCall<[args: never], unknown> | undefined, args?: unknown): Live<unknown> {
-  return useStore(useMemo(() => liveStore(query, args as never), [query, argsKey(args)]));
+  return useStore(
+    useMemo(() => liveStore(query, args as never), [query, argsKey(args)]),
+    LOADING,
+  );
 }
 
 /**
@@ -88,14 +92,18 @@ export function usePush<Value>(push: Pushed<Value> | undefined, listener: (value
 
 /** Returns the last `max` values of a push, the oldest first. The default is 100. */
 export function usePushes<Value>(push: Pushed<Value> | undefined, max?: number): readonly Value[] {
-  return useStore(useMemo(() => pushStore(push, max), [push, max]));
+  return useStore(
+    useMemo(() => pushStore(push, max), [push, max]),
+    NONE,
+  );
 }
 
 /** Returns the realms of the entrance or of `me.session`, with their loads and pings. It's `undefined` at first. */
 export function useRealms(source: RealmSource): readonly Realm[] | undefined {
-  return useStore(realmsStore(source));
+  return useStore(realmsStore(source), undefined);
 }
 
-function useStore<Value>({ subscribe, get }: Store<Value>): Value {
-  return useSyncExternalStore(subscribe, get, get);
+/** A server renders the store's `first` value. Hydration must get the same, even if the player has logged in since. */
+function useStore<Value>({ subscribe, get }: Store<Value>, first: NoInfer<Value>): Value {
+  return useSyncExternalStore(subscribe, get, () => first);
 }

@@ -14,7 +14,7 @@ export type Live<Result> =
 
 type Watch = (args: unknown, listener: (value: unknown) => void, failed: (error: CallError) => void) => Stop;
 
-const LOADING: Live<never> = { state: 'loading' };
+export const LOADING: Live<never> = { state: 'loading' };
 /** It has only the queries that somebody listens to, by their arguments. So a render that React drops leaves nothing. */
 const watched = new WeakMap<object, Map<string, Store<Live<unknown>>>>();
 

@@ -3,7 +3,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import type { Pushed } from '../world-calls.ts';
 import { SharedValue, type Store } from './store.ts';
 
-const NONE: readonly never[] = [];
+export const NONE: readonly never[] = [];
 /** By push and length. So a component that is mounted again still has its lines. */
 const kept = new WeakMap<object, Map<number, Store<readonly unknown[]>>>();
 

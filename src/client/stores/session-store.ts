@@ -51,6 +51,7 @@ export interface SessionStore<Me> extends Store<SessionState<Me>> {
   readonly close: () => void;
 }
 
+export const IDLE: SessionState<never> = { me: undefined, state: 'idle', error: undefined };
 const FIELDS = ['me', 'state', 'error', 'realm', 'place'] as const;
 const stores = new Map<string, unknown>();
 
@@ -61,7 +62,7 @@ export function sessionStore<Me extends EnteredPlayer>(name: string = ''): Sessi
 }
 
 class PageSession<Me extends EnteredPlayer> implements SessionStore<Me> {
-  readonly #value = new SharedValue<SessionState<Me>>({ me: undefined, state: 'idle', error: undefined });
+  readonly #value = new SharedValue<SessionState<Me>>(IDLE);
   readonly get = this.#value.get;
   readonly subscribe = this.#value.subscribe;
   #me: Me | undefined;

@@ -28,7 +28,7 @@ Object.assign(globalThis, { window, document: window.document, IS_REACT_ACT_ENVI
 const refresh = load('react-refresh/runtime') as Refresh;
 refresh.injectIntoGlobalHook(globalThis);
 // It looks for the window and for Fast Refresh when it loads.
-const { createRoot } = load('react-dom/client');
+const { createRoot, hydrateRoot } = load('react-dom/client');
 
 const ANN = { name: 'ann', password: 'a long password' };
 const CALLS = {
@@ -137,6 +137,26 @@ test('a form enters in any way, keeps its player after a typo, and closes the fo
   let late: Me | undefined;
   await change(() => session.enter(async () => ((late = await entrance.enter(ANN)), session.close(), late)));
   assert.deepEqual([page.text(), late?.session.state], ['logged-out undefined undefined', 'closed']);
+});
+
+test('a part of the page that hydrates after the log-in first agrees with the server', async (context) => {
+  const { gateway, entrance, result } = tinyWorld(context);
+  function App(): string {
+    const { me, state } = useSession(() => entrance.enter(ANN), context.name);
+    return `${state} ${useLiveState(me?.auction.lots).state} ${usePushes(me?.auction.outbid).length}`;
+  }
+  const element = window.document.createElement('div');
+  element.innerHTML = load('react-dom/server').renderToString(createElement(App));
+  assert.equal(element.textContent, 'entering loading 0');
+  await mount(context, App);
+  await result(1, { value: [] });
+  await change(() => gateway.push('auction.outbid', { lot: 1, gold: 1 }));
+  const errors: unknown[] = [];
+  await change(() => {
+    const root = hydrateRoot(element, createElement(App), { onRecoverableError: (error: Error) => errors.push(error) });
+    context.after(() => change(() => root.unmount()));
+  });
+  assert.deepEqual([errors, element.textContent, gateway.urls.length], [[], 'ready ready 1', 1]);
 });
 
 test('a component and a plain store show a guess at once, and count it once', async (context) => {
