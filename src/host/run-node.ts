@@ -64,9 +64,9 @@ const REPLAY_MS_MAX = 5_000;
 
 /** Resolves once the node is ready. `release` is the version of this program. */
 export async function startNode(options: NodeOptions, parent: ParentLink | undefined, release: string): Promise<void> {
-  const { topology: written, live, file, ...code } = await readWorld(options);
+  const { topology: written, live, file, passedOver, ...code } = await readWorld(options);
   const { topology, plan, folder, replay, logger, openLastFile } = claimFolder(written, options, parent);
-  keepNodeCode(options, file);
+  keepNodeCode(options, { file, passedOver }, logger);
   const fail = endOnFaults(logger, parent);
   const proofs = await proofsOf(topology, plan, { ...options, isSupervised: parent !== undefined });
   const gate = new FaultGate(logger);

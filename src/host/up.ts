@@ -41,6 +41,7 @@ import { editedOffline, hereAtStart, namedHere, withKeptTopologies } from './cor
 import { byteCount, printResult } from './core/lines.ts';
 import { toType, unknownName } from './core/refusals.ts';
 import { rememberedFile, serviceFile } from './code/remembered-code.ts';
+import { sharedFile, unlessRefused } from './code/shared-code.ts';
 import { Run, type RunPorts, type RunOptions } from './run.ts';
 import { plannedRisks } from './status/machine-risks.ts';
 import { type OwnTopology, movedBy, readOwnTopology, readPlaces, spreadBy } from './core/topology-file.ts';
@@ -95,7 +96,7 @@ async function runPlanned(options: UpOptions, ports: RunPorts): Promise<number> 
   const booting = { clock, note: terminal.note };
   const askOnce = askOthers(options.folder, terminal.note);
   const hasOwnFile = options.worldFile !== undefined && options.isService !== true;
-  const ask = options.joined === undefined ? askOnce : askPatiently(askOnce, hasOwnFile, ports);
+  const ask = options.joined === undefined ? askOnce : askPatiently(askOnce, ports);
   const {
     changes,
     former,
@@ -121,13 +122,7 @@ async function runPlanned(options: UpOptions, ports: RunPorts): Promise<number> 
       ? []
       : [...unkeptNotes(world.file), ...retiredNotes(former, world.file), ...bagWarnings(world.file.features)];
   for (const line of [...fileNotes, ...plannedRisks(world.topology), ...notes]) terminal.note(`${line}\n`);
-  if (passedOver !== undefined) {
-    const why =
-      world.topology.rewind?.branch === undefined
-        ? 'is older than the published features, so this machine uses those. To go back, publish the file'
-        : 'has code that a restore or a publish has replaced, so this machine ignores it. Publish it only if it is correct';
-    terminal.note(`${passedOver} ${why}.\n`);
-  }
+  if (passedOver !== undefined) terminal.note(`${passedOver} ${whyPassedOver(world)}.\n`);
   if (hasOwnFile && networkOf(world.topology) !== undefined)
     terminal.note(
       "This world has invited machines, so --world isn't read. `bluemarble publish` changes its features.\n",
@@ -148,6 +143,14 @@ async function runPlanned(options: UpOptions, ports: RunPorts): Promise<number> 
     await sweeps.stop();
     await claim.release();
   }
+}
+
+function whyPassedOver({ here, topology }: World): string {
+  if (here !== undefined)
+    return "isn't the world's code, so this machine ignores it. On several machines, only `bluemarble publish` changes the rules";
+  return topology.rewind?.branch === undefined
+    ? 'is older than the published features, so this machine uses those. To go back, publish the file'
+    : 'has code that a restore or a publish has replaced, so this machine ignores it. Publish it only if it is correct';
 }
 
 /** Throws `StartError` for members that can't be given up by a start. */
@@ -186,6 +189,7 @@ export async function dryRun(options: DryRunOptions, ports: Omit<RunPorts, 'scri
   for (const line of plan.world.file === undefined ? [] : retiredNotes(plan.former, plan.world.file)) {
     terminal.note(`${line}\n`);
   }
+  if (plan.passedOver !== undefined) terminal.note(`${plan.passedOver} ${whyPassedOver(plan.world)}.\n`);
   const trial = await tryStart(plan, { clock, limitMs });
   for (const line of trial.upgradeLines) terminal.note(`${line}\n`);
   printResult(terminal, isJson, reportOf(plan, trial), linesOf(plan, trial));
@@ -259,7 +263,7 @@ export interface PlannedWorld extends Omit<StartTrial, 'lines'> {
   readonly world: World;
   /** A line for each thing that changes. */
   readonly changes: readonly string[];
-  /** The file that was named, where something newer was published. */
+  /** The file that was named, if the start runs other code. */
   readonly passedOver: string | undefined;
   /** Says what the topology file doesn't change. */
   readonly notes: readonly string[];
@@ -281,15 +285,11 @@ export async function planUp(wanted: UpPlanOptions, entropy: Entropy, askOthers:
     asking === undefined ? found : await askOthers({ found, given: first, here: asking });
   const here =
     asking && reported ? hereAtStart(found, asking, withFileGateways(reported, topologyFile).topology) : asking;
-  const published =
-    reported?.published && isSaidBefore(reported, named) ? keptFile(folder, reported.published.own) : undefined;
-  const read =
-    options.isService === true && reported !== undefined
-      ? serviceFile(reported)
-      : (published ?? named ?? keptInstead(reported, found) ?? (await rememberedFile(found)));
+  const isShared = reported !== undefined && (asking !== undefined || networkOf(reported.topology) !== undefined);
+  if (unloaded !== undefined && !isShared) throw unloaded;
+  const read = reported === undefined ? named : await storedFile(reported, named, { ...options, isShared });
   const file =
     read?.code !== undefined && reported?.others !== undefined ? await readAsInWorld(reported, read.file) : read;
-  if (unloaded !== undefined && reported?.others === undefined) throw unloaded;
   if (reported !== undefined) refuseBesidePrevious(reported, file);
   if (file !== undefined && !isCodeKept(folder, file.digest)) {
     await proveKept(file);
@@ -320,29 +320,42 @@ export async function planUp(wanted: UpPlanOptions, entropy: Entropy, askOthers:
   const further = former === undefined ? [] : world.topology.groups.filter(({ name }) => !known.has(name));
   const added = further.map(({ name }) => `${name} is new, and takes new players`);
   const changes = [...lines, ...added, ...historyChanges(former, world)];
-  const passedOver = published === undefined ? undefined : named?.file;
+  const isNamedRun = named !== undefined && file !== undefined && isSameFiles(folder, named, file.digest);
+  const passedOver = isNamedRun ? undefined : worldFile;
   return { former, world, changes, toTry, untried, passedOver, notes };
 }
 
+/** Returns the code with which a world that exists starts. `isShared` says that it has several machines. */
+async function storedFile(
+  world: KnownWorld,
+  named: WorldFile | undefined,
+  { isService, isShared }: Pick<UpPlanOptions, 'isService'> & { readonly isShared: boolean },
+): Promise<WorldFile | undefined> {
+  if (isService === true) return serviceFile(world);
+  if (isShared) return sharedFile(world, named);
+  if (world.published !== undefined && isSaidBefore(world, named)) return keptFile(world.folder, world.published.own);
+  return named ?? keptInstead(world) ?? rememberedFile(world);
+}
+
 /**
- * A new machine of an old world may have former code, which only the other machines can say. So if it fails as a new
- * file, this returns it as former code, with the error.
+ * One machine of several may not need its file, so this returns the file's error instead of throwing it. A new machine
+ * of an old world may have former code, which only the other machines can say. So this returns that too, if it loads.
  */
 async function readNamed(
   found: World | undefined,
   file: string | undefined,
   hasOthers: boolean,
-): Promise<readonly [WorldFile?, StartError?]> {
+): Promise<readonly [(WorldFile | undefined)?, StartError?]> {
   if (file === undefined) return [];
   try {
     return [await readAsInWorld(found, file)];
   } catch (cause) {
-    if (found !== undefined || !hasOthers || !(cause instanceof StartError)) throw cause;
-    return [await readWorldFile(file, undefined, { formerLevel: 2 }), cause];
+    if (!hasOthers || !(cause instanceof StartError)) throw cause;
+    return [found ? undefined : await unlessRefused(readWorldFile(file, undefined, { formerLevel: 2 })), cause];
   }
 }
 
-/** A studio may change its code machine by machine, so the start only warns. */
+/** A machine that reached nobody at its first start may have begun with another file. Only an operator knows which is right. */
 function otherCodeNotes(world: KnownWorld | undefined, file: WorldFile | undefined): readonly string[] {
   if (file === undefined || file.digest === world?.published?.own.digest) return [];
   if ((world?.others ?? []).every(({ own }) => own?.digest === file.digest)) return [];
@@ -387,13 +400,10 @@ function withFileGateways(world: World, file: string | undefined): World {
   return file === undefined ? world : { ...world, topology: withGatewaysOf(readPlaces(file), world.topology) };
 }
 
-/** A machine that has joined never had the studio's file. It runs the code that it got from the others. */
-function keptInstead(reported: World | undefined, found: World | undefined): WorldFile | undefined {
-  if (reported?.own === undefined) return undefined;
-  if (found !== undefined && found.here === undefined && !wasChanged(found.topology)) return undefined;
-  const { folder, own } = reported;
-  const isAtHand = found !== undefined && networkOf(found.topology) === undefined && hasFile(own.file);
-  return isAtHand || !isCodeKept(folder, own.digest) ? undefined : keptFile(folder, own);
+/** A world that has grown may have come to this machine without the studio's file. */
+function keptInstead({ folder, topology, own }: World): WorldFile | undefined {
+  if (own === undefined || !wasChanged(topology) || hasFile(own.file)) return undefined;
+  return isCodeKept(folder, own.digest) ? keptFile(folder, own) : undefined;
 }
 
 /** A world that has run on one machine so far is taken apart by the first start that names the nodes of this one. */

@@ -40,9 +40,9 @@ async function newMachine(t: TestContext) {
   const notes: string[] = [];
   const terminal = { note: (line: string) => void notes.push(line) } as Terminal;
   const clock = new VirtualClock();
-  const joinWith = async (node: string, attempts: Attempt[], hasFile = false, found?: KnownWorld) => {
+  const joinWith = async (node: string, attempts: Attempt[], found?: KnownWorld) => {
     const ask = async () => (attempts.shift() ?? assert.fail('the machine asks too often'))();
-    const asking = askPatiently(ask, hasFile, { clock, terminal });
+    const asking = askPatiently(ask, { clock, terminal });
     const [known] = await Promise.all([asking({ found, given: topology, here: [node] }), clock.live(9_000)]);
     assert.deepEqual([known, attempts.length], [world, 0]);
   };
@@ -68,9 +68,9 @@ test('a joining machine asks until it has an answer, the code and the whole key'
   assert.match(notes.join(''), /stopped answering.*\n.*not sent.*\n.*features yet.*\n.*world\.key yet.*keeps asking/);
 });
 
-test('a gateway with its own world file waits for neither code nor key', async (t) => {
-  const { world, notes, joinWith } = await newMachine(t);
-  await joinWith('spare', [() => world], true);
+test('a gateway waits for no key', async (t) => {
+  const { notes, joinWith, withCode } = await newMachine(t);
+  await joinWith('spare', [withCode]);
   assert.deepEqual(notes, []);
 });
 
@@ -82,7 +82,7 @@ test('a fault that only an operator can fix ends the join', async (t) => {
 test('a returning machine waits for an answer, and not for code that it had before', async (t) => {
   const { world, notes, joinWith } = await newMachine(t);
   const { others: _, ...found } = world;
-  await joinWith('spare', [() => found, () => world], false, found);
+  await joinWith('spare', [() => found, () => world], found);
   assert.match(notes.join(''), /^The world stopped answering.*\n$/);
 });
 

@@ -1,13 +1,16 @@
 // What a start plans. A machine among several uses the published features, whatever its own file says.
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, globSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { systemClock } from '../../src/adapters/node/clock.ts';
 import { systemEntropy } from '../../src/adapters/node/keys/secrets.ts';
 import { openTerminal } from '../../src/adapters/node/terminal.ts';
+import { StartError } from '../../src/adapters/node/start-error.ts';
+import { sharedFile } from '../../src/host/code/shared-code.ts';
 import { type AskOthers, knownWorld } from '../../src/host/joining/joining.ts';
+import type { MachineReport } from '../../src/host/machines/machine-questions.ts';
 import { keepCode } from '../../src/host/core/kept-code.ts';
 import { readOwnTopology } from '../../src/host/core/topology-file.ts';
 import { publishedAfter } from '../../src/host/core/kept-code.ts';
@@ -38,6 +41,10 @@ interface Stage {
   readonly first: WorldFile;
   readonly second: WorldFile;
   read(name: string, source: string): Promise<WorldFile>;
+  /** The other machine's answer. A test may change or delete it. */
+  readonly heard: Map<string, MachineReport>;
+  /** Gives this machine a world that began with the file. */
+  begin(file: WorldFile): void;
   start(worldFile?: string, isService?: boolean): Promise<PlannedWorld>;
 }
 
@@ -70,11 +77,23 @@ async function stage(t: TestContext): Promise<Stage> {
     published,
   } as const;
   keepCode(folder, second);
-  const ask: AskOthers = async (known) =>
-    knownWorld({ folder, keyMark: '', ...known, heard: new Map([[OTHER, report]]) });
+  const heard = new Map<string, MachineReport>([[OTHER, report]]);
+  const ask: AskOthers = async (known) => knownWorld({ folder, keyMark: '', ...known, heard });
+  const begin = (file: WorldFile): void =>
+    saveWorld({ folder, basePort: 7_400, topology, own: remembered(file), file, stock: todaysStock(), here: HERE });
   const start = (worldFile?: string, isService?: boolean): Promise<PlannedWorld> =>
     planUp({ folder, topologyFile, worldFile, basePort: undefined, only: HERE, isService }, systemEntropy, ask);
-  return { folder, topologyFile, topology, first, second, read, start };
+  return { folder, topologyFile, topology, first, second, read, heard, begin, start };
+}
+
+/** Nobody has published yet, and the other machine runs the first file. */
+async function unpublished(t: TestContext): Promise<Stage> {
+  const staged = await stage(t);
+  const { folder, first, heard } = staged;
+  const { published: _, ...report } = heard.get(OTHER) ?? assert.fail();
+  heard.set(OTHER, { ...report, own: remembered(first) });
+  keepCode(folder, first);
+  return staged;
 }
 
 test("a new machine in a replaced one's place goes by what was published, with an old file and without any", async (t) => {
@@ -95,13 +114,53 @@ test('a machine that was down does not read its own file, which may be half writ
   assert.deepEqual([world.own?.digest, world.published?.number, changes], [second.digest, 1, []]);
 });
 
-test('a file that the world never had is a change by restart', async (t) => {
-  const { read, start } = await stage(t);
-  const third = await read('third.ts', rules('c'));
-  const { changes, notes, passedOver, world } = await start(third.file);
-  assert.match(notes.join(), /another machine runs other code than .*third.ts/);
-  assert.deepEqual([world.own?.digest, passedOver], [third.digest, undefined]);
-  assert.deepEqual(changes, ['your features run their changed code']);
+test('a new machine ignores a file that the world never had, before and after the first publish', async (t) => {
+  for (const { heard, read, start } of [await unpublished(t), await stage(t)]) {
+    const third = await read('third.ts', rules('c'));
+    const { changes, notes, passedOver, world } = await start(third.file);
+    assert.deepEqual([world.own?.digest, changes, passedOver], [heard.get(OTHER)?.own?.digest, [], third.file]);
+    assert.doesNotMatch(notes.join(), /other code/);
+  }
+});
+
+test('a restart ignores an edited, broken or missing file, named or not, also while no machine answers', async (t) => {
+  const { begin, first, heard, start } = await unpublished(t);
+  begin(first);
+  assert.equal((await start(first.file)).passedOver, undefined);
+  const edits = [rules('c'), 'export default wor'].map((text) => () => writeFileSync(first.file, text));
+  for (const answers of [() => {}, () => heard.clear()]) {
+    answers();
+    for (const edit of [...edits, () => rmSync(first.file)]) {
+      edit();
+      for (const named of [undefined, first.file]) {
+        const { changes, passedOver, world } = await start(named);
+        assert.deepEqual([world.own?.digest, changes, passedOver], [first.digest, [], named]);
+      }
+    }
+  }
+});
+
+test('a machine that began with a wrong file is warned, and takes the file that the others run', async (t) => {
+  const { begin, first, second, start } = await unpublished(t);
+  begin(second);
+  assert.match((await start()).notes.join(), /another machine runs other code than .*second.ts/);
+  assert.equal((await start(first.file)).world.own?.digest, first.digest);
+});
+
+test("a machine that has missed a publish doesn't bring an old file back", async (t) => {
+  const { folder, first, second, start, topology } = await unpublished(t);
+  const published = publishedAfter(undefined, remembered(second), remembered(first));
+  saveWorld({ folder, basePort: 7_400, topology, own: published.own, published, stock: todaysStock(), here: HERE });
+  assert.equal((await start(first.file)).world.own?.digest, second.digest);
+});
+
+test("a file replaces code that doesn't load, but only while no other machine runs that code", async (t) => {
+  const { folder, first, second, topology } = await unpublished(t);
+  const own = { ...remembered(first), digest: 'f'.repeat(first.digest.length) };
+  cpSync(join(folder, 'code', first.digest), join(folder, 'code', own.digest), { recursive: true });
+  for (const file of globSync(join(folder, 'code', own.digest, '0.*'))) writeFileSync(file, 'export default wor');
+  assert.equal(await sharedFile({ folder, topology, own }, second), second);
+  await assert.rejects(sharedFile({ folder, topology, own, others: [{ own }] }, second), StartError);
 });
 
 test('a new machine under a service runs the code of the others, and not its own file', async (t) => {

@@ -1,7 +1,7 @@
 // Loads the code that a world's folder names: the kept copy, or the file that the world remembers.
 //
-// `up.ts` reads the file again at each start, except under a service. Restores and copies of a world replay its logs
-// with the code.
+// On one machine, `up.ts` reads the file again at each start, except under a service. Restores and copies of a world
+// replay its logs with the code.
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { WorldCode } from '../../services/topology/log-rules.ts';
 import { stockFeatures, worldFeatures } from '../../presets/registry.ts';

@@ -10,8 +10,8 @@ import { lacksWholeKey } from '../machines/booting.ts';
 import { KEY_FILE } from '../core/world-folder.ts';
 import { keepAsking } from './join-world.ts';
 
-/** Repeats `ask` until the machine has all that its nodes need. With `hasWorldFile`, it has the code already. */
-export function askPatiently(ask: AskOthers, hasWorldFile: boolean, ports: CommandPorts): AskOthers {
+/** Repeats `ask` until the machine has all that its nodes need. */
+export function askPatiently(ask: AskOthers, ports: CommandPorts): AskOthers {
   return (known) =>
     keepAsking(async () => {
       try {
@@ -19,7 +19,7 @@ export function askPatiently(ask: AskOthers, hasWorldFile: boolean, ports: Comma
         // Without an answer, a returning machine gets its own old topology, which lacks its new nodes.
         if (world?.others === undefined) return 'The world stopped answering while this machine joined.';
         // A returning machine fetches only published code, and `ask` checks that itself.
-        return lackOf(world, known.here, hasWorldFile || known.found !== undefined) ?? world;
+        return lackOf(world, known.here, known.found !== undefined) ?? world;
       } catch (cause) {
         if (cause instanceof StartError && cause.mayPass) return cause.message;
         throw cause;

@@ -3,13 +3,14 @@ import { folderOf } from '../../adapters/node/files/paths.ts';
 import { trackedLogIns } from '../../adapters/node/processes/stray-faults.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { stockFeatures, worldFeatures } from '../../presets/registry.ts';
+import type { Logger } from '../../runtime/ports.ts';
 import { LiveFeatures } from '../../services/topology/live-features.ts';
 import type { KnownPublish, WorldCode } from '../../services/topology/log-rules.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { LogIns } from '../../wire/accounts/log-ins.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import type { NodeFactsOptions } from '../backup/node-facts.ts';
-import { readAsDigest, readAsInWorld } from '../code/known-files.ts';
+import { readAsDigest } from '../code/known-files.ts';
 import {
   isCodeKept,
   keepCode,
@@ -20,11 +21,10 @@ import {
   settleCode,
   studioCode,
 } from '../core/kept-code.ts';
-import type { WorldFile } from '../core/world-file.ts';
 import type { NodeOptions } from './node-options.ts';
 import { readTopology } from '../core/topology-file.ts';
 import { WORLD_FILE } from '../core/world-format.ts';
-import { readForNode } from './unsupervised-code.ts';
+import { fileForNode } from './unsupervised-code.ts';
 import { hasFile } from '../../adapters/node/files/process-files.ts';
 import { findWorld } from '../core/world-folder.ts';
 
@@ -32,6 +32,8 @@ export interface NodeCode extends WorldCode {
   readonly topology: Topology;
   readonly live: LiveFeatures;
   readonly file?: NodeFactsOptions['file'];
+  /** The world file, if the node ignores it because it has changed. */
+  readonly passedOver?: string | undefined;
 }
 
 /**
@@ -53,13 +55,11 @@ export async function readWorld({ topologyFile, worldFile, code, data }: NodeOpt
     return { features, studio: { ...studio, logIns: logInsBy, live }, live };
   };
   if (worldFile === undefined) return { topology: readTopology(topologyFile, undefined), ...known(stockFeatures, '') };
-  const readWithoutDigest = (file: string): Promise<WorldFile> =>
-    folder === data ? readForNode(data, file) : readAsInWorld({ folder }, file);
   await settleCode(folder);
   const isKept = code !== undefined && isCodeKept(folder, code);
   const own = isKept
     ? { file: worldFile, features: keptFeatures(folder, code), digest: code, logIns: undefined }
-    : await (code === undefined ? readWithoutDigest(worldFile) : readAsDigest(worldFile, code));
+    : await (code === undefined ? fileForNode({ folder, data }, worldFile) : readAsDigest(worldFile, code));
   if (code !== undefined && own.digest !== code) {
     throw new StartError(
       `${worldFile}, or a module that it imports, is not what this world was started with, and copies that ` +
@@ -69,6 +69,7 @@ export async function readWorld({ topologyFile, worldFile, code, data }: NodeOpt
   return {
     topology: readTopology(topologyFile, own),
     file: own,
+    passedOver: 'isPassedOver' in own ? worldFile : undefined,
     ...known(worldFeatures(own.features), own.digest, own.logIns),
   };
 }
@@ -80,7 +81,12 @@ function codeHome({ topologyFile, data }: Pick<NodeOptions, 'topologyFile' | 'da
 }
 
 /** A node without a world's folder keeps its code and its engine itself. Call this once it has claimed its folder. */
-export function keepNodeCode(options: NodeOptions, file: NodeCode['file']): void {
+export function keepNodeCode(
+  options: NodeOptions,
+  { file, passedOver }: Pick<NodeCode, 'passedOver'> & { readonly file: NodeCode['file'] },
+  logger: Logger,
+): void {
+  if (passedOver !== undefined) logger.log('warn', 'changed-world-file-ignored', { file: passedOver });
   if (codeHome(options) !== options.data) return;
   if (file !== undefined) keepCode(options.data, file);
   keepOwnEngine(options.data);

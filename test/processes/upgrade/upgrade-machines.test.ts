@@ -177,14 +177,13 @@ test('machines go back to 0.4.0 under play until the last one is upgraded', { sk
 
 test('halfway through an upgrade, the rules change only in ways that 0.4.0 knows', { skip }, async (t) => {
   const world = await playedWorld(t, TIPS_AT_LEVEL_4);
-  const { machines, former, ann, bob, start, install, change, compareStates, goOn } = world;
+  const { machines, former, ann, bob, change, compareStates, goOn } = world;
   const [first, second, third] = machines;
 
-  await install(first, TODAY);
+  // A start ignores the edit.
   writeFileSync(join(first.project, 'world.ts'), WITH_COLUMN);
-  await assertRefused(first, start, /world\.ts has changed, and another machine still runs 0\.4\.0/);
-  writeFileSync(join(first.project, 'world.ts'), TIPS_AT_LEVEL_4);
   await change(first, TODAY, onlyWaits);
+  writeFileSync(join(first.project, 'world.ts'), TIPS_AT_LEVEL_4);
   await change(second, TODAY, onlyWaits);
   await leadAndSave(first);
   const refused = await publish(first, WITH_COLUMN);
