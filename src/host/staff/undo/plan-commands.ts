@@ -174,7 +174,7 @@ async function preview({ plans, options, ports }: PlanContext, plan: Plan): Prom
     ...[
       nameOf(player, names),
       has === null ? '?' : grouped(has),
-      `${grouped(gold)} gold, ${count(items, 'item')}${andStacks(stacks)}`,
+      `${has === null ? 'at most ' : ''}${grouped(gold)} gold, ${count(items, 'item')}${andStacks(stacks)}`,
     ],
     isSure ? '' : 'if you find them guilty',
   ]);
@@ -182,7 +182,7 @@ async function preview({ plans, options, ports }: PlanContext, plan: Plan): Prom
   const lines = [
     ...inColumns([['PLAYER', 'GOLD NOW', 'WOULD LOSE', ''], ...shown]).map((line) => line.trimEnd()),
     '',
-    `${grouped(sum)} gold in all. Nothing is done yet.`,
+    `${rows.some(({ has }) => has === null) ? 'At most ' : ''}${grouped(sum)} gold in all. Nothing is done yet.`,
   ];
   printResult(ports.terminal, options.isJson, rows, lines);
   return 0;

@@ -110,10 +110,8 @@ export class SavedPlans {
     return plan;
   }
 
-  /** Returns a player's free and locked goods. Returns `undefined` if the query fails, or if the economy is sharded. */
+  /** Returns a player's free and locked goods. Returns `undefined` if the query fails, as in a realm that is cut off. */
   async holdingsOf(player: number): Promise<HeldGoods | undefined> {
-    if (this.#world.topology.groups.filter(({ features }) => features.includes('holdings')).length !== 1)
-      return undefined;
     const answer = await callWorld(this.#world, { call: 'holdings.of', args: { player } }, this.#clock);
     if (answer.kind !== 'done') return undefined;
     const { gold, goldLocked, items, stacks = [] } = answer.value;
