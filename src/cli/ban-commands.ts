@@ -125,13 +125,18 @@ export function closingCommands(program: Command): void {
     [reasoned(close, 'trade mail.send', '"gold out of nothing"'), true],
     [reasoned(open, 'trade mail.send', '"fixed"'), false],
   ] as const) {
-    command.action(async (calls: readonly string[], { data: folder, json: isJson, why }: Reasoned) => {
+    command.option('--realm <name>', 'only in this realm, and without the hub: for a realm that is cut off');
+    command.action(async (calls: readonly string[], { realm, ...options }: Reasoned & { readonly realm?: string }) => {
       const { closeCalls } = await import('../host/staff/sanctions.ts');
-      process.exitCode = await closeCalls(
-        { calls, why, isClosed },
-        { folder, isJson },
+      const { closeCallsInRealm } = await import('../host/staff/realm-closings.ts');
+      const closing = { calls, why: options.why, isClosed };
+      const rest = [
+        { folder: options.data, isJson: options.json },
         { terminal: openTerminal(), clock },
-      );
+      ] as const;
+      process.exitCode = await (realm === undefined
+        ? closeCalls(closing, ...rest)
+        : closeCallsInRealm({ ...closing, realm }, ...rest));
     });
   }
 }

@@ -16,6 +16,7 @@ import { shardsWithBags } from './topology/keepers.ts';
 import type { Clock } from '../runtime/ports.ts';
 import type { GroupCalls } from './calls/group-calls.ts';
 import { Visits } from './gateway/visits.ts';
+import { sanctionCalls } from './sanctions/sanction-desk.ts';
 import { callsTo } from './placement/calls-to.ts';
 
 export function openRegionCalls(setting: NodeSetting, options: Omit<RegionCallsOptions, 'regions'>): RegionCalls {
@@ -85,6 +86,7 @@ export function openOutsideCalls(
     shardsWithBags: () => shardsWithBags(setting.topology),
     homes: () => openHomes(setting.topology),
     isFenced: () => isFenced(setting.topology),
+    sanctionCalls: sanctionCalls(setting, options),
     logger,
     rows,
     get regions() {

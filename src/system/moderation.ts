@@ -72,6 +72,11 @@ const CHANGES_PER_MS = 1_024;
 /** Gateways answer these calls by themselves, and players need them to learn what is closed. */
 const ALWAYS_OPEN: readonly string[] = ['account', 'position', MODERATION];
 
+/** Whether nobody may close this call or feature. */
+export function isAlwaysOpen(name: string): boolean {
+  return ALWAYS_OPEN.some((each) => name === each || name.startsWith(`${each}.`));
+}
+
 const imposed = {
   ...sanctionColumns,
   /** This number identifies the sanction. */
@@ -347,7 +352,7 @@ const calls = moderationDefinition
       lift(state, { kind: 'hold', player }) ? undefined : reject('not-held'),
     ),
     close: call({ takes: { ...closing, ...why }, refuses: ['always-open'] }, (state, { call: name, ...said }) => {
-      if (ALWAYS_OPEN.some((each) => name === each || name.startsWith(`${each}.`))) return reject('always-open');
+      if (isAlwaysOpen(name)) return reject('always-open');
       impose(state, { kind: 'closed', call: name, forMs: null, ...said });
     }),
     decideAppeal: call(decision, (state, said) => decideAppeal(state, said, (of) => void lift(state, of))),

@@ -5,9 +5,11 @@
 // command. Gateways get a push for each change, and query for those they missed.
 // 1. A later change replaces the earlier sanction, so repeated and late changes do nothing.
 // 2. Changes arrive in order, so a log that has one has all earlier ones.
+// 3. A realm's own closings have no number and other keys, so they never disturb that order.
 import { call, feature, push, type StockFeature, stockFeature, t, table } from '../authoring/index.ts';
 import {
   ABOUT_MAX,
+  ONLY_HERE,
   playersAfter,
   sanctionColumns,
   sanctionKeyOf,
@@ -17,6 +19,7 @@ import {
   sanctionsPage,
   sanctionsUpTo,
 } from '../wire/staff/sanction-calls.ts';
+import { isRevised } from '../world/core/revision.ts';
 import type { SanctionList } from '../world/core/sanctions.ts';
 
 /** Pushes to player 0 go to the gateways themselves. */
@@ -33,7 +36,12 @@ const calls = feature('linearizable', {
   changed: push(sanctionsPage),
 })
   .commandsBy('service', {
-    learn: call({ takes: sanctionsPage, returns: sanctionsUpTo }, ({ list, now, tell }, { list: told }) => {
+    learn: call({ takes: sanctionsPage, returns: sanctionsUpTo }, ({ list, now, tell, here }, { list: told }) => {
+      for (const each of told.filter(({ change }) => change === ONLY_HERE && isRevised(here, 'realm-closings'))) {
+        const about = `here ${sanctionKeyOf(each)}`;
+        if (each.untilMs === 0) list.delete(about);
+        else list.put({ about, ...each });
+      }
       const news = told.filter(
         (each) => each.change > (list.get(sanctionKeyOf(each))?.change ?? 0) && (each.forgottenAtMs ?? Infinity) > now,
       );
@@ -45,6 +53,9 @@ const calls = feature('linearizable', {
   })
   .queriesBy('service', {
     known: call({ returns: sanctionsUpTo }, ({ list }) => ({ upTo: lastChange(list) })),
+    closedHere: call({ returns: sanctionsPage }, ({ list }) => ({
+      list: list.by('change', ONLY_HERE).slice(0, SANCTIONS_AT_ONCE),
+    })),
     changes: call({ takes: sanctionsAfter, returns: sanctionsPage }, ({ list }, { after }) => ({
       list: changesAfter(list, after),
     })),

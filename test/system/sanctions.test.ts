@@ -5,7 +5,7 @@ import { call, feature, t, table, world } from 'bluemarble';
 import { decodeReply, encodeCommand } from '../../src/wire/calls/command.ts';
 import { encodeWith, type Schema } from '../../src/wire/schema.ts';
 import { ConvergentStates } from '../../src/world/convergent/states.ts';
-import { sanctionKeyOf, type Sanction } from '../../src/wire/staff/sanction-calls.ts';
+import { ONLY_HERE, sanctionKeyOf, type Sanction } from '../../src/wire/staff/sanction-calls.ts';
 import type { Feature } from '../../src/world/core/feature.ts';
 import { chat, REGION_CHANNEL } from '../../src/stock/chat.ts';
 import { friends } from '../../src/stock/friends.ts';
@@ -50,6 +50,23 @@ function open(
 }
 
 const gift = (to: number, gold: number): object => ({ to, gold, items: [] });
+
+test("a realm's own closing refuses the call, and leaves the order of the hub's changes alone", () => {
+  const { group, learn } = open();
+  for (const player of [ANN, BOB]) group.ask(player, 'holdings.open');
+  const give = () => reasonOf(group.ask(ANN, 'trade.give', gift(BOB, 1)));
+  const closed = { kind: 'closed', call: 'trade', untilMs: null, forgottenAtMs: null } as const;
+  learn({ ...closed, change: ONLY_HERE });
+  assert.equal(give(), 'call-closed');
+  assert.partialDeepStrictEqual(group.query(0, 'sanctions.known', {}), { value: { upTo: 0 } });
+  learn({ ...closed, untilMs: 0 });
+  assert.equal(give(), 'call-closed');
+  learn(closed);
+  learn({ ...closed, change: ONLY_HERE, untilMs: 0 });
+  assert.equal(give(), 'call-closed');
+  learn({ ...closed, untilMs: 0 });
+  assert.equal(give(), 'done');
+});
 
 test('a banned player is refused with the reason until the ban ends, and a repeat gets the first answer', () => {
   const { group, learn } = open();

@@ -39,6 +39,12 @@ import type {
   RowSearch,
   RowsRestore,
 } from '../../wire/staff/row-search.ts';
+import type {
+  CLOSE_IN_REALM,
+  CLOSED_IN_REALMS,
+  RealmClosing,
+  UNREACHED_LOGS,
+} from '../../wire/staff/sanction-calls.ts';
 import type { Amounts } from '../../wire/staff/moved-goods.ts';
 
 /** Bytes travel as base64url. */
@@ -113,6 +119,10 @@ interface OtherCalls {
   readonly [FIND_PERSONAL]: TypesOf<typeof findPersonal>;
   readonly [FIND_PLAYED]: TypesOf<typeof findPlayed>;
   readonly [FIND_ROWS]: Typed<Pick<RowSearch, 'of'> & Partial<RowSearch>, FoundRows>;
+  /** The answer names the logs that haven't confirmed the change. */
+  readonly [CLOSE_IN_REALM]: Typed<RealmClosing, readonly string[]>;
+  readonly [CLOSED_IN_REALMS]: Typed<null, readonly RealmClosing[]>;
+  readonly [UNREACHED_LOGS]: Typed<null, readonly string[]>;
   readonly [WHEREABOUTS]: TypesOf<typeof whereabouts>;
   readonly [call: `${string}.${typeof CORRECT}`]: TypesOf<typeof correctRow>;
   /** The answer is `null` if the log of staff calls hasn't kept it. */

@@ -1,7 +1,7 @@
 // `bluemarble player ban` and related commands: apply staff sanctions through calls to the feature `moderation`.
 //
-// The accounts log decides, and every other log and gateway is notified immediately. `player sanctions` lists those
-// that haven't received it yet.
+// The accounts log decides, and every other log and gateway is notified immediately. A command names the logs that
+// don't confirm that. `player sanctions` lists those that haven't received it yet.
 import { shortened } from '../../base/shortened.ts';
 import { isBagNumber } from '../../wire/economy/bags.ts';
 import { SANCTION_REASON_MAX, type SanctionKind } from '../../wire/staff/sanction-calls.ts';
@@ -14,6 +14,7 @@ import { playerLabel, caseNumbered, closeCase, namesOf } from './cases.ts';
 import { cutOffGateways } from './cut-off-gateways.ts';
 import { closableIn, readDescription } from './described-features.ts';
 import { ownerInWorld, playerInWorld } from './find-player.ts';
+import { realmClosings, whyNotEverywhere } from './sanction-reach.ts';
 import { plainText, printResult, untilWhen } from '../core/lines.ts';
 import type { World } from '../core/world-folder.ts';
 
@@ -161,13 +162,9 @@ export async function closeCalls(
   const { terminal } = ports;
   const world = worldIn(folder, terminal);
   if (world === undefined) return EXIT_NOT_DONE;
-  const described = isClosed ? await readDescription(world) : undefined;
-  const known = described && closableIn(described);
-  const unknown = known && calls.find((call) => !known.has(call));
-  if (unknown !== undefined) {
-    terminal.note(
-      `Players of this world have no call "${plainText(unknown)}", so nothing was done. Name a feature or one of its calls: ${near(unknown, known ?? new Set())}.\n`,
-    );
+  const fault = isClosed ? await whyNotClosable(world, calls) : undefined;
+  if (fault !== undefined) {
+    terminal.note(`${fault}\n`);
     return EXIT_USAGE;
   }
   const refused = new Set<string>();
@@ -175,23 +172,54 @@ export async function closeCalls(
     (call: string) =>
     (reason: string): string | undefined => {
       refused.add(call);
-      if (reason === 'always-open')
-        return `${call} can't be closed, since players could not log in, or read why they can't play.`;
+      if (reason === 'always-open') return alwaysOpen(call);
       return reason === 'not-closed'
         ? `${call} isn't closed. \`bluemarble player sanctions\` lists closed calls by the names that closed them.`
         : undefined;
     };
+  const changed: string[] = [];
   for (const call of calls) {
     const args = { call, reason: shortened(why, SANCTION_REASON_MAX), note: undefined };
     const done = await (isClosed
       ? callOrReport(world, { call: 'moderation.close', args, why }, ports, explain(call))
       : callOrReport(world, { call: 'moderation.open', args: { call }, why }, ports, explain(call)));
-    if (done === undefined && !refused.has(call)) return EXIT_NOT_DONE;
-    if (done !== undefined && !isJson)
-      terminal.print(`${call} is ${isClosed ? 'closed for all players' : 'open again'}.\n`);
+    if (done !== undefined) changed.push(call);
+    else if (!refused.has(call)) break;
   }
-  if (isJson) terminal.print(`${JSON.stringify({ calls: calls.filter((call) => !refused.has(call)), isClosed })}\n`);
-  return refused.size === 0 ? 0 : EXIT_NOT_DONE;
+  const gaps = changed.length === 0 ? [] : await gapsAfter({ calls: changed, isClosed }, world, ports);
+  const incomplete = gaps.length === 0 ? undefined : gaps.join('\n');
+  const [whole, partly] = isClosed ? ['closed for all players', 'partly closed'] : ['open again', 'partly open again'];
+  const lines = changed.map((call) => `${call} is ${incomplete === undefined ? whole : partly}.`);
+  if (isJson || lines.length > 0) printResult(terminal, isJson, { calls: changed, isClosed, incomplete }, lines);
+  if (incomplete !== undefined) terminal.note(`${incomplete}\n`);
+  return changed.length === calls.length && incomplete === undefined ? 0 : EXIT_NOT_DONE;
+}
+
+/** Returns a sentence for each place where the calls aren't as the operator wants them. */
+async function gapsAfter(
+  { calls, isClosed }: Omit<Closing, 'why'>,
+  world: World,
+  ports: CommandPorts,
+): Promise<readonly string[]> {
+  const unreached = await whyNotEverywhere(world, ports);
+  if (!isClosed)
+    return [...(unreached === undefined ? [] : [unreached]), ...(await realmClosings(world, ports, calls))];
+  if (unreached === undefined) return [];
+  const advice = 'In a realm that is cut off, run this command on one of its machines, with --realm NAME.';
+  return world.topology.realms === undefined ? [unreached] : [unreached, advice];
+}
+
+/** Returns a sentence if players lack one of these calls. */
+export async function whyNotClosable(world: World, calls: readonly string[]): Promise<string | undefined> {
+  const described = await readDescription(world);
+  const known = described && closableIn(described);
+  const unknown = known && calls.find((call) => !known.has(call));
+  if (known === undefined || unknown === undefined) return undefined;
+  return `Players of this world have no call "${plainText(unknown)}", so nothing was done. Name a feature or one of its calls: ${near(unknown, known)}.`;
+}
+
+export function alwaysOpen(call: string): string {
+  return `${call} can't be closed, since players could not log in, or read why they can't play.`;
 }
 
 type Listed = AnswerOf<'moderation.list'>[number];
@@ -222,12 +250,19 @@ export async function listSanctions(options: AskOptions, ports: CommandPorts): P
           ...cutOffGateways(status.view.nodes),
         ]
       : [];
-  const none = lines.length === 0 ? ['Nobody is banned, muted or held, and no call is closed.'] : [];
+  const inRealms = await realmClosings(world, ports);
+  const none = lines.length + inRealms.length === 0 ? ['Nobody is banned, muted or held, and no call is closed.'] : [];
   const more =
     lines.length < LISTED_MAX
       ? []
       : [`These are the newest ${LISTED_MAX}. \`bluemarble player who\` shows what is in force against a player.`];
-  printResult(terminal, options.isJson, { list, behind }, [...none, ...lines, ...more, ...behind]);
+  printResult(terminal, options.isJson, { list, behind, inRealms }, [
+    ...none,
+    ...lines,
+    ...more,
+    ...inRealms,
+    ...behind,
+  ]);
   return 0;
 }
 
@@ -284,7 +319,9 @@ async function runForPlayer(
   const { world, found } = meant;
   const told = await work(world, found);
   if (told === undefined) return EXIT_NOT_DONE;
-  printResult(ports.terminal, isJson, told.result, told.lines);
+  const incomplete = await whyNotEverywhere(world, ports);
+  printResult(ports.terminal, isJson, { ...told.result, incomplete }, told.lines);
+  if (incomplete !== undefined) ports.terminal.note(`${incomplete}\n`);
   return told.isHalf === true ? EXIT_NOT_DONE : 0;
 }
 

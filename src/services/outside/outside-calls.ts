@@ -47,6 +47,7 @@ import { readBagLists, readOwnedRows } from './owned-rows.ts';
 import { type NamedQuery, readShardTotals } from './shard-totals.ts';
 import { FIND_ROWS, findRows, RESTORE, type RowSearch } from '../../wire/staff/row-search.ts';
 import { listed } from '../../base/listed.ts';
+import type { SanctionCall } from '../sanctions/sanction-desk.ts';
 
 /** Beside the first bytes of everything else that is signed with the world's key. */
 const COMMAND_ID = 6;
@@ -68,6 +69,8 @@ const FENCED_WORLD: StaffAnswer = {
   retryAfterMs: FULL_RETRY_MS,
   detail: "another world has taken this one's place: see `bluemarble status`",
 };
+/** Its roles may also ask how far the sanctions have come. */
+const SANCTION_LIST = 'moderation.list';
 const WAITING = 'staff.waiting';
 const DECLINE = 'staff.decline';
 const ERASURE = 'erasures.mine';
@@ -92,6 +95,7 @@ export interface OutsideCallsOptions {
   /** Returns the open shards, if they are homes. */
   readonly homes?: () => readonly number[];
   readonly isFenced?: () => boolean;
+  readonly sanctionCalls?: ReadonlyMap<string, SanctionCall>;
   readonly profiles?: Pick<GatewayParts['profiles'], 'of'>;
   /** Calls that logs answer by themselves. */
   readonly rows?: RowCalls;
@@ -185,6 +189,8 @@ export class OutsideCalls {
     const { by } = caller;
     if (asked.confirms !== undefined) return this.#confirm(asked.confirms, caller, asked);
     if (asked.call === WHEREABOUTS) return (await this.#barred(caller, asked)) ?? this.#whereabouts(asked);
+    const aboutSanctions = this.#o.sanctionCalls?.get(asked.call);
+    if (aboutSanctions !== undefined) return this.#sanctionCall(aboutSanctions, asked, caller);
     if (asked.call === FIND_ROWS && this.#o.rows !== undefined) return this.#search(this.#o.rows, asked, caller);
     // Calls on rows need the feature `staff`.
     const found =
@@ -229,6 +235,16 @@ export class OutsideCalls {
     // A declined gift can never open. If this call fails, `status` names the gift.
     if (gift !== undefined && outcome.kind === 'done')
       await this.#askedByStaff({ ...asked, call: 'gifts.withdraw', args: { gift } }, caller);
+    return outcome;
+  }
+
+  async #sanctionCall(call: SanctionCall, asked: OutsideCall, caller: StaffCaller): Promise<StaffAnswer> {
+    if (!call.isCommand) return (await this.#barredFrom(SANCTION_LIST, caller, asked)) ?? call.answer(asked.args);
+    if (caller.keyNumber !== 0) return refused('not-allowed', `${asked.call} needs the world's key`);
+    if (asked.isPreview === true) return rejected('no-preview', 'it changes several logs');
+    const outcome = await call.answer(asked.args);
+    const facts = { by: caller.scope, call: asked.call, id: asked.id, outcome: outcome.kind };
+    this.#o.logger.log('info', 'operator-call', facts);
     return outcome;
   }
 

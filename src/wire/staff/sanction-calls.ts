@@ -6,12 +6,19 @@ import { shape } from '../calls/call-shape.ts';
 import { type ObjectOf, schemaOf, t } from '../columns.ts';
 import type { GroupRefusal } from '../calls/command.ts';
 import type { ServiceCall } from '../calls/command.ts';
-import { nothing } from '../schema.ts';
+import { nothing, type Schema } from '../schema.ts';
 
 export const SANCTIONS = 'sanctions';
 export const MODERATION = 'moderation';
 /** Sent to gateways, with the sanctions that have changed. */
 export const SANCTIONS_PUSH = `${SANCTIONS}.changed`;
+/** Gateways answer it themselves, with the names of the logs that lack the latest sanctions. */
+export const UNREACHED_LOGS = '$sanctions.unreached';
+/** Gateways answer these too. They close a call in one realm's logs, and list such closings. */
+export const CLOSE_IN_REALM = '$sanctions.closeInRealm';
+export const CLOSED_IN_REALMS = '$sanctions.closedInRealms';
+/** The `change` of a closing that `moderation` doesn't know. It applies only in the log that learns it. */
+export const ONLY_HERE = 0;
 /** Sanctions that travel together: with the longest reasons they fit into one command, and into one push. */
 export const SANCTIONS_AT_ONCE = 32;
 export const SANCTION_REASON_MAX = 200;
@@ -87,6 +94,25 @@ export const sanctionsAbout = {
   name: `${SANCTIONS}.about`,
   shape: shape(schemaOf(playersAfter), schemaOf(sanctionsPage), []),
 } satisfies ServiceCall<unknown, unknown>;
+/** Returns the closings that apply only in this log. */
+export const closedHere = {
+  name: `${SANCTIONS}.closedHere`,
+  shape: shape(schemaOf({}), schemaOf(sanctionsPage), []),
+} satisfies ServiceCall<unknown, unknown>;
+
+export interface RealmClosing {
+  readonly realm: string;
+  readonly call: string;
+  readonly reason: string;
+  readonly isClosed: boolean;
+}
+export const realmClosing: Schema<RealmClosing> = schemaOf({
+  realm: t.text(1, 32),
+  call: t.text(1, 64),
+  reason: sanctionColumns.reason,
+  isClosed: t.flag,
+});
+
 /** Has it know more. */
 export const learnSanctions = {
   name: `${SANCTIONS}.learn`,

@@ -50,6 +50,8 @@ export const FIRST_REVISIONS = {
   'all-texts-erased': 3,
   /** A refusal takes a command's rows back, and a log keeps the events that a handler rejects. */
   'rows-taken-back': 3,
+  /** A realm's logs close a call without the hub. */
+  'realm-closings': 3,
 } as const;
 
 export type RevisedBehaviour = keyof typeof FIRST_REVISIONS;

@@ -1,0 +1,102 @@
+// An operator closes a call inside a realm that is cut off from the hub.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import type { NodeId } from '../../../src/base/id.ts';
+import { feature, holdings, tilemaps, world } from '../../../src/index.ts';
+import { worldFeatures } from '../../../src/presets/registry.ts';
+import { firstTopology, withAllFeatures } from '../../../src/presets/world-topology.ts';
+import { withFirstRealms } from '../../../src/services/changes/first-realms.ts';
+import { issueKey } from '../../../src/services/outside/service-key.ts';
+import { findRealm, nodesOfRealm } from '../../../src/services/topology/realms.ts';
+import type { StaffAnswer } from '../../../src/wire/staff/outside-call.ts';
+import {
+  CLOSE_IN_REALM,
+  CLOSED_IN_REALMS,
+  SANCTIONS_AT_ONCE,
+  UNREACHED_LOGS,
+} from '../../../src/wire/staff/sanction-calls.ts';
+import { SeedWorld } from '../../support/seed-world.ts';
+import { plainSecrets } from '../../support/tiny-world.ts';
+
+const town = { rows: ['....'], objects: [{ type: 'spawn', x: 0.5, y: 0.5 }] };
+const field = feature('regional', { maps: tilemaps({ town }, { start: 'town', realms: true }) });
+const farm = feature('linearizable', { holdings }).commands({
+  harvest: (call) => void call.holdings.earn(call.player, 500),
+});
+const game = world({ field, farm }, { topology: 'small', stock: [] });
+const HARVEST = { realm: 'asia', call: 'farm.harvest', reason: 'it pays too much' };
+
+async function twoRealms() {
+  const plain = withAllFeatures(firstTopology({ world: 'realms' }, game), game);
+  const topology = withFirstRealms(plain, ['eu', 'asia'], worldFeatures(game));
+  const seed = new SeedWorld(topology, game);
+  await seed.clock.live(3_000);
+  const nodesOf = (name: string) =>
+    nodesOfRealm(topology, findRealm(topology, name)).map(({ id }) => id) as [NodeId, ...NodeId[]];
+  const [eu, asia] = [nodesOf('eu'), nodesOf('asia')];
+  let made = 0;
+  const order = async (at: NodeId, call: string, args: unknown = null): Promise<StaffAnswer> => {
+    const key = issueKey(plainSecrets(), { name: 'ole', endsAtMs: seed.clock.wallMs() + 60_000, calls: undefined });
+    const answers: StaffAnswer[] = [];
+    const asked = seed.node(at).call?.({ call, args, key, id: `order-${++made}`, why: 'a test' }) ?? assert.fail();
+    void asked.then((answer) => answers.push(answer));
+    while (answers.length === 0) await seed.clock.live(10);
+    return asked;
+  };
+  const harvester = async (name: string, at: NodeId): Promise<() => Promise<unknown>> => {
+    const link = seed.link(at);
+    const ask = async (call: string, args: object | null, commandId: string) => {
+      const id = link.send({ call, args, commandId });
+      while (link.outcome(id) === undefined) await seed.clock.live(10);
+      return link.outcome(id) ?? {};
+    };
+    const { value } = await ask('account.register', { name, password: 'long enough' }, name.padEnd(16, '-'));
+    const { session } = value as { readonly session: number };
+    const play = async (call: string): Promise<unknown> => {
+      const { kind, reason } = await ask(call, null, `${session}.${++made}`);
+      return reason ?? kind;
+    };
+    await play('holdings.open');
+    return () => play('farm.harvest');
+  };
+  const link = (how: 'cut' | 'mend'): void => {
+    for (const one of eu) for (const other of asia) seed.network[how](one, other);
+  };
+  return { seed, eu: eu[0], asia: asia[0], order, harvester, link };
+}
+
+test('a cut realm closes a call by itself, and keeps it closed until an operator opens it there', async () => {
+  const { seed, eu, asia, order, harvester, link } = await twoRealms();
+  const [ann, bao] = [await harvester('ann', eu), await harvester('bao', asia)];
+  assert.equal(await bao(), 'done');
+  await seed.clock.live(1_000);
+  link('cut');
+  assert.deepEqual(await order(asia, CLOSE_IN_REALM, { ...HARVEST, isClosed: true }), { kind: 'done', value: [] });
+  assert.deepEqual([await ann(), await bao()], ['done', 'call-closed']);
+
+  // The hub's first change must still arrive.
+  await order(eu, 'moderation.close', { call: 'farm', reason: 'a look' });
+  assert.match(JSON.stringify(await order(eu, UNREACHED_LOGS)), /"value":\["[^"]*asia/);
+  assert.match(JSON.stringify(await order(eu, CLOSE_IN_REALM, { ...HARVEST, isClosed: false })), /asia/);
+  link('mend');
+  await seed.clock.live(3_000);
+  await order(eu, 'moderation.open', { call: 'farm' });
+  assert.partialDeepStrictEqual(await order(eu, CLOSED_IN_REALMS), { value: [HARVEST] });
+  assert.deepEqual(await order(eu, UNREACHED_LOGS), { kind: 'done', value: [] });
+  assert.deepEqual([await ann(), await bao()], ['done', 'call-closed']);
+  assert.deepEqual(await order(eu, CLOSE_IN_REALM, { ...HARVEST, isClosed: false }), { kind: 'done', value: [] });
+  assert.equal(await bao(), 'done');
+});
+
+test("a realm closes no log-in, nothing in the hub's realm, and no more calls than it can list", async () => {
+  const { asia, order } = await twoRealms();
+  const close = async (more: object): Promise<unknown> => {
+    const answer = await order(asia, CLOSE_IN_REALM, { ...HARVEST, isClosed: true, ...more });
+    return answer.kind === 'rejected' ? answer.reason : answer.kind;
+  };
+  assert.equal(await close({ call: 'account.logIn' }), 'always-open');
+  assert.equal(await close({ realm: 'eu' }), 'no-such-realm');
+  assert.equal(await close({ call: '' }), 'bad-arguments');
+  for (let n = 0; n < SANCTIONS_AT_ONCE; n++) assert.equal(await close({ call: `farm.call${n}` }), 'done');
+  assert.deepEqual([await close({}), await close({ call: 'farm.call0' })], ['too-many-closed', 'done']);
+});
