@@ -5,7 +5,7 @@
 // way. Whatever leaves, leaves after all that was done before is on this disk.
 // Invariants:
 // T1. A copy changes states under a number of its own, its replica, and never uses a number again that others
-//     may know from an older folder: it takes a new one unless all others have told it what they know.
+//     may know from an older folder: `replica-choice.ts` chooses it.
 // T2. A copy that holds less than it has acknowledged answers nobody until others have brought it level.
 import { InvalidInputError, understood } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
@@ -25,6 +25,7 @@ import type { Group, Inspection, ReadPlace } from './group.ts';
 import { startingPoint } from './checkpoints.ts';
 import { LogMarkers, type NodeMoment } from './log-markers.ts';
 import type { Clock, Logger, Peers, Tap } from './ports.ts';
+import { ReplicaChoice } from './replica-choice.ts';
 import { EntryQueue } from './state-log.ts';
 import { StoreInbox } from './store-inbox.ts';
 import type { Troubles } from './troubles.ts';
@@ -34,8 +35,10 @@ import { WakeLoop } from './wake-loop.ts';
 const WAITING_MAX = 65_536;
 const WAIT_MS_MAX = 3_000;
 const RETRY_AFTER_MS = 50;
-/** So long a copy that starts waits for those that do not answer, before it takes a new replica. */
+/** So long a copy that starts waits for those that do not answer, before it opens without them. */
 const COMPANY_MS_MAX = 1_000;
+/** A node that has run for this long isn't restarting in a loop, so its players are worth a new replica number. */
+const STEADY_MS: number = 5 * 60_000;
 const TICK_MS = 100;
 /** Applies while nothing can time out. */
 const IDLE_TICK_MS = 1_000;
@@ -52,6 +55,8 @@ const AHEAD_MS_MAX: number = 7 * 24 * 3_600_000;
 export interface StoreStates
   extends StateMachine, Omit<ReplicaContents, 'take' | 'learn' | 'learnAnswers' | 'gathered' | 'isOpen'> {
   readonly replica: number;
+  readonly replicaCount: number;
+  hasRoomFor(replica: number): boolean;
   decide(
     command: Uint8Array,
     entry: { readonly index: number; readonly timeMs: number },
@@ -148,12 +153,15 @@ export class StoreCopy implements Group {
     deliver: (from, message) => this.#deliver(from, message),
     refusing: (from, work) => this.#refusing(from, work),
   });
+  readonly #choice: ReplicaChoice;
   #isStaged = false;
   /** The index of the last marker that this process has brought to the disk. */
   #durableMarker = 0;
   #startedMs = 0;
-  /** It knows under which replica it changes states. */
+  /** It has waited for what the others know. */
   #isOpen = false;
+  /** Whether `status` says that the states have no room for this copy's number. */
+  #isReportedFull = false;
   #nextTicket = 1;
 
   /** Throws `CorruptionError` when the copy's disk can't give its state back, or `ForeignDataError`. */
@@ -161,6 +169,8 @@ export class StoreCopy implements Group {
     this.#o = options;
     this.name = options.name;
     const { clock, copies, fail, limits = COPY_LIMITS, peers, self, states, storage } = options;
+    const draw = (): void => this.#stage(states.did({ kind: 'life', replica: options.drawReplica() }));
+    this.#choice = new ReplicaChoice({ states, draw });
     this.#loop = new WakeLoop({
       clock,
       turn: () => this.#turn(),
@@ -251,8 +261,15 @@ export class StoreCopy implements Group {
     return this.#isOpen;
   }
 
+  /** Whether callers should try the other copies first. A command here would cost a replica number, or find no room. */
+  get prefersOthers(): boolean {
+    if (!this.#isOpen) return false;
+    return !this.#hasRoom || (this.#choice.replica === 0 && this.#nowMs - this.#startedMs < STEADY_MS);
+  }
+
   propose(command: Uint8Array, answer: Answer, level: Level = 'quorum'): void {
-    if (this.#refuses(level)) return answer({ kind: 'unavailable', retryAfterMs: RETRY_AFTER_MS });
+    if (this.#refuses(level) || !this.#hasRoom) return answer({ kind: 'unavailable', retryAfterMs: RETRY_AFTER_MS });
+    this.#choice.drawIfNeeded();
     // The decision names its own position, so the marker must come before it.
     this.#markers?.appendIfDue(TERM);
     const beganMs = this.#nowMs;
@@ -323,10 +340,10 @@ export class StoreCopy implements Group {
   }
 
   status(): StoreStatus {
-    const { isLevel, replica } = this.#o.states;
+    const { isLevel } = this.#o.states;
     return {
       role: !isLevel ? 'blank' : this.#isOpen ? 'copy' : 'starting',
-      replica,
+      replica: this.#choice.replica,
       copies: this.#gossip.standing(),
       applied: this.#state.applied,
       checkpoint: this.#log.saved,
@@ -364,6 +381,10 @@ export class StoreCopy implements Group {
 
   get #nowMs(): number {
     return this.#o.clock.monotonicMs();
+  }
+
+  get #hasRoom(): boolean {
+    return this.#o.states.hasRoomFor(this.#choice.replica);
   }
 
   get #callers(): number {
@@ -486,6 +507,7 @@ export class StoreCopy implements Group {
   #turn(): boolean {
     this.#workOnePiece();
     if (!this.#isOpen) this.#openIfSure();
+    else if (this.#choice.replica === 0) this.#keepReplica();
     const { envelopes, settled, failed } = this.#gossip.collect();
     for (const ticket of failed) this.#answerRead(ticket, false);
     if (envelopes.length > 0) this.#steps.push(() => this.#send(envelopes));
@@ -507,6 +529,7 @@ export class StoreCopy implements Group {
     if (this.#state.wasQuiet()) this.#stage(this.#o.states.did({ kind: 'level', isLevel: this.#o.states.isLevel }));
     this.#markers?.tick(TERM);
     this.#gossip.tick(nowMs);
+    this.#reportRoom();
     for (const queue of Object.values(this.#waiting)) {
       while (queue[0] !== undefined && queue[0].untilMs <= nowMs) queue.shift()?.answer({ kind: 'uncertain' });
     }
@@ -515,18 +538,34 @@ export class StoreCopy implements Group {
 
   /** T1 and T2. */
   #openIfSure(): void {
-    const { drawReplica, states } = this.#o;
-    const { isLevelled, levelled, size } = this.#gossip;
+    const { states } = this.#o;
     if (!states.isLevel) {
-      if (!isLevelled) return this.#reportBlank();
+      if (!this.#gossip.isLevelled) return this.#reportBlank();
       this.#stage(states.did({ kind: 'level', isLevel: true }));
       this.#o.troubles?.end(this.name);
-    } else if (levelled === size - 1 && states.replica > 0) {
-      this.#isOpen = true;
-      return;
-    } else if (this.#nowMs - this.#startedMs < COMPANY_MS_MAX) return;
-    this.#stage(states.did({ kind: 'life', replica: drawReplica() }));
+      this.#choice.drawIfNeeded();
+    } else if (!this.#keepReplica()) {
+      if (this.#nowMs - this.#startedMs < COMPANY_MS_MAX) return;
+      this.#choice.drawIfCheap();
+    }
     this.#isOpen = true;
+  }
+
+  /** Keeps the number on the disk, if all other copies have sent what they know. */
+  #keepReplica(): boolean {
+    const { levelled, size } = this.#gossip;
+    return levelled === size - 1 && this.#choice.keep();
+  }
+
+  #reportRoom(): void {
+    const isFull = this.#isOpen && !this.#hasRoom;
+    if (isFull === this.#isReportedFull) return;
+    this.#isReportedFull = isFull;
+    if (!isFull) return this.#o.troubles?.end(this.name);
+    const text =
+      'this copy of the CRDT store takes no writes, because the previous release has no room for its replica number. ' +
+      'Its commands go to other copies, or are unavailable. Start every node with this release, or replace lost nodes';
+    this.#o.troubles?.report(this.name, text);
   }
 
   #reportBlank(): void {

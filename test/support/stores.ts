@@ -60,6 +60,10 @@ export class Stores {
   readonly calls: ReadonlyMap<string, NamedCall>;
   /** False stands for a world that still has a node of 0.2.0. */
   sharesAnswers: boolean = true;
+  /** True stands for a world that still has a node of 0.4.0. */
+  isUpgrading: boolean = false;
+  /** The texts of open troubles, by node and subject. */
+  readonly troubles: Map<string, string> = new Map();
   #life = 0;
   #number = 0;
 
@@ -70,6 +74,11 @@ export class Stores {
     this.calls = new Map(namedCalls(features).map((call) => [call.name, call]));
     for (const id of this.copies) this.start(id);
     this.clock.advance(500);
+  }
+
+  /** The number of the next command. */
+  get next(): number {
+    return this.#number + 1;
   }
 
   start(id: NodeId): void {
@@ -84,18 +93,27 @@ export class Stores {
       name: 'store',
       self: id,
       copies: this.copies,
-      states: new ConvergentStates({ features: this.features, here, failed: (fault) => this.faults.push(fault) }),
+      states: new ConvergentStates({
+        features: this.features,
+        here,
+        failed: (fault) => this.faults.push(fault),
+        isUpgrading: () => this.isUpgrading,
+      }),
       storage: openCopyStorage(this.#diskOf(id)),
       clock: this.#clockOf(id),
       peers,
       logger: { log: (_, event, facts) => this.logged.push({ event, ...facts }) },
       life,
-      drawReplica: () => id * 1_000 + life,
+      drawReplica: () => id * 100_000 + life,
       limits: this.limits,
       sharesAnswers: () => this.sharesAnswers,
       onChanged: () => this.onChanged.get(id)?.(),
       onNotices: (notices) => this.reported.push(...notices),
       fail: (cause) => failures.push(cause),
+      troubles: {
+        report: (about, text) => void this.troubles.set(`${id} ${about}`, text),
+        end: (about) => void this.troubles.delete(`${id} ${about}`),
+      },
       tap: (_log, entry) => void entries.push(entry),
     });
     peers.listen({

@@ -3,7 +3,7 @@
 // They count changes, not numbers. Most spans of a delta are one dot that it replaces. Such a span is written as the
 // gap before it, and every other span begins with a zero.
 import { type ByteReader, ByteWriter } from '../../base/bytes.ts';
-import { Context, NUMBER_MAX, REPLICAS_MAX, SPANS_PER_SLICE } from './context.ts';
+import { Context, NUMBER_MAX, SPANS_PER_SLICE } from './context.ts';
 import { Unfit } from './scalars.ts';
 import { at } from './span-row.ts';
 
@@ -114,7 +114,6 @@ interface Head {
 
 /** Yields between two slices of work. */
 export function* readRows(reader: ByteReader, { version, count, knows }: Head): Generator<undefined, Context> {
-  if (count > REPLICAS_MAX) throw new Unfit('oversized', `${count} replicas, ${REPLICAS_MAX} may be`);
   const context = new Context();
   let replica = 0;
   for (let row = 0; row < count; row++) {

@@ -7,12 +7,12 @@
 import { atOnce } from '../../base/slices.ts';
 import { at, endOf, type Page, SpanRow } from './span-row.ts';
 
-/** So many counts of at most `COUNT_MAX` have an exact sum. */
-export const REPLICAS_MAX = 1_024;
 /** No replica makes so many changes; a number above it is a fault of its sender. */
 export const NUMBER_MAX: number = 2 ** 43;
 /** Working through so many spans takes less than a millisecond. */
 export const SPANS_PER_SLICE = 4_096;
+/** A context with more rows grows in place, because a copy for each new row would take quadratic time. */
+const COPIED_ROWS_MAX = 16;
 
 export interface Row {
   readonly replica: number;
@@ -25,7 +25,7 @@ export interface Row {
  * with gaps.
  */
 export class Context {
-  #rows: readonly SpanRow[] = [];
+  #rows: SpanRow[] = [];
   /** Unions with this context that are under way. Each gets the numbers that are added meanwhile. */
   #unions: Set<Context> | undefined;
 
@@ -65,6 +65,7 @@ export class Context {
     const place = this.place(replica);
     const row = this.#rows[place];
     if (row?.replica === replica) row.add(first, last);
+    else if (this.#rows.length > COPIED_ROWS_MAX) this.#rows.splice(place, 0, new SpanRow(replica, first, last));
     else this.#rows = withRow(this.#rows, place, new SpanRow(replica, first, last));
     if (this.#unions !== undefined) for (const union of this.#unions) union.add(replica, first, last);
   }
@@ -183,7 +184,7 @@ export class Context {
 }
 
 /** An array that grows takes room for many: too dear for deltas, of which there are millions. */
-function withRow(rows: readonly SpanRow[], place: number, row: SpanRow): readonly SpanRow[] {
+function withRow(rows: readonly SpanRow[], place: number, row: SpanRow): SpanRow[] {
   // Faster than `toSpliced` where there are few.
   const all = new Array<SpanRow>(rows.length + 1);
   for (let i = 0; i < all.length; i++) all[i] = i === place ? row : (rows[i < place ? i : i - 1] as SpanRow);

@@ -6,8 +6,10 @@ import { PlaceView, type Shape, State, type StateLocation } from './state.ts';
 import { branchOf, type Dots, NO_DOT, type Row, rowOf, Under } from './dot-store.ts';
 
 const TAKEN = 0;
-/** Of one replica, up or down: with `REPLICAS_MAX` replicas the sum is exact. */
+/** Of one replica, up or down. */
 export const COUNT_MAX: number = 2 ** 43 - 1;
+/** The counts of so many replicas always have a safe sum. */
+const SAFE_REPLICAS = 1_024;
 export const COUNTS: Shape['holds'] = { codes: [], holds: 'count' };
 
 /** A counter that only grows. Each replica counts separately, and the value is the sum. */
@@ -65,9 +67,25 @@ export class PNCounter extends PlaceView {
 // own total. When deltas come out of order an older one can stand beside the newer for a while; only the newest counts.
 
 export function sumOf({ store, state }: StateLocation): number {
+  const counts = branchOf(store);
+  if (counts.size > SAFE_REPLICAS) return exactSum(counts.values().map((row) => newest(state.dots, rowOf(row))));
   let sum = 0;
-  for (const row of branchOf(store).values()) sum += newest(state.dots, rowOf(row));
+  for (const row of counts.values()) sum += newest(state.dots, rowOf(row));
   return sum;
+}
+
+/** A partial sum may pass 2^53 although the whole doesn't. Its rounding would depend on the order of the terms. */
+function exactSum(terms: Iterable<number>): number {
+  let sum = 0n;
+  for (const term of terms) sum += BigInt(term);
+  return Number(sum);
+}
+
+/** Returns whether the amount leads out of the safe integers, or further away from them. */
+function overflows(counts: StateLocation, amount: number): boolean {
+  if (branchOf(counts.store).size < SAFE_REPLICAS) return false;
+  const sum = sumOf(counts) + amount;
+  return !Number.isSafeInteger(sum) && Math.sign(sum) === Math.sign(amount);
 }
 
 export function countOf({ store, state }: StateLocation, replica: number): number {
@@ -77,7 +95,7 @@ export function countOf({ store, state }: StateLocation, replica: number): numbe
 /** Adds to the total of this replica. */
 export function countOn(counts: StateLocation, replica: number, amount: number): State {
   const count = countOf(counts, replica) + amount;
-  if (!Number.isSafeInteger(amount) || Math.abs(count) > COUNT_MAX) {
+  if (!Number.isSafeInteger(amount) || Math.abs(count) > COUNT_MAX || overflows(counts, amount)) {
     throw new InvalidInputError(`${amount} can't be counted`);
   }
   return counts.state.write(new Under(counts, replica), replica, count);
@@ -115,11 +133,9 @@ export class BoundedCounter extends PlaceView {
 
   /** The remaining stock, as far as this copy knows. */
   get value(): number {
-    let left = 0;
-    for (const key of this.#keys()) {
-      left += key === TAKEN ? -sumOf(this.#counts(key)) : countOf(this.#counts(key), key);
-    }
-    return left;
+    const termOf = (key: number): number =>
+      key === TAKEN ? -sumOf(this.#counts(key)) : countOf(this.#counts(key), key);
+    return exactSum(Array.from(this.#keys(), termOf));
   }
 
   /** Returns how much a replica may take or give. Only that replica's own copy knows the exact amount. */

@@ -5,7 +5,7 @@
 // change would give its numbers to another.
 import { InvalidInputError } from '../../base/errors.ts';
 import { atOnce } from '../../base/slices.ts';
-import { Context, REPLICAS_MAX } from './context.ts';
+import { Context } from './context.ts';
 import { Dots, joinStores, type LocationIn, type Store } from './dot-store.ts';
 import { findMissing, listSeenPlaces, missingPieces } from './missing.ts';
 import type { Value } from './scalars.ts';
@@ -142,7 +142,7 @@ export class State implements StateLocation {
 
   /**
    * Merges a state or a delta of the same type into this state. Returns `false` if it had nothing new. Throws
-   * `InvalidInputError` and changes nothing if the types differ, or if there would be more than 1,024 replicas.
+   * `InvalidInputError` and changes nothing if the types differ.
    */
   join(other: State): boolean {
     return this.#join(other, undefined);
@@ -197,10 +197,6 @@ export class State implements StateLocation {
     if (!isSameType(this.shape, other.shape)) throw new InvalidInputError('a delta of another type');
     if (this.#transaction !== undefined) throw new InvalidInputError('a join within a transaction');
     if (this.context.covers(other.context)) return false;
-    const rowsMax = this.context.pagedRows.length + other.context.pagedRows.length;
-    if (rowsMax > REPLICAS_MAX && this.context.replicasWith(other.context) > REPLICAS_MAX) {
-      throw new InvalidInputError(`more than ${REPLICAS_MAX} replicas`);
-    }
     this.#listsRemoved &&= other.#listsRemoved;
     const isThorough = union === undefined && !other.#listsRemoved;
     const join = { mine: this, theirs: other, isThorough, keepsEmpty: this.#listsRemoved };

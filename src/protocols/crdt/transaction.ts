@@ -6,7 +6,7 @@
 // two states that have seen the same are the same, in whatever order they learnt it.
 import { InvalidInputError } from '../../base/errors.ts';
 import { valueBytes } from '../../base/value-bytes.ts';
-import { NUMBER_MAX, REPLICAS_MAX } from './context.ts';
+import { NUMBER_MAX } from './context.ts';
 import { type Branch, type LocationIn, NO_DOT, type Root, type Row, type Store } from './dot-store.ts';
 import type { Value } from './scalars.ts';
 
@@ -116,11 +116,7 @@ export class Transaction<Delta extends Root> {
       return;
     }
     if (!Number.isSafeInteger(replica) || replica < 1) throw new InvalidInputError(`replica ${replica}`);
-    const { context } = this.#state;
-    const last = context.last(replica);
-    if (last === 0 && context.pagedRows.length >= REPLICAS_MAX) {
-      throw new InvalidInputError(`more than ${REPLICAS_MAX} replicas`);
-    }
+    const last = this.#state.context.last(replica);
     this.#replica = replica;
     this.#first = last + (last % 2) + 1;
     this.#next = this.#first;

@@ -1,6 +1,7 @@
 // A region node's way to the features without one order: its own copy, or that of a node which has one.
 //
 // `region-node.ts` owns one. A gateway whose node has no copy that takes calls asks the first such copy it can reach.
+// A copy that spares replica numbers lets its calls try the other copies first.
 // A hanging query would follow its client from copy to copy. So a studio's queries get a time limit while a copy is silent.
 import { ByteReader } from '../../base/bytes.ts';
 import { KEY_BYTES } from '../../base/keyed-hash.ts';
@@ -26,6 +27,7 @@ import { fitting } from '../calls/group-request-server.ts';
 import { NewsSender } from '../calls/news-sender.ts';
 import type { NodeSetting } from '../core/node-role.ts';
 import { Opening, openWhole } from '../core/opening.ts';
+import { isWorldRevised } from '../core/releases.ts';
 import { featuresNow } from '../topology/log-rules.ts';
 import { homeIn } from '../topology/surroundings.ts';
 import { namedRegions, wasChanged } from '../topology/growth.ts';
@@ -137,10 +139,11 @@ export class Store {
 
   /** As a route does, for what is asked of `STORE`. */
   ask(ask: Ask): void {
-    const { mode, body, level, bound, answer } = ask;
+    const { answer } = ask;
+    // Queries take the same way as commands, so that players read their own writes.
+    if (this.#servingCopy?.prefersOthers === true) return this.#askOthersFirst(this.#setting.node, ask, answer);
     if (this.#servingCopy !== undefined) return this.#answerInTurn(this.#setting.node, ask, answer);
-    const asked: AskMessage = { kind: 'ask', number: 0, group: STORE, mode, body, level, bound };
-    const notify = withoutMoves(answer);
+    const [asked, notify] = [askMessageOf(ask), withoutMoves(answer)];
     if (this.#serving.some((node) => this.#forwarding.forward(node, asked, notify))) return;
     answer(UNAVAILABLE);
   }
@@ -186,7 +189,22 @@ export class Store {
     const answer = (said: GroupAnswer): void => {
       this.#sender.send(from, encodePeerMessage({ kind: 'answer', number: ask.number, answer: fitting(said) }));
     };
-    this.#answerInTurn(from, ask, answer);
+    if (this.#servingCopy?.prefersOthers !== true) return this.#answerInTurn(from, ask, answer);
+    // That node goes on to the next copy, and at last to its own. So no call runs in a circle.
+    if (ask.isForwarded === true && this.#serving.includes(from)) return answer(UNAVAILABLE);
+    // A query stays here, because a copy sends the news of a live query to the node that has asked it.
+    if (ask.mode === 'query') return this.#answerInTurn(from, ask, answer);
+    this.#askOthersFirst(from, ask, answer);
+  }
+
+  /** Asks one reachable copy after the other, and at last this node's own. `unavailable` has changed nothing. */
+  #askOthersFirst(from: NodeId, call: StoreCall, answer: Ask['answer'], rest = this.#serving): void {
+    const { node: self, ports } = this.#setting;
+    const [node, ...later] = rest.filter((each) => each !== self && ports.peers.connected(each));
+    if (node === undefined) return this.#answerInTurn(from, call, answer);
+    const askNext = (): void => this.#askOthersFirst(from, call, answer, later);
+    const notify = withoutMoves((said) => (said.kind === 'unavailable' ? askNext() : answer(said)));
+    if (!this.#forwarding.forward(node, askMessageOf(call), notify)) askNext();
   }
 
   get #servingCopy(): StoreCopy | undefined {
@@ -281,6 +299,10 @@ export class Store {
 
 const UNAVAILABLE = { kind: 'unavailable', retryAfterMs: RETRY_AFTER_MS } as const;
 
+function askMessageOf({ mode, body, level, bound }: StoreCall): AskMessage {
+  return { kind: 'ask', number: 0, group: STORE, mode, body, level, bound };
+}
+
 /** The store has no leader that a caller could follow. */
 function withoutMoves(answer: Ask['answer']): (said: GroupAnswer) => void {
   return (said) => answer(said.kind === 'moved' ? UNAVAILABLE : said);
@@ -318,6 +340,7 @@ function openFolder(
     formerCode: (name) => Iterator.from(studio?.named?.(name) ?? []).filter(isConvergent),
     secret,
     sanctions,
+    isUpgrading: () => !isWorldRevised(setting, 'many-replicas'),
     shortage: () => setting.memory.shortage,
     unlisted: (call) => targets.unlisted(call),
     takesDecimals: (call) => targets.takesDecimals(call),

@@ -143,7 +143,7 @@ export interface StoreStatus {
    * A `blank` copy has less than it may have acknowledged. A `starting` copy is asking the others what they know of it.
    */
   readonly role: (typeof storeRoles)[number];
-  /** The replica number under which this copy makes changes. */
+  /** The replica number under which this copy makes changes. It's 0 while the copy has chosen none. */
   readonly replica: number;
   /** The other copies. `behind` counts this copy's changes that the other isn't known to have. */
   readonly copies: readonly { readonly node: NodeId; readonly isUp: boolean; readonly behind: number }[];

@@ -96,14 +96,14 @@ export class Holdings {
   *takeInSlices(update: Uint8Array, nowMs: number): Generator<undefined, boolean> {
     if (update.length > SMALL_UPDATE_BYTES) yield undefined;
     const { feature, delta: bytes } = decodeUpdate(update);
-    const state = this.#stateOf(feature);
+    const state = this.stateOf(feature);
     if (state === undefined || !isLarge(state)) return this.take(update, nowMs);
     const read = yield* decodeInSlices(state, bytes, this.#awake.has(feature) ? { nowMs } : {});
     // `take` refuses the update, or keeps it unread.
     if (read.kind === 'rejected') return this.take(update, nowMs);
     const isNews = yield* state.joinInSlices(read.value);
     // A feature keeps its state when it wakes or falls asleep, unless another type has its name.
-    if (this.#stateOf(feature) !== state) return this.take(update, nowMs) || isNews;
+    if (this.stateOf(feature) !== state) return this.take(update, nowMs) || isNews;
     const recent = isNews ? this.#awake.get(feature)?.recent : undefined;
     // The last part of a feed is as long as the state, and reads would have to send it on.
     if (!read.value.listsRemoved && bytes.length > SMALL_UPDATE_BYTES) recent?.clear();
@@ -189,8 +189,16 @@ export class Holdings {
     }
   }
 
-  #stateOf(feature: string): State | undefined {
+  stateOf(feature: string): State | undefined {
     return this.#awake.get(feature)?.state ?? this.#asleep.states.get(feature);
+  }
+
+  /** How many replica numbers the state with the most has. */
+  get replicaCount(): number {
+    let most = 0;
+    for (const { state } of this.#awake.values()) most = Math.max(most, state.context.pagedRows.length);
+    for (const { context } of this.#asleep.states.values()) most = Math.max(most, context.pagedRows.length);
+    return most;
   }
 
   get #compared(): ReadonlyMap<string, Compared> {

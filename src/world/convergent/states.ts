@@ -48,6 +48,7 @@ import { MEMORY, PlayerShares, type Shortage, STORE_SHARE_BYTES } from '../table
 import { LocalLimits } from '../core/step-limits.ts';
 import { DecimalTarget, ERRANDS, TaskOutbox, TooManyTasks, UnfitTarget, UnlistedTarget } from './outbox-tasks.ts';
 import type { ConvergentFeature, UpdateContext, UpdateEventContext } from './feature.ts';
+import { FormerReplicaLimit } from './former-replica-limit.ts';
 import { erasingHidden } from './hidden-erasure.ts';
 import { type Holding, Holdings } from './holdings.ts';
 import { featureAsked, isAboutPlayers, mergedReply } from './personal-rows.ts';
@@ -85,6 +86,8 @@ export interface ConvergentStatesOptions {
   readonly secret?: () => Uint8Array;
   /** Returns the worst shortage of memory at this node and the linked ones. */
   readonly shortage?: () => Shortage;
+  /** Returns whether copies of the previous release may run beside this one. */
+  readonly isUpgrading?: () => boolean;
   /** The sanctions that this node knows; `undefined` while there are none. */
   readonly sanctions?: (() => SanctionList | undefined) | undefined;
 }
@@ -93,6 +96,7 @@ export class ConvergentStates implements StateMachine {
   readonly #o: ConvergentStatesOptions;
   readonly #sessions: SessionMachine;
   readonly #holdings: Holdings;
+  readonly #formerLimit: FormerReplicaLimit;
   readonly #faults = new Faults();
   readonly #limits = new LocalLimits();
   readonly #shares = new PlayerShares(STORE_SHARE_BYTES);
@@ -113,6 +117,7 @@ export class ConvergentStates implements StateMachine {
     this.#served = withServices({}, { sanctions: options.sanctions } satisfies SanctionsService);
     this.#taskOutbox = new TaskOutbox(options.tasksMax);
     this.#holdings = new Holdings(options.features);
+    this.#formerLimit = new FormerReplicaLimit(this.#holdings, options.isUpgrading);
     this.#sessions = exactlyOnce(
       {
         apply: (entry) => this.#decide(entry),
@@ -144,6 +149,16 @@ export class ConvergentStates implements StateMachine {
   /** Under which this copy changes states; 0 before the first life. */
   get replica(): number {
     return this.#replica;
+  }
+
+  /** How many replica numbers the state with the most has. */
+  get replicaCount(): number {
+    return this.#holdings.replicaCount;
+  }
+
+  /** Returns whether commands may be decided under this number. 0 stands for a new one. */
+  hasRoomFor(replica: number): boolean {
+    return this.#formerLimit.hasRoomFor(replica);
   }
 
   /** Whether it holds whatever it has ever acknowledged. */
@@ -204,7 +219,7 @@ export class ConvergentStates implements StateMachine {
 
   /** The same, and yields between two slices of work. Only the last slice changes the state. */
   takeInSlices(update: Uint8Array, nowMs: number): Generator<undefined, boolean> {
-    return this.#holdings.takeInSlices(update, nowMs);
+    return this.#formerLimit.guard(update, this.#holdings.takeInSlices(update, nowMs));
   }
 
   recordOf(update: Uint8Array): Uint8Array {

@@ -25,7 +25,10 @@ const HEAD = [1, 7, 3, 0, 0, 1];
 function counterWith(change: number, count: number): Uint8Array {
   // A delta of replica 1, whose total stands under key 1, with its dot made no change ago.
   const bytes = new ByteWriter().raw(Uint8Array.of(1, 1, 3, 0, 0)).varint((change - 1) * 4 + 1);
-  return bytes.raw(Uint8Array.of(2, 1, 1, 0)).varint(count * 2).finish();
+  return bytes
+    .raw(Uint8Array.of(2, 1, 1, 0))
+    .varint(count * 2)
+    .finish();
 }
 
 interface Refusal {
@@ -45,7 +48,7 @@ const REFUSALS: readonly Refusal[] = [
   { what: 'a later format', bytes: Uint8Array.of(99, 7, 0, 0), reason: 'foreign-version' },
   { what: 'a delta of another type', bytes: encode(new GCounter().add(9)), reason: 'foreign-type' },
   { what: 'a delta that is too large', bytes: encode(friends), checks: { bytesMax: 4 }, reason: 'oversized' },
-  { what: 'too many replicas', bytes: Uint8Array.of(1, 7, 255, 127), reason: 'oversized' },
+  { what: 'more replicas than there are bytes', bytes: Uint8Array.of(1, 7, 255, 127), reason: 'malformed' },
   {
     what: 'a replica that nobody knows',
     bytes: encode(friends),
@@ -79,7 +82,11 @@ test('the same bytes are taken when nothing is wrong with them', () => {
 
 test('bytes that were altered or cut are read as a state that can be written, or refused', () => {
   const roster = new ORMap(mapOf(LWWRegister));
-  for (let player = 0; player < 4; player++) roster.at(player).at('note').set(1 + (player % 2), 'hi', NOW_MS);
+  for (let player = 0; player < 4; player++)
+    roster
+      .at(player)
+      .at('note')
+      .set(1 + (player % 2), 'hi', NOW_MS);
   roster.remove(3, 2);
   const sound = encode(roster.state);
   const place = fc.integer({ min: 0, max: sound.length - 1 });

@@ -48,7 +48,10 @@ test('a set does not grow with what was in it once', () => {
     set.remove(ASIA, i);
   }
   assert.equal(set.size, 0);
-  assert.deepEqual(set.state.context.rows.map(({ spans }) => spans.length), [2, 2]);
+  assert.deepEqual(
+    set.state.context.rows.map(({ spans }) => spans.length),
+    [2, 2],
+  );
 });
 
 test('the last places of a guild are not given away twice', () => {
@@ -139,7 +142,10 @@ test('a program keeps the fields that it does not know, and passes them on', () 
   const [eu, asia, back] = [new Struct(newer), new Struct(older), new Struct(newer)];
   eu.at('friends').at('close').add(EU, 'Zoë');
   eu.at('kills').add(EU, 3);
-  for (const [from, to] of [[eu, asia], [asia, back]] as const) {
+  for (const [from, to] of [
+    [eu, asia],
+    [asia, back],
+  ] as const) {
     const read = decode(from.state, encode(from.state));
     if (read.kind === 'done') to.state.join(read.value);
   }
@@ -181,4 +187,23 @@ test("what can't be is refused, and changes nothing", () => {
   ];
   for (const each of wrong) assert.throws(each, InvalidInputError);
   assert.deepEqual([kills.value, score.value, set.size], [5, 1, 0]);
+});
+
+const COUNT_MAX = 2 ** 43 - 1;
+
+test('a counter of thousands of replicas has an exact sum, though a partial sum is beyond 2^53', () => {
+  const counter = new PNCounter();
+  for (let replica = 1; replica <= 1_100; replica++) counter.state.join(new PNCounter().add(replica, COUNT_MAX));
+  for (let replica = 2_001; replica <= 3_100; replica++) counter.add(replica, 1 - COUNT_MAX);
+  assert.equal(counter.value, 1_100);
+  const read = decode(PNCounter, encode(counter.state));
+  assert.equal(read.kind === 'done' && PNCounter.at(read.value).value, 1_100);
+});
+
+test('a counter refuses an amount that would make its sum inexact', () => {
+  const counter = new GCounter();
+  for (let replica = 1; replica <= 1_024; replica++) counter.add(replica, COUNT_MAX);
+  counter.add(1_025, 1_023);
+  assert.throws(() => counter.add(1_026, 1), InvalidInputError);
+  assert.equal(counter.value, Number.MAX_SAFE_INTEGER);
 });
