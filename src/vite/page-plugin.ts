@@ -6,9 +6,11 @@ import type { DevLogger, DevStart } from './dev-process.ts';
 import { checkHidden, hidingOptions, type ResolvedConfig } from './hidden-folders.ts';
 import { type EnvConfig, pageAddress } from './page-address.ts';
 import { SharedDev } from './shared-dev.ts';
-import { proxiedPaths, worldProxy } from './world-proxy.ts';
+import { proxiedPaths, type ReadyDev, worldProxy } from './world-proxy.ts';
 
 const ADDRESS = 'globalThis.BLUEMARBLE_URL';
+/** Vite's own client imports this module on every page, before the page's code runs. */
+const VITE_ENV = /vite\/dist\/client\/env\.mjs(?:\?|$)/;
 
 interface PageOptions {
   /** The words after `bluemarble dev`. */
@@ -26,6 +28,7 @@ interface DevServer {
   readonly config: { readonly root: string; readonly logger: DevLogger };
   readonly watcher: { on(event: 'all', listener: () => void): void };
   readonly ws: { send(message: { readonly type: 'full-reload' }): void };
+  readonly moduleGraph: { invalidateAll(): void };
   close(): Promise<void>;
 }
 
@@ -33,6 +36,7 @@ export function pagePlugin({ words, data, address: option }: PageOptions): { rea
   let address: string | undefined;
   let world: ServedWorld | undefined;
   let isProxied = false;
+  const dialed = (start: ReadyDev): string => JSON.stringify(isProxied ? proxiedPaths(start) : start.address);
   const plugin = {
     name: 'bluemarble',
     config(config: UserConfig, { mode }: { readonly mode: string }): object {
@@ -53,8 +57,12 @@ export function pagePlugin({ words, data, address: option }: PageOptions): { rea
       const start = await world?.start();
       if (start === undefined) return [];
       if (start.kind === 'ended') throw new Error(`Your world didn't start.\n${start.why}`);
-      const children = `${ADDRESS} = ${JSON.stringify(isProxied ? proxiedPaths(start) : start.address)};`;
-      return [{ tag: 'script', children, injectTo: 'head-prepend' }];
+      return [{ tag: 'script', children: `${ADDRESS} = ${dialed(start)};`, injectTo: 'head-prepend' }];
+    },
+    // Frameworks such as Nuxt write their own HTML, and never call `transformIndexHtml`.
+    async transform(code: string, id: string): Promise<object | undefined> {
+      const start = VITE_ENV.test(id) ? await world?.start() : undefined;
+      return start?.kind === 'ready' ? { code: `${code}\n${ADDRESS} ??= ${dialed(start)};`, map: null } : undefined;
     },
   };
   return plugin;
@@ -88,7 +96,11 @@ class ServedWorld {
 
   async #start(): Promise<DevStart> {
     const start = await this.#shared.start();
-    if (start.kind === 'ready' && this.#hasFailed) this.#server.ws.send({ type: 'full-reload' });
+    if (start.kind === 'ready' && this.#hasFailed) {
+      // Vite has kept its module without the address.
+      this.#server.moduleGraph.invalidateAll();
+      this.#server.ws.send({ type: 'full-reload' });
+    }
     this.#hasFailed = start.kind === 'ended';
     return start;
   }

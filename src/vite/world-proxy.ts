@@ -9,7 +9,7 @@ const SOCKET = 'v1/ws';
 /** The group is a realm's name. */
 const ROOT = `^${PREFIX}(?:realms/([a-z0-9-]+)/)?`;
 
-type ReadyDev = Extract<DevStart, { readonly kind: 'ready' }>;
+export type ReadyDev = Extract<DevStart, { readonly kind: 'ready' }>;
 
 /** The part of Vite's type that this file uses. */
 interface ProxyOptions {

@@ -168,6 +168,27 @@ test("the page gets the world's address, which a stop of Vite frees", { skip: un
   assert.match(readFileSync(join(folder, 'dist', script), 'utf8'), /wss:\/\/play\.example\.com\/game\//);
 });
 
+test(
+  'a page whose HTML bypasses Vite gets the address too, also after a failed start',
+  { skip: untilNight },
+  async (t) => {
+    const { write, configure, vite: start } = project(t);
+    const port = await freeBasePort();
+    const origin = `http://127.0.0.1:${port + VITE}`;
+    configure({ port });
+    write('world.ts', `${WORLD}\nthrow new Error('a mistake');`);
+    const vite = start('--port', String(port + VITE), '--host', '127.0.0.1');
+    await vite.says(/Local:/);
+    const read = async (path: string): Promise<string> => (await fetch(origin + path)).text();
+    const [, imported = ''] = /^import "(.+?)"/m.exec(await read('/@vite/client')) ?? [];
+    assert.doesNotMatch(await read(imported), /BLUEMARBLE_URL/);
+    write('world.ts', WORLD);
+    await waitUntil('the address arrives', async () =>
+      (await read(imported)).includes('BLUEMARBLE_URL ??= "/bluemarble/"'),
+    );
+  },
+);
+
 test('with --host, a page that dials before the world runs waits for it', { skip: untilNight }, async (t) => {
   const { configure, vite: start } = project(t);
   const port = await freeBasePort();
