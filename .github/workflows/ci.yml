@@ -23,7 +23,7 @@ jobs:
       # Tests create network namespaces, and wait until killed processes are gone.
       options: --privileged --init
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # The formatter's check compares with an early commit.
           fetch-depth: 0
@@ -48,7 +48,7 @@ jobs:
       # Tests create network namespaces, and wait until killed processes are gone.
       options: --privileged --init
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # The formatter's check compares with an early commit.
           fetch-depth: 0

@@ -25,7 +25,7 @@ jobs:
       # Tests create network namespaces, and wait until killed processes are gone.
       options: --privileged --init
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # The formatter's check compares with an early commit.
           fetch-depth: 0
@@ -43,7 +43,7 @@ jobs:
           for server in seaweedfs prometheus kubernetes; do PATH="$PATH:$HOME/.cache/bluemarble/$server/bin"; done
           npm run nightly -- --part "$PART"
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: logs-${{ matrix.part }}
           path: |

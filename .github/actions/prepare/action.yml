@@ -11,6 +11,6 @@ runs:
       shell: bash
       env:
         DEBIAN_FRONTEND: noninteractive
-    - uses: mamba-org/setup-micromamba@v2
+    - uses: mamba-org/setup-micromamba@v3
       with:
         init-shell: none
