@@ -191,6 +191,7 @@ test('systemd starts a machine again after every failure, also one that only a c
   const unit = read('bluemarble.service');
   assert.match(unit, /^Restart=on-failure$/m);
   assert.match(unit, /^StartLimitIntervalSec=0$/m);
+  assert.match(unit, /^OOMPolicy=continue$/m);
   assert.doesNotMatch(unit, /^RestartPreventExitStatus=/m);
 });
 

@@ -36,6 +36,9 @@ export interface DeployOptions extends ProjectPlaces {
 /** The commands at the top of `kubernetes.yaml` read this file beside it. */
 const CLUSTER_SECRETS = ['privkey.pem'];
 
+/** BuildKit reads this file in place of the project's `.dockerignore`. Docker's older builder reads only the latter. */
+const IMAGE_IGNORE = 'Dockerfile.dockerignore';
+
 type Texts = Readonly<Record<string, string>>;
 
 /** Throws `StartError` before it writes anything, if the project needs a change or a file would lose its edits. */
@@ -48,17 +51,16 @@ export async function writeDeployment(options: DeployOptions, terminal: Terminal
     realms?.map((realm) => [realmFile(realm.name), realmManifest(realm)]) ??
       targets.flatMap((target) => Object.entries(textsOf(target, project, options))),
   );
-  const files = [...texts].map(([name, text]) => {
-    const file = `${OUT}/${name}`;
-    const found = readTextFile(`${folder}/${file}`)?.replaceAll('\r\n', '\n');
-    return { file, text, state: found === undefined ? 'written' : found === text ? 'unchanged' : 'replaced' };
-  });
+  const files = [...texts].map(([name, text]) => planFile(folder, `${OUT}/${name}`, text));
   const differing = files.filter(({ state }) => state === 'replaced').map(({ file }) => file);
   if (differing.length > 0 && !isForced) {
     throw new StartError(
       `Nothing was written, because it would change ${differing.join(', ')}. Commit your edits, and add --force.`,
     );
   }
+  // That text keeps the project's own lines, so it needs no --force.
+  const ignored = texts.get(IMAGE_IGNORE);
+  if (ignored !== undefined) files.unshift(planFile(folder, '.dockerignore', ignored));
   for (const { file, text, state } of files) if (state !== 'unchanged') writeProjectFile(`${folder}/${file}`, text);
   if (targets.includes('kubernetes')) keepOutOfGit(`${folder}/${OUT}`, CLUSTER_SECRETS);
   const written = files.map(({ file, state }) => ({ file, state }));
@@ -70,6 +72,11 @@ export async function writeDeployment(options: DeployOptions, terminal: Terminal
     ...(secrets.length === 0 ? [] : [`Your game needs ${secrets.join(', ')} in each server's environment.`]),
     ...(project.hasS3 ? [] : ['To back up to S3, first add @aws-sdk/client-s3 to your dependencies.']),
   ]);
+}
+
+function planFile(folder: string, file: string, text: string): { file: string; text: string; state: string } {
+  const found = readTextFile(`${folder}/${file}`)?.replaceAll('\r\n', '\n');
+  return { file, text, state: found === undefined ? 'written' : found === text ? 'unchanged' : 'replaced' };
 }
 
 /** A studio would otherwise believe that its world has a backup, or that its page is served. */
@@ -101,7 +108,7 @@ function textsOf(target: DeployTarget, project: Project, options: DeployOptions)
       return serverTexts(project, options);
     case 'docker': {
       const ignored = dockerignore(readTextFile(`${folder}/.dockerignore`) ?? '', secretFolders(folder));
-      return { Dockerfile: dockerfile(project), 'Dockerfile.dockerignore': ignored };
+      return { Dockerfile: dockerfile(project), [IMAGE_IGNORE]: ignored };
     }
     case 'systemd':
       return { [`${project.name}.service`]: systemdUnit(project), [WRAPPER]: wrapperScript(project) };

@@ -37,14 +37,18 @@ CMD ${JSON.stringify([...upWords(project, '/data'), '--service'])}
 `;
 }
 
+const IGNORED_HEADING = '# These hold secrets, or are installed again.';
+
 /**
- * Docker reads this file in place of the project's `.dockerignore`, so it begins with that text. `secrets` lists the
- * project's folders that hold worlds, backups or keys.
+ * Returns the project's `.dockerignore` with our lines at its end, where no `!` line can undo them. `secrets` lists the
+ * project's folders that hold worlds, backups or keys. A second call with the result changes nothing.
  */
 export function dockerignore(own: string, secrets: readonly string[]): string {
   const patterns = ['.git', '**/node_modules', '**/.bluemarble*', '**/.env*', '**/*.env', '**/*.key', '**/privkey.pem'];
   const folders = new Set([`${OUT}/keys`, ...secrets.map((folder) => folder.replaceAll(/[^\w./ -]/gu, '?'))]);
-  const kept = own.replaceAll('\r\n', '\n').trim();
-  const lines = [kept, '# These hold secrets, or are installed again.', ...patterns, ...folders];
-  return `${lines.join('\n').trim()}\n`;
+  const ours = [IGNORED_HEADING, ...patterns, ...folders];
+  const lines = own.trim().split(/\r?\n/);
+  const heading = lines.indexOf(IGNORED_HEADING);
+  const kept = lines.filter((line, at) => heading < 0 || at < heading || !ours.includes(line));
+  return `${[...kept, ...ours].join('\n').trim()}\n`;
 }

@@ -6,14 +6,16 @@
 // 3. A failed restart puts the former program, unit and secrets back.
 import { BACKUP_KEY } from '../../adapters/buckets/backup-key.ts';
 import { shellWord } from '../../base/shell-word.ts';
-import { CADDY_SITE } from './caddy.ts';
 import { SERVER_PACKAGES } from './packages.ts';
 import { pageFolder, type Project } from './project.ts';
+import { PROXY_STEPS } from './proxy-steps.ts';
 import { WRAPPER } from './wrapper.ts';
 
 export const INSTALLER = 'install.sh';
 /** A restore of a large world replays many entries. The wait ends sooner if the service fails. */
 const START_SECONDS_MAX = 3_600;
+/** Few players leave a page open for longer. The first ship after that removes a file that the page has dropped. */
+const DROPPED_DAYS_MAX = 7;
 
 export interface Server {
   readonly domain: string;
@@ -49,7 +51,7 @@ options=" $* "
 # This folder has the next secrets. It's in memory, and only root reads it.
 next=/run/$name.ship
 
-${[BASICS, CHECKS, packageSteps(project), SERVICE_STEPS, WORLD_STEPS, PROXY_STEPS[proxy], PRUNE].join('\n\n')}
+${[BASICS, CHECKS, packageSteps(project), SERVICE_STEPS, WORLD_STEPS, PROXY_STEPS[proxy], PAGE_STEP, PRUNE].join('\n\n')}
 
 exec 9>"/run/$name.lock"
 flock -n 9 || refuse "Another ship is running on this server. Wait until it has ended, and ship again."
@@ -63,6 +65,7 @@ if has_world; then continue_world; else open_world; fi
 install -m 755 "$release/deploy/${WRAPPER}" "/usr/local/bin/$name"
 keep_backup
 open_proxy
+carry_page
 say "Publishing the rules ..."
 # Your tests have run on your computer, which has their tools.
 run publish "$world" --no-tests ||
@@ -146,7 +149,8 @@ install_packages() {
   cd "$release/project"
   : >"$next/log"
   node=$(as_user node -p "require('../launcher/bin/find-node.cjs').findNode()") &&
-    as_user PATH="$(dirname "$node"):$PATH" npm_config_audit=false npm_config_fund=false npm_config_update_notifier=false ${install} >"$next/log" 2>&1 ||
+    as_user PATH="$(dirname "$node"):$PATH" npm_config_audit=false npm_config_fund=false npm_config_update_notifier=false \
+      sh -c ${shellWord(install)} >"$next/log" 2>&1 ||
     fail "$(tail -n 20 "$next/log")
 The project's packages weren't installed, so the game stays as it was. Correct that, and ship again."
   cd /
@@ -260,42 +264,27 @@ keep_backup() {
   put 600 "$next/env" "/etc/$name.env"
 }`;
 
-/** A reload can end players' connections, so an unchanged site gets none. */
-const SITE_STEP = String.raw`# Installs the site $1 as $2, if the command $3 accepts it. Then it reloads the service $4.
-put_site() {
-  if cmp -s "$1" "$2" && [ ! -e "/run/$name.reload" ] && systemctl is-active --quiet "$4"; then return; fi
-  touch "/run/$name.reload"
-  cp "$2" "$next/site" 2>/dev/null || true
-  put 644 "$1" "$2"
-  $3 >"$next/log" 2>&1 && systemctl enable --quiet "$4" && systemctl reload-or-restart "$4" || {
-    if [ -e "$next/site" ]; then put 644 "$next/site" "$2"; else rm "$2"; fi
-    fail "$(tail -n 5 "$next/log")
-$4 didn't take the site, so the rules and the page stay as they were. See why with: journalctl -u $4"
-  }
-  rm "/run/$name.reload"
-}`;
-
-const PROXY_STEPS = {
-  caddy: String.raw`${SITE_STEP}
-
-open_proxy() {
-  main=/etc/caddy/Caddyfile
-  line='import /etc/caddy/sites/*.caddy'
-  # Debian's own file serves only a welcome page. Yours is kept.
-  if ! grep -qxF "$line" "$main"; then
-    if dpkg --verify caddy | grep -q "$main"; then printf '\n%s\n' "$line" >>"$main"; else echo "$line" >"$main"; fi
-  fi
-  put_site "$release/deploy/${CADDY_SITE}" "/etc/caddy/sites/$name.caddy" "caddy adapt --config $main" caddy
-}`,
-  nginx: String.raw`${SITE_STEP}
-
-open_proxy() {
-  [ -e "/etc/letsencrypt/live/$domain/fullchain.pem" ] ||
-    certbot certonly --nginx -d "$domain" --deploy-hook 'nginx -s reload' --non-interactive --agree-tos \
-      --register-unsafely-without-email 9>&- || fail "certbot got no certificate. Point $domain here, open port 80, and ship again."
-  put_site "$release/deploy/nginx.conf" "/etc/nginx/conf.d/$name.conf" "nginx -t" nginx
-}`,
-} as const;
+const PAGE_STEP = String.raw`# Prepares the new page for players who have the former one.
+# 1. An unchanged file keeps its time, and so its ETag. Browsers then keep their copy.
+# 2. Open pages still load the former chunks. So a dropped file stays if it's in a folder or has a digit in its name.
+#    Its mark in "dropped" has the time of the ship that dropped it.
+carry_page() (
+  cd -P "$page" 2>/dev/null || exit 0
+  find . -type f -exec sh -c '
+    for file; do
+      new=$0/page/$file
+      mark=$0/dropped/$file
+      if [ -e "$new" ]; then
+        ! cmp -s "$file" "$new" || touch -r "$file" "$new"
+        continue
+      fi
+      case $file in *.html | ./.well-known/*) continue ;; ./*/* | *[0-9]*) ;; *) continue ;; esac
+      [ -z "$(find "../dropped/$file" -mtime +${DROPPED_DAYS_MAX - 1} 2>/dev/null)" ] || continue
+      mkdir -p "$(dirname "$new")" "$(dirname "$mark")" 2>/dev/null && ln "$file" "$new" || continue
+      touch -r "../dropped/$file" "$mark" 2>/dev/null || touch "$mark"
+    done' "$release" {} +
+  sync -f "$release"
+)`;
 
 const PRUNE = String.raw`# Keeps the releases that the service runs, that it starts next, and that has the page.
 # A release that another ship is uploading has no mark yet.

@@ -1,25 +1,55 @@
 // Writes the configuration with which nginx ends players' TLS, serves the page, and passes only players' paths on.
-import { gatewayAddresses, OUT, pageFolder, PLAYERS_PATHS, type Project } from './project.ts';
+import { INNER_NETWORKS } from '../../adapters/node/http/player-address.ts';
+import {
+  gatewayAddresses,
+  OUT,
+  PACKED_ENCODINGS,
+  PACKED_FILES,
+  pageFolder,
+  PLAYERS_PATHS,
+  type Project,
+} from './project.ts';
+
+/** Each player takes two of a worker's connections, and Debian allows 768. Unused ones take about 0.4 kB each. */
+export const WORKER_CONNECTIONS_MAX = 32_768;
+/** A connection that serves the page also opens a file. */
+export const WORKER_FILES_MAX: number = 2 * WORKER_CONNECTIONS_MAX;
+const PAGE_HEADERS = 'add_header Cache-Control no-cache;\nadd_header X-Content-Type-Options nosniff;';
 
 export function nginxSite({ name, topology }: Pick<Project, 'name' | 'topology'>, domain: string): string {
+  const variable = `$${name.replaceAll('-', '_')}`;
   const page = `root ${pageFolder(name)};
 # Browsers ask before they use their copy, so a reload shows a shipped page.
-add_header Cache-Control no-cache;
-add_header X-Content-Type-Options nosniff;
+${PAGE_HEADERS}
 # A page without a bundler keeps the names of its TypeScript files.
 location ~ \\.(ts|mjs)$ { types {} default_type text/javascript; }
+# The browser unpacks Unity's compressed builds.
+${Object.entries(PACKED_ENCODINGS).map(packedLocation).join('\n')}
 location / { try_files $uri $uri/ =404; }`;
   return `# Serves the page of ${name} at https://${domain}, and its world at wss://${domain}/v1/ws.
 # On each machine of the world, copy your built page to ${pageFolder(name)}, and run as root:
 #
 #   certbot certonly --nginx -d ${domain} --deploy-hook 'nginx -s reload'
-#   cp ${OUT}/nginx.conf /etc/nginx/conf.d/${name}.conf && nginx -t && nginx -s reload
+#   cp ${OUT}/nginx.conf /etc/nginx/conf.d/${name}.conf
+#   ${dropMissingIpv6(`/etc/nginx/conf.d/${name}.conf`)}
+#   nginx -t && nginx -s reload
 #
 # If several machines share that name, certbot needs a DNS plugin in place of --nginx.
-# Each player takes two connections. Raise worker_connections and worker_rlimit_nofile in /etc/nginx/nginx.conf to fit.
+# In /etc/nginx/nginx.conf, set worker_connections ${WORKER_CONNECTIONS_MAX} and worker_rlimit_nofile ${WORKER_FILES_MAX}.
+# Debian doesn't restart nginx after a crash. Add Restart=on-failure with: systemctl edit nginx
+
+# A load balancer in your network names the player last in X-Forwarded-For.
+geo ${variable}_inner {
+${INNER_NETWORKS.map((network) => `  ${network} yes;`).join('\n')}
+}
+map "${variable}_inner $http_x_forwarded_for" ${variable}_player {
+  "~^yes (?:.*[ ,])?([^ ,]+)$" $1;
+  default $remote_addr;
+}
+
 upstream ${name} {
   # A player stays with one gateway, and gets the next one while it is down.
-  hash $remote_addr consistent;
+  hash ${variable}_player consistent;
 ${gatewayAddresses(topology)
   .map((address) => `  server ${address} fail_timeout=1s;`)
   .join('\n')}
@@ -27,6 +57,7 @@ ${gatewayAddresses(topology)
 
 server {
   listen 443 ssl;
+  listen [::]:443 ssl;
   server_name ${domain};
   ssl_certificate /etc/letsencrypt/live/${domain}/fullchain.pem;
   ssl_certificate_key /etc/letsencrypt/live/${domain}/privkey.pem;
@@ -39,11 +70,31 @@ ${nginxLocations(name, page).replaceAll(/^/gm, '  ')}
 `;
 }
 
+/** A location with a header of its own inherits none. */
+function packedLocation([ending, encoding]: readonly [string, string]): string {
+  return String.raw`location ~ ${PACKED_FILES}\.${ending}$ {
+${PAGE_HEADERS.replaceAll(/^/gm, '  ')}
+  add_header Content-Encoding ${encoding};
+  gzip off;
+  types {}
+  default_type application/octet-stream;
+  location ~ \.js\.${ending}$ { default_type text/javascript; }
+  location ~ \.wasm\.${ending}$ { default_type application/wasm; }
+}`;
+}
+
+/** Returns a line for a shell. nginx doesn't start if it should listen on IPv6, and the kernel has none. */
+export function dropMissingIpv6(site: string): string {
+  return String.raw`[ -e /proc/net/if_inet6 ] || sed -i '/^ *listen \[::\]/d' ${site}`;
+}
+
 /** Returns the block that sends a browser from HTTP to HTTPS. */
 export function nginxRedirect(domain: string): string {
   return `
 server {
   listen 80;
+  # Let's Encrypt prefers IPv6 when it renews the certificate.
+  listen [::]:80;
   server_name ${domain};
   location / { return 301 https://$host$request_uri; }
 }

@@ -18,6 +18,13 @@ export const OUT = 'deploy';
 export const PLAYERS_PORT = 7_480;
 /** A proxy passes only these paths to the gateways. */
 export const PLAYERS_PATHS = '^/v1/(ws|calls|call/|log-in/)';
+/**
+ * Unity compresses these files of a WebGL build, and leaves it to the browser to unpack them. A game unpacks other
+ * files, such as `map.json.gz`, by itself.
+ */
+export const PACKED_FILES: string = String.raw`\.(js|wasm|data|symbols\.json)`;
+/** Maps the last ending of such a file to its `Content-Encoding`. */
+export const PACKED_ENCODINGS = { br: 'br', gz: 'gzip' } as const;
 /** Such a path means the same in a shell, a unit, a Dockerfile and YAML. */
 const PLAIN_PATH = /^\w[\w.-]*(?:\/\w[\w.-]*)*$/;
 /** Linux allows 32 characters in a user's name. */
@@ -29,6 +36,8 @@ const MANAGERS = [
   { lock: 'pnpm-lock.yaml', add: 'pnpm add --save-prod', install: 'npx --yes pnpm install --prod --frozen-lockfile' },
   { lock: 'yarn.lock', add: 'yarn add', install: 'npx --yes yarn@1 install --production --frozen-lockfile' },
 ] as const;
+/** Each manager runs these scripts also without dev tools, which they usually call: Husky, for example. */
+const SKIP_PREPARE = 'npm pkg delete scripts.prepublish scripts.preprepare scripts.prepare scripts.postprepare';
 
 export interface ProjectPlaces {
   readonly folder: string;
@@ -46,7 +55,7 @@ export interface Project {
   readonly topologyName: TopologyName | undefined;
   /** A new world of this game has this topology. */
   readonly topology: Topology;
-  /** This command installs the servers' packages. */
+  /** This line for a shell installs the servers' packages. It changes `package.json`, so it runs in a copy. */
   readonly install: string;
   /** This command adds a package for the servers. */
   readonly add: string;
@@ -102,7 +111,7 @@ export async function readProject({ folder, worldFile, data, topologyName }: Pro
     topologyName,
     topology: firstTopology({ world: name }, features, topologyName),
     features,
-    install: manager.install,
+    install: `${SKIP_PREPARE} && ${manager.install}`,
     add: manager.add,
     installedFrom: [manager.lock, ...archives],
     hasBuild: typeof scripts?.build === 'string',

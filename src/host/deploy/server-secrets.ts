@@ -38,15 +38,30 @@ export async function secretsToSend(wanted: SecretNames, terminal: Terminal): Pr
     if (value === undefined && isNeeded)
       throw new StartError(`The server needs ${name}. Set that variable, or ship from a terminal, which asks for it.`);
     if (value === undefined) terminal.note(`The server lacks ${name}, so the mails or effects that need it fail.\n`);
-    else if (/[\r\n]/.test(value))
-      throw new StartError(`${name} has several lines. Encode it as one, such as in Base64.`);
-    else secrets.set(name, value);
+    else secrets.set(name, asOneLine(name, value));
   }
   const key = await backupKeyToSend(wanted, terminal);
   if (key !== undefined) secrets.set(BACKUP_KEY, key.replaceAll(/\s/g, ''));
   // This refuses a mistyped key before the tests and the upload.
   backupKeys(key ?? '');
   return secrets;
+}
+
+/** A server keeps each secret in one line. JSON, such as Google's key file, means the same without its line breaks. */
+function asOneLine(name: string, value: string): string {
+  if (value === '{')
+    throw new StartError(`The prompt reads only one line. Set the variable instead: export ${name}="$(cat FILE)"`);
+  if (!/[\r\n]/.test(value)) return value;
+  try {
+    JSON.parse(value.trim());
+  } catch {
+    // The parser's error quotes the secret, so it's no cause.
+    throw new StartError(`${name} has several lines, and isn't JSON. Encode it in Base64, and decode it in your code.`);
+  }
+  return value
+    .split(/[\r\n]/)
+    .map((line) => line.trim())
+    .join('');
 }
 
 /** A server that has run without a key has a plain backup, and a new secret would only make it restart. */

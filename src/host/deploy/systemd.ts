@@ -43,6 +43,8 @@ ExecStart=/usr/bin/env node_modules/.bin/bluemarble ${upWords(project, `/var/lib
 # The supervisor hands its logs over, and then ends its nodes.
 KillMode=mixed
 TimeoutStopSec=30
+# If the kernel kills one node for its memory, the supervisor restarts that node, and the others go on.
+OOMPolicy=continue
 # \`journalctl -u ${name}\` says why a start has failed.
 Restart=on-failure
 RestartSec=5

@@ -59,10 +59,15 @@ ${RUN_AS_SERVICE}
 `;
 }
 
-const RUN_AS_SERVICE = String.raw`set -- setpriv --reuid "$user" --regid "$(id -g "$user")" --init-groups --no-new-privs \
-  "$project/node_modules/.bin/bluemarble" "$@"
+const RUN_AS_SERVICE = String.raw`as_user="setpriv --reuid $user --regid $(id -g "$user") --init-groups --no-new-privs"
+set -- $as_user "$project/node_modules/.bin/bluemarble" "$@"
+# /tmp may lie in memory, and a rehearsal copies the whole world. Your own TMPDIR counts if the user may write there.
+$as_user test -w "$(printenv TMPDIR)" || {
+  export TMPDIR="$work/.tmp"
+  $as_user mkdir -p "$TMPDIR" || unset TMPDIR
+}
 # The operator's own key or cache must not replace the service's.
-unset XDG_CACHE_HOME XDG_RUNTIME_DIR TMPDIR ${BACKUP_KEY} $(env | sed -n '/^AWS_EC2_METADATA_DISABLED=/d; s/^\(AWS_[A-Za-z0-9_]*\)=.*/\1/p')
+unset XDG_CACHE_HOME XDG_RUNTIME_DIR ${BACKUP_KEY} $(env | sed -n '/^AWS_EC2_METADATA_DISABLED=/d; s/^\(AWS_[A-Za-z0-9_]*\)=.*/\1/p')
 export HOME="$home" USER="$user" LOGNAME="$user"
 lines=$([ ! -e "$secrets" ] || read_secrets <"$secrets")
 set -f

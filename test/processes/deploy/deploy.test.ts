@@ -42,14 +42,46 @@ test('deploy is safe to repeat, keeps an edited file, and keeps worlds out of th
   assert.equal(refused.status, 2);
   assert.match(refused.stderr, /would change deploy\/Dockerfile\..*--force/);
   assert.deepEqual(JSON.parse(deploy(project, 'systemd', 'docker', '--force', '--json').stdout).files, [
+    { file: '.dockerignore', state: 'unchanged' },
     { file: 'deploy/my-game.service', state: 'written' },
     { file: 'deploy/command.sh', state: 'written' },
     { file: 'deploy/Dockerfile', state: 'replaced' },
     { file: 'deploy/Dockerfile.dockerignore', state: 'unchanged' },
   ]);
+  assert.match(written(project, 'my-game.service'), /^OOMPolicy=continue$/m);
   if (findProgram('systemd-analyze') === undefined) return;
   const verified = spawnSync('systemd-analyze', ['verify', join(project, 'deploy/my-game.service')]);
   assert.equal(verified.status, 0, String(verified.stderr));
+});
+
+test("both of Docker's builders leave secrets out, and the project keeps its own lines", (t) => {
+  const project = linkedProject(t);
+  const file = join(project, '.dockerignore');
+  const linesAfterDeploy = (...words: string[]): readonly string[] => {
+    assert.equal(deploy(project, 'docker', ...words).status, 0);
+    assert.equal(readFileSync(file, 'utf8'), written(project, 'Dockerfile.dockerignore'));
+    return readFileSync(file, 'utf8').split('\n');
+  };
+  writeFileSync(file, 'art\r\n.git');
+  assert.deepEqual(linesAfterDeploy().slice(0, 2), ['art', '.git']);
+  appendFileSync(file, '!deploy\n');
+  const lines = linesAfterDeploy('--force');
+  assert.equal(lines[2], '!deploy');
+  for (const line of ['deploy/keys', '**/.env*', '**/privkey.pem']) assert.ok(lines.indexOf(line) > 2, line);
+  assert.deepEqual(linesAfterDeploy(), lines);
+});
+
+test("a server skips the project's prepare script, which calls a dev tool, and runs postinstall", (t) => {
+  const [project, server] = [linkedProject(t), folderOf(t)];
+  assert.equal(deploy(project, 'docker').status, 0);
+  const scripts = { prepare: 'missing-tool', postprepare: 'missing-tool', postinstall: 'touch installed' };
+  mkdirSync(server, { recursive: true });
+  writeFileSync(join(server, 'package.json'), JSON.stringify({ scripts }));
+  writeFileSync(join(server, 'package-lock.json'), '{"lockfileVersion":3,"packages":{"":{}}}');
+  const [, install = ''] = /^RUN (.*npm ci.*)$/m.exec(written(project, 'Dockerfile')) ?? [];
+  const env = { PATH: process.env['PATH'], HOME: server, npm_config_offline: 'true', npm_config_audit: 'false' };
+  const { status, stderr } = spawnSync('sh', ['-c', install], { cwd: server, env, encoding: 'utf8' });
+  assert.deepEqual([status, existsSync(join(server, 'installed'))], [0, true], stderr);
 });
 
 test("deploy refuses a project whose servers wouldn't find a package", (t) => {
@@ -94,6 +126,7 @@ test('behind nginx, players play, log-ins return there, and a key needs TLS', { 
     .replaceAll(/:748(\d) /g, (_, at) => `:${players + Number(at)} `)
     .replaceAll('/etc/letsencrypt/live/localhost', project)
     .replaceAll('/var/www/my-game', join(project, 'page'))
+    .replace('listen [::]:443 ssl;', '')
     .replace('listen 443 ssl;', `listen 127.0.0.1:${secure} ssl; listen 127.0.0.1:${plain};`);
   const main = `daemon off; master_process off; pid nginx.pid; events {} http { access_log off;\n${site}}`;
   writeFileSync(join(project, 'main.conf'), main);

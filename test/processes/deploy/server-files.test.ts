@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, readFileSync, readlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, readlinkSync, statSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { dirname } from 'node:path';
 import test, { type TestContext } from 'node:test';
@@ -31,7 +31,7 @@ function wrapperIn(t: TestContext) {
   write(`${root}/srv/farm/node_modules/.bin/bluemarble`, '#!/bin/sh\necho "$@"; env');
   write(`${root}/bin/systemctl`, `#!/bin/sh\necho "$@" >>${root}/orders`);
   const env = { PATH: `${root}/bin:${process.env['PATH']}`, AWS_ACCESS_KEY_ID: 'other', AWS_PROFILE: 'other' };
-  return { root, farm: (...words: string[]) => spawnSync(`${root}/farm`, words, { env, encoding: 'utf8' }) };
+  return { root, env, farm: (...words: string[]) => spawnSync(`${root}/farm`, words, { env, encoding: 'utf8' }) };
 }
 
 test("the wrapper gives a command the service's secrets, world and project", asRoot, (t) => {
@@ -48,6 +48,19 @@ test("the wrapper gives a command the service's secrets, world and project", asR
   assert.ok(variables.includes(`PWD=${root}/var/lib/farm.work`));
   assert.equal(readlinkSync(`${root}/var/lib/farm.work/.bluemarble`), `${root}/var/lib/farm`);
 });
+
+test(
+  "the wrapper keeps temporary files on the world's disk, unless the operator names a usable folder",
+  asRoot,
+  (t) => {
+    const { root, env } = wrapperIn(t);
+    const folderWith = (more: object) =>
+      /^TMPDIR=(.*)/m.exec(spawnSync(`${root}/farm`, { env: { ...env, ...more }, encoding: 'utf8' }).stdout)?.[1];
+    const own = `${root}/var/lib/farm.work/.tmp`;
+    assert.deepEqual([{}, { TMPDIR: `${root}/missing` }, { TMPDIR: root }].map(folderWith), [own, own, root]);
+    assert.ok(statSync(own).isDirectory());
+  },
+);
 
 test("the wrapper never founds or restores a world in the service's folder", asRoot, (t) => {
   const { farm } = wrapperIn(t);

@@ -125,6 +125,18 @@ test('a missing key, a key in a file and a failing test each stop the upload', (
   assert.ok(!existsSync(join(server, 'release')));
 });
 
+test('a JSON file travels as one line, and other secrets of several lines are refused', (t) => {
+  const { ship, got } = shippable(t);
+  const send = (ACCOUNT: string) => ship({ ...KEY, ACCOUNT }, '--no-tests', '--secret', 'ACCOUNT');
+  const account = { key: 'made\n  up', id: 1 };
+  send(`${JSON.stringify(account, null, 2)}\n`.replaceAll('\n', '\r\n'));
+  const [, quoted = ''] = /^ACCOUNT=(.*)$/m.exec(got('secrets')) ?? [];
+  assert.deepEqual(JSON.parse(JSON.parse(quoted)), account);
+  const { stderr } = send('hush\nhush');
+  assert.match(stderr, /ACCOUNT has several lines, and isn't JSON/);
+  assert.doesNotMatch(stderr, /hush/);
+});
+
 test("a domain that doesn't resolve is named before ssh runs", (t) => {
   // DNS has no room for such a name, so no server is asked.
   const { server, ship } = shippable(t, `${'a'.repeat(64)}.invalid`);

@@ -155,7 +155,7 @@ test("the unit's command runs three machines behind nginx, and survives a new ke
   await world.settledOn(1, 2, 3);
 
   // Another test covers nginx's TLS.
-  const site = readFileSync(`${project}/deploy/nginx.conf`, 'utf8').replaceAll(/ ssl(?=;)|ssl_.+/g, '');
+  const site = readFileSync(`${project}/deploy/nginx.conf`, 'utf8').replaceAll(/listen \[.+| ssl(?=;)|ssl_.+/g, '');
   const main = `daemon off; master_process off; pid nginx.pid; events {} http { access_log off;\n${site}}`;
   writeFileSync(`${project}/main.conf`, main);
   world.machines.serve(2, NGINX ?? 'nginx', '-p', project, '-e', 'stderr', '-c', 'main.conf');

@@ -9,8 +9,8 @@ import type { RequestOrigin } from './http-calls.ts';
 
 /** Providers give a home a network of this size. */
 const IPV6_HOME_BITS = 56;
-const LOOPBACK = networks(['127.0.0.0/8', '::1/128']);
-const PRIVATE = networks([
+const LOOPBACK_NETWORKS = ['127.0.0.0/8', '::1/128'];
+const PRIVATE_NETWORKS = [
   '10.0.0.0/8',
   '100.64.0.0/10',
   '169.254.0.0/16',
@@ -18,7 +18,11 @@ const PRIVATE = networks([
   '192.168.0.0/16',
   'fc00::/7',
   'fe80::/10',
-]);
+];
+const LOOPBACK = networks(LOOPBACK_NETWORKS);
+const PRIVATE = networks(PRIVATE_NETWORKS);
+/** No player on the internet connects from these. */
+export const INNER_NETWORKS: readonly string[] = [...LOOPBACK_NETWORKS, ...PRIVATE_NETWORKS];
 
 /** Returns an IPv4 address or an IPv6 network. It returns `undefined` for a proxy, this machine and private networks. */
 export function playerAddress({ socket, headers }: RequestOrigin, proxies: BlockList | undefined): string | undefined {
