@@ -8,6 +8,8 @@ import { branchOf, type Dots, NO_DOT, type Row, rowOf, Under } from './dot-store
 const TAKEN = 0;
 /** Of one replica, up or down. */
 export const COUNT_MAX: number = 2 ** 43 - 1;
+/** Beyond this, a number can't hold a sum exactly. */
+const SUM_MAX: number = 2 ** 53 - 1;
 /** The counts of so many replicas always have a safe sum. */
 const SAFE_REPLICAS = 1_024;
 export const COUNTS: Shape['holds'] = { codes: [], holds: 'count' };
@@ -85,7 +87,7 @@ function exactSum(terms: Iterable<number>): number {
 function overflows(counts: StateLocation, amount: number): boolean {
   if (branchOf(counts.store).size < SAFE_REPLICAS) return false;
   const sum = sumOf(counts) + amount;
-  return !Number.isSafeInteger(sum) && Math.sign(sum) === Math.sign(amount);
+  return Math.abs(sum) > SUM_MAX && Math.sign(sum) === Math.sign(amount);
 }
 
 export function countOf({ store, state }: StateLocation, replica: number): number {
