@@ -14,11 +14,11 @@ export const ONE_PROCESS =
 export async function answerDevChange(
   world: DevWorld,
   kind: 'wish' | 'wish-progress',
-  wish: unknown,
+  request: unknown,
 ): Promise<ChangeAnswer> {
   let change: TopologyChange;
   try {
-    change = parseChange(wish);
+    change = parseChange(request);
   } catch (cause) {
     if (!(cause instanceof InvalidInputError)) throw cause;
     return { kind: 'refused', sentence: `Nothing was changed: ${cause.message}.`, isUsage: true };

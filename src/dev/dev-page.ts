@@ -18,7 +18,7 @@ import type { DevWorld } from './dev-world.ts';
 const PAGE_LOOK_MS = 1_000;
 
 export interface DevPage extends Pick<OpenedPage, 'operatorAddress' | 'close'> {
-  /** What an operator asks by a command or on the page; never rejects. */
+  /** Answers an operator's command, or their request on the page. It never rejects. */
   answer(question: unknown): Promise<Answer | ChangeAnswer>;
 }
 

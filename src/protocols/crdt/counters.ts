@@ -6,7 +6,7 @@ import { PlaceView, type Shape, State, type StateLocation } from './state.ts';
 import { branchOf, type Dots, NO_DOT, type Row, rowOf, Under } from './dot-store.ts';
 
 const TAKEN = 0;
-/** Of one replica, up or down. */
+/** One replica counts at most this far, up or down. */
 export const COUNT_MAX: number = 2 ** 43 - 1;
 /** Beyond this, a number can't hold a sum exactly. */
 const SUM_MAX: number = 2 ** 53 - 1;
