@@ -31,7 +31,7 @@ export async function realmClosings(
     .filter(({ call }) => overlaps(call))
     .map(({ realm, call, reason }) =>
       plainText(
-        `${call} is closed in ${realm} (${reason}). \`bluemarble feature open ${call} --realm ${realm}\` ends that.`,
+        `${call} is closed in ${realm} (${reason}). \`bluemarble feature open ${call} --realm ${realm} --why REASON\` ends that.`,
       ),
     );
 }
