@@ -22,7 +22,7 @@ export async function benchRestore(address: string, players: number): Promise<vo
   const { timelines } = JSON.parse((await runCommand(['backup', '--list', address, '--json'])).out);
   progress('restoring');
   const beganAtMs = performance.now();
-  const world = up(ENDING, folderOf(ENDING), '--backup', address, '--port', String(await freeBasePort()));
+  const world = up(ENDING, folderOf(ENDING), '--replace', '--backup', address, '--port', String(await freeBasePort()));
   const urls = (await until(world, allUp)).nodes.flatMap(({ playersAt }) => playersAt ?? []);
   const goods = await goodsOf(urls, players);
   const restoreMs = performance.now() - beganAtMs;

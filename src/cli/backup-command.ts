@@ -24,7 +24,7 @@ Examples:
   bluemarble backup --lost-work --json
   bluemarble backup /backups/monday
   bluemarble backup /backups/monday --check
-  bluemarble up --backup /backups/monday --data my-world   start a world from it
+  bluemarble up --backup /backups/monday --replace --data my-world   start a world from it
 ${EXIT_HELP}`;
 const KEEP_KEY =
   'Keep this key in your password manager, and give it to your nodes as BLUEMARBLE_BACKUP_KEY. Nobody can restore without it.';

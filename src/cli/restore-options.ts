@@ -7,6 +7,7 @@ import { shellWord } from '../base/shell-word.ts';
 import { beginFromBackup } from '../host/backup/contents.ts';
 import { beginFromBucket, isContinuous, RESTORED_START_MS } from '../host/backup/from-bucket.ts';
 import { type PastOptions, pastSource } from '../host/backup/past-world.ts';
+import { requirePurpose } from '../host/backup/restore-purpose.ts';
 import { restoreUnattended } from '../host/backup/service-refusals.ts';
 import { confirmPart } from '../host/backup/restored-parts.ts';
 import { serviceStart } from '../host/backup/service-start.ts';
@@ -25,6 +26,7 @@ export interface BackupOptions extends Pick<UpOptions, 'folder' | 'only' | 'topo
   readonly at: PastTime | undefined;
   readonly again: string | undefined;
   readonly isSealed: boolean;
+  readonly replaces?: boolean;
   readonly isExisting: boolean;
   readonly isDryRun: boolean;
   readonly isTogether: boolean;
@@ -96,6 +98,7 @@ export async function runFilled(options: UpOptions, filled: FilledFolder, ports:
 
 async function beginFrom(address: string, options: BackupOptions, ports: RunPorts): Promise<number | undefined> {
   const { at, again, folder, only, topologyFile } = options;
+  if (options.isService !== true) requirePurpose(folder, options);
   if (isContinuous(address, folder)) {
     await beginFromBucket({ ...options, address, hasLayout: (only ?? topologyFile) !== undefined }, ports);
     return RESTORED_START_MS;

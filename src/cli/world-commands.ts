@@ -47,6 +47,7 @@ interface UpOptions extends AskOptions, PageOptions {
   readonly at?: PastTime;
   readonly again?: string;
   readonly trial: boolean;
+  readonly replace: boolean;
   readonly topology?: string;
   readonly only?: readonly string[];
   readonly join?: readonly string[];
@@ -145,7 +146,7 @@ Examples:
   bluemarble up --world my-world.ts --data mine  a new world with your own features: docs/build/features.md
   bluemarble up --topology my.json --only global-1,eu  this machine's nodes of a world on several machines
   bluemarble up --join 10.0.0.1 --data mine    a further machine of a running world: docs/operate/grow.md
-  bluemarble up --backup /backups/monday --data mine  a new world from Monday's backup
+  bluemarble up --backup /backups/monday --replace --data mine  replace the world with Monday's backup
   bluemarble up --service --backup /mnt/backup  continue the world, or restore it on an empty disk
   bluemarble up --dry-run                      what a changed file or a new release would change
 ${EXIT_HELP}`,
@@ -185,8 +186,8 @@ async function start(options: UpOptions, script: string): Promise<void> {
   if (bots !== undefined && !existsSync(bots)) throw new StartError(`There is no file ${bots}. Correct --bots.`);
   if (options.killButton && options.page === undefined) throw new StartError('--kill-button needs a page. Add --page.');
   checkBackupOptions(options);
-  const { at, again, trial: isSealed, existing: isExisting, together: isTogether } = options;
-  const from = { ...settings, address: backup, at, again, isSealed, isExisting, isDryRun, isTogether };
+  const { at, again, trial: isSealed, replace: replaces, existing: isExisting, together: isTogether } = options;
+  const from = { ...settings, address: backup, at, again, isSealed, replaces, isExisting, isDryRun, isTogether };
   const { fillFolder, runFilled } = await import('./restore-options.ts');
   const filled = await fillFolder(from, ports);
   if (isDryRun) {
@@ -233,6 +234,7 @@ function withBackupOptions(up: Command): Command {
     .option('--at <time>', 'with --backup: go back to this time in UTC, such as 14:05 or "10m ago"', pastTime)
     .option('--again <name>', 'with --backup: repeat an earlier restore, and give up the play since')
     .option('--trial', 'with --backup: make only a copy, which calls nothing outside and has no backup', false)
+    .option('--replace', 'with --backup: take the place of the old world, which then lets nobody play', false)
     .option('--service', 'run only published code, and use --world or --backup only if the folder has no world', false)
     .option('--existing', 'with --service: never create an empty world', false)
     .option(
@@ -244,14 +246,15 @@ function withBackupOptions(up: Command): Command {
 
 /** Throws `StartError` for options that don't go together. */
 function checkBackupOptions(options: UpOptions): void {
-  const { backup, at, trial, dryRun, service, existing, together, only } = options;
+  const { backup, at, trial, replace, dryRun, service, existing, together, only } = options;
   if (together && !(service && backup && only?.length === 1 && topologyOf(options.topology).topologyFile))
     throw new StartError('--together needs --service, --backup ADDRESS, --topology FILE, and --only with one node.');
   if (together && (trial || dryRun || existing))
     throw new StartError("--together doesn't go with --trial, --dry-run or --existing. Leave them out.");
   if (existing && !service) throw new StartError('--existing is an option of a service. Add --service.');
-  if (at === undefined && !trial) return;
-  if (backup === undefined) throw new StartError('--at and --trial need a backup. Add --backup ADDRESS.');
+  if (trial && replace) throw new StartError('A trial replaces no world. Leave --trial or --replace out.');
+  if (at === undefined && !trial && !replace) return;
+  if (backup === undefined) throw new StartError('--at, --trial and --replace need a backup. Add --backup ADDRESS.');
   if (dryRun) throw new StartError("--dry-run doesn't read a backup. To try a restore, use --trial without it.");
 }
 

@@ -160,7 +160,7 @@ function refuseLoss({ here, topology }: World, names: readonly string[] = []): v
   const emptied = topology.groups.find(({ members }) => members.every(isNamed));
   if (emptied !== undefined) {
     throw new StartError(
-      `No member of ${emptied.name} would be left to go on: name fewer with --accept-loss, or begin from a backup with --backup.`,
+      `No member of ${emptied.name} would be left to go on: name fewer with --accept-loss, or begin from a backup with --backup and --replace.`,
     );
   }
   if (names.length === 0 || here === undefined) return;

@@ -28,7 +28,7 @@ export async function claimBucket(bucket: Bucket, claim: BucketOwner, isInUse: b
   if (!isOwn && (await listNames(bucket, KEYS)).length > 0) {
     const named = owner === undefined ? '' : ` (${owner.world})`;
     throw unusable(
-      `it has the backup of another world${named}. Name another folder or prefix, or restore that world with \`bluemarble up --backup\``,
+      `it has the backup of another world${named}. Name another folder or prefix, or restore that world with \`bluemarble up --backup ADDRESS --replace\``,
     );
   }
   // The nodes would go on after the objects that are gone.

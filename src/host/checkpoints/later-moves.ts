@@ -34,6 +34,6 @@ export function laterMoves(
   return (
     `Nothing was restored, because ${log} has exchanged moves with another log of its region up to entry ${movedAt}. ` +
     `At entry ${sequence}, rows would be doubled or lost. Restore entry ${movedAt} or a later one, ` +
-    'or take the whole world back with `bluemarble up --backup FOLDER`.'
+    'or take the whole world back with `bluemarble up --backup ADDRESS --replace`.'
   );
 }

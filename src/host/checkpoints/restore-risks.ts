@@ -96,7 +96,7 @@ export function riskLines(risks: readonly RestoreRisk[]): readonly string[] {
 export function refusalFor({ risks, needsConsent }: Risks, acceptLoss: boolean | undefined): string | undefined {
   if (!needsConsent || acceptLoss === true) return undefined;
   const advice =
-    'Restore a later entry, or take the whole world back with `bluemarble up --backup FOLDER`. ' +
+    'Restore a later entry, or take the whole world back with `bluemarble up --backup ADDRESS --replace`. ' +
     'To restore anyway, add --accept-loss.';
   return ['Nothing was restored.', ...riskLines(risks), advice].join('\n');
 }

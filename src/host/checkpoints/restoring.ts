@@ -275,7 +275,7 @@ function findIn(world: World, region: string, wanted: RestoreOptions, markStep =
     return { kind: 'refused', sentence: NOT_UPGRADED, isBinding: true };
   const realm = realmOfLog(topology, plan.number);
   if (realm?.into) {
-    const sentence = `Nothing was restored, because the realm ${realm.name} is ${realm.state}, and its goods go to ${realm.into}. Only \`bluemarble up --backup\` brings it back.`;
+    const sentence = `Nothing was restored, because the realm ${realm.name} is ${realm.state}, and its goods go to ${realm.into}. Only \`bluemarble up --backup ADDRESS --replace\` brings it back.`;
     return { kind: 'refused', sentence, isBinding: true };
   }
   const change = changeOf(topology, plan);

@@ -118,7 +118,7 @@ merge_secrets() {
 
 # Makes $1 the backup option in UP_OPTIONS, and keeps your own options.
 set_up_options() {
-  own=$(sed -n 's/^UP_OPTIONS=//p' "$next/env" | tail -n 1 | sed -E "s/^[\"'](.*)[\"']$/\1/; s/ *--backup[ =][^ ]+| *--existing//g")
+  own=$(sed -n 's/^UP_OPTIONS=//p' "$next/env" | tail -n 1 | sed -E "s/^[\"'](.*)[\"']$/\1/; s/ *--backup[ =][^ ]+| *--existing| *--replace//g")
   sed -i '/^UP_OPTIONS=/d' "$next/env"
   printf 'UP_OPTIONS=%s\n' "$own $1" | sed 's/= */=/' >>"$next/env"
 }`;
@@ -210,7 +210,7 @@ open_world() {
   state=$(bucket_state)
   if [ "$state" = used ]; then
     say "This server has no world, and the bucket has one. Restoring it ..."
-    set_up_options "--backup $backup"
+    set_up_options "--backup $backup --replace"
   else
     is_given --new ||
       refuse "Neither this server nor $backup has a world. Check that address. To found a new world, add --new."

@@ -93,7 +93,7 @@ adopt() {
   [ "$(dirname "$folder")" = "$(realpath "$work")" ] && [ -f "$folder/world.json" ] ||
     refuse "$2 isn't a world in $work, so nothing was changed. To see the service's world, run: ${name} status"
   ! grep -Eqs '"isSealed": ?true' "$folder/.from-backup.json" ||
-    refuse "$2 is a trial, which has no backup and calls nothing outside. Restore again without --trial."
+    refuse "$2 is a trial, which has no backup and calls nothing outside. Restore again with --replace."
   [ "$(stat -c %d "$data" 2>/dev/null || stat -c %d .)" = "$(stat -c %d .)" ] && [ ! -L "$data" ] ||
     refuse "$data is a link or a disk of its own, so nothing was changed. Stop the service, and move the files by hand."
   "$0" down --data "$folder" >/dev/null 2>&1 || true

@@ -27,7 +27,7 @@ export function forgottenMoves(
     if (!haveSameMoves(own, { log: other.number, letters: newest.letters ?? [] }))
       return (
         `Refused: the copy of ${region} at ${node} and ${other.name} remember different moves, so rows would be doubled or lost. ` +
-        'Start a lost copy. If all are gone for good, start the world from a backup with `bluemarble up --backup FOLDER`.'
+        'Start a lost copy. If all are gone for good, start the world from a backup with `bluemarble up --backup ADDRESS --replace`.'
       );
   }
   return undefined;

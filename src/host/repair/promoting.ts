@@ -291,7 +291,7 @@ function adviceIfFatal(topology: Topology, concerned: readonly StrandedGroup[]):
   return (
     `Nothing is changed, because nobody could play without ${emptied.group}. ` +
     `Bring ${emptied.silent.map(({ name }) => name).join(' or ')} back. ` +
-    'If all are gone for good, start from a backup with `bluemarble up --backup FOLDER`.'
+    'If all are gone for good, start from a backup with `bluemarble up --backup ADDRESS --replace`.'
   );
 }
 
@@ -378,7 +378,7 @@ function rescueHindrance(
   if (best === undefined) {
     return (
       `No member of ${group} answers. Bring one back; if all are gone for good, only a backup helps: ` +
-      '`bluemarble up --backup FOLDER` begins a world from one.'
+      '`bluemarble up --backup ADDRESS --replace` begins a world from one.'
     );
   }
   if (named === undefined || named === best.node) return undefined;

@@ -225,7 +225,7 @@ export function lostTroubles(topology: Topology): readonly TroubleView[] {
     const text =
       emptied === undefined
         ? `${groups.join(', ')} ${groups.length === 1 ? 'continues' : 'continue'} without it, and can't lose many more nodes: run \`bluemarble node replace ${name}\``
-        : `${emptied.name} has lost all its members, so its calls fail. Only \`bluemarble up --backup FOLDER\` brings it back`;
+        : `${emptied.name} has lost all its members, so its calls fail. Only \`bluemarble up --backup ADDRESS --replace\` brings it back`;
     return { node: name, about: 'lost', text, times: 1, lastsMs: 0 };
   });
 }

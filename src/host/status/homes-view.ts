@@ -61,7 +61,7 @@ function* problemsOf({ silent, late, unfit, repaired, unnamed }: HomeView): Iter
   if (unfit > 0)
     yield `the rows of ${count(unfit, 'player')} don't fit the tables, so their calls fail. Bring the former tables back with \`bluemarble publish\``;
   if (unnamed > 0)
-    yield `a shard has also lost ${count(unnamed, 'older trade')} whose players nobody remembers, so goods may be doubled. Only \`bluemarble up --backup\` takes all shards back together`;
+    yield `a shard has also lost ${count(unnamed, 'older trade')} whose players nobody remembers, so goods may be doubled. Only \`bluemarble up --backup ADDRESS --replace\` takes all shards back together`;
   if (repaired.length === 0) return;
   yield `a shard has lost entries, so these players may have lost or gained goods: ${listed(repaired, NAMED_MAX)}. Their goods are held until you release them. Check each with \`bluemarble world audit player ${repaired[0]}\``;
 }

@@ -47,7 +47,7 @@ function withoutLostGroup(topology: Topology, site: string, { running }: ChangeF
   if (!isNewGroup(topology, group)) {
     return (
       `Nothing was changed, because ${group.name} already appoints primaries. Bring one of its members back. ` +
-      'If all are gone for good, start from a backup with `bluemarble up --backup FOLDER`.'
+      'If all are gone for good, start from a backup with `bluemarble up --backup ADDRESS --replace`.'
     );
   }
   return { ...topology, highest: highestOf(topology), groups: topology.groups.filter((plan) => plan !== group) };

@@ -118,7 +118,7 @@ function logFaults({ engines = {}, groups }: Topology): string[] {
 function sealFaults(topology: Topology): string[] {
   const { backup, engines = {} } = topology;
   if (!isSealed(topology) || (backup === undefined && Object.keys(engines).length === 0)) return [];
-  return ["This world is only a copy, so it can't have a backup or an external service. Restore it without --trial."];
+  return ["This world is only a copy, so it can't have a backup or an external service. Restore it with --replace."];
 }
 
 function nameFaults(topology: Topology): string[] {

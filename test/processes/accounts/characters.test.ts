@@ -97,7 +97,7 @@ test(
     await end(world, 'SIGINT');
 
     folder = `${world.folder}-next`;
-    await until(up(t, folder, '--json', '--backup', `${world.folder}-backup`), allUp);
+    await until(up(t, folder, '--json', '--replace', '--backup', `${world.folder}-backup`), allUp);
     const back = await enter('ann');
     const all = [back, await playAs(back, 2), await playAs(back, 3)];
     const golds = await Promise.all(all.map(async (each) => (await each.holdings.mine().orThrow()).gold));

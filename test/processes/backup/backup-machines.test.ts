@@ -58,7 +58,15 @@ test(
     const again = ([1, 2, 3] as const).map((machine) => {
       const home = join(machines.folder, `machine-${machine}`);
       renameSync(home, `${home}.old`);
-      return machines.start(machine, furnish(machines, machine), '--backup', backup, '--only', ONLY[machine]);
+      return machines.start(
+        machine,
+        furnish(machines, machine),
+        '--replace',
+        '--backup',
+        backup,
+        '--only',
+        ONLY[machine],
+      );
     });
     for (const world of again) await until(world, isWhole);
     const story = (await asked('world', 'audit', 'player', '1')).out.split('\n');

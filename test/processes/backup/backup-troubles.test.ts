@@ -96,6 +96,6 @@ test('neither a copied folder nor the world before a restore changes the backup'
   assert.match(await run(copy, 'backup', '--to', folderOf(t)), /Its newest moment/);
   await end(world, 'SIGTERM');
 
-  await backUp(up(t, folderOf(t), '--backup', to));
+  await backUp(up(t, folderOf(t), '--replace', '--backup', to));
   await end(await startFenced(original), 'SIGTERM');
 });

@@ -36,7 +36,7 @@ test('a backup is the world of one moment, and a new world goes on from there', 
   );
 
   const next = `${world.folder}-next`;
-  const former = up(t, next, '--json', '--players', '4', '--backup', backup);
+  const former = up(t, next, '--json', '--players', '4', '--replace', '--backup', backup);
   await until(former, (now) => allUp(now) && traded(5)(now));
   const again = await player(t, { name: 'ada', ports });
   assert.deepEqual(valueOf(await again.call('names.of', { player: again.player })), { name: 'Before' });
@@ -54,7 +54,7 @@ test('a backup is the world of one moment, and a new world goes on from there', 
   await end(former, 'SIGINT');
   const broken = (await reportOf(former)).invariants.filter(({ held }) => !held).map(({ name }) => name);
   assert.deepEqual(broken, ['no node ended by itself'], 'a folder of the old world is turned away');
-  assert.match((await bluemarble('up', '--backup', backup, '--data', next)).said, /has a world already/);
+  assert.match((await bluemarble('up', '--replace', '--backup', backup, '--data', next)).said, /has a world already/);
   await notWhole(next);
 });
 
@@ -64,7 +64,7 @@ async function notWhole(folder: string): Promise<void> {
   // What a backup leaves that was killed half way.
   cpSync(join(folder, 'global-1'), `${backup}.partial/global-9`, { recursive: true });
   assert.match(
-    (await bluemarble('up', '--backup', `${backup}.partial`, '--data', next)).said,
+    (await bluemarble('up', '--replace', '--backup', `${backup}.partial`, '--data', next)).said,
     /is not a complete backup/,
   );
   assert.match((await bluemarble('backup', backup, '--data', folder)).said, /\.partial is in the way/);
@@ -78,10 +78,10 @@ async function notWhole(folder: string): Promise<void> {
   const damaged = await bluemarble('backup', backup, '--check');
   assert.deepEqual([damaged.code, /global-1.journal-.* has \d+ bytes instead of/.test(damaged.said)], [1, true]);
   assert.match(
-    (await bluemarble('up', '--backup', backup, '--data', next)).said,
+    (await bluemarble('up', '--replace', '--backup', backup, '--data', next)).said,
     /is damaged, so no world was started/,
   );
   rmSync(join(backup, 'backup.json'));
-  const half = await bluemarble('up', '--backup', backup, '--data', next);
+  const half = await bluemarble('up', '--replace', '--backup', backup, '--data', next);
   assert.deepEqual([half.code, /is not a complete backup/.test(half.said), existsSync(next)], [2, true, false]);
 }

@@ -63,7 +63,7 @@ test('a world returns from S3 with its published code, its new key and its audit
   for (const lost of [folder, file]) rmSync(lost, { recursive: true });
   assert.match(await run(folder, 'backup', '--list', to), /keeps 2d.*\n +RESTORES/);
 
-  world = up(t, folder, '--backup', to);
+  world = up(t, folder, '--replace', '--backup', to);
   assert.equal(await (await speaker(t, await gatewaysOf(world)))('shared.say'), 7);
   assert.deepEqual(readFileSync(join(folder, 'world.key')), key);
   const history = await run(folder, 'world', 'audit', 'staff');
@@ -86,7 +86,7 @@ test(
     await run(world.folder, 'backup', '--keep', '2d', '--max-loss', '12s');
     await untilBackedUp(world);
     await end(world, 'SIGTERM');
-    const restored = up(t, folderOf(t), '--backup', to, '--at', new Date(newestAtMs).toISOString());
+    const restored = up(t, folderOf(t), '--replace', '--backup', to, '--at', new Date(newestAtMs).toISOString());
     await gatewaysOf(restored);
     assert.match(
       await run(restored.folder, 'feature', 'call', 'moderation.list', '{"player":1}'),
@@ -131,7 +131,7 @@ test('nodes without a supervisor take only signed orders, and back up the code o
 
   await t.test('a supervisor restores them', { skip: untilNight }, async () => {
     rmSync(file);
-    const world = up(t, folderOf(t), '--backup', to);
+    const world = up(t, folderOf(t), '--replace', '--backup', to);
     await gatewaysOf(world);
     assert.match(await run(world.folder, 'player', 'export', '1', '--why', 'a request'), /"count": ?1\b/);
     assert.equal(await end(world, 'SIGTERM'), 0);

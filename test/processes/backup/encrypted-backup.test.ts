@@ -32,7 +32,7 @@ async function found(t: TestContext, keys: string): Promise<Up> {
 }
 
 async function assertRestores(t: TestContext, keys: string, address: string): Promise<void> {
-  const world = await start(t, keys, folderOf(t), '--backup', address);
+  const world = await start(t, keys, folderOf(t), '--replace', '--backup', address);
   assert.match(await run(world.folder, 'player', 'who', NAME), new RegExp(NAME));
   await untilBackedUp(world);
   assert.match(await statusOf(world.folder), /BACKUP +encrypted/);
@@ -64,7 +64,7 @@ test('an encrypted backup shows nothing, and restores only with its key and with
     assert.deepEqual([code, existsSync(folder)], [2, false]);
   };
   await assertRefused('', /encrypted, and BLUEMARBLE_BACKUP_KEY isn't set/, '--service');
-  await assertRefused(NEW.key, /has another key/);
+  await assertRefused(NEW.key, /has another key/, '--replace');
   assert.deepEqual(filesIn(bucket), files);
   const [name, bytes] = [...files].find(([each]) => each.includes('/world/')) ?? assert.fail();
   writeFileSync(join(bucket, name), bytes.subarray(0, -1));

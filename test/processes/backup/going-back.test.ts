@@ -211,7 +211,8 @@ async function repair(studio: Studio, live: Up): Promise<void> {
 
 async function assertRefusals(studio: Studio): Promise<void> {
   const refused = (...words: string[]) => studio.run(['up', '--data', 'restored', '--backup', ...words], 2);
-  assert.match(await refused(studio.bucket), /A world still writes to this backup/);
+  assert.match(await refused(studio.bucket), /add --trial.*add --replace/);
+  assert.match(await refused(studio.bucket, '--replace'), /A world still writes to this backup/);
   assert.match(await refused(studio.bucket, '--trial', '--at', '3d ago'), /outside the retention/);
   const damaged = join(studio.project, 'damaged');
   cpSync(studio.bucket, damaged, { recursive: true, filter: (file) => !/\/\.[^/]*$/.test(file) });
@@ -228,7 +229,7 @@ async function goBackWholly(studio: Studio): Promise<Up> {
   // A service file names the bad code, and repeats the command at each start.
   studio.save(BAD);
   const words = [
-    ...studio.words('up --backup s3://my-bucket/my-game --at 14:05 --data restored'),
+    ...studio.words('up --backup s3://my-bucket/my-game --at 14:05 --replace --data restored'),
     '--world',
     'world.ts',
   ];
@@ -276,9 +277,9 @@ async function loseAllDisks(studio: Studio, world: Up): Promise<void> {
   for (const pid of pids) process.kill(pid, 'SIGKILL');
   await end(world, 'SIGKILL');
   for (const name of ['restored', '.bluemarble', 'world.ts']) rmSync(join(studio.project, name), { recursive: true });
-  const forgotten = studio.words('up --backup s3://my-bucket/my-game --at 14:05 --data restored');
+  const forgotten = studio.words('up --backup s3://my-bucket/my-game --at 14:05 --replace --data restored');
   assert.match(await studio.run(forgotten, 2), /already restored with --at .* add --again \d+-\w+/);
-  const back = studio.start(studio.words('up --backup s3://my-bucket/my-game --data restored'), 'restored');
+  const back = studio.start(studio.words('up --backup s3://my-bucket/my-game --replace --data restored'), 'restored');
   await assertRestored(studio, back, 4);
   const history = await studio.run(['world', 'audit', 'player', '1', '--data', 'restored']);
   assert.equal(history.match(/farm\.harvest/g)?.length, 4, history);
@@ -320,7 +321,7 @@ test('the runbook takes a bad publish back, and brings a lost world back', { ski
   assert.deepEqual(studio.runbook.unused, []);
   // A world from a one-time copy must stay out of the real world's bucket.
   assert.match(
-    await studio.run(['up', '--backup', 'once', '--data', 'staging', '--for', '5s']),
+    await studio.run(['up', '--replace', '--backup', 'once', '--data', 'staging', '--for', '5s']),
     /NO continuous backup/,
   );
   assert.equal(findWorld(join(studio.project, 'staging'))?.topology.backup, undefined);

@@ -69,7 +69,7 @@ test('a restore lists the purchases that it takes back, without erased players',
   await untilBackedUp(world);
   await end(world, 'SIGTERM');
 
-  const restored = up(t, folderOf(t), '--backup', to, '--at', at);
+  const restored = up(t, folderOf(t), '--replace', '--backup', to, '--at', at);
   const ann = await enter(restored, 'ann');
   const kept = join(restored.folder, 'lost-work.json');
   assert.doesNotMatch(readFileSync(kept, 'utf8'), /token-of-bob|PRIVATE KEY/);
@@ -101,10 +101,11 @@ test('a restore lists the purchases that it takes back, without erased players',
   assert.doesNotMatch(await restored.err, /token-of/);
   assert.equal(receiptsIn(await lostWork(restored)).length, 3);
 
-  const refused = await runCommand(['up', '--backup', to, '--at', at, '--data', folderOf(t)]);
+  const refused = await runCommand(['up', '--replace', '--backup', to, '--at', at, '--data', folderOf(t)]);
   const again = up(
     t,
     folderOf(t),
+    '--replace',
     '--backup',
     to,
     '--at',
@@ -117,7 +118,7 @@ test('a restore lists the purchases that it takes back, without erased players',
   assert.deepEqual(tokens, ['token-of-ann', undefined, undefined, 'token-of-ann', 'token-of-ann']);
   await end(again, 'SIGTERM');
 
-  const fromCopy = up(t, folderOf(t), '--backup', copy);
+  const fromCopy = up(t, folderOf(t), '--replace', '--backup', copy);
   await gatewaysOf(fromCopy);
   const unknown = await runCommand(['backup', '--lost-work', '--data', fromCopy.folder]);
   await end(fromCopy, 'SIGTERM');

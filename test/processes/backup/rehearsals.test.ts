@@ -33,7 +33,7 @@ test('a forgotten --trial closes no world that plays while its uploads fail', { 
   await run(folder, 'backup', '--to', mount);
   rmSync(mount);
 
-  const rehearsal = up(t, folderOf(t), '--backup', bucket, ...(await newPort()));
+  const rehearsal = up(t, folderOf(t), '--replace', '--backup', bucket, ...(await newPort()));
   await gatewaysOf(rehearsal);
   await untilBackedUp(rehearsal);
   await end(rehearsal, 'SIGTERM');
@@ -60,7 +60,7 @@ test('a service restores its world, and neither staging nor the old disk harms i
   await run(old, 'backup', '--to', bucket);
   await end(first, 'SIGKILL');
 
-  const world = up(t, folderOf(t), ...line, '--backup', bucket);
+  const world = up(t, folderOf(t), ...line, '--replace', '--backup', bucket);
   assert.equal(await say(t, world), 1);
   await untilBackedUp(world);
 

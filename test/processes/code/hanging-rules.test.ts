@@ -78,7 +78,7 @@ test("a command that hangs needs no operator, its player can't repeat it, and th
   const backup = folderOf(t);
   await run(world, ['backup', backup]);
   await end(world, 'SIGTERM');
-  const restored = up(t, folderOf(t), '--backup', backup);
+  const restored = up(t, folderOf(t), '--replace', '--backup', backup);
   assert.equal(await (await enter(t, restored))('shared.say'), 1);
   await end(restored, 'SIGTERM');
 });

@@ -144,7 +144,7 @@ test('a world in etcd gains shards and backups, and comes back without its disks
   await t.test('a one-time copy starts beside the old world, and moves a log into the same etcd', async (each) => {
     await run(world.folder, 'backup', copy);
     await run(world.folder, 'backup', copy, '--check');
-    const twin = await started(each, '--backup', copy, ...players);
+    const twin = await started(each, '--replace', '--backup', copy, ...players);
     assert.deepEqual(inEtcd(twin), []);
     await tradesOn(twin);
     await moveLog(twin, 'economy', 'etcd');
@@ -164,7 +164,7 @@ test('a world in etcd gains shards and backups, and comes back without its disks
   await destroy(world);
   await wipe();
   const { server: next } = await ownEtcd(t);
-  const restored = await started(t, '--backup', bucket, '--engine', `log=${next.address}`, ...players);
+  const restored = await started(t, '--replace', '--backup', bucket, '--engine', `log=${next.address}`, ...players);
   assert.deepEqual(inEtcd(restored), []);
   await tradesOn(restored);
   for (const group of ['economy', 'economy-3']) await moveLog(restored, group, 'etcd');
@@ -182,7 +182,7 @@ test('a world in etcd gains shards and backups, and comes back without its disks
     assert.match(refused.err, /No backup was made, because etcd doesn't answer/);
     await next.resume();
     await run(restored.folder, 'backup', later);
-    const twin = await started(each, '--backup', later, ...players);
+    const twin = await started(each, '--replace', '--backup', later, ...players);
     await tradesOn(twin);
     await endsWell(twin);
   });
@@ -223,7 +223,7 @@ test("added realms keep their own logs beside a world in etcd, and play while it
   await destroy(world);
   await wipe();
 
-  const restored = await started(t, '--backup', bucket);
+  const restored = await started(t, '--replace', '--backup', bucket);
   await untilHas(await enter(t, restored, 'ann'), 'na', 101);
   await untilHas(await enter(t, restored, 'bao'), 'eu', 101);
   await endsWell(restored);

@@ -103,7 +103,13 @@ test('a world grows and shrinks under players, and starts again by its first fil
   await end(again, 'SIGTERM');
   assert.match(await again.err, /small\.json lacks\. You needn't update the file/);
 
-  const restored = up(t, join(world.folder, '..', 'restored'), '--backup', join(world.folder, '..', 'backup'));
+  const restored = up(
+    t,
+    join(world.folder, '..', 'restored'),
+    '--replace',
+    '--backup',
+    join(world.folder, '..', 'backup'),
+  );
   await until(restored, isCalm);
   await done(restored, 'node add gate --kind gateway');
   await end(restored, 'SIGTERM');

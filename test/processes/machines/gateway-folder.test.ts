@@ -149,7 +149,15 @@ test("a gateway's folder serves players, can't operate the world, and is revoked
     rmSync(data, { recursive: true });
     cpSync(join(operator.project, `keys/127.0.0.${at + 1}`), data, { recursive: true });
   }
-  const restored = ['--world', 'world.ts', '--topology', 'my.json', '--backup', join(operator.project, 'later')];
+  const restored = [
+    '--world',
+    'world.ts',
+    '--topology',
+    'my.json',
+    '--replace',
+    '--backup',
+    join(operator.project, 'later'),
+  ];
   for (const [at, machine] of machines.entries()) machine.up(...restored, '--only', NODES[at] ?? '');
   await until(first.world, ({ nodes }) => nodes.filter(({ condition }) => condition === 'up').length === 6);
   await joined();

@@ -102,7 +102,7 @@ test('quest loses all three disks, returns from S3, and spreads again', { skip: 
   await Promise.all([1, 2, 3].map((machine) => world.crash(machine)));
   for (const machine of [1, 2, 3]) rmSync(world.folderOf(machine), { recursive: true, maxRetries: 5 });
 
-  world.up(1, '--backup', bucket.first, '--players-port', '7480');
+  world.up(1, '--replace', '--backup', bucket.first, '--players-port', '7480');
   const confirmed = await talliesOf(player);
   const { holdings } = await world.until(1, isSound);
   assert.ok(holdings !== undefined && holdings.items.counted >= 12, "the bots' goods are back");

@@ -101,7 +101,7 @@ test(
     const backup = folderOf(t);
     await run(world, 'backup', backup);
     await end(world, 'SIGTERM');
-    const restored = up(t, folderOf(t), '--backup', backup);
+    const restored = up(t, folderOf(t), '--replace', '--backup', backup);
     const bob = await speaker(t, await untilWhole(restored));
     assert.deepEqual([await bob('shared.say', POISON), await bob('local.say')], [1, 1]);
     await end(restored, 'SIGTERM');

@@ -99,7 +99,7 @@ test('a real world gains a realm, and lives through a kill, a backup, a merge an
   });
   assert.equal(await end(world, 'SIGTERM'), 0);
 
-  const restored = up(t, folderOf(t), '--backup', copy, '--port', String(await freeBasePort()));
+  const restored = up(t, folderOf(t), '--replace', '--backup', copy, '--port', String(await freeBasePort()));
   const back = await enter(t, restored, 'bao');
   await untilHas(back, 'asia', 70);
   await back.camp.store({ id, gold: 5 }).orThrow();

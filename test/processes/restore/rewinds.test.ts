@@ -81,7 +81,7 @@ test('after two restores of one backup, nothing from before names a newcomer', {
   let world = first;
   for (const name of ['cat', 'dan']) {
     await end(world, 'SIGINT');
-    world = up(t, `${first.folder}-${name}`, '--backup', backup);
+    world = up(t, `${first.folder}-${name}`, '--replace', '--backup', backup);
     await until(world, allUp);
     const newcomer = await registered(port, name);
     for (const before of known) {

@@ -72,7 +72,7 @@ test('a later release with a changed rule opens a killed world and its backup, a
   assert.equal(await opened.ring(), rung + 10);
   assert.equal(await end(opened.world, 'SIGTERM'), 0, await opened.world.err);
 
-  const restored = await started(t, next, folderOf(t), '--backup', `${bucket}-then`);
+  const restored = await started(t, next, folderOf(t), '--replace', '--backup', `${bucket}-then`);
   const count = (await restored.ring()) - 10;
   assert.ok(count >= 3 && count <= rung, `the backup has ${count} of ${rung} rings`);
   assert.equal(await end(restored.world, 'SIGTERM'), 0, await restored.world.err);

@@ -32,7 +32,7 @@ test('after a backup of 0.4.0 is restored on three machines, no newcomer has a l
     machine.install(TODAY);
     rmSync(machine.data, { recursive: true });
     cpSync(join(operator.project, `keys/127.0.0.${host}`), machine.data, { recursive: true });
-    return machine.up('--backup', backup, '--world', 'world.ts', '--only', ONLY[host]);
+    return machine.up('--replace', '--backup', backup, '--world', 'world.ts', '--only', ONLY[host]);
   });
   for (const world of worlds) await until(world, isWhole);
   const cid = await player('cid', TIPS_CALLS);

@@ -160,7 +160,9 @@ test(
       renameSync(data, `${data}.old`);
       cpSync(join(operator.project, 'keys', `127.0.0.${place + 1}`), data, { recursive: true });
     }
-    const restored = machines.map((machine, place) => machine.up('--backup', backup, '--only', NODES[place] ?? ''));
+    const restored = machines.map((machine, place) =>
+      machine.up('--replace', '--backup', backup, '--only', NODES[place] ?? ''),
+    );
     for (const world of restored) await until(world, isWhole);
     const ann = await enter(t, urls, 'ann', 15);
     const [wages, digs] = [await ann.wages.collect().orThrow(), await ann.mine.dig().orThrow()];

@@ -93,7 +93,7 @@ test("an operator's commands see a region and its zone as one", { skip: untilNig
   await fight;
   me.session.close();
   await end(world, 'SIGTERM');
-  const restored = up(t, join(world.folder, '..', 'restored'), '--backup', backup);
+  const restored = up(t, join(world.folder, '..', 'restored'), '--replace', '--backup', backup);
   await until(restored, (view) => allUp(view) && view.regions.every(({ primary }) => primary !== undefined));
   const [fighter, wound] = await exported(restored, me.session.player);
   assert.equal(fighter?.['strikes'], wound?.['damage']);
