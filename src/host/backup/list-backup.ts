@@ -23,11 +23,18 @@ interface Times {
   readonly toMs: number;
 }
 
-interface ListedTimeline extends Omit<Timeline, 'spans' | 'restsUntil'> {
+/** A restore to these times takes the realm as it was at `standsAtMs`. */
+interface SilentRealm extends Times {
+  readonly realm: string;
+  readonly standsAtMs: number;
+}
+
+interface ListedTimeline extends Omit<Timeline, 'spans' | 'silences' | 'restsUntil'> {
   /** The world has rested since its newest moment, which stands for all times up to this one. */
   readonly restsUntilMs?: number;
   readonly spans: readonly Times[];
   readonly gaps: readonly Times[];
+  readonly silent: readonly SilentRealm[];
   readonly publishedAtMs: readonly number[];
 }
 
@@ -74,7 +81,7 @@ async function bytesOfFiles(bucket: Bucket): Promise<number> {
 
 async function listed(
   bucket: Bucket,
-  { id, world, keepMs, bytes, faults, gapUntil, restsUntil, spans: moments }: Timeline,
+  { id, world, keepMs, bytes, faults, gapUntil, restsUntil, silences, spans: moments }: Timeline,
 ): Promise<ListedTimeline> {
   const spans = moments.map(({ from, to }) => ({ fromMs: timeOfMoment(from), toMs: timeOfMoment(to) }));
   const gaps = spans.slice(1).map(({ fromMs }, at) => ({ fromMs: spans[at]?.toMs ?? 0, toMs: fromMs }));
@@ -82,11 +89,22 @@ async function listed(
   if (last && gapUntil) gaps.push({ fromMs: last.toMs, toMs: timeOfMoment(gapUntil) });
   const publishedAtMs = first ? (await publishTimes(bucket, id)).filter((atMs) => atMs > first.fromMs) : [];
   const rest = restsUntil && { restsUntilMs: timeOfMoment(restsUntil) };
-  return { id, world, keepMs, bytes, spans, gaps, publishedAtMs, faults, ...rest };
+  return { id, world, keepMs, bytes, spans, gaps, silent: silentRealms(silences), publishedAtMs, faults, ...rest };
+}
+
+/** The catalog has a silence in pieces, such as one for each leader of the group `world`. */
+function silentRealms(silences: Timeline['silences']): readonly SilentRealm[] {
+  const joined = new Map<string, SilentRealm>();
+  for (const { realm, standsAt, from, to } of silences) {
+    const key = `${realm} ${standsAt}`;
+    const { fromMs = timeOfMoment(from), toMs = 0 } = joined.get(key) ?? {};
+    joined.set(key, { realm, standsAtMs: timeOfMoment(standsAt), fromMs, toMs: Math.max(toMs, timeOfMoment(to)) });
+  }
+  return [...joined.values()];
 }
 
 function linesOf(timeline: ListedTimeline): readonly string[] {
-  const { id, world, keepMs, bytes, spans, gaps, restsUntilMs, publishedAtMs, faults } = timeline;
+  const { id, world, keepMs, bytes, spans, gaps, silent, restsUntilMs, publishedAtMs, faults } = timeline;
   const row = (label: string, { fromMs, toMs }: Times): string =>
     `  ${label}  ${timeText(fromMs)} to ${timeText(toMs)}`;
   return [
@@ -96,6 +114,7 @@ function linesOf(timeline: ListedTimeline): readonly string[] {
       ...gaps.slice(at, at + 1).map((gap) => row('GAP     ', gap)),
     ]),
     ...(restsUntilMs ? [`  IDLE      since then. Its next moment is due by ${timeText(restsUntilMs)}`] : []),
+    ...silent.map((each) => `${row('SILENT  ', each)}: the realm ${each.realm} stays at ${timeText(each.standsAtMs)}`),
     ...publishedAtMs.map((atMs) => `  PUBLISH   ${timeText(atMs)}`),
     ...faults.map((fault) => `  FAULT     ${fault}`),
   ];

@@ -1,11 +1,11 @@
-// Works out which moments a timeline can restore, from its nodes' indexes alone.
+// Reads the contents of each timeline from its nodes' indexes: its stretches, and the moments that it can restore.
 //
-// The reader and retention both start here. A stretch serves the moments after its first base. It also serves earlier
-// ones if it continues another stretch, or begins with its log's first entry.
-import { type NodeId, nodeId } from '../../base/id.ts';
-import { majority } from '../../base/quorum.ts';
+// The reader and retention both start here.
+import { nodeId } from '../../base/id.ts';
 import type { Bucket } from '../../runtime/ports.ts';
-import { STORE } from '../../wire/calls/levels.ts';
+import { realmRegionName } from '../../wire/topology/realms.ts';
+import { logsOf } from '../changes/unfinished-changes.ts';
+import type { Topology } from '../topology/topology.ts';
 import { ignoreDamage, isDamage, valueOf } from './backup-error.ts';
 import { fetchAhead } from './fetch-ahead.ts';
 import {
@@ -17,44 +17,24 @@ import {
   type NodeIndex,
   type Shelf,
   SPARE,
-  type Stretch,
 } from './format.ts';
+import { LogReader } from './log-reader.ts';
 import { AT_ONCE, keptOf } from './node-index.ts';
-import { type KeptStretch, withoutRemoved } from './removed-bundles.ts';
+import { withoutRemoved } from './removed-bundles.ts';
+import { type Restorable, restorable, silentAt } from './restorable.ts';
 import { ridesOf, ShelfLoader } from './shelf-loader.ts';
+import { byLog, type Era, erasOf, type LinkedLogs } from './stretch-links.ts';
 import { firstMomentOf } from './timeline.ts';
 
-/** A span includes both of its moments. */
-export interface MomentSpan {
-  readonly from: number;
-  readonly to: number;
-}
-
-export interface LinkedStretch extends KeptStretch {
-  /** This stretch continues that one without a gap. */
-  readonly former: LinkedStretch | undefined;
-  /** The stretch begins with its log's first entry, so it needs no base. */
-  readonly isFromStart: boolean;
-  /** The stretch serves the moments from this one to that of its last entry. It's infinite if it serves none. */
-  readonly from: number;
-}
-
-export interface Catalog {
+export interface Catalog extends Restorable {
   readonly bucket: Bucket;
   readonly id: string;
   readonly world: string;
   readonly keepMs: number;
   readonly horizon: Horizon | undefined;
   readonly shelves: readonly { readonly shelf: Shelf; readonly index: NodeIndex; readonly indexed: number }[];
-  /** Lists each log's stretches by `logKey`. The one that ends first comes first. */
-  readonly logs: ReadonlyMap<string, readonly LinkedStretch[]>;
-  readonly spans: readonly MomentSpan[];
+  readonly logs: LinkedLogs;
   readonly faults: readonly string[];
-}
-
-/** Each copy of the store counts as a log of its own. */
-export function logKey(log: number, node?: NodeId): string {
-  return log === STORE ? `${log} ${node}` : String(log);
 }
 
 /** Returns the catalogs of all timelines, the oldest first. Throws `BackupError`. */
@@ -87,13 +67,20 @@ async function readCatalog(bucket: Bucket, id: string, all: readonly Shelf[]): P
   });
   const left = [...Map.groupBy(stretches, ({ shelf }) => shelf)].map(([shelf, own]) => withoutRemoved(shelf, own));
   const logs = byLog((await Promise.all(left)).flat());
-  const first = Math.max(firstMomentOf(id), kept?.from ?? 0);
-  const spans = spansOf(logs, first);
+  const moments = { first: firstMomentOf(id), horizon: kept?.from ?? 0 };
+  const topologyOf = await realmTopologies(logs, noteDamage);
+  const found = restorable(logs, moments, topologyOf);
   // No sweep removes the newest moment, and a restore must not silently take an older one.
-  if (spans.at(-1)?.to !== spansOf(byLog(stretches), first).at(-1)?.to)
+  if (endOf(found) !== endOf(restorable(byLog(stretches), moments, topologyOf)))
     faults.push(`Objects of the timeline ${id} are missing.`);
   const { world = '', keepMs = 0 } = shelves.toSorted((a, b) => b.index.writtenMs - a.index.writtenMs)[0]?.index ?? {};
-  return { bucket, id, world, keepMs, horizon: kept, shelves, logs, spans, faults };
+  return { bucket, id, world, keepMs, horizon: kept, shelves, logs, ...found, faults };
+}
+
+/** Describes the newest cut. */
+function endOf(found: Restorable): string {
+  const newest = found.spans.at(-1)?.to ?? 0;
+  return [newest, ...silentAt(found, newest).map(({ standsAt }) => standsAt)].join();
 }
 
 async function loadShelves(
@@ -120,68 +107,24 @@ async function withEach<Value>(all: readonly Shelf[], fetch: (shelf: Shelf) => P
   return values;
 }
 
-function byLog(stretches: readonly KeptStretch[]): Catalog['logs'] {
-  const groups = Map.groupBy(stretches, ({ log, shelf }) => logKey(log, shelf.node));
-  return new Map([...groups].map(([key, own]) => [key, linked(own)]));
-}
-
-function linked(stretches: readonly KeptStretch[]): LinkedStretch[] {
-  const done: LinkedStretch[] = [];
-  for (const stretch of stretches.toSorted((a, b) => a.last.timeMs - b.last.timeMs || a.last.index - b.last.index)) {
-    const { log, after, firstBase, isShortened } = stretch;
-    // An emptied disk starts a log again, and says nothing about the time before. A new copy of the store is blank.
-    const isFromStart =
-      !isShortened &&
-      log !== STORE &&
-      after.index === 0 &&
-      stretches.every((other) => other.after.timeMs >= after.timeMs);
-    const former = done.findLast((other) => !isShortened && other.from < Infinity && continues(stretch, other));
-    const from = isFromStart ? 0 : 1 + Math.min(firstBase?.moment ?? Infinity, former?.last.moment ?? Infinity);
-    done.push({ ...stretch, former, isFromStart, from });
+/**
+ * Only the topology says which realm has a log. A log never changes its realm, so the newest topology usually serves
+ * all eras.
+ */
+async function realmTopologies(
+  logs: LinkedLogs,
+  noteDamage: (cause: unknown) => undefined,
+): Promise<(era: Era) => Topology | undefined> {
+  const found: Topology[] = [];
+  const topologyOf = (era: Era): Topology | undefined =>
+    found.find((topology) => era.logs.every((log) => logsOf(topology).some(({ number }) => number === log)));
+  const hasRealms = [...logs.values()].some(([stretch]) => stretch?.name.startsWith(realmRegionName('')));
+  const reader = new LogReader();
+  for (const [age, era] of (hasRealms ? erasOf(logs) : []).toReversed().entries()) {
+    if (topologyOf(era) !== undefined) continue;
+    // A sweep may be removing an older era.
+    const topology = await reader.topologyIn(era).catch(age === 0 ? noteDamage : ignoreDamage);
+    if (topology !== undefined) found.push(topology);
   }
-  return done;
-}
-
-/** A term and an index identify an entry. The time tells the histories of a restored region or a new copy apart. */
-function continues(stretch: Stretch, { last }: Stretch): boolean {
-  if (last.index > stretch.last.index || last.timeMs < stretch.after.timeMs) return false;
-  return termAt(stretch, last.index) === last.term;
-}
-
-/** Returns `undefined` for an entry before the stretch. */
-export function termAt({ terms }: Stretch, index: number): number | undefined {
-  return terms.findLast(({ first }) => first <= index)?.term;
-}
-
-function spansOf(logs: Catalog['logs'], first: number): readonly MomentSpan[] {
-  const spanOf = ({ from, last }: LinkedStretch): MomentSpan => ({ from: Math.max(first, from), to: last.moment });
-  const served = new Map([...logs].map(([key, own]) => [key, coveredBy(1, own.map(spanOf))]));
-  const servedOf = (log: number, node?: NodeId): readonly MomentSpan[] => served.get(logKey(log, node)) ?? [];
-  const whole = [...logs.values()].flat().flatMap((stretch) =>
-    stretch.layouts.flatMap(({ from, logs: needed, store }, at) => {
-      const lasts = { from, to: (stretch.layouts[at + 1]?.from ?? stretch.last.moment + 1) - 1 };
-      const copies = store.flatMap((node) => servedOf(STORE, node));
-      const conditions = [[lasts], [spanOf(stretch)], ...needed.map((log) => servedOf(log))];
-      if (store.length > 0) conditions.push(coveredBy(majority(store.length), copies));
-      return coveredBy(conditions.length, conditions.flat());
-    }),
-  );
-  return coveredBy(1, whole);
-}
-
-/** Returns the moments that lie in at least `count` of these spans. */
-function coveredBy(count: number, spans: readonly MomentSpan[]): readonly MomentSpan[] {
-  const steps = new Map<number, number>();
-  for (const { from, to } of spans) {
-    if (from > to) continue;
-    steps.set(from, (steps.get(from) ?? 0) + 1).set(to + 1, (steps.get(to + 1) ?? 0) - 1);
-  }
-  const covered: MomentSpan[] = [];
-  let [depth, from] = [0, 0];
-  for (const [moment, step] of [...steps].toSorted(([a], [b]) => a - b)) {
-    if (depth < count) from = moment;
-    else if (depth + step < count) covered.push({ from, to: moment - 1 });
-    depth += step;
-  }
-  return covered;
+  return topologyOf;
 }

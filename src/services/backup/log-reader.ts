@@ -7,8 +7,8 @@ import { momentOfEntry } from '../../base/moment.ts';
 import { readStoredEntry, readMark } from '../../protocols/raft/entry-codec.ts';
 import type { Entry, Snapshot } from '../../protocols/raft/messages.ts';
 import { endOfState, type StoredState } from '../../runtime/stored-log.ts';
+import { parseTopology, type Topology } from '../topology/topology.ts';
 import { BackupError, isDamage } from './backup-error.ts';
-import type { LinkedStretch } from './catalog.ts';
 import {
   type Base,
   baseKey,
@@ -23,6 +23,7 @@ import {
 } from './format.ts';
 import { fetchRange, isSameStretch } from './node-index.ts';
 import { BundleCache } from './read-bundle.ts';
+import type { Era, LinkedStretch } from './stretch-links.ts';
 
 /** A search passes over this many damaged bundles in a row. The wanted state may not need them. */
 const SKIPPED_MAX = 8;
@@ -77,6 +78,29 @@ export class LogReader {
     return { state, next: undefined, moment: 0, layout };
   }
 
+  /** Returns a topology of an era, from a few bundles. They have one where it changes, and one after each base. */
+  async topologyIn({ stretch, began, to, logs }: Era): Promise<Topology> {
+    const base = await this.#newestBase(stretch, ({ moment }) => moment < to);
+    const first = base !== undefined && base.moment >= began ? base.bundle : await this.#bundleBefore(stretch, began);
+    for await (const { chunk } of this.#chunks(stretch, first))
+      if (chunk.layout?.logs.join() === logs.join()) return topologyOf(chunk.layout);
+    throw new BackupError('damaged', `The bundles from ${bundleKey(stretch.shelf, first)} on lack the topology.`);
+  }
+
+  /** No earlier bundle of the stretch has a marker of this moment or a higher one. */
+  async #bundleBefore(stretch: LinkedStretch, moment: number): Promise<number> {
+    let [low, high] = [Math.max(stretch.firstBundle, stretch.firstKept), stretch.lastBundle];
+    while (low < high) {
+      const middle = Math.floor((low + high) / 2);
+      let last: Chunk | undefined;
+      for (let number = middle; last === undefined && number < high; number++)
+        last = (await this.#run(stretch, number)).chunks.at(-1);
+      if (last !== undefined && last.last.moment < moment) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
   async #newestBase(stretch: LinkedStretch, fits: (base: Base) => boolean): Promise<Base | undefined> {
     const { base, firstBase, firstKept } = stretch;
     if (base === null || firstBase === null || !fits(firstBase)) return undefined;
@@ -118,6 +142,10 @@ export class LogReader {
     if (run === undefined) throw misfit(bundleKey(stretch.shelf, number));
     return run;
   }
+}
+
+export function topologyOf({ topology }: Layout): Topology {
+  return decoded('with the topology', () => parseTopology(JSON.parse(topology)));
 }
 
 async function readBase(shelf: Shelf, base: Base): Promise<Snapshot> {

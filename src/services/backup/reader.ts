@@ -9,14 +9,16 @@ import type { Entry } from '../../protocols/state-machine.ts';
 import type { Bucket } from '../../runtime/ports.ts';
 import type { StoredState } from '../../runtime/stored-log.ts';
 import { STORE } from '../../wire/calls/levels.ts';
-import { parseTopology, type Topology } from '../topology/topology.ts';
+import type { Topology } from '../topology/topology.ts';
 import { BackupError, EmptyBackup } from './backup-error.ts';
-import { type Catalog, type LinkedStretch, logKey, type MomentSpan, readCatalogs, termAt } from './catalog.ts';
-import { decoded } from './format.ts';
-import { LogReader, type ReadLog } from './log-reader.ts';
+import { type Catalog, readCatalogs } from './catalog.ts';
+import { LogReader, type ReadLog, topologyOf } from './log-reader.ts';
 import { lostEnd } from './lost-end.ts';
+import { hasMoment, type Spans } from './moment-spans.ts';
 import { keptOf } from './node-index.ts';
 import { endOfRest, findNote } from './rest-note.ts';
+import { type Silence, silentAt, standOf } from './restorable.ts';
+import { type LinkedStretch, logKey, spanOf, termAt } from './stretch-links.ts';
 import { firstMomentOf } from './timeline.ts';
 
 const LIST_HELP = '`bluemarble backup --list` shows the times that can be restored.';
@@ -29,7 +31,9 @@ export interface Timeline {
   /** The size of its entries and bases, before compression. */
   readonly bytes: number;
   /** These moments can be restored. Gaps lie between the spans. */
-  readonly spans: readonly MomentSpan[];
+  readonly spans: Spans;
+  /** Within the spans, these realms stand at earlier moments. */
+  readonly silences: readonly Silence[];
   /** The world played on until this moment, but some log ends with the last span. It's absent without such a gap. */
   readonly gapUntil?: number;
   /** The world began to rest at its newest moment, which stands for all times up to this one. */
@@ -38,15 +42,19 @@ export interface Timeline {
   readonly faults: readonly string[];
 }
 
-/** The whole world at one moment. Its snapshots have the bytes of checkpoints. */
+/** The whole world at one moment, with each silent realm at its own last one. Its snapshots have the bytes of checkpoints. */
 export interface WorldCut {
   readonly timeline: string;
   readonly moment: number;
+  /** The bucket lacks these realms at the moment. Logs of different realms may then disagree, as after a loss. */
+  readonly silent: readonly { readonly realm: string; readonly atMs: number }[];
+  /** Returns the time at which the cut has a group, region or zone, in Unix ms. A realm's logs share one. */
+  momentOf(log: number): number;
   /** The topology's log gives its nodes and logs. The node that shipped it gives the rest, such as features. */
   readonly topology: Topology;
   /** Fetches a group, region or zone by its number. */
   read(log: number): Promise<StoredState>;
-  /** Fetches at least a majority of the store's copies. The map is empty if the world has no store. */
+  /** Fetches at least half of the store's copies. The map is empty if the world has no store. */
   readStore(): Promise<ReadonlyMap<NodeId, StoredState>>;
 }
 
@@ -76,7 +84,7 @@ export interface FoundEntry {
 /** Returns the timelines, the oldest first. It fetches only indexes, and the last minute's bundles. */
 export async function listBackup(bucket: Bucket): Promise<readonly Timeline[]> {
   const timelines = (await readCatalogs(bucket)).map(async (catalog) => {
-    const { id, world, keepMs, spans, faults, shelves, horizon } = catalog;
+    const { id, world, keepMs, spans, silences, faults, shelves, horizon } = catalog;
     const bytes = shelves.reduce(
       (sum, { shelf, index }) => sum + Math.max(0, index.bytes - keptOf(horizon, shelf).bytes),
       0,
@@ -90,6 +98,7 @@ export async function listBackup(bucket: Bucket): Promise<readonly Timeline[]> {
       keepMs,
       bytes,
       spans,
+      silences,
       faults,
       ...(gapUntil && { gapUntil }),
       ...(restsUntil && { restsUntil }),
@@ -110,7 +119,7 @@ export function lostPlay(timelines: readonly Timeline[]): string | undefined {
 export async function findCut(bucket: Bucket, { atMs, timeline }: WantedCut = {}): Promise<WorldCut> {
   const catalogs = ranked(await readCatalogs(bucket), timeline);
   const moment = atMs === undefined ? newestMoment(catalogs) : Math.floor(atMs / timeOfMoment(1));
-  const catalog = catalogs.find((each) => hasMoment(each, moment));
+  const catalog = catalogs.find((each) => hasMoment(each.spans, moment));
   if (catalog !== undefined) return cutAt(catalog, moment, new LogReader());
   for (const each of catalogs) {
     const newest = each.spans.at(-1)?.to ?? Infinity;
@@ -123,34 +132,35 @@ export async function findCut(bucket: Bucket, { atMs, timeline }: WantedCut = {}
   throw absence(catalogs, moment);
 }
 
-function hasMoment({ spans }: Catalog, moment: number): boolean {
-  return spans.some(({ from, to }) => from <= moment && moment <= to);
-}
-
 async function cutAt(catalog: Catalog, moment: number, reader: LogReader): Promise<WorldCut> {
+  const silent = silentAt(catalog, moment);
   const serving = (key: string): LinkedStretch | undefined =>
-    catalog.logs.get(key)?.find(({ from, last }) => from <= moment && moment <= last.moment);
+    catalog.logs.get(key)?.find((stretch) => hasMoment([spanOf(stretch)], standOf(silent, key, moment)));
   const read = async (stretch: LinkedStretch | undefined): Promise<ReadLog> => {
-    const path = stretch && (await reader.pathTo(stretch, (base) => base.moment < moment));
-    const found = path && (await reader.read(path, (entry) => momentOfEntry(entry) >= moment));
+    const stand = stretch ? standOf(silent, logKey(stretch.log, stretch.shelf.node), moment) : moment;
+    const path = stretch && (await reader.pathTo(stretch, (base) => base.moment < stand));
+    const found = path && (await reader.read(path, (entry) => momentOfEntry(entry) >= stand));
     if (found?.next !== undefined) return found;
-    throw new BackupError(
-      'absent',
-      `The backup lacks ${stretch?.name ?? 'that log'} at ${shown(moment)}. ${LIST_HELP}`,
-    );
+    throw new BackupError('absent', `The backup lacks ${stretch?.name ?? 'that log'} at ${shown(stand)}. ${LIST_HELP}`);
   };
   const world = await read([...catalog.logs.keys()].map(serving).find((each) => each?.layouts[0] !== undefined));
   const { layout, next } = world;
   // A cut between two markers would keep play from after its time. So the cut moves to a marker, if possible the earlier.
-  const isBetween = momentAt(timeOfMoment(moment)) < moment && next !== undefined && momentOfEntry(next) > moment;
-  const marked = isBetween ? [moment - 1, moment + 1].find((each) => hasMoment(catalog, each)) : undefined;
+  const isBetween = momentAt(timeOfMoment(moment)) < moment && next !== undefined && momentOfEntry(next) !== moment;
+  const marked = isBetween ? [moment - 1, moment + 1].find((each) => hasMoment(catalog.spans, each)) : undefined;
   if (marked !== undefined && moment !== catalog.spans.at(-1)?.to) return cutAt(catalog, marked, reader);
   if (layout === undefined) throw new BackupError('damaged', `The backup lacks the topology of ${shown(moment)}.`);
   return {
     timeline: catalog.id,
     moment,
-    topology: decoded('with the topology', () => parseTopology(JSON.parse(layout.topology))),
-    read: async (log) => (await read(serving(logKey(log)))).state,
+    silent: silent.map(({ realm, standsAt }) => ({ realm, atMs: timeOfMoment(standsAt) })),
+    momentOf: (log) => timeOfMoment(standOf(silent, logKey(log), moment)),
+    topology: topologyOf(layout),
+    async read(log) {
+      const stretch = serving(logKey(log));
+      const isUnborn = stretch === undefined && standOf(silent, logKey(log), moment) < moment;
+      return isUnborn ? { snapshot: undefined, entries: [] } : (await read(stretch)).state;
+    },
     async readStore() {
       const stretches = layout.store.flatMap((node) => serving(logKey(STORE, node)) ?? []);
       const copies = new Map<NodeId, StoredState>();

@@ -2,6 +2,7 @@
 //
 // The leader of the group `world` sweeps for all nodes, also for those that have left. Each step is safe to repeat.
 // 1. The newest whole moment stays, however old it is. A world without one removes nothing.
+//    The last moment of a silent realm stays too, for as long as any kept moment needs it.
 // 2. Another timeline loses only moments that its own retention has given up too, and only once it has fallen silent.
 // 3. Play for half the retention stays, whatever the clock says. So neither a jump nor a long downtime empties a bucket.
 // 4. A carrier's bundle stays while any of its parcels does. Riders are swept first, so they never list a lost parcel.
@@ -28,6 +29,8 @@ import {
 import { LogReader } from './log-reader.ts';
 import { isSameStretch, keptOf } from './node-index.ts';
 import { readBundle } from './read-bundle.ts';
+import { standOf } from './restorable.ts';
+import { logKey } from './stretch-links.ts';
 import { addUptime, type Period, startOfUptime } from './uptime.ts';
 
 /** A folder does one call at a time, so a longer one would hold up this node's bundles. */
@@ -128,9 +131,12 @@ async function trim(catalog: Catalog, wanted: number, retired: readonly number[]
 async function horizonAt(catalog: Catalog, from: number): Promise<Horizon> {
   const reader = new LogReader();
   const needed = new Map<Shelf, number>();
+  // The horizon may lie in a gap, just before the moments that need a silent realm's last one.
+  const silent = catalog.silences.filter(({ standsAt, to }) => standsAt < from && from <= to);
   for (const last of [...catalog.logs.values()].flat()) {
-    if (last.last.moment < from) continue;
-    const path = last.from <= from ? await reader.pathTo(last, (base) => base.moment < from) : undefined;
+    const stand = standOf(silent, logKey(last.log, last.shelf.node), from);
+    if (last.last.moment < stand) continue;
+    const path = last.from <= stand ? await reader.pathTo(last, (base) => base.moment < stand) : undefined;
     for (const { stretch, bundle } of path?.steps ?? [{ stretch: last, bundle: last.firstBundle }]) {
       needed.set(stretch.shelf, Math.min(bundle, needed.get(stretch.shelf) ?? bundle));
     }

@@ -42,6 +42,12 @@ export function realmOfLog(topology: Regions, log: number): RealmPlan | undefine
   return topology.realms && realmWithLog(topology.realms, findRegion(topology, log)?.zoneOf ?? log);
 }
 
+/** Returns the realm whose nodes hold a log. Unlike `realmOfLog`, it gives a realm the placement group of its site. */
+export function realmHolding(topology: Regions & Pick<Topology, 'groups'>, log: number): RealmPlan | undefined {
+  const site = topology.groups.find(({ number }) => number === log)?.site;
+  return topology.realms?.find((realm) => realm.site === site) ?? realmOfLog(topology, log);
+}
+
 /** Returns the realm that takes new players in place of this one, which may be that realm itself. */
 export function takingRealm({ realms = [] }: Realms, realm: RealmPlan): RealmPlan | undefined {
   const heir = heirOf(realms, realm, ['merging', 'merged']);

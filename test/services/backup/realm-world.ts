@@ -1,0 +1,125 @@
+// Runs three realms as whole nodes in one process, with a backup in memory.
+import assert from 'node:assert/strict';
+import type { NodeId } from '../../../src/base/id.ts';
+import { feature, t, table, takes, tilemaps, world } from '../../../src/index.ts';
+import { worldFeatures } from '../../../src/presets/registry.ts';
+import { firstTopology, withAllFeatures } from '../../../src/presets/world-topology.ts';
+import type { WorldCut } from '../../../src/services/backup/reader.ts';
+import { withFirstRealms } from '../../../src/services/changes/first-realms.ts';
+import { logsOf } from '../../../src/services/changes/unfinished-changes.ts';
+import { withBackup } from '../../../src/services/topology/backup-plan.ts';
+import { findRealm, nodesOfRealm, realmHolding } from '../../../src/services/topology/realms.ts';
+import { MemoryBucket } from '../../../src/sim/machine/bucket.ts';
+import { VirtualDisk } from '../../../src/sim/machine/disk.ts';
+import type { LoggedIn } from '../../../src/wire/calls/calls.ts';
+import { openCopyStorage } from '../../support/copy-storage.ts';
+import { SeedWorld } from '../../support/seed-world.ts';
+import type { TestLink } from '../../support/tiny-world.ts';
+
+export const REALMS = ['eu', 'asia', 'us'] as const;
+export type Realm = (typeof REALMS)[number];
+
+const town = { rows: ['....'], objects: [{ type: 'spawn', x: 0.5, y: 0.5 }] };
+const field = feature('regional', { maps: tilemaps({ town }, { start: 'town', realms: true }) });
+const diary = feature('linearizable', {
+  pages: table({ player: t.player.key, words: t.text(40).personal }).ownedBy('player'),
+}).commands({
+  write: takes({ words: t.text(40) }, ({ pages, player }, { words }) => void pages.put({ player, words })),
+});
+const game = world({ field, diary }, { topology: 'small', stock: [] });
+
+export class RealmWorld {
+  readonly bucket = new MemoryBucket();
+  readonly seed: SeedWorld;
+  /** The bucket takes nothing from these nodes. */
+  readonly muted = new Set<NodeId>();
+  /** Has the words that each realm has confirmed, with their times. */
+  readonly written = new Map<Realm, { words: string; atMs: number }[]>();
+  readonly #players = new Map<Realm, { link: TestLink; session: number; calls: number }>();
+
+  constructor() {
+    const first = withAllFeatures(firstTopology({ world: 'realms' }, game), game);
+    const topology = withFirstRealms(first, REALMS, worldFeatures(game));
+    const nodes = topology.nodes.map((node) => ({ ...node, host: `machine-${node.id}` }));
+    const { bucket } = this;
+    this.seed = new SeedWorld({ ...topology, nodes }, game, undefined, (id) => ({
+      openStore: () => openCopyStorage(new VirtualDisk()),
+      openBucket: () => ({
+        put: (key, bytes) => (this.muted.has(id) ? new Promise(() => {}) : bucket.put(key, bytes)),
+        get: (key) => bucket.get(key),
+        list: (prefix, range) => bucket.list(prefix, range),
+        remove: (keys) => bucket.remove(keys),
+        close: () => bucket.close(),
+      }),
+    }));
+  }
+
+  /** Starts the backup, and gives each realm a player who has played for a while. */
+  static async start(keepMs: number = 86_400_000): Promise<RealmWorld> {
+    const made = new RealmWorld();
+    const { seed } = made;
+    await seed.clock.live(3_000);
+    const backup = seed.node(made.nodesOf('eu')[0]).changeTopology((now) => withBackup(now, { to: '/b', keepMs }));
+    const [{ kind }] = await Promise.all([backup, seed.clock.live(1_000)]);
+    assert.equal(kind, 'done');
+    for (const realm of REALMS) {
+      const link = seed.link(made.nodesOf(realm)[0]);
+      const args = { name: `from-${realm}`, password: 'long enough' };
+      const { session } = (await made.#call(link, 'account.register', args, realm.padEnd(16, '-'))) as LoggedIn;
+      await made.#call(link, 'holdings.open', null, `${session}.1`);
+      made.#players.set(realm, { link, session, calls: 1 });
+    }
+    await made.play(10, REALMS);
+    return made;
+  }
+
+  nodesOf(realm: Realm): readonly [NodeId, ...NodeId[]] {
+    const { topology } = this.seed;
+    return nodesOfRealm(topology, findRealm(topology, realm)).map(({ id }) => id) as [NodeId, ...NodeId[]];
+  }
+
+  logsOf(realm: Realm): readonly number[] {
+    const { topology } = this.seed;
+    return logsOf(topology).flatMap(({ number }) => (realmHolding(topology, number)?.name === realm ? number : []));
+  }
+
+  /** The player of each of these realms writes once a second. */
+  async play(seconds: number, realms: readonly Realm[]): Promise<void> {
+    const { clock } = this.seed;
+    for (let left = seconds; left > 0; left--) {
+      for (const realm of realms) {
+        const player = this.#players.get(realm) ?? assert.fail();
+        const words = `${realm} page ${++player.calls}.`;
+        await this.#call(player.link, 'diary.write', { words }, `${player.session}.${player.calls}`);
+        this.written.set(realm, [...(this.written.get(realm) ?? []), { words, atMs: clock.wallMs() }]);
+      }
+      await clock.live(1_000);
+    }
+  }
+
+  /** The realm's nodes lose all links, and upload nothing more. */
+  silence(realm: Realm): void {
+    for (const node of this.nodesOf(realm)) {
+      this.muted.add(node);
+      for (const other of this.seed.nodes.keys()) if (other !== node) this.seed.network.cut(node, other);
+    }
+  }
+
+  /** Returns the time of the realm's last confirmed call that a cut has. */
+  async lastCallIn(cut: WorldCut, realm: Realm): Promise<number> {
+    const states = await Promise.all(this.logsOf(realm).map((log) => cut.read(log)));
+    const parts = states.flatMap(({ snapshot, entries }) => [
+      ...(snapshot ? [snapshot.state] : []),
+      ...entries.map(({ data }) => data),
+    ]);
+    const all = Buffer.concat(parts);
+    return this.written.get(realm)?.findLast(({ words }) => all.includes(words))?.atMs ?? 0;
+  }
+
+  async #call(link: TestLink, call: string, args: unknown, commandId: string): Promise<unknown> {
+    const id = link.send({ call, args, commandId });
+    for (let waits = 0; waits < 500 && link.outcome(id) === undefined; waits++) await this.seed.clock.live(10);
+    assert.equal(link.outcome(id)?.['kind'], 'done', JSON.stringify(link.outcome(id)));
+    return link.outcome(id)?.['value'];
+  }
+}
