@@ -34,7 +34,6 @@ import { EtcdTails } from './etcd-tails.ts';
 import { type FetchedFile, openParts, type Parts } from './parts.ts';
 import { CODE, isCode, type PartAnswer, SILENT_MS_MAX } from './part.ts';
 import { keepFolderOutOfGit } from '../../adapters/node/files/keep-out-of-git.ts';
-import type { CodeCache } from '../../adapters/node/code/code-cache.ts';
 import { fileHasher } from '../../adapters/node/code/shared-files.ts';
 import { renameKeptSources } from '../../adapters/node/code/kept-module.ts';
 
@@ -57,8 +56,6 @@ export interface TakeBackupOptions {
   /** The folder of the backup, which must not be there yet; absolute. */
   readonly into: string;
   readonly isJson: boolean;
-  /** The copy takes files of code from here, and adds those that it must fetch. */
-  readonly cache?: CodeCache;
 }
 
 /** The exit code. Throws `StartError` for what a person must change first; there is no backup then. */
@@ -87,7 +84,7 @@ interface StoppablePorts extends CommandPorts {
   readonly stopped: AbortSignal;
 }
 
-async function writeBackup({ folder, into, isJson, cache }: TakeBackupOptions, ports: StoppablePorts): Promise<void> {
+async function writeBackup({ folder, into, isJson }: TakeBackupOptions, ports: StoppablePorts): Promise<void> {
   const { clock, terminal } = ports;
   if (namesIn(into).length > 0) throw new StartError(`${into} is not empty: name a new folder for the backup.`);
   const draft = `${into}.partial`;
@@ -101,7 +98,7 @@ async function writeBackup({ folder, into, isJson, cache }: TakeBackupOptions, p
     makeFolder(draft);
     publishJson(draft, UNFINISHED_FILE, {});
     keepFolderOutOfGit(draft);
-    const fetched = await fetchAll(parts, moment, { draft, cache }, ports);
+    const fetched = await fetchAll(parts, moment, draft, ports);
     const topology = topologyOf(parts, moment, draft);
     const files = [
       ...(await tails.embed(draft, topology.filled, fetched, clock)),
@@ -239,7 +236,7 @@ function refuse(answers: ReadonlyMap<string, PartAnswer | undefined>): void {
 async function fetchAll(
   parts: Parts,
   { cuts }: Moment,
-  { draft, cache }: { readonly draft: string; readonly cache: CodeCache | undefined },
+  draft: string,
   { clock, stopped }: StoppablePorts,
 ): Promise<readonly ChecksummedFile[]> {
   const fetched = new Map<string, ChecksummedFile>();
@@ -252,18 +249,10 @@ async function fetchAll(
   const keeping = repeat(clock, KEEP_EVERY_MS, () => parts.askAll('keep', [...cuts.keys()]));
   try {
     for (const [host, cut] of cuts) {
-      const hasNewCode = cache !== undefined && cut.files.some((file) => isCode(file) && !fetched.has(file.path));
-      const hashed = hasNewCode ? (await parts.askAll('hash', [host])).get(host) : undefined;
       for (const file of cut.files) {
         // The code of a studio's features is the same on all machines.
         if (fetched.has(file.path)) continue;
-        const sha256 = hashed?.kind === 'hashes' ? hashed.hashes[file.path] : undefined;
-        const path = `${draft}/${file.path}`;
-        const isCached = sha256 !== undefined && cache?.copyTo(sha256, path) === true;
-        const copy = isCached
-          ? { ...file, sha256 }
-          : await writeWithChecksum(draft, file, (from) => read({ host, cut, file }, from));
-        if (isCode(file)) cache?.add(copy.sha256, path);
+        const copy = await writeWithChecksum(draft, file, (from) => read({ host, cut, file }, from));
         fetched.set(file.path, copy);
       }
     }

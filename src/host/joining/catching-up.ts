@@ -3,22 +3,13 @@
 // `run.ts` owns a `TopologyAdopter`, which the machine that replaces a node notifies. `run.ts` calls `takeOver` when another
 // supervisor has new code. With each view, it calls `catchUp` and `keepUp`, in case this machine was cut off or
 // interrupted. A machine that was down catches up when it starts (`joining.ts`). `finishing.ts` notifies its nodes.
-import { recentFiles, unpackKept } from '../../adapters/node/code/kept-module.ts';
 import { isAcrossRestore, lineageOf, withEnginesOf, withHistory } from '../../services/topology/lineage.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { Statuses } from '../status/awaited-members.ts';
 import type { ChangeableWorld, WorldHome } from '../repair/changeable-world.ts';
-import {
-  codeFolder,
-  hasMissedPublish,
-  isCodeKept,
-  isLater,
-  keptFeatures,
-  knownCode,
-  todaysStock,
-} from '../core/kept-code.ts';
-import type { MachineAnswer, MachineReport, TakeOverStep } from '../machines/machine-questions.ts';
-import type { Machines } from '../machines/machines.ts';
+import { hasMissedPublish, isCodeKept, isLater, keptFeatures, todaysStock } from '../core/kept-code.ts';
+import type { MachineReport, TakeOverStep } from '../machines/machine-questions.ts';
+import { fetchCode } from '../machines/fetch-code.ts';
 import { removalRefusals } from '../code/pending-removal.ts';
 import { giveToNodes, loadAhead, prepareNodes, startingAt } from '../publish/publishing.ts';
 import { trustedReports } from '../machines/certificate-rights.ts';
@@ -67,10 +58,6 @@ export async function catchUp(world: ChangeableWorld, learner: TopologyAdopter):
 }
 
 const REPORT_MS_MAX = 2_000;
-/** Code can be megabytes, and the connection may be slow. */
-const CODE_MS_MAX = 30_000;
-/** So many hashes fit into a request. Further files are sent again. */
-const HASHES_MAX = 20_000;
 
 /** Takes over the code published at `host`. Returns false if that isn't possible yet: a later poll retries. */
 export async function takeOver(
@@ -106,26 +93,6 @@ export async function takeOver(
     return true;
   });
   return hasTaken === true;
-}
-
-/**
- * Fetches each kept version of the code that this machine lacks. Returns false if the host stops answering. Throws
- * `StartError` if a version can't be stored.
- */
-export async function fetchCode(
-  worldFolder: string,
-  machines: Pick<Machines, 'askOne'>,
-  host: string,
-): Promise<boolean> {
-  for (;;) {
-    const files = recentFiles(codeFolder(worldFolder));
-    const has = [...files.keys()].slice(0, HASHES_MAX);
-    const found = (await machines.askOne(host, { kind: 'code', known: knownCode(worldFolder), has }, CODE_MS_MAX)) as
-      | MachineAnswer
-      | undefined;
-    if (found?.kind !== 'code' || found.code === undefined) return found?.kind === 'code';
-    unpackKept(codeFolder(worldFolder), found.code, files);
-  }
 }
 
 /** Runs at each poll. Does nothing if this machine and its nodes have the published code. */

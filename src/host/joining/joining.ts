@@ -8,7 +8,7 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import { goneSince, lineageOf, predatesRestore, withEnginesOf, withHistory } from '../../services/topology/lineage.ts';
 import { shardsOf, withShardsOf } from '../../services/topology/shards.ts';
 import type { Topology } from '../../services/topology/topology.ts';
-import { fetchCode } from './catching-up.ts';
+import { fetchCode } from '../machines/fetch-code.ts';
 import { codeFolder, isCodeKept, isLater } from '../core/kept-code.ts';
 import type { MachineReport, SharedWorld } from '../machines/machine-questions.ts';
 import { MultiMachineSupervisor } from '../machines/machines.ts';

@@ -15,7 +15,8 @@ import { keepCertificates } from './own-certificates.ts';
 import { parseTopology, type Topology } from '../../services/topology/topology.ts';
 import type { FolderQuestion, MachineAnswer } from './machine-questions.ts';
 import { addressesOf, Machines } from './machines.ts';
-import { findWorld, TOPOLOGY_FILE } from '../core/world-folder.ts';
+import { basePortOf } from '../core/topology-file.ts';
+import { findWorld, TOPOLOGY_FILE, type World } from '../core/world-folder.ts';
 import { speakerOf, trustedReports } from './certificate-rights.ts';
 import { storingHosts } from '../../services/topology/network.ts';
 
@@ -94,6 +95,19 @@ export async function openOthers(folder: string, here?: readonly string[]): Prom
   if (world === undefined) await keepCertificates({ folder, topology });
   if (later !== undefined) await machines.look(LOOK_MS_MAX);
   return { topology, machines, caller };
+}
+
+/** Describes the world as the machine with the latest publish reports it. `host` is `undefined` if none has answered. */
+export function reportedWorld(
+  folder: string,
+  { topology, machines }: Others,
+): { readonly world: World; readonly host: string | undefined } {
+  const reports = [...trustedReports(topology, machines.reports)];
+  const [latest] = reports.toSorted(([, a], [, b]) => (b.published?.number ?? 0) - (a.published?.number ?? 0));
+  const { own, stock, published, regionHistoryBytes } = latest?.[1] ?? {};
+  const basePort = basePortOf(topology.nodes);
+  const world = { folder, topology, own, stock, inForce: published?.former, basePort, regionHistoryBytes };
+  return { world, host: latest?.[0] };
 }
 
 /** How the topology here relates to a reported one, whatever shards were added meanwhile. */

@@ -1,16 +1,19 @@
 // Runs `bluemarble publish` from an operator's folder, which has no state to try a change on.
 //
-// The CLI calls it. It fetches a backup into a hidden folder, and the usual `publish` runs there. The project's tests
-// run on this computer. That folder's control socket forwards requests to the world, and sends the new code first.
+// The CLI calls it. It describes the world in a hidden folder, and the usual `publish` runs there. That folder has no
+// nodes, so `fetched-logs.ts` fetches each log that changes. The project's tests run on this computer. The folder's
+// control socket forwards requests to the world, and sends the new code first.
 import { serveControl } from '../../adapters/node/processes/control.ts';
-import { CodeCache } from '../../adapters/node/code/code-cache.ts';
-import { removeFolder } from '../../adapters/node/files/process-files.ts';
+import { linkFiles } from '../../adapters/node/files/backup-files.ts';
+import { makeFolder, removeFolder } from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { CommandPorts } from '../core/commands.ts';
 import { ask, refuse } from '../control/ask-supervisor.ts';
-import { takeBackup } from '../backup/take.ts';
-import { askRemoteSupervisor } from '../machines/far-world.ts';
+import { fetchCode } from '../machines/fetch-code.ts';
+import { askRemoteSupervisor, openOthers, reportedWorld } from '../machines/far-world.ts';
 import { codeFolder } from '../core/kept-code.ts';
+import { keepSkips } from '../core/kept-skips.ts';
+import { saveWorld } from '../core/world-folder.ts';
 import type { Answer, Question } from '../supervisor/questions.ts';
 import { isOperatorsFolder, relay } from '../machines/operators-folder.ts';
 import { sendCode } from './send-code.ts';
@@ -18,8 +21,10 @@ import { withWorkFolder } from './work-folder.ts';
 
 /** A slow line needs this long for one request. */
 const SEND_MS_MAX = 30_000;
+/** It keeps the world's code between two commands, and never has players' data. */
 const CACHE_FOLDER = '.code';
-const ON_A_MACHINE = 'You can also run `bluemarble publish FILE` on a machine of the world.';
+const NO_CODE =
+  "Nothing was published, because no machine sent the world's code. Look at `bluemarble status`, and publish again.";
 
 /** `send` gives kept code to a remote world. It may take longer than a request to the control socket waits. */
 type Publish = (folder: string, send?: (digest: string) => Promise<void>) => Promise<number>;
@@ -36,22 +41,25 @@ export async function withWorldState(folder: string, ports: StatePorts, publish:
   const status = await ask({ folder, isJson: false }, { kind: 'status' }, terminal);
   if (status?.kind !== 'status') return refuse(status, terminal);
   return withWorkFolder(folder, async (state) => {
-    const code = await fetchState(folder, state, ports);
-    return code === 0 ? publishIn({ state, folder, status }, ports, publish) : code;
+    await describeWorld(folder, state);
+    return publishIn({ state, folder, status }, ports, publish);
   });
 }
 
-async function fetchState(folder: string, into: string, { clock, terminal }: CommandPorts): Promise<number> {
-  terminal.note("Fetching a copy of the world's state to try the change on …\n");
+/** Makes `state` the folder of a machine that has the world's code, and none of its nodes. */
+async function describeWorld(folder: string, state: string): Promise<void> {
+  const others = await openOthers(folder, []);
+  if (others === undefined) throw new StartError(NO_CODE);
   try {
-    const cache = new CodeCache(`${folder}/${CACHE_FOLDER}`);
-    return await takeBackup(
-      { folder, into, isJson: false, cache },
-      { clock, terminal: { ...terminal, print: () => {} } },
-    );
-  } catch (cause) {
-    if (!(cause instanceof StartError)) throw cause;
-    throw new StartError(`Nothing was published, because the state can't be copied. ${cause.message} ${ON_A_MACHINE}`);
+    const { world, host } = reportedWorld(state, others);
+    const cache = makeFolder(`${folder}/${CACHE_FOLDER}`);
+    if (host === undefined || !(await fetchCode(cache, others.machines, host))) throw new StartError(NO_CODE);
+    linkFiles(codeFolder(cache), codeFolder(makeFolder(state)));
+    linkFiles(`${folder}/certs`, `${state}/certs`);
+    keepSkips(codeFolder(state), others.machines.reports.get(host)?.skips ?? []);
+    saveWorld({ ...world, here: [] });
+  } finally {
+    others.caller.close();
   }
 }
 
@@ -74,7 +82,6 @@ async function publishIn(
     return await publish(state, async (digest) => {
       const bytes = await send(state, digest, folder);
       terminal.note(`Sent ${Math.ceil(bytes / 1_000)} KB of code and data.\n`);
-      new CodeCache(`${folder}/${CACHE_FOLDER}`).addFolder(`${codeFolder(state)}/${digest}`);
     });
   } finally {
     stopListening();

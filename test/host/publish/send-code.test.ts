@@ -1,17 +1,16 @@
 // Large code reaches a world in pieces, and each version costs only its changed files.
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { systemClock } from '../../../src/adapters/node/clock.ts';
-import { CodeCache } from '../../../src/adapters/node/code/code-cache.ts';
 import { sha256 } from '../../../src/adapters/node/code/code-digest.ts';
 import { PIECE_BYTES } from '../../../src/adapters/node/code/code-pieces.ts';
 import { keepReceived, keptModules, packKept } from '../../../src/adapters/node/code/kept-module.ts';
 import { QUESTION_BYTES_MAX } from '../../../src/adapters/node/http/machine-server.ts';
 import { StartError } from '../../../src/adapters/node/start-error.ts';
 import { codeFolder } from '../../../src/host/core/kept-code.ts';
-import { fetchCode } from '../../../src/host/joining/catching-up.ts';
+import { fetchCode } from '../../../src/host/machines/fetch-code.ts';
 import { answerMachine, type AskedMachine } from '../../../src/host/machines/machine-questions.ts';
 import { type AskSupervisor, sendCode } from '../../../src/host/publish/send-code.ts';
 import { answerRelayed } from '../../../src/host/staff/relay.ts';
@@ -72,14 +71,4 @@ test('an offer with a wrong name or hash keeps nothing', async (t) => {
   await assert.rejects(offer('../up', sha256('')), /under the name/);
   await assert.rejects(offer('0.csv', sha256('other')), /don't fit together/);
   assert.deepEqual(keptModules(there), []);
-});
-
-test("an operator's cache returns a file of code, but no damaged one", (t) => {
-  const { project, here } = computers(t);
-  const [cache, copy] = [join(project, 'cache'), join(project, 'copy/a')];
-  new CodeCache(cache).addFolder(join(here, 'first'));
-  new CodeCache(cache).copyTo(sha256('old'), copy);
-  assert.equal(readFileSync(copy, 'utf8'), 'old');
-  writeFileSync(join(cache, sha256('old')), 'bad');
-  assert.equal(new CodeCache(cache).copyTo(sha256('old'), copy), false);
 });

@@ -5,6 +5,7 @@ import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import { join } from 'node:path';
 
+import { tryLink } from '../code/shared-files.ts';
 import { makeWithParents } from './process-files.ts';
 import { syncFolder } from './publish.ts';
 import { StartError } from '../start-error.ts';
@@ -93,6 +94,16 @@ export function filesBelow(folder: string, name: string): readonly Omit<Checksum
   if (there === undefined) return [];
   if (there.isFile()) return [{ path: name, bytes: there.size }];
   return fs.readdirSync(join(folder, name)).flatMap((below) => filesBelow(folder, join(name, below)));
+}
+
+/** Gives `to` the files below `from`. They may share their bytes, so nobody may change one in place. */
+export function linkFiles(from: string, to: string): void {
+  guardedSync(to, () => {
+    for (const { path } of filesBelow(from, '.')) {
+      makeWithParents(join(to, path, '..'));
+      if (!tryLink(join(from, path), join(to, path))) fs.copyFileSync(join(from, path), join(to, path));
+    }
+  });
 }
 
 /** Gives a finished folder its name, durably. */
