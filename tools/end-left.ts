@@ -13,6 +13,8 @@ const LOOK_EVERY_MS = 20;
 export function markStarted(name: string): string {
   const home = mkdtempSync(join(tmpdir(), name));
   process.env['TMPDIR'] = home;
+  // A backup saves its key in the user's home, which no test may touch.
+  process.env['XDG_CONFIG_HOME'] = join(home, 'config');
   return home;
 }
 

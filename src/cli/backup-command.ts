@@ -12,11 +12,11 @@ import { type AskOptions, duration, EXIT_HELP, folder, withData, withJson } from
 const WAIT_MS = 600_000;
 const HELP = `
 For S3, the nodes need a key in their environment, such as AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
-To encrypt, start all nodes with a key from --new-key in BLUEMARBLE_BACKUP_KEY. Then name a new prefix with --to.
-Every command that reads that backup needs the same variable. One-time copies are never encrypted.
+A new backup is encrypted. The command saves its key in ~/.config/bluemarble/backup-keys, and names the file.
+Copy that key into your password manager. On another computer, put it into BLUEMARBLE_BACKUP_KEY.
+To choose the key yourself, start all nodes with one from --new-key in that variable.
 
 Examples:
-  bluemarble backup --new-key
   bluemarble backup --to s3://my-bucket/my-game --keep 30d
   bluemarble backup --max-loss 1m
   bluemarble backup --list
@@ -39,6 +39,7 @@ interface BackupOptions extends AskOptions {
   readonly rehearse?: string | true;
   readonly lostWork?: string | true;
   readonly newKey?: boolean;
+  readonly plain?: boolean;
   readonly wait: number;
 }
 
@@ -68,6 +69,7 @@ export function backupCommand(program: Command, script: string): void {
         .default(WAIT_MS, '10m'),
     )
     .addOption(new Option('--stop', 'stop the continuous backup, and leave its data').conflicts(['to', 'keep']))
+    .addOption(new Option('--plain', "don't encrypt the new backup").conflicts(['stop', 'newKey', 'check']))
     .addOption(
       new Option('--new-key', 'print a new key for encrypted backups, and change nothing').conflicts([
         'to',
@@ -90,6 +92,8 @@ export function backupCommand(program: Command, script: string): void {
       const isContinuous = (to ?? keep ?? options.maxLoss ?? stop ?? list ?? options.lostWork) !== undefined;
       if (isContinuous ? into !== undefined || check : into === undefined)
         throw new StartError('Either name a folder for a one-time copy, or use --to, --keep, --stop or --list.');
+      if (options.plain === true && (into ?? to) === undefined)
+        throw new StartError('--plain is for a new backup. Name its address with --to.');
       process.exitCode = await (into === undefined ? runContinuous(options) : runOnce(into, options));
     });
 }
@@ -97,7 +101,7 @@ export function backupCommand(program: Command, script: string): void {
 /** Each of these reads the bucket, and changes nothing. */
 function withReadingOptions(command: Command): Command {
   const reading = (flags: string, text: string, ...others: readonly string[]): Option =>
-    new Option(flags, text).conflicts(['to', 'keep', 'maxLoss', 'stop', ...others]);
+    new Option(flags, text).conflicts(['to', 'keep', 'maxLoss', 'stop', 'plain', ...others]);
   const rehearsal = 'restore into a temporary copy, check its goods, and delete it';
   const lostWork = 'list the outside work that the last restore took back, such as purchases';
   return command
@@ -118,7 +122,7 @@ async function runContinuous(options: BackupOptions): Promise<number> {
   const request = { to: to === undefined ? to : bucketAddress(to), keepMs: keep, stops: stop === true, waitMs: wait };
   const { runSetBackup } = await import('../host/growth/set-backup.ts');
   const { systemClock: clock } = await import('../adapters/node/clock.ts');
-  return runSetBackup({ ...asked, ...request, lossMs }, { clock, terminal });
+  return runSetBackup({ ...asked, ...request, lossMs, isPlain: options.plain }, { clock, terminal });
 }
 
 function runNewKey(into: string | undefined, { json: isJson }: BackupOptions): void {

@@ -3,6 +3,7 @@
 // Each refusal says what would be right.
 import { resolve } from 'node:path';
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import { useWorldKeyIn } from '../adapters/buckets/key-ring.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import { hostFault } from '../base/host.ts';
@@ -38,7 +39,10 @@ export interface AskOptions {
 export function withData(command: Command, description: string = "the world's folder"): Command {
   return command
     .option('--data <folder>', description, folder, worldFolder())
-    .hook('preAction', (hooked, action) => findRunningDev(action, hooked));
+    .hook('preAction', async (hooked, action) => {
+      await findRunningDev(action, hooked);
+      useWorldKeyIn(`${hooked.opts<AskOptions>().data}/world.key`);
+    });
 }
 
 export function withJson(command: Command, description: string = 'print the result as one line of JSON'): Command {

@@ -64,6 +64,17 @@ export function isBucketKey(key: string): boolean {
   return KEY.test(key);
 }
 
+/** Returns whether deleting `outer` would also delete `inner`. */
+export function isInside(inner: string, outer: string): boolean {
+  return placeOf(inner).startsWith(placeOf(outer));
+}
+
+function placeOf(address: string): string {
+  const s3 = s3Address(address);
+  if (s3 === undefined) return `${address.replaceAll('\\', '/')}/`;
+  return `${s3.endpoint ?? 's3'} ${s3.bucket}/${s3.prefix}`;
+}
+
 function checkedEndpoint(text: string): string {
   const url = URL.parse(text);
   if (url === null || !/^https?:$/.test(url.protocol) || url.search !== '' || !/^[\w./-]*$/.test(url.pathname)) {

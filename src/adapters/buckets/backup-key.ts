@@ -1,4 +1,4 @@
-// Makes the keys that encrypt backups, and reads them from the environment.
+// Makes the keys that encrypt backups, derives a world's own, and reads others from the environment.
 //
 // A key's text is `bmb1_ID_SECRET`. The ID is a hash of the secret, so a mistyped or invented key is refused.
 // Invariant: only the ID may appear in a message or in a bucket.
@@ -20,6 +20,14 @@ export interface BackupKey {
 export function newBackupKey(): { readonly key: string; readonly id: string } {
   const key = keyOf(randomBytes(SECRET_BYTES));
   return { key: textOf(key), id: key.id };
+}
+
+/**
+ * Returns the key of a world's backups, unless the environment names another. Every node that stores data can derive it,
+ * so nobody copies it to them. A gateway can't, because its `world.key` lacks the second half.
+ */
+export function derivedKey(worldKey: Uint8Array): BackupKey {
+  return keyOf(derive(worldKey, 'world', '', SECRET_BYTES));
 }
 
 /** Says whether the environment has any text for a key, even a wrong one. */
@@ -47,6 +55,6 @@ function keyOf(secret: Uint8Array): BackupKey {
   return { id: derive(secret, 'id', '', ID_BYTES).toString('hex'), secret };
 }
 
-function textOf({ id, secret }: BackupKey): string {
+export function textOf({ id, secret }: BackupKey): string {
   return `bmb1_${id}_${Buffer.from(secret).toString('hex')}`;
 }

@@ -1,12 +1,13 @@
 // Encrypts the objects of a store, unless it has a plain backup. `open.ts` puts every store into one.
 //
-// The bucket decides, and the environment only supplies keys: a backup stays as its first object was written.
+// The bucket decides, and the key ring only supplies keys: a backup stays as its first object was written.
 // 1. Without the key of an encrypted backup, every call fails. So nobody writes to it, or takes it for empty or damaged.
 // 2. A backup never mixes plain and encrypted objects, or two keys. Any other object counts as damaged.
 import type { BucketObject } from '../../runtime/ports.ts';
 import { StartError } from '../node/start-error.ts';
-import { BACKUP_KEY, type BackupKey, backupKeys } from './backup-key.ts';
+import type { BackupKey } from './backup-key.ts';
 import { ADDED_BYTES, decryptName, decryptObject, encryptName, encryptObject, keyIdIn } from './cipher.ts';
+import { keyForNewBackup, type KeyRing, keyWith } from './key-ring.ts';
 import { DamagedObject, ignoreDamaged, type KeyRange, type ObjectStore } from './object-store.ts';
 
 /** Every backup begins with this object, so it shows the encryption. */
@@ -23,14 +24,14 @@ type Encryption = BackupKey | null;
 
 export class EncryptedStore implements ObjectStore {
   readonly #store: ObjectStore;
-  readonly #keysText: string | undefined;
+  readonly #ring: KeyRing;
   /** It's `undefined` while the bucket looks empty, since a share may be mounted later. */
   #known: Encryption | undefined;
 
-  /** The default for `keysText` is the environment. A plain backup ignores it, even if it's wrong. */
-  constructor(store: ObjectStore, keysText?: string) {
+  /** A plain backup ignores the keys, even wrong ones. */
+  constructor(store: ObjectStore, ring: KeyRing = {}) {
     this.#store = store;
-    this.#keysText = keysText;
+    this.#ring = ring;
   }
 
   get hasShownVersions(): boolean {
@@ -77,8 +78,8 @@ export class EncryptedStore implements ObjectStore {
   async encryption(signal: AbortSignal): Promise<Encryption> {
     if (this.#known !== undefined) return this.#known;
     const id = await this.#findKeyId(signal);
-    if (id === undefined) return backupKeys(this.#keysText)[0] ?? null;
-    return (this.#known = id === null ? null : keyWith(id, backupKeys(this.#keysText)));
+    if (id === undefined) return keyForNewBackup(this.#ring);
+    return (this.#known = id === null ? null : keyWith(id, this.#ring));
   }
 
   /** Removes an owner that has stored nothing, so that a start that failed doesn't decide the next one's encryption. */
@@ -113,16 +114,6 @@ export class EncryptedStore implements ObjectStore {
     if (stored === undefined) return undefined;
     return GZIP_MAGIC.equals(stored.subarray(0, GZIP_MAGIC.length)) ? null : keyIdIn(stored);
   }
-}
-
-function keyWith(id: string, keys: readonly BackupKey[]): BackupKey {
-  const key = keys.find((each) => each.id === id);
-  if (key !== undefined) return key;
-  const found = keys.length === 0 ? "isn't set" : `has another key (${keys.map((each) => each.id).join(', ')})`;
-  throw new StartError(
-    `the backup is encrypted, and ${BACKUP_KEY} ${found}. Set it to the key with the ID ${id}, and start again. ` +
-      "If you never had that key, this is another world's backup: name another folder or prefix.",
-  );
 }
 
 function storedName(key: Encryption, name: string): string {

@@ -5,6 +5,7 @@
 import type { EngineAnswer } from '../../runtime/ports.ts';
 import { type StartedThread, startThread, workInThread } from '../node/processes/thread.ts';
 import { s3Address } from './address.ts';
+import type { KeyRing } from './key-ring.ts';
 import { openBucket, type OpenedBucket } from './open.ts';
 
 interface Call {
@@ -19,8 +20,8 @@ interface Reply {
 }
 
 /** It works like `openBucket`. A folder needs no thread. */
-export function openBucketInThread(address: string): OpenedBucket {
-  if (s3Address(address) === undefined) return openBucket(address);
+export function openBucketInThread(address: string, ring: KeyRing = {}): OpenedBucket {
+  if (s3Address(address) === undefined) return openBucket(address, ring);
   const waiting = new Map<number, (answer: Reply['answer']) => void>();
   let thread: StartedThread | undefined;
   let [lastId, isClosed] = [0, false];
@@ -42,7 +43,7 @@ export function openBucketInThread(address: string): OpenedBucket {
       if (isClosed) return resolve({ kind: 'unavailable', why: 'the bucket is closed' });
       waiting.set(++lastId, resolve);
       try {
-        thread ??= startThread(import.meta.url, address, { said, ended });
+        thread ??= startThread(import.meta.url, { address, ring }, { said, ended });
       } catch (cause) {
         return ended(cause);
       }
@@ -65,8 +66,9 @@ export function openBucketInThread(address: string): OpenedBucket {
   };
 }
 
-workInThread(import.meta.url, async (address, say, hear) => {
-  const bucket = openBucket(String(address));
+workInThread(import.meta.url, async (task, say, hear) => {
+  const { address, ring } = task as { readonly address: string; readonly ring: KeyRing };
+  const bucket = openBucket(address, ring);
   hear(async (message) => {
     const { id, method, args } = message as Call;
     say({ id, answer: await Reflect.apply(bucket[method], bucket, args) });

@@ -9,6 +9,7 @@ import { isBucketKey, s3Address } from './address.ts';
 import { type DownloadOptions, Downloads } from './downloads.ts';
 import { EncryptedStore } from './encrypted-store.ts';
 import { FolderStore } from './folder.ts';
+import type { KeyRing } from './key-ring.ts';
 import { DamagedObject, ignoreDamaged, OBJECT_BYTES_MAX, type ObjectStore } from './object-store.ts';
 import type { RepeatOptions } from './repeats.ts';
 import { S3Store } from './s3.ts';
@@ -26,10 +27,8 @@ const SMALL_BYTES_MAX = 2_048;
 const pack = promisify(gzip);
 const unpack = promisify(gunzip);
 
-export interface BucketOptions {
+export interface BucketOptions extends KeyRing {
   readonly callMsMax?: number;
-  /** Stands in for `BLUEMARBLE_BACKUP_KEY`. */
-  readonly keys?: string;
   /** Reads outlast a store or a connection that drops them. Without this, they fail within seconds. */
   readonly repeats?: RepeatOptions;
   readonly downloads?: DownloadOptions;
@@ -110,9 +109,9 @@ export function openBucket(address: string, options: BucketOptions = {}): Opened
   };
 }
 
-function storeAt(address: string, { repeats, keys }: BucketOptions): EncryptedStore {
+function storeAt(address: string, { repeats, ...ring }: BucketOptions): EncryptedStore {
   const s3 = s3Address(address);
-  return new EncryptedStore(s3 === undefined ? new FolderStore(address) : new S3Store(s3, repeats), keys);
+  return new EncryptedStore(s3 === undefined ? new FolderStore(address) : new S3Store(s3, repeats), ring);
 }
 
 interface Source {

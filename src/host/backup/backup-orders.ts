@@ -2,9 +2,10 @@
 //
 // They go over HTTP, so they also reach nodes without a supervisor. An order could send the world's key elsewhere, and
 // that port has no TLS. So its token signs the whole order, and a change counts only at one revision.
-import { backupKeys } from '../../adapters/buckets/backup-key.ts';
+import { backupKeys, derivedKey } from '../../adapters/buckets/backup-key.ts';
 import { openBucketInThread } from '../../adapters/buckets/in-thread.ts';
 import type { OpenedBucket } from '../../adapters/buckets/open.ts';
+import { unlessUnusable } from '../../adapters/buckets/studio-key-file.ts';
 import { bearer } from '../../adapters/node/http/bearer.ts';
 import type { SupervisorRoutes } from '../../adapters/node/http/http.ts';
 import { staffHalfOf, supervisorToken } from '../../adapters/node/keys/world-key.ts';
@@ -18,6 +19,7 @@ import { askNode } from '../core/ask-node.ts';
 import { type BucketOwner, whyOf } from './bucket-files.ts';
 import { checkEncryption, claimBucket, probeBucket } from './bucket-probe.ts';
 import { markLeft } from './left-backup.ts';
+import { saveOperatorsKey } from './operators-key.ts';
 
 const PATH = '/v1/backup';
 /** A node closes a connection that is silent for longer. */
@@ -33,6 +35,8 @@ interface BucketOrder {
   readonly claim: BucketOwner;
   /** The command's own environment has this key, so a new backup must use it. */
   readonly keyId?: string | undefined;
+  /** A new backup gets no key. */
+  readonly isPlain?: boolean | undefined;
 }
 
 /** The world is leaving the bucket `to`. */
@@ -56,7 +60,8 @@ export type OrderAnswer =
       readonly kind: 'done';
       readonly isChanged: boolean;
       readonly isVersioned?: boolean;
-      readonly isEncrypted?: boolean;
+      /** Names the key of the bucket's backup. It's `null` for a plain one. */
+      readonly keyId?: string | null;
     }
   | { readonly kind: 'refused'; readonly why: string };
 
@@ -64,6 +69,11 @@ export type OrderAnswer =
 export interface OrderKey {
   readonly key: Uint8Array;
   readonly salt: string | undefined;
+}
+
+interface OrderSetting {
+  readonly key: Uint8Array;
+  readonly isSupervised: boolean;
 }
 
 type OrderedNode = Pick<WorldNode, 'topology' | 'status' | 'changeTopology'>;
@@ -80,7 +90,7 @@ export async function sendOrder(node: NodePlan, order: BackupOrder, key: OrderKe
 export function withBackupOrders(
   routes: SupervisorRoutes,
   node: OrderedNode,
-  { key, isSupervised }: { readonly key: Uint8Array; readonly isSupervised: boolean },
+  { key, isSupervised }: OrderSetting,
 ): SupervisorRoutes {
   if (staffHalfOf(key) === null) return routes;
   const answer = async (query: string): Promise<Uint8Array> => {
@@ -88,7 +98,9 @@ export function withBackupOrders(
     // A gateway may drain itself and keep its key. So it doesn't matter whether the topology has one now.
     const isForgeable = order.kind !== 'look' && staffHalfOf(key) === undefined && !isOnOneMachine(node.topology());
     const why = order.kind === 'set' ? `Nothing was changed, because ${OLD_KEY}.` : OLD_KEY;
-    const result: OrderAnswer = isForgeable ? { kind: 'refused', why } : await carryOut(order, node, isSupervised);
+    const result: OrderAnswer = isForgeable
+      ? { kind: 'refused', why }
+      : await carryOut(order, node, { key, isSupervised });
     return new TextEncoder().encode(JSON.stringify(result));
   };
   return {
@@ -102,14 +114,18 @@ function tokenFor(query: string, { key, salt = '' }: OrderKey): string {
   return supervisorToken(key, `${salt}\0${PATH}?${query}`);
 }
 
-async function carryOut(order: BackupOrder, node: OrderedNode, isSupervised: boolean): Promise<OrderAnswer> {
+async function carryOut(
+  order: BackupOrder,
+  node: OrderedNode,
+  { key, isSupervised }: OrderSetting,
+): Promise<OrderAnswer> {
   // The answer travels in the clear, so it has neither passwords nor salts.
   const { engines: _engines, salts: _salts, ...topology } = node.topology();
   if (order.kind === 'look') return { kind: 'seen', topology, isSupervised };
   if (order.kind === 'set') return change(order, node);
-  const bucket = openBucketInThread(order.to);
+  const bucket = openBucketInThread(order.to, { worldKey: key, isPlain: order.kind !== 'leave' && order.isPlain });
   try {
-    if (order.kind !== 'leave') return await tryBucket(bucket, order, node);
+    if (order.kind !== 'leave') return await tryBucket(bucket, order, node, key);
     await markLeft(bucket, order.next, order.nowMs);
     return { kind: 'done', isChanged: false };
   } catch (cause) {
@@ -120,14 +136,22 @@ async function carryOut(order: BackupOrder, node: OrderedNode, isSupervised: boo
   }
 }
 
-async function tryBucket(bucket: OpenedBucket, order: BucketOrder, node: OrderedNode): Promise<OrderAnswer> {
-  const { kind, to, claim, keyId } = order;
+async function tryBucket(
+  bucket: OpenedBucket,
+  order: BucketOrder,
+  node: OrderedNode,
+  worldKey: Uint8Array,
+): Promise<OrderAnswer> {
+  const { kind, to, claim, keyId: wanted, isPlain } = order;
   const isInUse = node.topology().backup?.to === to;
   if (!isInUse && kind === 'claim') valueOf(await bucket.clearUnused());
-  if (!isInUse) await checkEncryption(bucket, () => keyId ?? backupKeys()[0]?.id);
+  if (!isInUse && isPlain !== true) await checkEncryption(bucket, () => wanted ?? backupKeys()[0]?.id);
   await (kind === 'claim' ? claimBucket(bucket, claim, isInUse) : probeBucket(bucket, claim));
-  const [isVersioned, isEncrypted] = [valueOf(await bucket.hasShownVersions()), valueOf(await bucket.keyId()) !== null];
-  return { kind: 'done', isChanged: false, isVersioned, isEncrypted };
+  const [isVersioned, keyId] = [valueOf(await bucket.hasShownVersions()), valueOf(await bucket.keyId())];
+  // With its own copy, a machine can go on after `world.key` was replaced. A service may have no home to write to.
+  const own = derivedKey(worldKey);
+  if (keyId === own.id) unlessUnusable(() => saveOperatorsKey(claim.world, own, [to]));
+  return { kind: 'done', isChanged: false, isVersioned, keyId };
 }
 
 async function change(order: Extract<BackupOrder, { kind: 'set' }>, node: OrderedNode): Promise<OrderAnswer> {

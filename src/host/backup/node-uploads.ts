@@ -105,7 +105,7 @@ class NodeUploads {
   }
 
   open(address: string, superseded: (owner: string) => void): Bucket {
-    const bucket = openBucketInThread(address);
+    const bucket = openBucketInThread(address, { worldKey: this.#o.key });
     const checkClaim = ownerCheck(bucket, this.#o.clock, () => this.#o.node().topology().backupId, superseded);
     const checkOwner = async (isPut: boolean): Promise<void> => {
       await checkClaim(isPut);

@@ -19,7 +19,7 @@ export function startFirstBackup(folder: string, to: string, ports: CommandPorts
     if (text !== noted) terminal.note(`The first backup: ${text}`);
     noted = text;
   };
-  const request = { folder, to, keepMs: undefined, stops: false, waitMs: 0, isJson: false };
+  const request = { folder, to, keepMs: undefined, stops: false, isUnattended: true, waitMs: 0, isJson: false };
   const attempt = async (): Promise<void> => {
     const world = findWorld(folder);
     if (world?.topology.backupId !== undefined) return void tries.stop();

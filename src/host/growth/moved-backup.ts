@@ -1,7 +1,7 @@
 // Says what an operator must still do after `backup --to` has named another address.
 //
 // `set-backup.ts` prints it. The former address lacks all play since the move.
-import { s3Address } from '../../adapters/buckets/address.ts';
+import { isInside } from '../../adapters/buckets/address.ts';
 
 const NESTED =
   'Warning: the new backup lies inside the former one, and would be deleted with it. Run `backup --to` with an address beside it.';
@@ -19,15 +19,4 @@ export function movedBackupNotes(former: string, to: string): readonly string[] 
 /** Returns a warning for a former bucket that didn't take the mark of `left-backup.ts`. */
 export function unmarkedNote(former: string): string {
   return `Warning: ${former} couldn't be marked as outdated. Take it out of your service's --backup, or an empty disk restores it.`;
-}
-
-/** Returns whether deleting `outer` would also delete `inner`. */
-export function isInside(inner: string, outer: string): boolean {
-  return placeOf(inner).startsWith(placeOf(outer));
-}
-
-function placeOf(address: string): string {
-  const s3 = s3Address(address);
-  if (s3 === undefined) return `${address.replaceAll('\\', '/')}/`;
-  return `${s3.endpoint ?? 's3'} ${s3.bucket}/${s3.prefix}`;
 }

@@ -1,7 +1,8 @@
 // `bluemarble backup --to`, `--keep`, `--max-loss` and `--stop`: starts, changes or stops the continuous backup of a running world.
 //
 // The nodes try the bucket before anything changes, so this process needs no key for it. Each step is safe to repeat.
-import { backupKeys } from '../../adapters/buckets/backup-key.ts';
+import { isInside } from '../../adapters/buckets/address.ts';
+import { backupKeys, derivedKey } from '../../adapters/buckets/backup-key.ts';
 import { hasFile } from '../../adapters/node/files/process-files.ts';
 import { systemEntropy } from '../../adapters/node/keys/secrets.ts';
 import { loadWholeKey } from '../../adapters/node/keys/world-key.ts';
@@ -17,7 +18,7 @@ import { readJsonOf } from '../core/ask-node.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, noWorld } from '../core/commands.ts';
 import { formatLongSpan } from '../core/duration.ts';
 import { makeChange } from './change-command.ts';
-import { isInside, movedBackupNotes, unmarkedNote } from './moved-backup.ts';
+import { movedBackupNotes, unmarkedNote } from './moved-backup.ts';
 import { printResult } from '../core/lines.ts';
 import { isOperatorsFolder } from '../machines/operators-folder.ts';
 import { BackupWatch, costOf } from '../status/backup-watch.ts';
@@ -25,14 +26,13 @@ import { readPlaces } from '../core/topology-file.ts';
 import { waitFor } from '../core/waits.ts';
 import { KEY_FILE, TOPOLOGY_FILE } from '../core/world-folder.ts';
 import { type OrderKey, sendOrder } from '../backup/backup-orders.ts';
+import { type KeyReport, keyText, saveOperatorsKey } from '../backup/operators-key.ts';
 import { VERSIONED } from '../backup/versioned-bucket.ts';
 
 const AGAIN_MS = 500;
 const STATUS_MS_MAX = 3_000;
 const ID_BYTES = 12;
 const NO_NODE = 'No node answers, so nothing was changed. `bluemarble status` shows whether the world runs.';
-const ENCRYPTED = "It's encrypted. Nobody can restore it without its key, so keep a copy away from your servers.";
-const PLAIN = `It isn't encrypted. To change that, follow "Encrypt it" in docs/operate/backup.md.`;
 
 export interface BackupRequest extends AskOptions {
   /** The bucket's checked address. By default, the backup keeps its address. */
@@ -40,12 +40,16 @@ export interface BackupRequest extends AskOptions {
   readonly keepMs: number | undefined;
   readonly lossMs?: number | undefined;
   readonly stops: boolean;
+  /** A new backup gets no key. */
+  readonly isPlain?: boolean | undefined;
+  /** The operator has `world.key` on another computer, so this process saves no key. */
+  readonly isUnattended?: boolean;
   /** The command waits so long for the first moment that can be restored. */
   readonly waitMs: number;
 }
 
 /** `--json` prints this. */
-interface BackupReport extends Pick<BackupView, 'lossMs' | 'monthlyWrites' | 'isEncrypted'> {
+interface BackupReport extends Pick<BackupView, 'lossMs' | 'monthlyWrites'>, Partial<KeyReport> {
   /** `starting` means that the backup is on, but has no recent moment yet. */
   readonly state: 'on' | 'starting' | 'off' | 'refused' | 'unknown';
   readonly isChanged: boolean;
@@ -78,9 +82,10 @@ async function changeBackup(request: BackupRequest, ports: CommandPorts): Promis
   if (typeof world === 'string') return refused(world);
   const change = changeFor(request, world.topology);
   const tried = setBackup.edit(world.topology, change, { running: [] });
-  const fault =
-    typeof tried === 'string' ? tried : request.to && (await probe(world, request.to, change.id ?? '', ports));
-  if (fault !== undefined) return refused(fault);
+  if (typeof tried === 'string') return refused(tried);
+  const probed =
+    request.to === undefined ? undefined : await probe(world, { ...request, to: request.to }, change, ports);
+  if (typeof probed === 'string') return refused(probed);
   // The first mark outlasts an interrupted command, and the second has the right time after a slow change.
   const isMarked = await markFormer(world, change, ports);
   const isChanged = await send(change, world, request, ports);
@@ -94,18 +99,19 @@ async function changeBackup(request: BackupRequest, ports: CommandPorts): Promis
   const topology = { ...world.topology, backup: change.backup };
   const view = new BackupWatch().see(topology, await statusesOf(topology), ports.clock.wallMs());
   const { lossMs, monthlyWrites } = view ?? {};
-  const setting = { isChanged, to, keepMs, ...(lossMs && monthlyWrites && { lossMs, monthlyWrites }) };
+  const setting = { isChanged, to, keepMs, ...(lossMs && monthlyWrites && { lossMs, monthlyWrites }), ...probed };
   const on = `The world backs up to ${to}, and keeps ${formatLongSpan(keepMs)}.`;
   const cost = view === undefined ? '' : `\nThe backup ${costOf(view)}, depending on play.`;
   for (const note of movedBackupNotes(world.topology.backup?.to ?? to, to)) ports.terminal.note(`${note}\n`);
   if (isChanged && request.waitMs > 0) ports.terminal.note('Waiting until the bucket can restore the world …\n');
   const { newestAtMs, isEncrypted } = (await awaitMoment(world, to, request.waitMs, ports)) ?? {};
   if (newestAtMs === undefined) {
-    const text = `${on} It has no recent moment to restore yet. \`bluemarble status\` shows its age.${cost}`;
+    const text = `${on} It has no recent moment to restore yet. \`bluemarble status\` shows its age.${cost}${probed ? `\n${keyText(probed)}` : ''}`;
     return { state: 'starting', ...setting, text };
   }
-  const text = `${on} Its newest moment is ${new Date(newestAtMs).toISOString()}.${cost}\n${isEncrypted ? ENCRYPTED : PLAIN}`;
-  return { state: 'on', ...setting, newestAtMs, isEncrypted: isEncrypted === true, text };
+  const encryption = probed ?? { isEncrypted: isEncrypted === true };
+  const text = `${on} Its newest moment is ${new Date(newestAtMs).toISOString()}.${cost}\n${keyText(encryption)}`;
+  return { state: 'on', ...setting, newestAtMs, ...encryption, text };
 }
 
 /** Asks a node for the topology, since a container's file may be years old. Returns a sentence if none answers. */
@@ -134,18 +140,24 @@ function changeFor(request: BackupRequest, { backup, backupId = newId() }: Topol
   return { kind: 'set-backup', backup: planOf({ to, keepMs, lossMs }), id: backupId };
 }
 
-/** Returns a sentence if a node can't use the bucket. Nodes take turns, because each removes all probes that it finds. */
+/**
+ * Returns the backup's key, or a sentence if a node can't use the bucket. Nodes take turns, because each removes all
+ * probes that it finds.
+ */
 async function probe(
-  { node: first, topology, key }: SeenWorld,
-  to: string,
-  id: string,
+  world: SeenWorld,
+  request: BackupRequest & { readonly to: string },
+  { id }: SetBackup,
   { terminal }: CommandPorts,
-): Promise<string | undefined> {
-  const claim = { id, world: topology.world, probe: newId() };
-  const keyId = topology.backup?.to === to ? undefined : backupKeys()[0]?.id;
+): Promise<KeyReport | string> {
+  const [{ node: first, topology, key }, { to, isPlain }] = [world, request];
+  let found: string | null | undefined;
+  const claim = { id: id ?? '', world: topology.world, probe: newId() };
+  const keyId = topology.backup?.to === to || isPlain === true ? undefined : backupKeys()[0]?.id;
   const steps = [['claim', first] as const, ...storingNodes(topology).map((node) => ['probe', node] as const)];
   for (const [kind, node] of steps) {
-    const answer = await sendOrder(node, { kind, to, claim, keyId }, key);
+    const answer = await sendOrder(node, { kind, to, claim, keyId, isPlain }, key);
+    if (answer?.kind === 'done') found ??= answer.keyId;
     if (answer?.kind === 'refused') return `Nothing was changed, because ${node.name} can't use ${to}: ${answer.why}.`;
     if (kind === 'probe' && node.id === first.id && answer?.kind === 'done' && answer.isVersioned === true)
       terminal.note(`${VERSIONED}\n`);
@@ -154,7 +166,11 @@ async function probe(
       return `Nothing was changed, because ${to} didn't answer ${node.name} in time.`;
     terminal.note(`${node.name} doesn't answer, so it hasn't tried the bucket. Check \`bluemarble status\` later.\n`);
   }
-  return undefined;
+  if (typeof found !== 'string') return { isEncrypted: false };
+  if (isPlain === true) return `Nothing was changed, because ${to} is encrypted for good. Name a new folder or prefix.`;
+  const own = derivedKey(key.key);
+  if (found !== own.id || request.isUnattended === true) return { isEncrypted: true, keyId: found };
+  return { isEncrypted: true, keyId: found, keyFile: saveOperatorsKey(topology.world, own, [request.folder, to]) };
 }
 
 /** Tells the bucket that the change leaves. Returns whether it has a mark now. A broken bucket stops no change. */

@@ -1,11 +1,13 @@
 // `bluemarble access replace-key` and `access end-sessions`: recover from a leak of the world's key or of tokens.
 //
 // Nodes authenticate each other with the key, so it can change only while none of them runs.
+import { BACKUP_KEY, derivedKey } from '../../adapters/buckets/backup-key.ts';
+import { saveKey } from '../../adapters/buckets/studio-key-file.ts';
 import { supervisorOf } from '../../adapters/node/processes/control.ts';
 import { namesIn } from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
-import { replaceWorldKeys, worldKeysBelow } from '../../adapters/node/keys/world-key.ts';
+import { loadWorldKey, replaceWorldKeys, worldKeysBelow } from '../../adapters/node/keys/world-key.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, noWorld } from '../core/commands.ts';
 import { hasMachineAuthority } from '../../adapters/node/keys/machine-authority.ts';
 import { callOrReport, worldIn } from './calls.ts';
@@ -40,13 +42,30 @@ export async function replaceKey({ folder, certs, isJson }: KeyReplacement, term
   const files = certs === undefined ? [await keyOfStoppedWorld(folder)] : keysOfMachines(certs);
   const whole = certs === undefined ? files : wholeKeyFiles(certs);
   const all = certs === undefined ? files : [...files, `${certs}/${GATEWAY_KEY_FILE}`];
+  const backups = saveBackupKey(certs ?? folder);
   replaceWorldKeys(all, (file) => whole.includes(file));
   const start = `Start the world with ${toType('up', folder)}.`;
   const isInvited = certs === undefined && findWorld(folder)?.here !== undefined;
   const copied = isInvited ? "this file into each other machine's" : `each machine's ${KEY_FILE} into its`;
   const copy = `Stop the world with \`bluemarble down --all\`, copy ${copied} data folder, and start it.`;
   const next = certs === undefined && !isInvited ? start : copy;
-  printResult(terminal, isJson, { files }, [...files.map((file) => `${file} is new.`), next, ...AFTERWARDS]);
+  printResult(terminal, isJson, { files }, [
+    ...files.map((file) => `${file} is new.`),
+    next,
+    ...AFTERWARDS,
+    ...backups,
+  ]);
+}
+
+/** A backup's key may derive from the old `world.key`, and must outlast it. Returns lines to print. */
+function saveBackupKey(folder: string): readonly string[] {
+  const topology = findWorld(folder)?.topology;
+  if (topology !== undefined && topology.backupId === undefined) return [];
+  const file = saveKey(topology?.world ?? 'world', derivedKey(loadWorldKey(`${folder}/${KEY_FILE}`)));
+  return [
+    `Unless you set ${BACKUP_KEY}, the old key also opens your backup. Run \`bluemarble backup --to\` with a new prefix.`,
+    `The former backup's key stays in ${file}`,
+  ];
 }
 
 async function keyOfStoppedWorld(folder: string): Promise<string> {

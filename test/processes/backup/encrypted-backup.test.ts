@@ -79,6 +79,28 @@ test('an encrypted backup shows nothing, and restores only with its key and with
   await assertRefused(key, /no moment.*Check its address\.$/m, '--service', '--existing');
 });
 
+test('a backup is encrypted by default, and its saved key restores it after the world is lost', async (t) => {
+  const [world, bucket] = [await found(t, ''), folderOf(t)];
+  const inside = await runCommand(['backup', '--to', bucket, '--data', world.folder], { XDG_CONFIG_HOME: bucket });
+  assert.match(inside.err, /key would be saved inside .* so nothing was changed/);
+  const { keyFile, text } = JSON.parse(await run(world.folder, 'backup', '--to', bucket, '--json'));
+  assert.ok(text.includes(`its key is in ${keyFile}`), text);
+  assert.match((await runCommand(['backup', '--to', bucket, '--plain', '--data', world.folder])).err, /for good/);
+  await untilBackedUp(world);
+  await end(world, 'SIGTERM');
+  const key = readFileSync(keyFile, 'utf8').trim();
+  for (const [name, bytes] of filesIn(bucket)) assert.equal(bytes.indexOf('BME1'), 0, name);
+  for (const [name, bytes] of filesIn(world.folder)) assert.ok(!bytes.includes(key.slice(-64)), name);
+
+  const elsewhere = { XDG_CONFIG_HOME: folderOf(t) };
+  const list = ['backup', '--list', bucket, '--data', world.folder];
+  assert.equal((await runCommand(list, elsewhere)).code, 0, "the world's own key opens it");
+  rmSync(world.folder, { recursive: true });
+  assert.match((await runCommand(list, elsewhere)).err, /look there on the machine that began the backup/);
+  assert.equal((await runCommand(list, { ...elsewhere, [BACKUP_KEY]: key })).code, 0);
+  await assertRestores(t, '', bucket);
+});
+
 test('a world encrypts its plain backup, plays on without the key, and changes it', { skip: untilNight }, async (t) => {
   const [plain, first, second] = [folderOf(t), folderOf(t), folderOf(t)];
   let world = await found(t, '');
@@ -88,8 +110,8 @@ test('a world encrypts its plain backup, plays on without the key, and changes i
     world = await start(t, keys, folder);
   };
   const mistaken = await runCommand(['backup', '--to', plain, '--data', folder], { [BACKUP_KEY]: OLD.key });
-  assert.match(mistaken.err, /Nothing was changed.*wouldn't be encrypted/);
-  assert.match(await run(folder, 'backup', '--to', plain), /isn't encrypted/);
+  assert.match(mistaken.err, /Nothing was changed.*would get the key/);
+  assert.match(await run(folder, 'backup', '--to', plain, '--plain'), /isn't encrypted/);
   await restart(OLD.key);
   await untilBackedUp(world);
   assert.match(await statusOf(folder), /not encrypted/);
