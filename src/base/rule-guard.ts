@@ -72,11 +72,19 @@ export function duringRule<Result, Given = undefined>(
   }
 }
 
+const forgetters: (() => void)[] = [];
+
+/** A rule that is cut off runs no `finally`. So a module that keeps state during a rule drops it in `forget`. */
+export function whenAbandoned(forget: () => void): void {
+  forgetters.push(forget);
+}
+
 /** Forgets a rule that was cut off, so that the guards let the process go on. `depth` runs are still under way. */
 export function abandonRule(depth: number): void {
   underWay = '';
   useStandIn(undefined);
   abandonRuns(depth);
+  for (const forget of forgetters) forget();
 }
 
 /** Returns the name of the rule that runs. It's empty between rules. */

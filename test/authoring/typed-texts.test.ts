@@ -3,6 +3,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { event, feature, t, table, takes, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
+import { endsWithin } from '../../src/adapters/node/processes/time-limit.ts';
+import { AuthoredGroup } from '../support/authored-group.ts';
 
 const text = t.visibleText(40);
 const street = feature('regional', { shouted: event({ player: t.player, text }) }).commands({
@@ -168,4 +170,29 @@ test('an erasure blanks texts that a rule has filtered or shortened, and no line
   const bell = 'The bell rings at noon';
   const left = ['', bell, '', bell, 'the **** Elm Street', bell, '', '', 'A hero fell'];
   assert.deepEqual(await bob.inn.all().orThrow(), left);
+});
+
+test('a rule that a time limit has cut off lends no text to later rules', async () => {
+  let hasHung = false;
+  const mayor = feature('linearizable', { signs: table({ id: t.id, text: plain }) })
+    .commands({
+      hang: takes({ text }, () => {
+        hasHung = true;
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+      }),
+      pave: ({ signs }) => void signs.insert({ text: 'Elm Street' }),
+    })
+    .queries({ all: ({ signs }) => signs.all().map((row) => row.text) });
+  const town = world({ mayor }, { stock: [], topology: 'small' });
+  const game = await simulate(town, { seed: 1 });
+  const [ann, bob] = [await game.player('ann'), await game.player('bob')];
+  // A restore replays entries like this, on a state that it drops afterwards.
+  for (let limitMs = 50; !hasHung; limitMs *= 2) {
+    const replay = new AuthoredGroup(town).player(ann.session.player);
+    assert.ok(!endsWithin(limitMs, () => replay('mayor.hang', { text: 'Elm Street' })));
+  }
+  await bob.mayor.pave().orThrow();
+  await game.call('erasures.erase', { player: ann.session.player, by: 'support', days: 0 }).orThrow();
+  await game.pass('20 s');
+  assert.deepEqual(await bob.mayor.all().orThrow(), ['Elm Street']);
 });

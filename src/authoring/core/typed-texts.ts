@@ -4,6 +4,7 @@
 // 1. A written text belongs to the authors of each source that it contains, or whose beginning it is.
 // 2. A filter may have changed it. So it also belongs to a single source of which it has half the letters.
 // 3. A plain `t.text` that no caller has typed may be a studio's word, such as a team. It counts only for rows without players.
+import { whenAbandoned } from '../../base/rule-guard.ts';
 import { hasTexts, type MarkedText, type PersonalMarks, textsIn } from '../../wire/personal-marks.ts';
 import { hiddenIn } from '../../world/tables/hidden-values.ts';
 import { writersOf } from '../../world/tables/text-writers.ts';
@@ -50,6 +51,8 @@ export interface TextPlace {
 let given: Source | null = null;
 /** It's `undefined` between rules, so that no query decides an entry. */
 let read: Source | null | undefined;
+// Otherwise all later rules would count as parts of the one that was cut off.
+whenAbandoned(() => endSources(undefined));
 
 /** Call it before a rule, and pass its result to `endSources` afterwards. */
 export function beginSources(): typeof read {
