@@ -18,7 +18,9 @@ import { allUp, end, folderOf, order, pidsOf, until, upBy } from '../../support/
 import { waitUntil } from '../../support/wait-until.ts';
 
 const WORLD = `import { fragile } from '${import.meta.resolve('../../support/fragile-feature.ts')}';
-export default [fragile({ needs: true }), { ...fragile({ promise: 'regional' }), name: 'brittle' }];
+import { world } from '${import.meta.resolve('../../../src/index.ts')}';
+const setup = world({}, { newPlayers: { gold: 10, items: [] } });
+export default [...setup, fragile({ needs: true }), { ...fragile({ promise: 'regional' }), name: 'brittle' }];
 `;
 const features = [fragile({ needs: true }), { ...fragile({ promise: 'regional' }), name: 'brittle' }] as Feature[];
 
@@ -57,6 +59,9 @@ test('what throws costs its own call, and everybody else plays on', { skip: unti
     const outcome = await bob.ask(call, { key: 1, how: 'not' });
     assert.deepEqual(outcome.kind === 'done' && outcome.value, { counts: [1] }, JSON.stringify(outcome));
   }
+  // Each `fragile.add` takes a coin from the first player, and only the last one has succeeded.
+  const mine = await ann.call('holdings.mine', null);
+  assert.equal(mine.kind === 'done' && mine.value.gold, 9);
   assert.deepEqual(pidsOf(await until(world, allUp)), before);
   for (const [name, about] of [
     ['global-1', 'fragile.add in economy'],
