@@ -65,9 +65,10 @@ const field = fieldParts.commands({
 const game = world({ town, field }, { stock: [], newPlayers: { gold: GOLD } });
 
 /** Throws if the shards differ from one log. Returns how many rules the hub and the homes have decided. */
-export function playSchedule(seed: number | string) {
+export function playSchedule(seed: number | string, { hasRealms = false } = {}) {
   const random = new Random(seed);
   const homes = new LinkedHomes(game, random.integer(2, 5));
+  if (hasRealms) homes.spreadOverRealms();
   for (let player = 1; player <= PLAYERS; player++) homes.enter(player);
   firstDice.clear();
   const [calls, pace] = [new Array<Loose>(), random.integer(2, 8)];
@@ -115,7 +116,9 @@ export function disturb(homes: LinkedHomes, random: Random) {
 
 function compare(homes: LinkedHomes, calls: Loose[]) {
   assert.deepEqual(homes.faults, []);
-  const decided = homes.pushes.map(({ value }) => JSON.parse(value.json));
+  const decided = homes.pushes.flatMap(({ push: name, value }) =>
+    name === 'town.decided' ? JSON.parse(value.json) : [],
+  );
   const ofCalls = decided.flatMap(({ id }) => calls[id] ?? []);
   const linesOf = (some: Loose[]) => Object.groupBy(some, ({ line }) => line);
   assert.deepEqual(linesOf(ofCalls), linesOf(calls), 'each rule is decided once, in the order of its line');

@@ -11,6 +11,7 @@ import { isDeferred, LATE_PUSH } from '../../src/wire/economy/journeys.ts';
 import {
   changeRules,
   type FeatureRegistry,
+  JOIN,
   onlyThese,
   RULES_CHANGE,
   versionOfFeature,
@@ -27,6 +28,8 @@ import type { Feature, Surroundings } from '../../src/world/core/feature.ts';
 import type { Fact } from '../../src/wire/staff/audit-log.ts';
 import { routesFeature } from '../../src/world/homes/routes-feature.ts';
 import { isOwnFeature } from '../../src/world/core/stock-mark.ts';
+import { LEARN_REALMS, type RealmPlan, REALMS } from '../../src/wire/topology/realms.ts';
+import { REVISE } from '../../src/world/core/revision.ts';
 import { nearbyShards } from '../../src/services/topology/homes.ts';
 
 const ROUNDS_MAX = 2_000;
@@ -155,6 +158,21 @@ export class LinkedHomes extends LogLinks {
       '$routes.learn',
       shards.map(({ number }) => number),
     );
+    return this;
+  }
+
+  /** Makes each further shard the home of a realm on its own site. Its players then pledge, and rarely lend. */
+  spreadOverRealms() {
+    const plans = this.shards.map(({ number }, at): RealmPlan => {
+      const own = { name: `r${at}`, region: this.region.number + 50 + at, site: at === 0 ? null : `r${at}` };
+      const same = { state: 'open', into: null, acceptsLoss: false, playersMax: 10, edition: 1 } as const;
+      return { ...own, ...same, shard: at === 0 ? null : number };
+    });
+    for (const log of this.shards) {
+      log.apply(REVISE);
+      log.apply(serviceCommand(JOIN, REALMS));
+      log.apply(serviceCommand(LEARN_REALMS, plans));
+    }
     return this;
   }
 

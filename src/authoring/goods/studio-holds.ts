@@ -42,6 +42,7 @@ export function endStudioHolds(ledger: ItemLedger, call: CallUnderWay, player: n
 
 /** Returns whether more is locked than this home has on record, such as the goods in a letter. */
 function hasLocksInHub(ledger: ItemLedger, call: CallUnderWay, player: number): boolean {
+  if (ledger.guard?.hasStaked(player) === true) return true;
   const records = runningFeaturesOf(call).map(({ feature, state }) => feature.goods?.rowsOf(state));
   return lockedGoods(ledger, player).some((item) => {
     const recorded = records.reduce((sum, rows) => sum + onRecord(ledger, rows, { player, item }), 0);

@@ -57,6 +57,10 @@ const inSlots: SlotPart<State> = {
   watch() {},
   take: (state, player) => state.rows.undoLog.moving(() => takeWatches(state, player)),
   put: (state, player, bytes) => state.rows.undoLog.moving(() => putWatches(state, player, bytes)),
+  resume(state, player, hasChanged) {
+    putWatches(state, player, undefined);
+    if (hasChanged) mark(state, player, 0);
+  },
 };
 
 /** The tables share the source's undo log, so each change of the source wakes this feature. */

@@ -24,13 +24,14 @@ const count = integer(0, MANY);
 const name = text(0, MANY);
 const bytes = octets(MANY);
 
+const stacks = list(object({ kind: name, count, locked: count }), MANY);
 const goods = object({
   isOpen: boolean(),
   gold: count,
   goldLocked: count,
   items: list(object({ id: count, kind: name, lockedIn: count, packed: name }), MANY),
   worn: list(object({ item: count, slot: name }), MANY),
-  stacks: list(object({ kind: name, count, locked: count }), MANY),
+  stacks,
 });
 /** Holds a player's rows of the ledger, in their order. */
 export type SlotGoods = Infer<typeof goods>;
@@ -102,6 +103,13 @@ const answer = object({
 });
 export type JobAnswer = Infer<typeof answer>;
 
+const features = list(name, MANY);
+const stake = object({ gold: count, goldLocked: count, items: list(count, MANY), stacks, features });
+/** Names what a job may take from a slot: these goods, and the owned rows of these features. */
+export type SlotStake = Infer<typeof stake>;
+const order = object({ items: list(count, MANY), stacks: list(name, MANY) });
+export type GoodsOrder = Infer<typeof order>;
+
 const search = object({ beforeMs: count, players: list(count, MANY), jobs: list(count, MANY) });
 
 const BODIES = {
@@ -124,6 +132,12 @@ const BODIES = {
   gap: object({ after: count, upTo: count }),
   /** The receiver has lost these deals. */
   lost: list(dealSchema, MANY),
+  /** The hub asks a home for a pledge. It travels as a longer `want`, so the previous release lends the slot. */
+  stake: object({ player: count, seed: name, rule: name, stake }),
+  /** A home sends a stake for the work with this seed. `view` is a copy of the whole slot. */
+  pledge: object({ seed: name, view: slotSchema, features, stake: counted }),
+  /** The hub returns the remains of a stake, and all that the rule has given. */
+  redeem: object({ stake: counted, order }),
 };
 export type LetterKind = keyof typeof BODIES;
 export type LetterBody<Kind extends LetterKind> = Infer<(typeof BODIES)[Kind]>;
@@ -133,7 +147,7 @@ const kinds = oneOf(Object.keys(BODIES) as LetterKind[]);
 
 export function encodeLetter({ kind, body }: Letter): Uint8Array {
   const writer = new ByteWriter(256);
-  kinds.encode(writer, kind);
+  kinds.encode(writer, kind === 'stake' ? 'want' : kind);
   (BODIES[kind] as Schema<unknown>).encode(writer, body);
   return writer.finish();
 }
@@ -141,7 +155,15 @@ export function encodeLetter({ kind, body }: Letter): Uint8Array {
 export function decodeLetter(letter: Uint8Array): Letter {
   const reader = new ByteReader(letter);
   const kind = kinds.decode(reader);
-  return { kind, body: BODIES[kind].decode(reader) } as Letter;
+  const body = BODIES[kind].decode(reader);
+  if (kind !== 'want' || reader.remaining === 0) return { kind, body } as Letter;
+  return { kind: 'stake', body: BODIES.stake.decode(new ByteReader(letter.subarray(1))) };
+}
+
+/** Returns the goods that a letter moves, if it moves any. */
+export function countedIn({ kind, body }: Letter): CountedSlot | null {
+  if (kind === 'pledge' || kind === 'redeem') return body.stake;
+  return kind === 'slot' ? body : kind === 'job' ? body.guest : null;
 }
 
 /** `rules` names the sender's code, and `sentMs` is its log's time. `part` counts a letter's pieces from 0. */

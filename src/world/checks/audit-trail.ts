@@ -60,7 +60,9 @@ export class AuditTrail {
       slots: new Map(logs.flatMap(({ slots }) => [...slots])),
     };
     for (const line of [...this.#ofHomes.values()].flat().sort((a, b) => a.atMs - b.atMs)) this.#apply(all, line);
-    return this.#compare(all, ledgers, (player) => ledgers.some(({ guard }) => guard?.holds(player)));
+    return this.#compare(all, ledgers, (player) =>
+      ledgers.some(({ guard }) => guard?.holds(player) && !guard.hasStaked(player)),
+    );
   }
 
   /** Returns a sentence for each thing that the ledger holds otherwise than its audit log says. */

@@ -52,6 +52,8 @@ export const FIRST_REVISIONS = {
   'rows-taken-back': 3,
   /** A realm's logs close a call without the hub. */
   'realm-closings': 3,
+  /** A realm's player pledges what a job may take, and doesn't lend their slot to the hub. */
+  pledges: 3,
   /** A state of the CRDT store takes more than 1,024 replica numbers. */
   'many-replicas': 3,
 } as const;

@@ -3,7 +3,7 @@
 // A slot's journey books no goods. Instead, a line has a later time than all lines that its slots have seen elsewhere.
 // So every reader gets the order of deciding by sorting by time, however the clocks differ.
 import { invariant } from '../../base/errors.ts';
-import type { Letter } from '../../wire/economy/home-letters.ts';
+import { countedIn, type Letter } from '../../wire/economy/home-letters.ts';
 import { HOMES_FACT, type HomesAudit } from '../../wire/economy/homes.ts';
 import type { HomeTraffic } from '../division/home-hooks.ts';
 import type { Shard } from './shard.ts';
@@ -26,8 +26,8 @@ export function bookDeparture(shard: Shard): number {
 }
 
 /** Returns `false` if the letter's slot must wait for the next entry. */
-export function bookArrival(shard: Shard, { kind, body }: Letter): boolean {
-  const leftMs = (kind === 'slot' ? body : kind === 'job' ? body.guest : null)?.bookedMs;
+export function bookArrival(shard: Shard, letter: Letter): boolean {
+  const leftMs = countedIn(letter)?.bookedMs;
   if (leftMs === undefined) return true;
   const isEarly = bookedMs(shard, shard.nowMs) <= leftMs;
   if (isEarly && shard.hasSentSlot) return false;

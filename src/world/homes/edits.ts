@@ -19,9 +19,11 @@ export function inPlaceOfEdits(shard: Shard, edits: readonly RowEdit[]): Located
   const tables = shard.owning.flatMap(tablesOf);
   const absent = edits.flatMap(({ of, key, was }) => {
     const table = tables.find(({ name }) => name === of);
-    if (table?.plan.owner === undefined || table.has(key as never)) return [];
+    if (table?.plan.owner === undefined) return [];
     const owner = was[table.plan.owner] ?? key;
-    return typeof owner === 'number' && !shard.holds(owner) ? [owner] : [];
+    if (typeof owner !== 'number') return [];
+    // The hub's rows would replace an edit of staked ones.
+    return shard.hasStaked(owner) || !(table.has(key as never) || shard.holds(owner)) ? [owner] : [];
   });
   const part = shard.parts.find(({ feature }) => feature.name === HOMES);
   if (absent.length === 0 || part === undefined) return undefined;

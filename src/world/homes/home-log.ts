@@ -6,6 +6,7 @@ import { type CommandEnvelope, encodeReply, type QueryEnvelope } from '../../wir
 import { RELEASE_GOODS } from '../../wire/economy/held-goods.ts';
 import type { Work } from '../../wire/economy/home-letters.ts';
 import { HOMES, type RoutedEvent, SHARD_AWAY } from '../../wire/economy/homes.ts';
+import { RESTRICTIONS } from '../../wire/economy/restriction-calls.ts';
 import { LATER } from '../../wire/economy/journeys.ts';
 import { type Request, requested } from '../../wire/events/requests.ts';
 import { readEvent } from '../core/events.ts';
@@ -18,7 +19,10 @@ import { runsAtHome } from './home-features.ts';
 import type { DueTimer, HomeHooks, HomeTraffic, TakenEvent } from '../division/home-hooks.ts';
 import { firstDue } from './home-state.ts';
 import { isHookWaiting, pursueHook, runHook } from './hooks-with-slots.ts';
-import { dueOwners, readLetters } from './inbox.ts';
+import { readLetters } from './inbox.ts';
+import { settlePledged } from './pledges.ts';
+import { settlePledges } from './shown-slots.ts';
+import { dueOwners } from './slots.ts';
 import { JOBS_MAX, type Outcome, pursue, resume } from './jobs.ts';
 import { announceRules, AWAY_MS } from './letters.ts';
 import { isCall, newJob, OWNED_TIMERS } from './lines.ts';
@@ -86,6 +90,7 @@ export class HomeLog implements HomeHooks {
     this.shard.step = step;
     this.shard.effort = 0;
     this.shard.guest = 0;
+    this.shard.shown.clear();
     this.shard.hasSentSlot = false;
     this.#begun = 0;
     this.#serial = 0;
@@ -237,7 +242,7 @@ export class HomeLog implements HomeHooks {
 
   /** Runs bookkeeping about a player if their slot is here. It never makes a rule need the slot. */
   ifHere(player: number, run: () => void): void {
-    if (this.shard.has(player)) this.guard.during(undefined, 0, run);
+    if (this.shard.has(player) && !this.shard.hasStaked(player, RESTRICTIONS)) this.guard.during(undefined, 0, run);
   }
 
   /** Reads the letters that have arrived, runs the jobs that may go on, and sends slots away. */
@@ -259,7 +264,9 @@ export class HomeLog implements HomeHooks {
     shard.effort = 0;
     invariant(shard.guest === 0, "a guest's slot leaves in the entry that has brought it");
     sweepSlots(shard);
+    settlePledged(shard);
     settleLoans(shard);
+    settlePledges(shard);
     forgetSeeds(shard);
     searchOverdue(shard);
     blankErased(shard, shard.means.changed() > changed);

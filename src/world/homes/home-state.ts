@@ -2,7 +2,7 @@
 //
 // The hub's directory of homes is the table `homes` of `shards`, because older worlds have it there.
 import { type Deal, dealSchema, type Slot, slotSchema, workSchema } from '../../wire/economy/home-letters.ts';
-import { boolean, integer, list, nullable, octets, text } from '../../wire/schema.ts';
+import { boolean, integer, list, nullable, object, octets, text } from '../../wire/schema.ts';
 import { createTable } from '../tables/of-tables.ts';
 import type { RowOf } from '../tables/plan.ts';
 import { SingleRow } from '../tables/single-row.ts';
@@ -172,6 +172,45 @@ function slotTables(undoLog: UndoLog) {
   };
 }
 
+const features = list(name, MANY);
+const pledgedColumns = {
+  player: count,
+  /** Holds the stake as it left, or as it has returned if `isBack`. */
+  stake: ownSlot,
+  /** The hub may change the rows of these features. */
+  features,
+  sinceMs: count,
+  /** The hub is away, so rules use the rest of the slot. */
+  isFreed: boolean(),
+  isBack: boolean(),
+  dueMs,
+};
+export type Pledged = RowOf<typeof pledgedColumns>;
+
+const pledgeColumns = {
+  player: count,
+  home: count,
+  /** Only the work with this seed uses the pledge. */
+  seed: name,
+  asks: count,
+  askedMs: count,
+  arrived: nullable(object({ view: ownSlot, stake: ownSlot, features })),
+  dueMs,
+};
+export type Pledge = RowOf<typeof pledgeColumns>;
+
+/** They take no saved bytes while they're empty. */
+function pledgeTables(undoLog: UndoLog) {
+  return {
+    /** A home lists the stakes that it has sent to the hub. */
+    pledged: createTable({ ...OF_PLAYERS, ...TIMED, name: 'pledged', columns: pledgedColumns }, undoLog),
+    /** The hub lists the pledges that it has, or has asked for. */
+    pledges: createTable({ ...OF_PLAYERS, ...TIMED, name: 'pledges', columns: pledgeColumns, by: ['seed'] }, undoLog),
+    /** A home sends a pledge along with these rules, and stakes the rows that they have changed before. */
+    stakedRules: createTable({ ...OWN, name: 'stakedRules', columns: { rule: name, features }, key: 'rule' }, undoLog),
+  };
+}
+
 function workTables(undoLog: UndoLog) {
   const seed = { timer: name, seed: name, secret: nullable(bytes), dueMs };
   const letter = { place: name, rules: count, sentMs: count, bytes };
@@ -244,6 +283,7 @@ function create() {
     ...named,
     /** It takes no saved bytes while it's empty (`kept-bags.ts`). */
     keepers: createTable({ ...OWN, name: 'keepers', columns: keeperColumns, key: 'log' }, undoLog),
+    ...pledgeTables(undoLog),
     singles: [head, switching, sweep, loss],
     tables,
     facts: new RowChanges(undoLog),
@@ -297,7 +337,7 @@ export function dueOf(state: HomeState): number | undefined {
   if (!isOn) return switching.get().dueMs ?? undefined;
   if (rules !== rulesInForce) return 0;
   let earliestMs = Math.min(searchMs ?? Infinity, sweep.get().dueMs ?? Infinity);
-  for (const table of [jobs, peers, loans, wanted, unfit, erased, moved, seeds])
+  for (const table of [jobs, peers, loans, wanted, unfit, erased, moved, seeds, state.pledged, state.pledges])
     earliestMs = Math.min(earliestMs, (table.least('dueMs') as number | undefined) ?? Infinity);
   return earliestMs === Infinity ? undefined : earliestMs;
 }

@@ -27,7 +27,12 @@ import { locate } from './realm-moves.ts';
 import { LEARN_KEEPERS } from '../../wire/economy/realm-bags.ts';
 import { learnKeepers } from './kept-bags.ts';
 
-const { create, save, slices, load, undoLog } = withLaterTables(ofTables(createHomeState), ({ keepers }) => [keepers]);
+const withKeepers = withLaterTables(ofTables(createHomeState), ({ keepers }) => [keepers]);
+const { create, save, slices, load, undoLog } = withLaterTables(
+  withKeepers,
+  ({ pledged, pledges, stakedRules }) => [pledged, pledges, stakedRules],
+  2,
+);
 
 export const homesFeature: Feature<HomeState> = {
   name: calls.HOMES,
@@ -117,14 +122,15 @@ function logOf(context: Pick<QueryContext, 'here'>): HomeLog | undefined {
   return homeHooksOf(context) as HomeLog | undefined;
 }
 
-function standingOf({ head, jobs, away, loans, peers, unfit, inHub }: HomeState, nowMs: number): calls.HomesStanding {
+function standingOf(state: HomeState, nowMs: number): calls.HomesStanding {
+  const { head, jobs, away, loans, pledged, pledges, peers, unfit, inHub } = state;
   const { isOn, nearby } = head.get();
   return {
     isOn,
     nearby,
     waiting: jobs.size,
     late: jobs.count('isLate', true),
-    loans: away.size + loans.size,
+    loans: away.size + loans.size + pledged.size + pledges.size,
     silent: [...peers].filter((peer) => isSilent(peer, nowMs)).map(({ log }) => log),
     unfit: unfit.size,
     inHub: [...inHub],

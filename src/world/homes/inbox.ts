@@ -13,7 +13,7 @@ import { isCall, newJob, park, wakeAll } from './lines.ts';
 import { followMove, forgetResident, noteWanted, postSlot, receive } from './loans.ts';
 import { noteOldCopy, OLD_COPY_MS } from './moved-slots.ts';
 import type { Shard } from './shard.ts';
-import { countTaken, putSlot, takeSlot } from './slots.ts';
+import { countTaken, dueOwners, putSlot, takeSlot } from './slots.ts';
 import { NO_REPLY, type Try, tryJob } from './tries.ts';
 import { bookArrival } from './books.ts';
 import { answerSearch, takeMissing } from './losses.ts';
@@ -21,6 +21,8 @@ import { underNewRules, withDraw } from './draws.ts';
 import { compare, reportLost, takeDeal, termsOf, withPartners } from './deals.ts';
 import { doubt } from './doubts.ts';
 import { noteOrder } from './kept-bags.ts';
+import { grantStake, takeStakeBack } from './pledges.ts';
+import { takePledge } from './shown-slots.ts';
 
 /** A letter waits for its sender's time, so that a player's time never goes back. It doesn't wait for a wrong clock. */
 export const SKEW_MS_MAX = 500;
@@ -55,6 +57,12 @@ function read(shard: Shard, origin: number, { kind, body }: Letter): void {
       return;
     case 'want':
       return noteWanted(shard, body);
+    case 'stake':
+      return grantStake(shard, body) ? undefined : noteWanted(shard, body.player);
+    case 'pledge':
+      return takePledge(shard, origin, body);
+    case 'redeem':
+      return takeStakeBack(shard, origin, body);
     case 'slot':
       takeDeal(shard, origin, body.deal);
       return receive(shard, origin, countTaken(shard, origin, body), body.deal);
@@ -127,15 +135,6 @@ function outcomeOf(shard: Shard, { isKept, reply, players, absent, cause, hasDra
   const isCrossed =
     cause === undefined && absent.size > 0 && absent.values().every((player) => shard.isVisiting(player));
   return { result: isCrossed ? 'crossed' : 'lacking', reply: NO_REPLY, hasDrawn };
-}
-
-/** Returns the features whose owned rows may be due, because slots have arrived since the entry began. */
-export function dueOwners({ owning, nowMs, step }: Shard): Shard['owning'] {
-  return owning.filter(({ feature, state }) => {
-    // A mirror's sender does its due work in `after`, and no rule has to wait for that.
-    if (feature.timers === undefined && feature.after !== undefined) return false;
-    return !step.idle.has(feature.name) && (feature.due?.(state) ?? Infinity) <= nowMs;
-  });
 }
 
 function takeAnswer(shard: Shard, origin: number, answer: JobAnswer): void {

@@ -16,6 +16,8 @@ import { AWAY_MS, post, reach } from './letters.ts';
 import { isCall, isBehind, NEW_JOB, park, timerBefore, waitingTimers } from './lines.ts';
 import { borrow, lend, notePartners, noteWanted, OVERDUE_MS, sendAway } from './loans.ts';
 import type { Shard } from './shard.ts';
+import { pledgeAlong } from './pledges.ts';
+import { isShown, raiseStakes, redeemShown, seeksPledge } from './shown-slots.ts';
 import { countSent } from './slots.ts';
 import { NO_REPLY, type Try, tryJob } from './tries.ts';
 import { isOwnFeature } from '../core/stock-mark.ts';
@@ -62,7 +64,8 @@ export function pursue(shard: Shard, job: Job, run?: () => void): Outcome | unde
   if (followsLateHandler(shard, job)) return void park(shard, job, lateIn(job, work.player));
   if (!shard.canDecide) return void park(shard, job, { dueMs: 0 });
   if (shard.perRealm.has(work.rule) && !shard.isResident(work.player)) return isRefused ? UNDONE : sendHome(shard, job);
-  if (shard.isHub && !job.needs.every((player) => shard.has(player))) return gather(shard, job, job.needs);
+  if (shard.isHub && !job.needs.every((player) => shard.has(player) || isShown(shard, job, player)))
+    return gather(shard, job, job.needs);
   const tried = tryJob(shard, job, { run });
   if (tried.isKept) return decided(shard, tried);
   return isRefused ? UNDONE : seekMissing(shard, withDraw(shard, job, tried.hasDrawn), tried);
@@ -85,10 +88,24 @@ function seekMissing(shard: Shard, job: Job, tried: Try): Outcome | undefined {
   const fault = crowdFault(shard, needs);
   if (fault !== undefined) return refuse(shard, job, fault);
   if (timer !== undefined) return void park(shard, job, { awaitedJob: timer.id, needs });
+  const pledged = [...tried.absent].filter((player) => shard.state.pledged.has(player));
+  if (pledged.length > 0) return awaitStakes(shard, job, pledged);
+  for (const player of raiseStakes(shard, job, tried.shown)) borrow(shard, player);
   if (shard.perRealm.has(job.work.rule)) return awaitResidents(shard, job, tried);
   const host = hostFor(shard, tried);
   if (host !== undefined && reach(shard, host) !== 'away') return sendOff(shard, job, tried, host);
   return shard.isHub ? gather(shard, job, needs) : sendOff(shard, job, tried, shard.hub);
+}
+
+/** Work waits at home for pledged slots. Once those are freed, it lacks the stake itself, and the hub is away. */
+function awaitStakes(shard: Shard, job: Job, needs: readonly number[]): Outcome | undefined {
+  const { kind, player, feature } = job.work;
+  // The returning rows are due by themselves, and would run a waiting timer twice.
+  const isReplaced = kind === 'timer' && shard.hasStaked(player, feature);
+  const isFreed = needs.some((each) => shard.state.pledged.get(each)?.isFreed === true);
+  if (isReplaced || isFreed || hasWaitedTooLong(shard, job)) return giveUp(shard, job, { needs });
+  const all = kind === 'timer' ? [...new Set([...job.needs, ...needs])] : needs;
+  return void park(shard, job, { needs: all, dueMs: shard.nowMs + CHECK_MS });
 }
 
 /** Only the hub knows each player's home, so the work goes by way of it. */
@@ -169,13 +186,14 @@ function refuse(shard: Shard, job: Job, fault: Error): Outcome | undefined {
   return { result: 'decided', reply: refused(ACROSS_SHARDS, fault.message), isRefused: true };
 }
 
-function decided(shard: Shard, { job: { work }, reply, players, cause: shared, usesSharedTable }: Try): Outcome {
+function decided(shard: Shard, { job: { work }, reply, players, cause: shared, usesSharedTable, shown }: Try): Outcome {
+  redeemShown(shard, shown, players);
   const cause = shared ?? (shard.isHub && players.size > 1 ? severalHomes(shard, players) : undefined);
   if (shard.isHub && cause !== undefined && shard.guarded(work.feature) !== undefined) {
     const { inHub } = shard.state;
     inHub.put({ rule: work.rule, cause, count: (inHub.get(work.rule)?.count ?? 0) + 1 });
     if (usesSharedTable && work.kind !== 'timer' && !isRealmsOrder(shard, work))
-      for (const player of players) borrow(shard, player, KEEP_MS);
+      for (const player of players) if (!shown.has(player)) borrow(shard, player, KEEP_MS);
   }
   notePartners(shard, players);
   return { result: 'decided', reply, players };
@@ -198,7 +216,7 @@ function waitInLine(shard: Shard, job: Job, run: (() => void) | undefined): unde
 
 /** Has the hub borrow slots for a job. */
 export function gather(shard: Shard, job: Job, needs: readonly number[]): Outcome | undefined {
-  const overdue = needs.filter((player) => !borrow(shard, player));
+  const overdue = needs.filter((player) => !seeksPledge(shard, job, player, needs.length) && !borrow(shard, player));
   if (overdue.length > 0 || hasWaitedTooLong(shard, job)) return giveUp(shard, job, { needs: overdue });
   return void park(shard, job, { needs, dueMs: shard.nowMs + CHECK_MS });
 }
@@ -223,6 +241,8 @@ function sendOff(shard: Shard, job: Job, { players }: Pick<Try, 'players'>, to: 
   const { player } = work;
   invariant(job.sentTo === 0, 'work is under way to one log at most');
   invariant(!isBehind(shard, job), 'only the first job of a line is under way');
+  if (state.pledged.has(player) && (players.has(player) || work.kind === 'timer'))
+    return awaitStakes(shard, job, [player]);
   const reached = reach(shard, to);
   const visit = players.has(player) ? state.away.get(player) : undefined;
   const isVisiting = visit !== undefined && visit.log !== hub;
@@ -239,8 +259,8 @@ function sendOff(shard: Shard, job: Job, { players }: Pick<Try, 'players'>, to: 
   }
   const { id } = park(shard, job, { sentTo: to, sinceMs: nowMs, dueMs: nowMs + CHECK_MS, needs: [] });
   const isNeeded = players.has(player) || (to === hub && state.needCaller.has(work.rule));
-  const goesAlong = isNeeded && !shard.isHub && shard.holds(player);
-  if (goesAlong && to === hub) lend(shard, player);
+  const goesAlong = isNeeded && !shard.isHub && shard.holds(player) && !state.pledged.has(player);
+  if (goesAlong && to === hub && !pledgeAlong(shard, work)) lend(shard, player);
   const guest = goesAlong && to !== hub ? sendOnVisit(shard, player, to) : null;
   return void post(shard, to, { kind: 'job', body: { job: id, work, guest } });
 }

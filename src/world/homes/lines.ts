@@ -147,8 +147,9 @@ function wake({ state }: Shard, { id }: Job): void {
 }
 
 /** The end of the entry returns these slots, unless another job needs them. */
-function release({ state: { loans }, nowMs }: Shard, players: readonly number[]): void {
+function release({ state: { loans, pledges }, nowMs }: Shard, players: readonly number[]): void {
   for (const player of players) {
+    if (pledges.has(player)) pledges.update(player, { dueMs: nowMs });
     const loan = loans.get(player);
     if (loan?.isHere === true && loan.dueMs === null) loans.update(player, { dueMs: nowMs });
   }

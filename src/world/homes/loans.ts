@@ -31,6 +31,7 @@ export function borrow(shard: Shard, player: number, keepMs: number = 0): boolea
   const { nowMs, state } = shard;
   const home = shard.listedHomeOf(player);
   if (home === undefined) return true;
+  if (state.pledges.has(player)) state.pledges.update(player, { dueMs: nowMs });
   const loan = state.loans.get(player) ?? {
     player,
     isHere: false,
@@ -84,7 +85,7 @@ export function seek(shard: Shard, player: number): number | undefined {
   const { state, hub } = shard;
   if (shard.has(player)) return shard.number;
   // The slot's layout is outdated, so it must pass the hub.
-  if (shard.holds(player)) return void noteWanted(shard, player);
+  if (shard.holds(player) && !state.pledged.has(player)) return void noteWanted(shard, player);
   if (state.unfit.has(player) || shard.isVisiting(player)) return undefined;
   const log = shard.isHub ? shard.homeOf(player) : hub;
   // The slot may lie in a letter that waits for a publish. Both logs would then name each other.
@@ -93,6 +94,7 @@ export function seek(shard: Shard, player: number): number | undefined {
 
 /** Takes a resident's slot out for another log. */
 export function sendAway(shard: Shard, player: number, log: number): Slot {
+  invariant(!shard.state.pledged.has(player), 'a pledged slot stays at home');
   const slot = takeSlot(shard, player, nextSerial(shard.state, shard.nowMs));
   shard.state.away.insert({ player, log, sinceMs: shard.nowMs, copy: slot });
   return slot;
@@ -140,6 +142,7 @@ function keepInHub(shard: Shard, player: number, arrived: Slot | null): void {
   const stay = { ticket: arrived?.ticket ?? 0, arrived, partners: [] };
   state.loans.put({ player, isHere: true, sinceMs: nowMs, askedMs: 0, keepMs: 0, ...stay, dueMs });
   state.unopened.delete(player);
+  if (state.pledges.has(player)) state.pledges.update(player, { dueMs: nowMs });
   const to = shards.tables.leaving.get(player)?.log;
   if (to !== undefined) move(shard, player, to);
 }
@@ -160,6 +163,8 @@ function keepAtHome(shard: Shard, origin: number, { player, layout, ticket }: Sl
 
 /** Gives a player another home, as soon as the hub has their slot. A drained shard gets nobody. */
 export function move(shard: Shard, player: number, wanted: number): void {
+  // A copy can't move. This try won't count, and the next one has the slot.
+  if (shard.shown.delete(player)) return;
   const { shards, state, hub } = shard;
   const { drains, highest } = state.sweep.get();
   const to = firstHomeOf(player, drains.find(({ log }) => log === wanted)?.among ?? []) ?? wanted;
@@ -217,7 +222,10 @@ export function settleLoans(shard: Shard): void {
     else reviewCopy(shard, row.copy);
   }
   for (let row; (row = firstDue(unfit, nowMs)) && shard.takesStep();) receive(shard, row.origin, row.slot);
-  for (let row; (row = firstDue(wanted, nowMs)) && shard.takesStep();) lend(shard, row.player);
+  for (let row; (row = firstDue(wanted, nowMs)) && shard.takesStep();) {
+    if (state.pledged.has(row.player)) wanted.update(row.player, { dueMs: null });
+    else lend(shard, row.player);
+  }
   for (let row; (row = firstDue(loans, nowMs)) && shard.takesStep();) giveBack(shard, row.player);
 }
 

@@ -8,6 +8,7 @@ import { isSilent, post, SEARCH_MS } from './letters.ts';
 import { park } from './lines.ts';
 import { OVERDUE_MS } from './loans.ts';
 import { noteOldCopy } from './moved-slots.ts';
+import { restoreStake } from './pledges.ts';
 import type { Shard } from './shard.ts';
 
 /** One search names this many slots and jobs. The next one names the rest. */
@@ -17,7 +18,7 @@ type Search = LetterBody<'overdue'>;
 
 export function searchOverdue(shard: Shard): void {
   const { nowMs, state, events } = shard;
-  const { head, away, jobs, loans, peers, unfit } = state;
+  const { head, away, jobs, loans, peers, unfit, pledged } = state;
   if ((head.get().searchMs ?? Infinity) > nowMs) return;
   // A slot whose rows don't fit stays away although all shards answer.
   if (!shard.isHub && away.size > 0) noteOldCopy(shard);
@@ -28,23 +29,29 @@ export function searchOverdue(shard: Shard): void {
     const { log } = peer;
     // A shard that is down must not get ever more letters.
     if (nowMs - peer.heardMs > SEARCH_MS && !events.state.outboxes.hasRoom(log, 1)) continue;
-    const slots = overdue(away, (row) => row.log === log && !unfit.has(row.player));
+    const slots = [
+      ...overdue(away, (row) => row.log === log && !unfit.has(row.player)),
+      ...overdue(pledged, ({ isBack }) => log === shard.hub && !isBack),
+    ];
     const sent = overdue(jobs, ({ sentTo }) => sentTo === log);
     const body = { beforeMs, players: slots.map(({ player }) => player), jobs: sent.map(({ id }) => id) };
     if (slots.length + sent.length > 0 || isSilent(peer, nowMs)) post(shard, log, { kind: 'overdue', body });
     for (const { player } of overdue(loans, (row) => !row.isHere && shard.homeOf(row.player) === log))
       post(shard, log, { kind: 'want', body: player });
   }
-  const isWaiting = away.size + jobs.size + loans.size > 0 || [...peers].some(({ pingedMs }) => pingedMs !== null);
+  const isWaiting =
+    away.size + pledged.size + jobs.size + loans.size > 0 || [...peers].some(({ pingedMs }) => pingedMs !== null);
   head.update({ searchMs: isWaiting ? nowMs + SEARCH_MS : null });
 }
 
 export function answerSearch(shard: Shard, origin: number, { beforeMs, players, jobs }: Search): void {
   const { state } = shard;
   const known = new Set([...state.jobs].flatMap(({ sender, sendersJob }) => (sender === origin ? [sendersJob] : [])));
+  const isHere = (player: number): boolean =>
+    state.loans.get(player)?.isHere === true || state.unfit.has(player) || Boolean(state.pledges.get(player)?.arrived);
   const body = {
     beforeMs,
-    players: players.filter((player) => state.loans.get(player)?.isHere !== true && !state.unfit.has(player)),
+    players: players.filter((player) => !isHere(player)),
     jobs: jobs.filter((job) => !known.has(job)),
   };
   post(shard, origin, { kind: 'missing', body });
@@ -54,6 +61,7 @@ export function answerSearch(shard: Shard, origin: number, { beforeMs, players, 
 export function takeMissing(shard: Shard, origin: number, { beforeMs, players, jobs }: Search): void {
   const { state, nowMs } = shard;
   for (const player of players) {
+    if (origin === shard.hub) restoreStake(shard, player, beforeMs);
     const away = state.away.get(player);
     if (away?.log !== origin || away.sinceMs >= beforeMs || state.unfit.has(player)) continue;
     noteRepair(shard, player);

@@ -42,9 +42,10 @@ export function reviewCopy(shard: Shard, { player, ticket }: Slot): void {
 }
 
 /** Returns when the shard made its oldest copy of a lent or moved slot, or `null` if it has none. */
-export function oldestCopyMs({ state: { away, moved } }: Shard): number | null {
+export function oldestCopyMs({ state: { away, moved, pledged } }: Shard): number | null {
   let oldestMs = Infinity;
   for (const { copy } of away) oldestMs = Math.min(oldestMs, serialMs(copy.ticket));
+  for (const { stake, sinceMs } of pledged) if (stake.parts.length > 0) oldestMs = Math.min(oldestMs, sinceMs);
   for (const { madeMs } of moved) oldestMs = Math.min(oldestMs, madeMs);
   return oldestMs === Infinity ? null : oldestMs;
 }

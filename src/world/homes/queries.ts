@@ -43,7 +43,7 @@ function awaitingResidents(
   { absent }: Needs,
   { order, nowMs }: { readonly order: number; readonly nowMs: number },
 ): Uint8Array | undefined {
-  const lent = [...absent].flatMap((player) => state.away.get(player) ?? []);
+  const lent = [...absent].flatMap((player) => state.away.get(player) ?? state.pledged.get(player) ?? []);
   if (lent.length === 0) return undefined;
   const lacks = lent.some(({ sinceMs }) => nowMs - sinceMs >= OVERDUE_MS) ? 'away' : 'realm';
   return wayReply({ log: number, lacks, players: [...absent] }, order);
@@ -72,6 +72,7 @@ function wayFromHome(shard: Shard, { players, absent, cause }: Needs): Way {
   const { hub, state } = shard;
   const [first = 0] = absent;
   if (cause !== undefined) return { log: hub, lacks: 'shared' };
+  if (state.pledged.has(first)) return { log: shard.number, lacks: 'slot' };
   // The hub may have a missed item, or the remaining rows of a slot with an outdated layout.
   if (absent.size === 0 || shard.holds(first)) return { log: hub, lacks: 'slots' };
   if ([...absent].every((player) => shard.isVisiting(player))) return { log: shard.number, lacks: 'slot' };

@@ -7,11 +7,13 @@ import type { Shard } from './shard.ts';
 import { AWAY_MS } from './letters.ts';
 
 export function residentsOf(shard: Shard): Residents {
-  const { away, loans, residents } = shard.state;
+  const { away, loans, residents, pledged } = shard.state;
+  const awayOrStaked = (player: number) =>
+    pledged.get(player)?.features.length ? pledged.get(player) : away.get(player);
   return {
     // A home's `isResident` would ask the ledger, and so count as a use of the player.
     has: (player) => (shard.isHub ? shard.isResident(player) : residents.has(player) || away.has(player)),
-    isStranded: (player) => shard.nowMs - (away.get(player)?.sinceMs ?? Infinity) >= AWAY_MS,
+    isStranded: (player) => shard.nowMs - (awayOrStaked(player)?.sinceMs ?? Infinity) >= AWAY_MS,
     // A live list must not run again for each loan. It follows only the slots that have rows of its table.
     lent: () => unwatched(() => Array.from(away, ({ copy }) => copy)),
     guests: () => unwatched(() => [...loans].flatMap(({ player, isHere }) => (isHere ? player : []))),

@@ -13,6 +13,7 @@ import { hubOf, type Shards } from '../shards/state.ts';
 import { guardedFeatures, homeFeatures, runsAtHome } from './home-features.ts';
 import { HOLDINGS } from '../../wire/economy/goods.ts';
 import type { HomeState } from './home-state.ts';
+import { isEmpty } from './slot-stakes.ts';
 import { SlotWatch } from './slot-watch.ts';
 import type { EntryMeans } from '../core/division.ts';
 import { isBagNumber, logOfBag } from '../../wire/economy/bags.ts';
@@ -36,6 +37,8 @@ export class Shard {
   readonly watch: SlotWatch = new SlotWatch(this);
   /** These features keep rows in slots, besides the ledger. */
   readonly owning: readonly RunningFeature[];
+  /** A pledge shows the rows of these. A mirror's subscriptions stay at home. */
+  readonly showing: readonly RunningFeature[];
   /** Every home has these features, and may try their rules. */
   readonly atHome: ReadonlySet<Feature>;
   /** These rules run only in their player's home. */
@@ -56,6 +59,8 @@ export class Shard {
   effort = 0;
   /** Names the player whose slot visits this log for the current try. */
   guest = 0;
+  /** The hub has copies of these players' slots for the current try. */
+  readonly shown: Set<number> = new Set();
   /** A slot has left in this entry, so the time of its audit line can't change any more. */
   hasSentSlot = false;
   /** The log has learned all that it needs of this list. */
@@ -73,6 +78,7 @@ export class Shard {
     for (const { name, formerly } of guarded) if (formerly !== undefined) this.#guarded.set(formerly, named(name));
     for (const { name } of guarded) this.#guarded.set(name, named(name));
     this.owning = parts.filter(({ feature }) => feature.slots?.take !== undefined);
+    this.showing = this.owning.filter(({ feature }) => feature.isCache !== true);
     this.atHome = new Set(homeFeatures(features).filter(runsAtHome));
     this.perRealm = new Set(features.flatMap(({ slots }) => slots?.perRealm ?? []));
     const versions = homeFeatures(features)
@@ -129,9 +135,11 @@ export class Shard {
 
   /** Returns whether rules can use a player's slot here. With another layout, the hub may still have some of its rows. */
   has(player: number): boolean {
-    const { loans, residents, away } = this.state;
-    if (this.isHub) return this.listedHomeOf(player) === undefined || loans.get(player)?.isHere === true;
+    const { loans, residents, away, pledged } = this.state;
+    if (this.isHub)
+      return this.listedHomeOf(player) === undefined || loans.get(player)?.isHere === true || this.shown.has(player);
     if (isBagNumber(player)) return this.holds(player);
+    if (pledged.get(player)?.isFreed === false) return false;
     return player === this.guest || (residents.get(player)?.layout === this.layoutNumber && !away.has(player));
   }
 
@@ -141,9 +149,23 @@ export class Shard {
     return player === this.guest || (this.isResident(player) && !this.state.away.has(player));
   }
 
-  /** Returns whether a resident's slot is in another home, or on its way there or back. */
+  /** Returns whether a resident's slot will be whole again by itself, because it only visits a home or is pledged. */
   isVisiting(player: number): boolean {
-    return (this.state.away.get(player)?.log ?? this.hub) !== this.hub;
+    return (this.state.away.get(player)?.log ?? this.hub) !== this.hub || this.state.pledged.has(player);
+  }
+
+  /** Returns those of the named features whose rows can be at stake. */
+  staked(names: readonly string[]): readonly RunningFeature[] {
+    const named = new Set(names.map((name) => this.guarded(name)));
+    return this.showing.filter((part) => named.has(part) && (part.feature.slots?.owned.length ?? 0) > 0);
+  }
+
+  /** Returns whether the hub may change a resident's rows of this feature. Without one, it asks for any stake. */
+  hasStaked(player: number, feature?: string): boolean {
+    const row = this.state.pledged.get(player);
+    if (row === undefined) return false;
+    if (feature === undefined) return row.features.length > 0 || !isEmpty(row.stake.goods);
+    return this.staked(row.features).some((part) => part === this.guarded(feature));
   }
 
   isResident(player: number): boolean {

@@ -29,6 +29,7 @@ export interface WatchedShard {
   /** Returns whether rules can use a player's slot here. */
   has(player: number): boolean;
   holds(player: number): boolean;
+  hasStaked(player: number, feature?: string): boolean;
   keeperOf(log: number): number | undefined;
   readonly here: Surroundings;
 }
@@ -111,6 +112,7 @@ export class SlotWatch implements SlotGuard {
       needs.players.add(player);
       if (!this.#log.has(player)) needs.absent.add(player);
     }
+    if (feature !== undefined && this.#log.hasStaked(player, feature)) needs.absent.add(player);
     // An absent bag simply looks empty.
     return !isBag && needs.absent.has(player);
   }
@@ -144,6 +146,10 @@ export class SlotWatch implements SlotGuard {
     if (this.#needs === undefined || reach.realm !== undefined) return;
     this.#needs.missesItem = true;
     if (this.#caller > 0) this.touches(this.#caller);
+  }
+
+  hasStaked(player: number): boolean {
+    return this.#log.hasStaked(player);
   }
 
   holds(player: number): boolean {

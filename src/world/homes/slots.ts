@@ -14,13 +14,16 @@ import { SENDER_PREFIX } from '../../wire/events/mirrors.ts';
 import { isBagNumber } from '../../wire/economy/bags.ts';
 import { VISITS } from '../../wire/accounts/visit-calls.ts';
 
+type Owning = Shard['owning'];
+
 /** A feature's row takes at least about this many bytes in a slot. */
 const ROW_BYTES = 32;
 
-export function takeSlot(shard: Shard, player: number, ticket: number): Slot {
+/** Takes all goods, and the rows of the features in `owning`. */
+export function takeSlot(shard: Shard, player: number, ticket: number, owning: Owning = shard.owning): Slot {
   // The hub's features may show items that they have set aside.
   if (shard.isHub) shard.ledger.copyLocked(player, (item) => isLockOfHome(shard.owning, item));
-  const parts = carriersOf(shard.owning, player).flatMap(({ feature, state }) => {
+  const parts = carriersOf(owning, player).flatMap(({ feature, state }) => {
     const bytes = feature.slots?.take?.(state, player, shard.isHub);
     return bytes === undefined ? [] : [{ feature: feature.name, bytes }];
   });
@@ -32,11 +35,15 @@ export function takeSlot(shard: Shard, player: number, ticket: number): Slot {
 }
 
 /** Puts all of a slot or nothing. Returns the exception if the slot doesn't fit. */
-export function putSlot(shard: Shard, slot: Slot): { readonly cause: unknown } | undefined {
+export function putSlot(
+  shard: Shard,
+  slot: Slot,
+  owning: Owning = shard.owning,
+): { readonly cause: unknown } | undefined {
   const takeBack = shard.means.mark();
   shard.effort += rowsIn(slot);
   try {
-    putRows(shard, slot);
+    putRows(shard, slot, owning);
     return undefined;
   } catch (cause) {
     takeBack();
@@ -44,7 +51,7 @@ export function putSlot(shard: Shard, slot: Slot): { readonly cause: unknown } |
   }
 }
 
-function putRows({ ledger, owning }: Shard, { player, goods, parts }: Slot): void {
+function putRows({ ledger }: Shard, { player, goods, parts }: Slot, owning: Owning): void {
   ledger.putSlot(player, goods);
   const rest = new Map(parts.map(({ feature, bytes }) => [feature, bytes]));
   for (const { feature, state } of carriersOf(owning, player)) {
@@ -58,7 +65,16 @@ function putRows({ ledger, owning }: Shard, { player, goods, parts }: Slot): voi
   throw new InvalidInputError(`player ${player} has rows of "${unknown}", which this shard lacks: publish it again`);
 }
 
-function carriersOf(owning: Shard['owning'], owner: number): Shard['owning'] {
+/** Returns the features whose owned rows may be due, because slots have arrived since the entry began. */
+export function dueOwners({ owning, nowMs, step }: Shard): Owning {
+  return owning.filter(({ feature, state }) => {
+    // A mirror's sender does its due work in `after`, and no rule has to wait for that.
+    if (feature.timers === undefined && feature.after !== undefined) return false;
+    return !step.idle.has(feature.name) && (feature.due?.(state) ?? Infinity) <= nowMs;
+  });
+}
+
+function carriersOf(owning: Owning, owner: number): Owning {
   return isBagNumber(owner) ? owning.filter(({ feature }) => feature.slots?.hasBagRows === true) : owning;
 }
 

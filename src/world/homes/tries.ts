@@ -13,6 +13,7 @@ import { runsAtHome } from './home-features.ts';
 import type { Job } from './home-state.ts';
 import { timerBefore } from './lines.ts';
 import type { Shard } from './shard.ts';
+import { type Shown, withShownSlots } from './shown-slots.ts';
 import { Needs, timerLine } from './slot-watch.ts';
 import { isMarked, takesTurn } from './online-marks.ts';
 
@@ -27,6 +28,8 @@ export class Try extends Needs {
   isKept = false;
   /** A random number may have decided which shards the rule needs. */
   hasDrawn = false;
+  /** Says what the rule has done to the slots that are pledged for it. */
+  readonly shown: Map<number, Shown> = new Map();
 
   constructor(job: Job, isEarly: boolean) {
     super();
@@ -62,16 +65,30 @@ export function tryJob(shard: Shard, job: Job, { run, isEarly = false }: TryOpti
   const onDraw = (): void => void (tried.hasDrawn ||= shard.isHub || tried.cause === undefined);
   const seed = { onDraw, secret: work.secret ?? shard.step.secret, name };
   try {
-    means.seeded(seed, () => watch.during(tried, work.player, run ?? (() => runWork(shard, work, tried))));
+    withShownSlots(shard, job, tried.shown, () =>
+      means.seeded(seed, () => watch.during(tried, work.player, run ?? (() => runWork(shard, work, tried)))),
+    );
   } catch (cause) {
     if (!isDoomed(shard, tried)) throw cause;
   }
+  noteStakes(shard, tried);
   tried.isKept = !isDoomed(shard, tried);
   if (tried.isKept) return tried;
   takeBack();
   invariant(means.changed() <= changed, "a try that doesn't count leaves no row or event");
   undoOutput(printed);
   return tried;
+}
+
+/** A stake must cover a run in the hub. At home, a staked feature's rules wait, because they may use its held goods. */
+function noteStakes(shard: Shard, { job: { work }, shown, players, absent }: Try): void {
+  for (const [player, { kind }] of shown) {
+    players.add(player);
+    if (kind !== 'covered') absent.add(player);
+  }
+  if (shard.state.pledged.size === 0) return;
+  const features = [work.feature, work.rule.split('.')[0]];
+  for (const player of players) if (features.some((name) => shard.hasStaked(player, name))) absent.add(player);
 }
 
 /** Returns whether a run with these needs will be taken back. */

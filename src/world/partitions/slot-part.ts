@@ -18,6 +18,8 @@ export interface SlotGuard {
   missesItem(): void;
   /** Returns whether this log has a player's rows now. */
   holds(player: number): boolean;
+  /** Returns whether some of a resident's goods or rows are pledged to the hub. */
+  hasStaked(player: number): boolean;
   /** Returns the shard that keeps the bags of a realm's region or zone. A home knows only its own. */
   keeperOf(log: number): number | undefined;
   /** It's true in the shard of a realm, which keeps that realm's bags. */
@@ -59,6 +61,8 @@ export interface SlotPart<State = unknown> {
   take?(state: State, player: number, isInHub?: boolean): Uint8Array | undefined;
   /** Stores the rows of an arriving player, also if older code wrote them. Throws if they don't fit. */
   put?(state: State, player: number, rows: Uint8Array | undefined): void;
+  /** A home calls it when rules can use a pledged slot again. No `take` or `put` has reported the changes. */
+  resume?(state: State, player: number, hasChanged: boolean): void;
   /** The hub calls it when it becomes the home of a player whose slot it has borrowed. */
   adopt?(state: State, player: number): void;
 }

@@ -68,7 +68,13 @@ export function landRows(logs: readonly OpenedLog[], name: string): void {
       continue;
     }
     const unfit = [...(homes?.unfit ?? [])].map(({ slot }) => slot);
-    for (const { player, parts } of [...unfit, ...lettersTo(log, logs, homeLetters.homePiece).flatMap(slotsIn)]) {
+    const letters = lettersTo(log, logs, homeLetters.homePiece).map(homeLetters.decodeLetter);
+    // The rows of a returning stake replace those that have stayed at home.
+    const stakes = letters
+      .flatMap(({ kind, body }) => (kind === 'redeem' ? body.stake.slot : []))
+      .filter(({ player }) => homes?.pledged.get(player)?.features.includes(name));
+    for (const { player } of stakes) feature.slots?.take?.(state, player);
+    for (const { player, parts } of [...unfit, ...stakes, ...letters.flatMap(slotsIn)]) {
       const own = parts.find((each) => each.feature === name || each.feature === feature.formerly);
       feature.slots?.put?.(state, player, own?.bytes);
       feature.undoLog?.(state).commit();
@@ -103,8 +109,7 @@ function rowsIn(letter: Uint8Array): readonly MovingRow[] {
   return head.kind === 'rows' ? (body as LetterBody<'rows'>) : [];
 }
 
-function slotsIn(letter: Uint8Array): readonly homeLetters.Slot[] {
-  const { kind, body } = homeLetters.decodeLetter(letter);
+function slotsIn({ kind, body }: homeLetters.Letter): readonly homeLetters.Slot[] {
   const counted = kind === 'slot' ? body : kind === 'job' ? body.guest : null;
   return counted === null ? [] : [counted.slot];
 }

@@ -227,6 +227,7 @@ test("a shard takes the number of a high log's bag for no player", () => {
     knowsOfLoss: false,
     has: () => false,
     holds: () => false,
+    hasStaked: () => false,
     keeperOf: () => undefined,
   };
   const [watch, needs] = [new SlotWatch({ ...log, here: {} as Loose }), new Needs()];

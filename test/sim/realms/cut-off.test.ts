@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { feature, holdings, mirror, push, t, table, takes, tilemaps, world } from 'bluemarble';
-import { chat, mail, parties } from 'bluemarble/stock';
+import { chat, guilds, mail, parties } from 'bluemarble/stock';
 import { simulate } from 'bluemarble/test';
 import { playTwin } from '../../../src/sim/simulate/twin-play.ts';
 
@@ -28,7 +28,11 @@ const own = feature('linearizable', { diaries: diaries.ownedBy('player') })
   .joined(write('j'))
   .left(write('l'))
   .queries({ of: takes({ who: t.player }, (call, { who }) => call.diaries.get(who)?.text) });
-const gift = feature('linearizable', { holdings }).joined((call) => void call.holdings.earn(call.player, 1));
+const gift = feature('linearizable', { holdings })
+  .joined((call) => void call.holdings.earn(call.player, 1))
+  .queries({
+    both: takes({ who: t.player }, (call, { who }) => call.holdings.has(call.player) && call.holdings.has(who)),
+  });
 
 function worldWith(realms = true) {
   const field = feature('regional', {
@@ -205,8 +209,8 @@ test('a player whose rows lie behind a cut holds up no queue', async () => {
   );
   assert.ok(bao);
   await bao.parties.queue({ name: 'cave' }).orThrow();
-  // The hub keeps the sender's rows for half a second.
-  await bao.mail.send({ to: idOf(await enter(game, 'ann', 'eu')), text: 'Hello', gold: 1, items: [] }).orThrow();
+  // The hub keeps the rows of such a query for half a second.
+  await bao.gift.both({ who: idOf(await enter(game, 'ann', 'eu')) }).orThrow();
   game.cut('asia');
   await game.pass('11 s');
   const heard = [bao, ...others].map(pushesOf);
@@ -214,6 +218,33 @@ test('a player whose rows lie behind a cut holds up no queue', async () => {
   await game.pass('1 s');
   assert.deepEqual(heard, [[], ['match'], ['match'], ['match']]);
   await game.heal();
+  game.check();
+});
+
+test('a player whose letter or deposit is under way when a cut begins gives their other gold away', async () => {
+  const rich = world(
+    { land: feature('regional', { maps: tilemaps({ town }, { start: 'town', realms: true }) }) },
+    { topology: 'small', stock: [mail, guilds], trade: 'gifts', newPlayers: { gold: 100 } },
+  );
+  const game = await simulate(rich, { realms: ['eu', 'asia'], pingMs: 150 });
+  const [ann, chen] = [await game.player('ann', 'eu'), await game.player('chen', 'asia')];
+  const senders = await Promise.all(Array.from({ length: 16 }, (_, at) => game.player(`bao${at}`, 'asia')));
+  for (const [at, { guilds: own }] of senders.entries()) if (at % 2) await own.found({ name: `Guild ${at}` }).orThrow();
+  await game.pass('1 s');
+  // Each pair of calls is a little further when the cut begins.
+  for (const [at, bao] of senders.entries()) {
+    void (at % 2
+      ? bao.guilds.deposit({ gold: 30 })
+      : bao.mail.send({ to: ann.session.player, text: 'Hi', gold: 30, items: [] }));
+    if (at % 2) await game.pass('70 ms');
+  }
+  game.cut('asia');
+  await game.pass('14 s');
+  for (const bao of senders) await bao.trade.give({ to: chen.session.player, gold: 70, items: [] }).orThrow();
+  await game.heal();
+  await game.pass('5 s');
+  assert.equal((await chen.holdings.mine().orThrow()).gold, 100 + 70 * senders.length);
+  for (const bao of senders) assert.equal((await bao.holdings.mine().orThrow()).gold, 0);
   game.check();
 });
 
