@@ -1,11 +1,12 @@
 // `bluemarble player ban`, `mute` and `hold` with what lifts them, `sign-out`, `close`, `open`, and `sanctions`, which lists all of it.
-import { type Command, InvalidArgumentError } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import { systemClock as clock } from '../adapters/node/clock.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import { parseSpanOrGood } from '../base/typed-amounts.ts';
 import { spellingOf } from './command-tree.ts';
 import { type AskOptions, EXIT_HELP, wholeNumber, withData, withJson } from './options.ts';
 
+const IN_REALM = 'without the hub, for a realm that is cut off. Name the player by number';
 const WHO = 'the number, the log-in name, or the name in the game';
 
 interface Imposing extends AskOptions {
@@ -15,9 +16,11 @@ interface Imposing extends AskOptions {
   readonly note: string;
   readonly report?: number;
   readonly shorten?: boolean;
+  readonly realm?: string;
 }
 interface Reasoned extends AskOptions {
   readonly why: string;
+  readonly realm?: string;
 }
 
 const IMPOSED = [
@@ -62,28 +65,14 @@ function imposingCommands(program: Command): void {
         'the report that led to it, which is closed then',
         wholeNumber(1, Number.MAX_SAFE_INTEGER),
       )
+      .addOption(new Option('--realm <name>', IN_REALM).conflicts(['note', 'report']))
       .addHelpText(
         'after',
         `\nExample:\n  bluemarble player ${kind} ada --for 7d --reason "sold gold for money"\n${EXIT_HELP}`,
       );
-    impose.action(
-      async (player: string, { data: folder, json: isJson, for: spanMs, reason, note, report, shorten }: Imposing) => {
-        const { imposeOn } = await import('../host/staff/sanctions.ts');
-        process.exitCode = await imposeOn(
-          {
-            kind,
-            player,
-            forMs: spanMs === Infinity ? null : spanMs,
-            reason,
-            note,
-            report,
-            mayShorten: shorten === true,
-          },
-          { folder, isJson },
-          { terminal: openTerminal(), clock },
-        );
-      },
-    );
+    impose.action(async (player: string, options: Imposing) => {
+      process.exitCode = await runImposing(kind, player, options);
+    });
     reasoned(
       reading(program, lift)
         .summary(`end a ${kind} before its time`)
@@ -91,11 +80,40 @@ function imposingCommands(program: Command): void {
         .argument('<player>', WHO),
       'ada',
       '"appeal 5"',
-    ).action(async (player: string, { data: folder, json: isJson, why }: Reasoned) => {
-      const { liftFrom } = await import('../host/staff/sanctions.ts');
-      process.exitCode = await liftFrom({ kind, player, why }, { folder, isJson }, { terminal: openTerminal(), clock });
-    });
+    )
+      .option('--realm <name>', `end only a ${kind} that this realm has imposed during its cut`)
+      .action(async (player: string, options: Reasoned) => {
+        process.exitCode = await runLifting(kind, player, options);
+      });
   }
+}
+
+type Kind = (typeof IMPOSED)[number]['name'];
+
+async function runImposing(kind: Kind, player: string, options: Imposing): Promise<number> {
+  const { data: folder, json: isJson, for: spanMs, reason, note, report, shorten, realm } = options;
+  const asked = { kind, player, forMs: spanMs === Infinity ? null : spanMs, reason, mayShorten: shorten === true };
+  const rest = [
+    { folder, isJson },
+    { terminal: openTerminal(), clock },
+  ] as const;
+  if (realm !== undefined)
+    return (await import('../host/staff/realm-sanctions.ts')).sanctionInRealm({ ...asked, realm }, ...rest);
+  return (await import('../host/staff/sanctions.ts')).imposeOn({ ...asked, note, report }, ...rest);
+}
+
+async function runLifting(
+  kind: Kind,
+  player: string,
+  { data: folder, json: isJson, why, realm }: Reasoned,
+): Promise<number> {
+  const rest = [
+    { folder, isJson },
+    { terminal: openTerminal(), clock },
+  ] as const;
+  if (realm === undefined) return (await import('../host/staff/sanctions.ts')).liftFrom({ kind, player, why }, ...rest);
+  const lifting = { kind, player, realm, forMs: 0, reason: why, mayShorten: true };
+  return (await import('../host/staff/realm-sanctions.ts')).sanctionInRealm(lifting, ...rest);
 }
 
 function signOutCommand(program: Command): void {
@@ -126,7 +144,7 @@ export function closingCommands(program: Command): void {
     [reasoned(open, 'trade mail.send', '"fixed"'), false],
   ] as const) {
     command.option('--realm <name>', 'only in this realm, and without the hub: for a realm that is cut off');
-    command.action(async (calls: readonly string[], { realm, ...options }: Reasoned & { readonly realm?: string }) => {
+    command.action(async (calls: readonly string[], { realm, ...options }: Reasoned) => {
       const { closeCalls } = await import('../host/staff/sanctions.ts');
       const { closeCallsInRealm } = await import('../host/staff/realm-closings.ts');
       const closing = { calls, why: options.why, isClosed };

@@ -29,6 +29,7 @@ import { HeldGroups } from './groups/held-groups.ts';
 import { readAnywhere, regionNodesOf } from './topology/topology.ts';
 import { Witnesses } from './placement/witnesses.ts';
 import { handOverGroups } from './groups/hand-over-groups.ts';
+import { joiningSanctions } from './groups/joining-sanctions.ts';
 import { DoubtHolds } from './groups/doubt-holds.ts';
 import type { LinkedSetting } from './links/node-links.ts';
 import { realmOpenings } from './realms/realm-openings.ts';
@@ -138,7 +139,8 @@ function openParts(setting: LinkedSetting, storage: Storage, probe: GlobalProbe)
   const witness = new Witnesses(setting, { groups, sender, route });
   setting.reconciler.add(new GroupChanges(setting, { groupLoop, logged, held, route }));
   setting.reconciler.add(new HomeChanges(setting, held, route));
-  for (const source of [realmOpenings, realmClosings]) setting.reconciler.add(source(setting, held, route));
+  for (const source of [realmOpenings, realmClosings, joiningSanctions])
+    setting.reconciler.add(source(setting, held, route));
   setting.reconciler.add(new DoubtHolds(setting, held, route));
   setting.reconciler.add(costRefunds(held, route));
   return { groupLoop, logged, auditor, held, route, forwarding, outboxes, requestServer, clusterJoin, witness };

@@ -39,6 +39,8 @@ import {
   sanctionsAfter,
   sanctionsPage,
 } from '../wire/staff/sanction-calls.ts';
+import { adoption, isCoveredBy, isReceipt } from '../wire/staff/realm-sanctions.ts';
+import { isRevised } from '../world/core/revision.ts';
 import { staffName } from '../wire/staff/staff-calls.ts';
 import { describedVersion } from '../world/core/feature-versions.ts';
 import { hasEnded, inForce } from '../world/core/sanctions.ts';
@@ -316,6 +318,20 @@ function imposing(kind: SanctionKind) {
   return (state: Imposer, said: SanctionRequest) => imposeOnPlayer(state, { ...said, kind }, imposeUnlessShorter);
 }
 
+/** Imposes what a realm has imposed by itself, once. Staff elsewhere couldn't know of it, so only a longer sanction wins. */
+function adopt(state: Imposer, realm: string, own: Sanction): void {
+  const { kind, player, session, reason, call: by, atMs, untilMs } = own;
+  if (!isRevised(state.here, 'realm-closings')) return;
+  if (state.list.by('player', player).some((each) => isCoveredBy(own, each))) return;
+  const forMs = untilMs === null ? null : untilMs - state.now;
+  const note = `Imposed in the realm ${realm}.`;
+  if ((forMs ?? 1) > 0 && state.accounts.of(player) !== undefined)
+    imposeUnlessShorter(state, { kind, player, reason, note, by, forMs });
+  // The receipt outlasts the realm's own sanction, whatever that realm's clock says.
+  const keptMs = forMs === null ? null : Math.max(forMs, 0) + DAY_MS;
+  imposeAlone(state, { kind: 'ended', player, session, call: String(atMs), reason: '', by, forMs: keptMs });
+}
+
 const replacement = { ...sanctionArgs, kind: t.word('ban', 'mute', 'hold') };
 
 const calls = moderationDefinition
@@ -368,6 +384,7 @@ const calls = moderationDefinition
       updateTombstone(state, player);
       signOut(state, player, by);
     }),
+    adopt: call({ takes: adoption }, (state, { realm, sanction }) => adopt(state, realm, sanction)),
     addTombstones: call({ takes: gonePlayers }, (state, { players }) => {
       for (const player of players) updateTombstone(state, player);
     }),
@@ -381,7 +398,8 @@ const calls = moderationDefinition
     list: call(
       { takes: { player: t.player.optional }, returns: t.list(t.object(listed), LISTED_MAX) },
       ({ list, now }, { player }) => {
-        if (player !== null) return listable(list.by('player', player).filter((each) => !isTombstone(each)));
+        if (player !== null)
+          return listable(list.by('player', player).filter((each) => !isTombstone(each) && !isReceipt(each)));
         const [closed, ...others] = LISTED.map((kind) => list.by('kind', kind).filter((each) => isInForce(each, now)));
         const newest = others.flat().sort((a, b) => b.change - a.change);
         return firstWithin([...(closed ?? []), ...newest], LISTED_MAX, 'listed-rows', MODERATION);

@@ -2,6 +2,7 @@
 //
 // `calls.ts` makes the calls. The types come from the calls' own definitions, so a rename there fails to compile in
 // each command. Nothing checks an answer at run time, and an older gateway may leave newer fields out.
+import type { RealmSanction, RealmSanctioned, SANCTION_IN_REALM } from '../../wire/staff/realm-sanctions.ts';
 import type { StockCalls, ValueOf } from '../../client/stock-world.ts';
 import type { WHEREABOUTS } from '../../services/outside/outside-calls.ts';
 import type { reports } from '../../stock/reports.ts';
@@ -122,6 +123,7 @@ interface OtherCalls {
   /** The answer names the logs that haven't confirmed the change. */
   readonly [CLOSE_IN_REALM]: Typed<RealmClosing, readonly string[]>;
   readonly [CLOSED_IN_REALMS]: Typed<null, readonly RealmClosing[]>;
+  readonly [SANCTION_IN_REALM]: Typed<RealmSanction, RealmSanctioned>;
   readonly [UNREACHED_LOGS]: Typed<null, readonly string[]>;
   readonly [WHEREABOUTS]: TypesOf<typeof whereabouts>;
   readonly [call: `${string}.${typeof CORRECT}`]: TypesOf<typeof correctRow>;

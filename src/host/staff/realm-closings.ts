@@ -51,7 +51,7 @@ export async function closeCallsInRealm(
 }
 
 /** Returns the world with only this realm's nodes, or why the command can't use that realm. */
-function onlyRealm(world: World, name: string): World | string {
+export function onlyRealm(world: World, name: string): World | string {
   if (staffKey() !== undefined)
     return "--realm needs the world's key, so nothing was done. Run it on a machine of the realm.";
   const { topology } = world;

@@ -5,6 +5,7 @@
 // A new gateway may need minutes for a long list. Meanwhile it asks about each player who comes.
 // It resumes no session before it has read that player's sanctions, because the token may be a thief's.
 // In an added realm, a gateway asks the realm's own logs first. So it knows after a restart what it knew before a cut.
+// It also reads that realm's own sanctions from its home, for as long as the home's answers show that it has some.
 // Commands go to their logs all the same: only a log can tell a new one from one that it has done before.
 import { InvalidInputError, type Outcome, rejected } from '../../base/errors.ts';
 import type { Clock } from '../../runtime/ports.ts';
@@ -22,6 +23,7 @@ import {
   sanctionsAbout,
   sanctionsPage,
 } from '../../wire/staff/sanction-calls.ts';
+import { isOwnSanction, ownSanctions } from '../../wire/staff/realm-sanctions.ts';
 import { schemaOf } from '../../wire/columns.ts';
 import { barredBy, EVERYBODY, hasEnded, inForce, type SanctionList } from '../../world/core/sanctions.ts';
 import type { GroupCall, GroupCalls } from '../calls/group-calls.ts';
@@ -62,6 +64,7 @@ export class Sanctions {
   #checked: Set<number> | undefined;
   #turn = 0;
   #isMissing = false;
+  #isReadingOwn = false;
   /** Told of the players who are banned or signed out since. */
   onChanged: (players: ReadonlySet<number>) => void = () => {};
   /** Called when `refusalOf` may have other answers, except when a sanction ends at its time. */
@@ -108,7 +111,9 @@ export class Sanctions {
   /** What a log has pushed, as JSON. */
   heard(value: string): void {
     try {
-      this.#take(page.parse(JSON.parse(value), 'sanctions').list);
+      const { list } = page.parse(JSON.parse(value), 'sanctions');
+      this.#take(list);
+      if (list.some(isOwnSanction) && this.#o.realmHome !== undefined) this.missed(0);
     } catch (cause) {
       // A later release may say more: it is asked for in a moment.
       if (!(cause instanceof InvalidInputError || cause instanceof SyntaxError)) throw cause;
@@ -212,12 +217,46 @@ export class Sanctions {
         const before = this.#upTo;
         this.#upTo = Math.max(before, list.at(-1)?.change ?? 0);
         this.#take(list);
+        if (log === this.#o.realmHome) this.#followOwn(log, list);
         if (list.length === SANCTIONS_AT_ONCE) this.#checkPlayers(log);
         else if (log === this.#home) this.#unchecked = undefined;
         // Each look asks too. Only the first answer with a page goes on, or the questions would multiply.
         if (list.length === SANCTIONS_AT_ONCE && this.#upTo > before) this.#ask(log, unanswered);
       },
     });
+  }
+
+  /** An answer with room and without an own sanction also has the sanctions that have replaced those. */
+  #followOwn(home: number, answer: readonly Sanction[]): void {
+    if (answer.some(isOwnSanction)) return this.#isReadingOwn ? undefined : this.#readOwn(home, NONE);
+    if (answer.length + 1 < SANCTIONS_AT_ONCE) this.#takeOwn(NONE);
+  }
+
+  #readOwn(log: number, earlier: readonly Sanction[]): void {
+    const call = this.#o.calls.find(ownSanctions.name);
+    if (call === undefined || this.#timers.isStopped) return;
+    this.#isReadingOwn = true;
+    this.#o.calls.ask({
+      call,
+      value: ownSanctions.shape.value,
+      body: serviceQuery(ownSanctions, { after: earlier.length }),
+      log,
+      bound: BOUND,
+      settle: (outcome) => {
+        this.#isReadingOwn = false;
+        if (outcome.kind !== 'done') return;
+        const all = [...earlier, ...outcome.value.list];
+        if (outcome.value.list.length === SANCTIONS_AT_ONCE) this.#readOwn(log, all);
+        else this.#takeOwn(all);
+      },
+    });
+  }
+
+  #takeOwn(all: readonly Sanction[]): void {
+    const players = this.#known.replaceOwn(all);
+    if (players.size === 0) return;
+    this.onBarsChanged();
+    this.onChanged(players);
   }
 
   #checkPlayers(log: number): void {
@@ -249,7 +288,7 @@ export class Sanctions {
   }
 
   #take(list: readonly Sanction[]): void {
-    const taken = list.filter((each) => this.#known.take(each));
+    const taken = list.filter((each) => !isOwnSanction(each) && this.#known.take(each));
     if (taken.length > 0) this.onBarsChanged();
     const news = taken.filter((each) => ['ban', 'signed-out', 'ended'].includes(each.kind));
     if (news.length > 0) this.onChanged(new Set(news.map(({ player }) => player)));
@@ -260,9 +299,25 @@ class KnownSanctions implements SanctionList {
   readonly #byPlayer = new Map<number, Map<string, Sanction>>();
   /** Tombstones never expire, so `forget` needn't read them. */
   readonly #tombstones = new Map<number, Sanction>();
+  /** The gateway's realm has imposed these by itself. */
+  #ofRealm = new Map<number, readonly Sanction[]>();
   #count = 0;
 
   of(player: number): readonly Sanction[] {
+    const ofRealm = this.#ofRealm.get(player);
+    return ofRealm === undefined ? this.#ofWorld(player) : [...this.#ofWorld(player), ...ofRealm];
+  }
+
+  /** Returns the players whose sanctions of the realm have changed. */
+  replaceOwn(all: readonly Sanction[]): ReadonlySet<number> {
+    const [before, after] = [this.#ofRealm, Map.groupBy(all, ({ player }) => player)];
+    const timesOf = (own: readonly Sanction[] = NONE): string => own.map(({ atMs }) => atMs).join();
+    this.#ofRealm = after;
+    const players = [...before.keys(), ...after.keys()];
+    return new Set(players.filter((player) => timesOf(before.get(player)) !== timesOf(after.get(player))));
+  }
+
+  #ofWorld(player: number): readonly Sanction[] {
     const own = this.#byPlayer.get(player);
     const tombstone = this.#tombstones.get(player);
     if (tombstone !== undefined) return [...(own?.values() ?? NONE), tombstone];
@@ -270,12 +325,13 @@ class KnownSanctions implements SanctionList {
   }
 
   count(): number {
-    return this.#count + this.#tombstones.size;
+    return this.#count + this.#tombstones.size + this.#ofRealm.size;
   }
 
   countOf(kind: SanctionKind): number {
     let count = kind === 'ended' ? this.#tombstones.size : 0;
     for (const own of this.#byPlayer.values()) for (const each of own.values()) count += Number(each.kind === kind);
+    for (const own of this.#ofRealm.values()) for (const each of own) count += Number(each.kind === kind);
     return count;
   }
 

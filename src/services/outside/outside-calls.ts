@@ -239,10 +239,11 @@ export class OutsideCalls {
   }
 
   async #sanctionCall(call: SanctionCall, asked: OutsideCall, caller: StaffCaller): Promise<StaffAnswer> {
-    if (!call.isCommand) return (await this.#barredFrom(SANCTION_LIST, caller, asked)) ?? call.answer(asked.args);
+    if (!call.isCommand)
+      return (await this.#barredFrom(SANCTION_LIST, caller, asked)) ?? call.answer(asked.args, caller.by);
     if (caller.keyNumber !== 0) return refused('not-allowed', `${asked.call} needs the world's key`);
     if (asked.isPreview === true) return rejected('no-preview', 'it changes several logs');
-    const outcome = await call.answer(asked.args);
+    const outcome = await call.answer(asked.args, caller.by);
     const facts = { by: caller.scope, call: asked.call, id: asked.id, outcome: outcome.kind };
     this.#o.logger.log('info', 'operator-call', facts);
     return outcome;

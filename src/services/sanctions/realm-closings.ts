@@ -15,9 +15,9 @@ import {
 import type { RealmPlan } from '../../wire/topology/realms.ts';
 import { regionsOfRealm } from '../topology/realms.ts';
 import type { Topology } from '../topology/topology.ts';
-import { askLog, logsWithout, type ReachOptions } from './sanction-reach.ts';
+import { askLog, logsWithout, type NamedLog, type ReachOptions } from './sanction-reach.ts';
 
-type Realms = Pick<Topology, 'realms' | 'groups' | 'regions'>;
+export type Realms = Pick<Topology, 'realms' | 'groups' | 'regions'>;
 type AddedRealm = RealmPlan & { readonly shard: number };
 
 /** Returns the names of the realm's logs that haven't confirmed the change. */
@@ -33,14 +33,18 @@ export async function closeInRealm(given: unknown, topology: Realms, o: ReachOpt
   if (isClosed && others.length >= SANCTIONS_AT_ONCE) return rejected('too-many-closed');
   const closing = { kind: 'closed', player: 0, session: 0, call, reason, change: ONLY_HERE } as const;
   const list = [{ ...closing, atMs: o.clock.wallMs(), untilMs: isClosed ? null : 0, forgottenAtMs: null }];
-  const groups = topology.groups.filter(({ number, site }) => number === realm.shard || site === realm.site);
   // A log of the previous release answers the command without a change, so only the query confirms it.
   const change = async (log: number): Promise<boolean> => {
     await askLog(learnSanctions, { log, args: { list } }, o);
     const after = await askLog(closedHere, { log, args: {} }, o);
     return after.kind === 'done' && after.value.list.some((each) => each.call === call) === isClosed;
   };
-  return done(await logsWithout([...groups, ...regionsOfRealm(topology, realm)], change, o));
+  return done(await logsWithout(logsOfRealm(topology, realm), change, o));
+}
+
+export function logsOfRealm(topology: Realms, realm: AddedRealm): readonly NamedLog[] {
+  const groups = topology.groups.filter(({ number, site }) => number === realm.shard || site === realm.site);
+  return [...groups, ...regionsOfRealm(topology, realm)];
 }
 
 /** Lists what each realm's shard has closed. It leaves out the realms that don't answer. */
@@ -54,7 +58,7 @@ export async function closedInRealms(topology: Realms, o: ReachOptions): Promise
 }
 
 /** The first realm shares its logs with the hub, which serves all realms. */
-function addedRealms({ realms = [] }: Realms): readonly AddedRealm[] {
+export function addedRealms({ realms = [] }: Realms): readonly AddedRealm[] {
   return realms.filter((realm): realm is AddedRealm => {
     return realm.site !== null && realm.shard !== null && realm.state !== 'merged';
   });

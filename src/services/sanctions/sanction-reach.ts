@@ -16,7 +16,7 @@ export interface ReachOptions {
   readonly clock: Clock;
 }
 
-interface NamedLog {
+export interface NamedLog {
   readonly number: number;
   readonly name: string;
 }
@@ -64,13 +64,14 @@ async function latestChange(home: number, o: ReachOptions): Promise<Outcome<numb
   }
 }
 
-/** Asks one log's leader, as the world's own services do. */
+/** Asks one log's leader, as the world's own services do. A query of a built-in feature needs its `mode`. */
 export function askLog<Args, Value>(
   asked: ServiceCall<Args, Value>,
-  { log, args }: { readonly log: number; readonly args: Args },
+  { log, args, mode }: { readonly log: number; readonly args: Args; readonly mode?: 'query' },
   { calls }: ReachOptions,
 ): Promise<Outcome<Value>> {
-  const call = calls.find(asked.name);
+  // Gateways don't list the calls of built-in features. Any query of a log's own takes the same way.
+  const call = calls.find(mode === undefined ? asked.name : sanctionsKnown.name);
   if (call === undefined) return Promise.resolve({ kind: 'unavailable', retryAfterMs: AGAIN_MS });
   const [value, body] = [asked.shape.value, serviceRequest(call.mode, asked, args)];
   const bound = call.mode === 'query' ? ({ kind: 'primary' } as const) : undefined;

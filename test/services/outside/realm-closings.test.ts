@@ -1,4 +1,4 @@
-// An operator closes a call inside a realm that is cut off from the hub.
+// An operator closes a call or bans a player inside a realm that is cut off from the hub.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { NodeId } from '../../../src/base/id.ts';
@@ -15,6 +15,7 @@ import {
   SANCTIONS_AT_ONCE,
   UNREACHED_LOGS,
 } from '../../../src/wire/staff/sanction-calls.ts';
+import { SANCTION_IN_REALM } from '../../../src/wire/staff/realm-sanctions.ts';
 import { SeedWorld } from '../../support/seed-world.ts';
 import { plainSecrets } from '../../support/tiny-world.ts';
 
@@ -43,21 +44,21 @@ async function twoRealms() {
     while (answers.length === 0) await seed.clock.live(10);
     return asked;
   };
-  const harvester = async (name: string, at: NodeId): Promise<() => Promise<unknown>> => {
+  const harvester = async (name: string, at: NodeId, way = 'account.register') => {
     const link = seed.link(at);
     const ask = async (call: string, args: object | null, commandId: string) => {
       const id = link.send({ call, args, commandId });
       while (link.outcome(id) === undefined) await seed.clock.live(10);
       return link.outcome(id) ?? {};
     };
-    const { value } = await ask('account.register', { name, password: 'long enough' }, name.padEnd(16, '-'));
-    const { session } = value as { readonly session: number };
+    const { value } = await ask(way, { name, password: 'long enough' }, `${name}${++made}`.padEnd(16, '-'));
+    const { session, player } = value as { readonly session: number; readonly player: number };
     const play = async (call: string): Promise<unknown> => {
       const { kind, reason } = await ask(call, null, `${session}.${++made}`);
       return reason ?? kind;
     };
     await play('holdings.open');
-    return () => play('farm.harvest');
+    return Object.assign(() => play('farm.harvest'), { player, link });
   };
   const link = (how: 'cut' | 'mend'): void => {
     for (const one of eu) for (const other of asia) seed.network[how](one, other);
@@ -99,4 +100,59 @@ test("a realm closes no log-in, nothing in the hub's realm, and no more calls th
   assert.equal(await close({ call: '' }), 'bad-arguments');
   for (let n = 0; n < SANCTIONS_AT_ONCE; n++) assert.equal(await close({ call: `farm.call${n}` }), 'done');
   assert.deepEqual([await close({}), await close({ call: 'farm.call0' })], ['too-many-closed', 'done']);
+});
+
+const DAY_MS = 86_400_000;
+const BAN = { realm: 'asia', kind: 'ban', forMs: DAY_MS, reason: 'a cheat', mayShorten: false };
+
+test("a cut realm's ban ends the session, and joins the world's record beside what staff did elsewhere", async () => {
+  const { seed, eu, asia, order, harvester, link } = await twoRealms();
+  const [bao, chen, dai] = [await harvester('bao', asia), await harvester('chen', asia), await harvester('dai', asia)];
+  await order(eu, 'moderation.mute', { player: dai.player, reason: 'rude', forMs: 9 * DAY_MS });
+  await seed.clock.live(1_000);
+  link('cut');
+  for (const { player } of [bao, chen])
+    assert.partialDeepStrictEqual(await order(asia, SANCTION_IN_REALM, { ...BAN, player }), { kind: 'done' });
+  await order(asia, SANCTION_IN_REALM, { ...BAN, kind: 'mute', player: dai.player });
+  await seed.clock.live(300);
+  assert.match(bao.link.closing?.reason ?? '', /banned/);
+  assert.equal(await dai(), 'done');
+  await order(eu, 'moderation.ban', { player: bao.player, reason: 'a minute', forMs: 60_000 });
+  await order(eu, 'moderation.ban', { player: chen.player, reason: 'a week', forMs: 7 * DAY_MS });
+  await order(eu, 'moderation.unmute', { player: dai.player });
+  link('mend');
+  await seed.clock.live(8_000);
+  const record = async (): Promise<unknown> => {
+    const answer = await order(eu, 'moderation.list', { player: null });
+    const list = (answer.kind === 'done' ? answer.value : []) as readonly Record<string, unknown>[];
+    return list.map(({ player, kind, reason, by }) => `${player} ${kind} ${reason} ${by}`).sort();
+  };
+  const others = [`${chen.player} ban a week ole`, `${dai.player} mute a cheat ole`];
+  assert.deepEqual(await record(), [`${bao.player} ban a cheat ole`, ...others]);
+
+  await order(eu, 'moderation.unban', { player: bao.player });
+  await seed.clock.live(5_000);
+  assert.deepEqual(await record(), others);
+  assert.equal(await (await harvester('bao', asia, 'account.logIn'))(), 'done');
+});
+
+test("a realm keeps the longer of its own bans, lifts them, and bans nobody who doesn't live there", async () => {
+  const { seed, eu, asia, order, harvester, link } = await twoRealms();
+  const [ann, bao] = [await harvester('ann', eu), await harvester('bao', asia)];
+  await seed.clock.live(1_000);
+  link('cut');
+  const ban = (more: object) => order(asia, SANCTION_IN_REALM, { ...BAN, player: bao.player, ...more });
+  assert.partialDeepStrictEqual(await ban({ player: ann.player }), { reason: 'no-such-player' });
+  assert.partialDeepStrictEqual(await ban({ realm: 'eu' }), { reason: 'no-such-realm' });
+  assert.partialDeepStrictEqual(await ban({ kind: 'closed' }), { reason: 'bad-arguments' });
+  await ban({});
+  assert.partialDeepStrictEqual(await ban({ forMs: 1_000 }), { value: { isLongerKept: true } });
+  assert.deepEqual(await ban({ forMs: 0 }), {
+    kind: 'done',
+    value: { untilMs: 0, isLongerKept: false, unreached: [] },
+  });
+  link('mend');
+  await seed.clock.live(8_000);
+  assert.match(JSON.stringify(await order(eu, 'moderation.list', { player: bao.player })), /"value":\[\]/);
+  assert.equal(await (await harvester('bao', asia, 'account.logIn'))(), 'done');
 });
