@@ -74,10 +74,10 @@ function forService(cause: unknown, { isSealed: isTrial, isExisting }: BackupOpt
 async function fillTogether(
   address: string,
   hasWorld: boolean,
-  { folder, only: [name = ''] = [], topologyFile = '' }: BackupOptions,
+  { folder, only: [name = ''] = [], topologyFile = '', replaces }: BackupOptions,
   ports: RunPorts,
 ): Promise<FilledFolder> {
-  const start = hasWorld ? undefined : await startTogether({ address, folder, name, topologyFile }, ports);
+  const start = hasWorld ? undefined : await startTogether({ address, folder, name, topologyFile, replaces }, ports);
   await confirmPart(folder, ports);
   if (start?.kind === 'found') return { firstBackup: address };
   // Without the file, a machine that loses sight of the others can't found a second world.

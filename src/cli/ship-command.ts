@@ -9,6 +9,7 @@ const WAIT_MS = 120_000;
 
 interface ShipWords {
   readonly new: boolean;
+  readonly replace: boolean;
   readonly restart: boolean;
   readonly secret?: readonly string[];
   readonly tests: boolean;
@@ -23,6 +24,7 @@ export function shipCommand(program: Command): void {
     .description('Tests and builds your project, and takes its rules and its page to a Debian server over ssh.')
     .argument('[server]', 'where ssh logs in, such as admin@203.0.113.7 (default: root at your domain)', destination)
     .option('--new', 'found a world if neither the server nor the bucket has one', false)
+    .option('--replace', "restore the bucket's world on a server that your domain doesn't point at", false)
     .option('--restart', 'restart the world, as a new release of BlueMarble or a new secret needs', false)
     .option('--secret <names...>', 'send these environment variables, also if the server has them')
     .option('--no-tests', "ship without your project's tests")
@@ -49,8 +51,8 @@ ${EXIT_HELP}`,
         throw new StartError('--secret takes only names, such as SMTP_URL. The command asks for their values.');
       const { shipProject } = await import('../host/deploy/ship.ts');
       const { systemClock: clock } = await import('../adapters/node/clock.ts');
-      const waitMs = words.wait ?? WAIT_MS;
-      const options = { folder: folder('.'), server, secrets, mayFound, restarts, hasTests, waitMs, isJson };
+      const [waitMs, replaces] = [words.wait ?? WAIT_MS, words.replace];
+      const options = { folder: folder('.'), server, secrets, mayFound, replaces, restarts, hasTests, waitMs, isJson };
       process.exitCode = await shipProject(options, { clock, terminal: openTerminal() });
     });
 }

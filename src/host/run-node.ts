@@ -41,6 +41,7 @@ import { networkOf } from '../services/topology/network.ts';
 import type { NodePlan, Topology } from '../services/topology/topology.ts';
 import { setupOf } from '../world/core/world-setup.ts';
 import { ReplayWatch } from './audit/line-positions.ts';
+import { noteBackupHere } from './backup/own-machine.ts';
 import { backupPorts } from './backup/node-uploads.ts';
 import { awaitOwedErasures } from './backup/owed-erasures.ts';
 import { keepForgetting } from './audit/forgetting.ts';
@@ -157,6 +158,7 @@ function claimFolder(written: Topology, options: NodeOptions, parent: ParentLink
   const folder = claimDataFolder({ folder: options.data, world: topology.world, node: plan.id });
   const replay = new ReplayWatch({ isNeeded: isAuditUnfinished(options.data) });
   markAuditUnfinished(options.data);
+  noteBackupHere(folderOf(options.topologyFile), topology);
   if (parent === undefined) keepFolderOutOfGit(options.data);
   const logger = openLogger({ file: pathIn(options.data, 'log.jsonl'), name: plan.name });
   return { topology, plan, folder, replay, logger, openLastFile };
@@ -195,6 +197,7 @@ function adopted(
   o: NodeOptions & { readonly peers: OpenedPeers; readonly ports: NodeAddresses; readonly isSupervised: boolean },
 ): void {
   keepTopology(o.data, later);
+  noteBackupHere(folderOf(o.topologyFile), later);
   o.peers.adopt(plansOf(later));
   o.ports.follow();
   // A supervisor stops a drained node. Without one, the node stops by itself.

@@ -22,6 +22,8 @@ export interface BackedLog {
 export interface LogBackup {
   /** Says whether the node still checks that no other world has its bucket. It calls nothing outside meanwhile. */
   readonly isChecking: boolean;
+  /** Says whether the node has learned that a restore has replaced its world. */
+  readonly isReplaced: boolean;
   /** Call it before the copy applies an entry. `journaled` has the entries that the copy found on its disk. */
   add(log: BackedLog, journaled?: readonly Entry[]): void;
   remove(log: number): void;

@@ -1,7 +1,7 @@
 // Opens the parts of a gateway that list the world's logs, so that their lists follow the topology.
 //
 // `region-node.ts` calls it. Staff reach zones by name, but players know only the named regions of their realm.
-import { isFenced } from './backup/timeline.ts';
+import { isClosed } from './backup/timeline.ts';
 import { RegionCalls, type RegionCallsOptions } from './calls/region-calls.ts';
 import type { NodeSetting } from './core/node-role.ts';
 import { OutsideCalls, type OutsideCallsOptions } from './outside/outside-calls.ts';
@@ -85,7 +85,7 @@ export function openOutsideCalls(
     salts: () => setting.topology.salts,
     shardsWithBags: () => shardsWithBags(setting.topology),
     homes: () => openHomes(setting.topology),
-    isFenced: () => isFenced(setting.topology),
+    isFenced: () => isClosed(setting),
     sanctionCalls: sanctionCalls(setting, options),
     logger,
     rows,

@@ -11,6 +11,7 @@ import { Troubles } from '../runtime/troubles.ts';
 import type { ArchivedStatus, NodeAudit, NodeStatus } from '../wire/status/status.ts';
 import { findingsIn } from '../world/findings/findings.ts';
 import { NodeBackup, type NodeBackupOptions } from './backup/node-backup.ts';
+import { isClosed } from './backup/timeline.ts';
 import { CommonClock } from './clock/common-clock.ts';
 import { openGlobalNode } from './global-node.ts';
 import { Reconciler } from './core/reconciler.ts';
@@ -95,6 +96,8 @@ export interface WorldNode {
    * topology, it returns `undefined` and changes nothing.
    */
   adopt(later: unknown): Topology | undefined;
+  /** Says whether another world has taken this one's place. The node then serves no player. */
+  isClosed(): boolean;
   /** Returns the topology that the node uses now. */
   topology(): Topology;
   /** Changes the topology through its log, for all nodes. */
@@ -147,6 +150,7 @@ export function startWorldNode(given: WorldNodeOptions, version: string, probe: 
     route: () => role.route,
     groups: () => role.groupStatuses(),
     adopt: (later) => adoptIn(parts, role, later),
+    closed: () => role.adoptTopology(),
   });
   const { setting, known, common, preparations, outcomeChecks, playerRoom, topologyLog, links, reconciler } = parts;
   const { node, ports, troubles } = setting;
@@ -176,8 +180,7 @@ export function startWorldNode(given: WorldNodeOptions, version: string, probe: 
   const status = (): NodeStatus => statusOf(parts, role, { lateness, archive, audit, version, startedAtMs });
   return {
     players: role.players,
-    isReady: () => isReady(setting, role),
-    whenReady: () => pollUntilReady(parts, role),
+    ...readiness(parts, role),
     unerasedLogs: (count) => unerasedLogs(count, role.route, known.now),
     status,
     metrics: () => metricsText(status(), known.now),
@@ -200,6 +203,14 @@ export function startWorldNode(given: WorldNodeOptions, version: string, probe: 
       for (const part of [outcomeChecks, limits, links, parts.moment, setting.releases]) part?.stop();
       await ports.peers.close();
     },
+  };
+}
+
+function readiness(parts: SharedParts, role: NodeRole): Pick<WorldNode, 'isReady' | 'isClosed' | 'whenReady'> {
+  return {
+    isReady: () => isReady(parts.setting, role),
+    isClosed: () => isClosed(parts.setting),
+    whenReady: () => pollUntilReady(parts, role),
   };
 }
 
@@ -251,6 +262,7 @@ interface LaterParts {
   route(): NodeRole['route'];
   readonly groups: NodeRole['groupStatuses'];
   readonly adopt: (later: Topology) => Topology | undefined;
+  readonly closed: () => void;
 }
 
 interface SharedParts {
@@ -315,7 +327,7 @@ function sharedParts(
   });
   const reconciler = new Reconciler({ ...ports, troubles, isActive: () => isInLog(known.now) });
   topologyLog.watch(() => reconciler.wake());
-  const forBackup = { clock: ports.clock, moment, troubles, topologyLog, limits, requests };
+  const forBackup = { clock: ports.clock, moment, troubles, topologyLog, limits, requests, closed: later.closed };
   const backup = backupFor(given, forBackup, known);
   const parts = { topologyLog, reconciler, links, moment, backup, preparations, outcomeChecks, playerRoom };
   const keepers = linkedKeepers(ports.peers, { self: node, known, releases });
@@ -365,7 +377,7 @@ function linkedKeepers(
 
 function backupFor(
   given: WorldNodeOptions,
-  parts: Pick<NodeBackupOptions, 'clock' | 'moment' | 'troubles' | 'topologyLog' | 'limits' | 'requests'>,
+  parts: Pick<NodeBackupOptions, 'clock' | 'moment' | 'troubles' | 'topologyLog' | 'limits' | 'requests' | 'closed'>,
   known: KnownTopology,
 ): NodeBackup | undefined {
   const { openBucket } = given.ports;

@@ -11,7 +11,7 @@ import { FOUND_PUSH, NEAR_PUSH } from '../wire/space/nearby.ts';
 import { lookMetresOf, looksBack } from '../world/space-rules.ts';
 import { hasMaps, needsLayers } from '../world/maps/plots.ts';
 import { regionAt } from '../world/space/region-map.ts';
-import { isFenced } from './backup/timeline.ts';
+import { isClosed } from './backup/timeline.ts';
 import { Accounts, type AccountsOptions } from './log-ins/accounts.ts';
 import { BrowserLogIns } from './log-ins/browser-log-ins.ts';
 import { Appointments, type AppointmentsOptions } from './placement/appointments.ts';
@@ -336,8 +336,7 @@ function openGateway(
   const gateway: Gateway = new Gateway({
     finder: openFinder(setting, () => gateway.links),
     isDraining: () =>
-      isFenced(setting.topology) ||
-      setting.topology.nodes.some(({ id, isDraining }) => id === self && isDraining === true),
+      isClosed(setting) || setting.topology.nodes.some(({ id, isDraining }) => id === self && isDraining === true),
     clock,
     logger,
     calls,

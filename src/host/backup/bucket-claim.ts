@@ -29,7 +29,7 @@ export function ownerCheck(
   bucket: Bucket,
   clock: Pick<Clock, 'monotonicMs'>,
   backupId: () => string | undefined,
-  superseded: (owner: string) => void,
+  superseded: () => void,
 ): (isPut: boolean) => Promise<void> {
   let last: { readonly owner: BucketOwner; readonly atMs: number } | undefined;
   return async (isPut) => {
@@ -38,7 +38,7 @@ export function ownerCheck(
     const owner = await getJson(bucket, OWNER, bucketOwner);
     if (owner === undefined) throw unusable(NOT_CLAIMED);
     if (!mayWrite(id, owner.id)) {
-      if (isSuperseded(id, owner.id)) superseded(owner.id);
+      if (isSuperseded(id, owner.id)) superseded();
       throw unusable(FENCED);
     }
     if (isPut && owner.id !== id) await putJson(bucket, OWNER, { ...owner, id });

@@ -4,6 +4,7 @@
 // 1. Only the first member of `world` begins a restore, and only after all other machines have said that they're empty.
 // 2. A machine joins with an empty folder only while such machines can't begin a group's log again.
 // 3. Only an operator founds a world, and only beside an empty bucket.
+// 4. Only an operator replaces a world. A second cluster has the same names, so no machine can know that it's the first.
 import { listed } from '../../base/listed.ts';
 import { majority } from '../../base/quorum.ts';
 import { isOnOneMachine, withoutGateways } from '../../services/restore/restored-topology.ts';
@@ -13,7 +14,9 @@ import { REFUSALS_FILE } from './service-refusals.ts';
 
 /** An operator creates this file in the folder to found the world. A lost disk takes that permission along. */
 export const FOUND_FILE = '.found';
-/** With this file, an operator vouches that the silent machines have lost their data. */
+/** This file stands for `--replace`. Unlike a word in a manifest, it reaches no second cluster. */
+export const REPLACE_FILE = '.replace';
+/** With this file, an operator also vouches that the silent machines have lost their data. */
 export const RESTORE_FILE = '.restore';
 const GUIDE = 'docs/operate/kubernetes.md';
 
@@ -38,6 +41,7 @@ export interface EmptyMachine {
   readonly folder: string;
   readonly address: string;
   readonly mayFound: boolean;
+  readonly replaces: boolean;
   readonly ignoresSilent: boolean;
   /** The bucket's world has refused so many restores that it's meant to stay. */
   readonly isOutlived: boolean;
@@ -84,7 +88,7 @@ export function besideWorld(
 
 /** Decides while no other machine has answered with a world. */
 export function withoutWorld(
-  { name, world, folder, address, mayFound, ignoresSilent, isOutlived }: EmptyMachine,
+  { name, world, folder, address, mayFound, replaces, ignoresSilent, isOutlived }: EmptyMachine,
   bucket: BucketState,
   { empty }: Neighbours,
 ): Waiting | { readonly kind: 'found' | 'restore' } {
@@ -111,7 +115,12 @@ export function withoutWorld(
   // A realm plays on while it's cut off, and the backup gains no moment meanwhile.
   const storing = withoutGateways(topology).nodes.filter(({ id }) => topology.lost?.includes(id) !== true);
   const silent = storing.map((node) => node.name).filter((each) => each !== name && !empty.has(each));
-  if (silent.length === 0 || ignoresSilent) return { kind: 'restore' };
+  if (ignoresSilent || (replaces && silent.length === 0)) return { kind: 'restore' };
+  if (!replaces)
+    return wait(
+      `${address} has a world, which may still exist elsewhere. For a second world, name another address. ` +
+        `If that world is lost or stopped for good, run \`touch ${folder}/${REPLACE_FILE}\`.`,
+    );
   return wait(
     `${address} has the world. Its restore waits for ${listed(silent)}, which may still have newer data. ` +
       `If that data is gone for good, run \`touch ${folder}/${RESTORE_FILE}\`.`,

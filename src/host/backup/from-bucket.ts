@@ -27,14 +27,15 @@ import { OWNER } from './bucket-files.ts';
 import { CONTENTS_FILE, DRAFT, hasWorldAlready, NUMBERS_REPEAT, WHOLE } from './contents.ts';
 import { checkLeft } from './left-backup.ts';
 import { keepLostWork } from './lost-work-file.ts';
+import { requireOwnMachine } from './own-machine.ts';
 import { removeDownloads, type ResumedRestore, withResumedRestore } from './resumed-restore.ts';
-import { refuseRunning } from './running-world.ts';
+import { newestMoment, refuseRunning } from './running-world.ts';
 import { type RestorePorts, type WantedMoment, writeMoment, writtenTime } from './write-moment.ts';
 
 /** Records the command that has made the world. */
 const RESTORED_FILE = '.from-backup.json';
 const REPLACES =
-  'This world takes the bucket from the old one. If you only meant to rehearse, stop it now, and check `bluemarble status` of your real world.';
+  "This world takes the bucket. The old one closes once it reads that, so disable its service if it can't reach the bucket.";
 /** Nodes replay all entries since a base state, and repeat erasures. */
 export const RESTORED_START_MS = 1_800_000;
 
@@ -45,6 +46,8 @@ export interface BucketStart extends WantedMoment, Pick<ResumedRestore, 'stopped
   readonly hasLayout?: boolean;
   /** Nobody watches the restore of a service. */
   readonly isService?: boolean | undefined;
+  /** The operator has said that this world replaces the old one. */
+  readonly replaces?: boolean | undefined;
 }
 
 /** Fetches a world, and leaves it in the folder with `finishDraft`. */
@@ -116,7 +119,10 @@ export async function fetchWorld(
   }
   const left = atMs === undefined ? await checkLeft(bucket, start.isService === true && !isSealed) : undefined;
   if (left !== undefined) terminal.note(`${left}\n`);
-  const refuseReturned = isSealed ? undefined : await refuseRunning(bucket, ports);
+  // The restore itself reports a bucket without a moment.
+  if (start.isService === true && !isSealed && start.replaces !== true && (await newestMoment(bucket)) > 0)
+    await requireOwnMachine(bucket, address, folder);
+  const refuseReturned = isSealed ? undefined : await refuseRunning(bucket, ports, atMs);
   const beganMs = clock.monotonicMs();
   const draft = newDraft(folder);
   const to = timeText(await writeMoment(bucket, start, draft, ports));

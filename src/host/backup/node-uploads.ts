@@ -22,7 +22,7 @@ import { uploadAuditLog } from './audit-uploads.ts';
 import { ownerCheck } from './bucket-claim.ts';
 import { auditFolder, whyOf } from './bucket-files.ts';
 import { NodeFacts, type NodeFactsOptions } from './node-facts.ts';
-import { playSpansIn } from './play-spans-file.ts';
+import { nameMachine } from './own-machine.ts';
 import { WorldUploads } from './world-uploads.ts';
 
 const RECEIPT_FILE = 'backup-receipt.json';
@@ -47,19 +47,12 @@ export function backupPorts(
   options: NodeUploadsOptions,
 ): Pick<
   NodePorts,
-  | 'openBucket'
-  | 'backupReceipt'
-  | 'playSpans'
-  | 'prepareUpload'
-  | 'keepHistory'
-  | 'historyTrouble'
-  | 'isBackupEncrypted'
+  'openBucket' | 'backupReceipt' | 'prepareUpload' | 'keepHistory' | 'historyTrouble' | 'isBackupEncrypted'
 > {
   const uploads = new NodeUploads(options);
   return {
     openBucket: (address, superseded) => uploads.open(address, superseded),
     backupReceipt: receiptIn(new SectorFile(`${options.data}/${RECEIPT_FILE}`)),
-    playSpans: playSpansIn(options.data),
     prepareUpload: () => uploads.prepare(),
     keepHistory: (log, upTo) => uploads.keepHistory(log, upTo),
     historyTrouble: () => uploads.trouble(),
@@ -104,7 +97,7 @@ class NodeUploads {
     return this.#troubles.values().next().value;
   }
 
-  open(address: string, superseded: (owner: string) => void): Bucket {
+  open(address: string, superseded: () => void): Bucket {
     const bucket = openBucketInThread(address, { worldKey: this.#o.key });
     const checkClaim = ownerCheck(bucket, this.#o.clock, () => this.#o.node().topology().backupId, superseded);
     const checkOwner = async (isPut: boolean): Promise<void> => {
@@ -194,6 +187,7 @@ class NodeUploads {
     const upload = async (): Promise<void> => {
       const timeline = this.#timeline();
       if (timeline === undefined) throw unusable('the backup has no timeline yet');
+      if (current === undefined) await nameMachine(bucket, this.#o.worldFolder);
       if (current?.timeline !== timeline)
         current = { timeline, uploads: new WorldUploads({ bucket, timeline, key, facts: this.#facts, ...ofNode }) };
       await current.uploads.upload();

@@ -22,7 +22,7 @@ export async function replacedWorld(folder: string): Promise<string | undefined>
   }
   return (
     `No world runs in ${folder}, and a restore or a copy has taken over its backup. Name that world's folder with --data. ` +
-    'If that was only a rehearsal, start this world, and run `bluemarble backup --to ADDRESS` with a new folder or prefix.'
+    'To keep this world instead, stop that one. Then start this one, and run `bluemarble backup --to ADDRESS` with a new folder or prefix.'
   );
 }
 

@@ -1,7 +1,7 @@
 // Keeps a service from waiting until a live world pauses, and then replacing it.
 //
-// `restore-options.ts` restores through it. A service manager repeats a refused start for ever. So a staging service
-// without `--trial` would take the bucket at the real world's next reboot, and close that world.
+// `restore-options.ts` restores through it. A service manager repeats a refused start for ever. So a service that keeps
+// `--replace` in its line would take the bucket at the real world's next reboot, and close that world.
 import { makeFolder, publishJson, readJson, removeFile } from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { StillRunning } from './running-world.ts';
@@ -16,7 +16,7 @@ export async function restoreUnattended<Result>(folder: string, restore: () => P
   if (refusals >= REFUSALS_MAX) {
     throw new StartError(
       `The old world was running at ${refusals} starts, so this service no longer replaces it by itself. ` +
-        `For a copy, add --trial. To replace that world, stop it, and delete ${folder}/${REFUSALS_FILE}.`,
+        `For a copy, use --trial. To replace that world, stop it, and delete ${folder}/${REFUSALS_FILE}.`,
     );
   }
   try {

@@ -25,6 +25,8 @@ export interface ServiceLine {
   readonly joins: boolean;
   /** The line has `--trial`. */
   readonly isSealed?: boolean;
+  /** The line has `--replace`. */
+  readonly replaces?: boolean | undefined;
   /** `--together` says that the world's machines create or restore it together. */
   readonly isTogether?: boolean | undefined;
   readonly only?: readonly string[] | undefined;
@@ -74,6 +76,10 @@ function continuing({ folder, topology, here }: World, line: ServiceLine): Servi
   }
   const warnings = [];
   if (goesBack) warnings.push('Warning: a service never goes back in time. Take --at and --again out of its line.');
+  if (line.replaces === true)
+    warnings.push(
+      'Warning: on an empty disk, this service could replace a later world. Take --replace out of its line.',
+    );
   const startsBackup = isTogether === true && topology.backupId === undefined;
   if (address !== undefined && address !== topology.backup?.to && !isSealed(topology) && !startsBackup) {
     warnings.push(

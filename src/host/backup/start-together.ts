@@ -24,6 +24,7 @@ import {
   FOUND_FILE,
   isOfMachines,
   type Neighbours,
+  REPLACE_FILE,
   RESTORE_FILE,
   type Waiting,
   withoutWorld,
@@ -54,6 +55,8 @@ export interface TogetherLine {
   readonly name: string;
   /** The file that founds the world. It lacks nodes that were added later. */
   readonly topologyFile: string;
+  /** The line has `--replace`. */
+  readonly replaces?: boolean | undefined;
 }
 
 export type TogetherStart =
@@ -100,7 +103,7 @@ export async function startTogether(line: TogetherLine, ports: RestorePorts): Pr
 
 async function restore(line: TogetherLine, ports: RestorePorts, fetch?: FetchWorld): Promise<TogetherStart> {
   const start = { address: line.address, folder: line.folder, at: undefined, isSealed: false, isService: true };
-  await restoreUnattended(line.folder, () => beginFromBucket(start, ports, fetch));
+  await restoreUnattended(line.folder, () => beginFromBucket({ ...start, replaces: true }, ports, fetch));
   return { kind: 'restored' };
 }
 
@@ -141,7 +144,8 @@ class Survey {
     if (neighbours.worlds.size > 0) return this.#besideWorld(neighbours);
     const mayFound = hasFile(`${folder}/${FOUND_FILE}`) && this.#file.nodes.some((node) => node.name === name);
     const [ignoresSilent, isOutlived] = [hasFile(`${folder}/${RESTORE_FILE}`), refusalsIn(folder) >= REFUSALS_MAX];
-    const machine = { ...this.#line, world: this.#file.world, mayFound, ignoresSilent, isOutlived };
+    const replaces = this.#line.replaces === true || hasFile(`${folder}/${REPLACE_FILE}`);
+    const machine = { ...this.#line, world: this.#file.world, mayFound, replaces, ignoresSilent, isOutlived };
     const step = withoutWorld(machine, bucket, neighbours);
     if (step.kind === 'wait') return step;
     if (step.kind === 'found') return { kind: 'found' };

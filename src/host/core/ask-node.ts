@@ -6,7 +6,6 @@ import { sharedHalfOf, supervisorToken } from '../../adapters/node/keys/world-ke
 import type { SupervisorRoutes, HttpRoutes, SupervisorAnswer } from '../../adapters/node/http/http.ts';
 import { atHost } from '../../base/host.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import { isFenced } from '../../services/backup/timeline.ts';
 import { holdersOf } from '../../services/topology/growth.ts';
 import { scrapeTargets } from '../../services/topology/scrape-targets.ts';
 import type { WorldNode } from '../../services/node.ts';
@@ -82,7 +81,7 @@ export async function replyOfNode(
 export function routesOf(node: WorldNode): HttpRoutes {
   return {
     health: () => true,
-    ready: () => node.isReady() && !isDraining(node) && !isFenced(node.topology()),
+    ready: () => node.isReady() && !isDraining(node) && !node.isClosed(),
     status: (isSupervisor) => statusFor(node.status(), isSupervisor),
     metrics: () => node.metrics(),
     targets: () => scrapeTargets(node.topology()),

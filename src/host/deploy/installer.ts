@@ -3,7 +3,8 @@
 // `ship.ts` uploads a release, and runs the script as root. Every step is safe to repeat.
 // 1. The page changes only after the world has taken the rules.
 // 2. Only `--new` founds a world, and only with an empty bucket. Players reach it once it has a backup.
-// 3. A failed restart puts the former program, unit and secrets back.
+// 3. Only `--replace` restores a world.
+// 4. A failed restart puts the former program, unit and secrets back.
 import { BACKUP_KEY } from '../../adapters/buckets/backup-key.ts';
 import { shellWord } from '../../base/shell-word.ts';
 import { SERVER_PACKAGES } from './packages.ts';
@@ -209,6 +210,8 @@ bucket_state() {
 open_world() {
   state=$(bucket_state)
   if [ "$state" = used ]; then
+    is_given --replace ||
+      refuse "$backup has a world, and $domain doesn't point at this server, so nothing was restored. If the old server is lost, point $domain here. Behind a proxy, add --replace."
     say "This server has no world, and the bucket has one. Restoring it ..."
     set_up_options "--backup $backup --replace"
   else
@@ -218,7 +221,11 @@ open_world() {
     set_up_options ''
   fi
   start_service "$release/project" "$release/deploy/$name.service" "$next/env"
-  await_service || {
+  is_up=yes
+  await_service || is_up=
+  # The permission counts for this start alone.
+  sed -i '/^UP_OPTIONS=/s/ --replace//' "$next/env" "/etc/$name.env"
+  [ -n "$is_up" ] || {
     systemctl disable --quiet --now "$name"
     fail "The world didn't start. Follow the lines above, and ship again."
   }

@@ -6,7 +6,7 @@ import { studioKeyFile } from '../../adapters/buckets/studio-key-file.ts';
 import { testProject } from '../../adapters/node/code/studio-project.ts';
 import { makeTempFolder } from '../../adapters/node/files/drill-files.ts';
 import { hasFile, removeFolder } from '../../adapters/node/files/process-files.ts';
-import { askServer, buildPage, faultOfUrl, isResolving, sendToServer } from '../../adapters/node/processes/shipping.ts';
+import { addressesOf, askServer, buildPage, faultOfUrl, sendToServer } from '../../adapters/node/processes/shipping.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { type CommandPorts, EXIT_NOT_DONE } from '../core/commands.ts';
 import { formatDuration } from '../core/duration.ts';
@@ -29,6 +29,8 @@ export interface ShipOptions {
   readonly server: string | undefined;
   readonly secrets: readonly string[];
   readonly mayFound: boolean;
+  /** Lets the server restore the world, although the domain points elsewhere. */
+  readonly replaces: boolean;
   readonly restarts: boolean;
   readonly hasTests: boolean;
   /** The command waits so long for the certificate. */
@@ -43,7 +45,8 @@ export async function shipProject(options: ShipOptions, ports: CommandPorts): Pr
   const beganMs = clock.monotonicMs();
   const plan = readServerPlan(folder);
   const { name, domain, worldFile } = plan;
-  if (!(await isResolving(domain)))
+  const addresses = await addressesOf(domain);
+  if (addresses.length === 0)
     throw new StartError(`${domain} doesn't resolve, so nothing was shipped. Point it at your server in DNS first.`);
   const project = await readProject({ folder, worldFile, data: undefined, topologyName: undefined });
   const server = options.server ?? `root@${domain}`;
@@ -53,7 +56,8 @@ export async function shipProject(options: ShipOptions, ports: CommandPorts): Pr
   const sent = await secretsToSend(wanted, terminal);
   await testAndBuild(project, plan, options, ports);
   const secrets = new Map([...(await secretsHere(project.secrets)), ...sent]);
-  const code = await upload({ folder, plan, project, secrets }, sent, { ...options, server }, ports);
+  const replaces = options.replaces || (await hasAddresses(server, addresses));
+  const code = await upload({ folder, plan, project, secrets }, sent, { ...options, server, replaces }, ports);
   const url = `https://${domain}`;
   const fault = code === 0 ? await awaitHttps(url, options.waitMs, ports) : undefined;
   const state = code === EXIT_SSH ? 'unknown' : code !== 0 ? 'refused' : fault === undefined ? 'live' : 'unreachable';
@@ -82,6 +86,14 @@ async function secretNamesOn(server: string, name: string): Promise<readonly str
   );
 }
 
+/** A server that gets all players may replace the world. Behind a cloud's NAT, only its name for ssh has its address. */
+async function hasAddresses(server: string, wanted: readonly string[]): Promise<boolean> {
+  const named = await addressesOf(server.slice(server.lastIndexOf('@') + 1));
+  if (wanted.every((address) => named.includes(address))) return true;
+  const own = (await askServer(server, 'hostname -I'))?.split(/\s+/) ?? [];
+  return wanted.every((address) => named.includes(address) || own.includes(address));
+}
+
 async function testAndBuild(
   { hasBuild }: Project,
   { worldFile, domain, page }: ServerPlan,
@@ -103,7 +115,7 @@ async function testAndBuild(
 async function upload(
   source: ReleaseSource,
   sent: ReadonlyMap<string, string>,
-  { server, mayFound, restarts }: ShipOptions & { readonly server: string },
+  { server, mayFound, replaces, restarts }: ShipOptions & { readonly server: string },
   { terminal }: CommandPorts,
 ): Promise<number> {
   const stage = makeTempFolder('bluemarble-ship-');
@@ -112,7 +124,11 @@ async function upload(
     if (leftOut.length > 0)
       terminal.note(`These may be secret, or are links, so they stay here: ${leftOut.join(', ')}\n`);
     terminal.note(`Uploading to ${server}${sent.size === 0 ? '' : `, with ${[...sent.keys()].join(', ')}`} …\n`);
-    const flags = [...(mayFound ? ['--new'] : []), ...(restarts ? ['--restart'] : [])];
+    const flags = [
+      ...(mayFound ? ['--new'] : []),
+      ...(replaces ? ['--replace'] : []),
+      ...(restarts ? ['--restart'] : []),
+    ];
     const line = Buffer.from(environmentFile(sent)).toString('base64');
     return await sendToServer(server, receivingScript(source.plan.name, flags), line, stage);
   } finally {

@@ -18,5 +18,5 @@ export function movedBackupNotes(former: string, to: string): readonly string[] 
 
 /** Returns a warning for a former bucket that didn't take the mark of `left-backup.ts`. */
 export function unmarkedNote(former: string): string {
-  return `Warning: ${former} couldn't be marked as outdated. Take it out of your service's --backup, or an empty disk restores it.`;
+  return `Warning: ${former} couldn't be marked as outdated. It lacks all later play, so don't restore it with --replace.`;
 }

@@ -2,7 +2,7 @@
 //
 // A bucket names its owner by the topology's `backupId`. The first ID is random. Worlds that stem from that one add
 // `.RANK.NAME` to it. A restored world outranks the bucket's owner, and a mere copy outranks nobody. A restored world
-// also adds the Unix second of its restore.
+// also adds the Unix second of its restore, by which clients tell it from the world that it has replaced.
 
 /** A node that may not write gives this reason. It has no full stop, like the reasons of a bucket. */
 export const FENCED: string =
@@ -11,13 +11,18 @@ export const FENCED: string =
 
 /** Returns the ID of a world that is restored from this owner's bucket. */
 export function restoredId(owner: string, name: string, nowMs: number): string {
-  return `${originOf(owner)}.${rankOf(owner) + 1}.${name}.${Math.floor(nowMs / 1_000)}`;
+  const second = Math.max(Math.floor(nowMs / 1_000), (rankForClients(owner) ?? 0) + 1);
+  return `${originOf(owner)}.${rankOf(owner) + 1}.${name}.${second}`;
 }
 
-/** Returns the Unix time of the restore that made this ID, if the ID has one. */
-export function restoreTimeOf(id: string): number | undefined {
+/**
+ * Clients refuse a world whose rank is lower than one that they have met. Each bucket counts its own restores, so this
+ * rank is the restore's second. A copy has none, because its operator may have chosen it over any other world.
+ */
+export function rankForClients(id: string): number | undefined {
+  if (id === originOf(id)) return 0;
   const second = /^(?:[^.]+\.){3}(\d{1,12})$/.exec(id)?.[1];
-  return second === undefined ? undefined : Number(second) * 1_000;
+  return second === undefined ? undefined : Number(second);
 }
 
 /** Returns an ID that opens none of the original's buckets. */

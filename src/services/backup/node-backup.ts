@@ -42,7 +42,7 @@ const STOPPING_POLL_MS = 10;
 /** A rider's ticks stay on multiples of this, so they share their wake-ups with other work. */
 const PHASE_STEP_MS = 100;
 
-export interface NodeBackupOptions extends LayoutSource, Pick<RivalWatchOptions, 'peers' | 'playSpans'> {
+export interface NodeBackupOptions extends LayoutSource, Pick<RivalWatchOptions, 'peers' | 'closed'> {
   readonly self: NodeId;
   readonly clock: Clock;
   readonly entropy: Entropy;
@@ -52,7 +52,7 @@ export interface NodeBackupOptions extends LayoutSource, Pick<RivalWatchOptions,
   readonly topologyLog: Pick<TopologyLog, 'change'>;
   readonly limits?: Partial<ShippingLimits> | undefined;
   readonly requests: ShelfRequests;
-  openBucket(address: string, superseded: (owner: string) => void): Bucket;
+  openBucket(address: string, superseded: () => void): Bucket;
   readonly backupReceipt?: ReceiptFile | undefined;
   readonly prepareUpload?: (() => Promise<boolean>) | undefined;
   readonly keepHistory?: ((log: string, upTo: number) => Promise<void>) | undefined;
@@ -95,7 +95,7 @@ export class NodeBackup implements LogBackup {
     this.#o = options;
     this.#rivals = new RivalWatch({
       ...options,
-      leadsWorld: () => this.#worldLog?.leads() === true,
+      led: () => [...this.#logs.values()].flatMap((log) => (log.number !== STORE && log.leads() ? log.number : [])),
       watched: () => this.#target,
       vouched: () => this.#restartStore(),
     });
@@ -113,6 +113,10 @@ export class NodeBackup implements LogBackup {
 
   get isChecking(): boolean {
     return this.#rivals.isChecking;
+  }
+
+  get isReplaced(): boolean {
+    return this.#rivals.isReplaced;
   }
 
   add(log: BackedLog, journaled?: readonly Entry[]): void {
@@ -253,7 +257,7 @@ export class NodeBackup implements LogBackup {
     const { self: node, clock, entropy, logger, keepHistory, prepareUpload, topology } = this.#o;
     const timeline = timelineOf(topology());
     if (timeline === undefined) return this.#nameTimeline();
-    const bucket = this.#o.openBucket(address, (owner) => void (target.successor = owner));
+    const bucket = this.#o.openBucket(address, () => this.#rivals.noteReplaced(timeline));
     const shelf = { bucket, timeline, node };
     const guard = new ShelfGuard({ shelf, clock, name: randomName(entropy), file: this.#o.backupReceipt });
     const shipment = new Shipment({
@@ -355,7 +359,7 @@ export class NodeBackup implements LogBackup {
 
   #trouble(): string | undefined {
     const { topology, moment, clock } = this.#o;
-    if (isFenced(topology())) return `this world lets nobody play, because ${FENCED}`;
+    if (isFenced(topology()) || this.isReplaced) return `this world lets nobody play, because ${FENCED}`;
     if (lossOfBucket(topology()) !== undefined) return `this world plays on without a backup, because ${FENCED}`;
     const [unshipped, unswept] = [this.status()?.trouble, this.#target?.sweeping.trouble];
     if (unshipped !== undefined) return `the backup is behind. ${unshipped} Play goes on without it`;

@@ -30,8 +30,6 @@ export interface ShelfGuardOptions {
 
 export class ShelfGuard {
   readonly name: string;
-  /** The first check passed at this Unix time, so the world still owned its bucket then. */
-  passedAtMs: number | undefined;
   /** The shelf has more than this disk knows of. All checks fail until `takeShelf`. */
   isOvertaken = false;
   readonly #o: ShelfGuardOptions;
@@ -76,7 +74,6 @@ export class ShelfGuard {
       // The last process's index may still be on its way. An emptied disk has no receipt, and continues the shelf.
       const writers = own?.writers.filter(({ name }, at) => at === 0 || name === found?.name) ?? (found ? [found] : []);
       this.#receipt = { timeline: shelf.timeline, hasIndex: found !== undefined, writers };
-      this.passedAtMs = clock.wallMs();
       this.#trustedFromMs = own === undefined ? beganMs : beganMs + WATCH_MS;
       this.#ringsLeft = own === undefined ? 0 : RINGS_MAX;
     }

@@ -2,16 +2,16 @@
 //
 // `node-backup.ts` asks when its shelf is ahead of its disk. A world runs only with most of these members, and each of
 // them stores a bundle for every moment. So if half still have their own shelves, no other world has gone on.
-// The members also say whether their world is in play, because neither a copy nor a restore may close such a world.
+// The members also say whether their world is in play, because no copy may close such a world.
+// A node that has read of a restore needs no vote, and only passes the news on.
 import type { NodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';
 import { boolean, decodeWith, encodeWith, type Infer, object, oneOf, text } from '../../wire/schema.ts';
 
 const TOPIC = 'backup-shelf';
-const OUTLIVED_TOPIC = 'backup-outlived';
+const REPLACED_TOPIC = 'backup-replaced';
 const ANSWER_MS_MAX = 1_000;
 const timelineName = text(1, 64);
-const ownerId = text(1, 128);
 const shelfState = object({ shelf: oneOf(['own', 'overtaken', 'unknown'] as const), isInPlay: boolean() });
 export type ShelfState = Infer<typeof shelfState>;
 
@@ -40,22 +40,14 @@ export async function stateOfMost(
   return { shelf: members.length - own.length < majority(members.length) ? 'own' : 'unknown', isInPlay };
 }
 
-export function serveOutlived(requests: ShelfRequests, hasOutlived: (owner: string) => Promise<boolean>): void {
-  requests.serve(OUTLIVED_TOPIC, async (body) => encodeWith(boolean(), await hasOutlived(decodeWith(ownerId, body))));
+export function serveReplaced(requests: ShelfRequests, heard: (timeline: string, from: NodeId) => void): void {
+  requests.serve(REPLACED_TOPIC, async (body, from) => {
+    heard(decodeWith(timelineName, body), from);
+    return new Uint8Array();
+  });
 }
 
-/**
- * Asks whether the world was playing when `owner` took its bucket. One member's proof is enough, because that member saw
- * most others. Returns `undefined` while too few members answer.
- */
-export async function hasWorldOutlived(
-  requests: ShelfRequests,
-  members: readonly NodeId[],
-  owner: string,
-): Promise<boolean | undefined> {
-  const body = encodeWith(ownerId, owner);
-  const replies = await Promise.all(members.map((node) => requests.ask(node, OUTLIVED_TOPIC, body, ANSWER_MS_MAX)));
-  const answers = replies.flatMap((reply) => (reply === undefined ? [] : decodeWith(boolean(), reply)));
-  if (answers.includes(true)) return true;
-  return answers.length >= majority(members.length) ? false : undefined;
+/** Tells a node that another world owns this timeline's bucket. */
+export function tellReplaced(requests: ShelfRequests, node: NodeId, timeline: string): void {
+  void requests.ask(node, REPLACED_TOPIC, encodeWith(timelineName, timeline), ANSWER_MS_MAX);
 }

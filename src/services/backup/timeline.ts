@@ -2,6 +2,7 @@
 //
 // The leader of the group `world` writes a new name into the topology when the backup starts, and after each rewind.
 // Until then no node ships. The name is random, so even two restores of one backup never write to the same keys.
+import type { LogBackup } from '../../runtime/backed-log.ts';
 import type { Entropy } from '../../runtime/ports.ts';
 import type { Topology } from '../topology/topology.ts';
 
@@ -18,6 +19,11 @@ export function lossOfBucket(topology: Topology): 'fenced' | 'in-play' | undefin
 /** Returns whether another world has taken this one's place. It then serves nobody, until its backup moves or stops. */
 export function isFenced(topology: Topology): boolean {
   return lossOfBucket(topology) === 'fenced';
+}
+
+/** Returns whether a node serves nobody. It may know of a replacement before the topology does. */
+export function isClosed(node: { readonly topology: Topology; readonly backup?: LogBackup | undefined }): boolean {
+  return isFenced(node.topology) || node.backup?.isReplaced === true;
 }
 
 /** Gives the topology a timeline that begins after `moment`, if it needs one. */

@@ -60,7 +60,6 @@ import type {
 } from '../../wire/status/status.ts';
 import type { Fault } from '../../world/core/entry-work.ts';
 import type { ReceiptFile } from './backup-receipt.ts';
-import type { PlaySpansFile } from './play-spans.ts';
 import type { AskingRoute } from '../calls/group-calls.ts';
 import type { Reconciler } from './reconciler.ts';
 import type { LogStep, LogStepDone } from '../calls/operation.ts';
@@ -164,11 +163,9 @@ export interface NodePorts {
    * Opens the bucket of a continuous backup. Without it, the node ships nothing.
    * The bucket calls `superseded` if a restore or the original of this world owns it.
    */
-  readonly openBucket?: ((address: string, superseded: (owner: string) => void) => Bucket) | undefined;
+  readonly openBucket?: ((address: string, superseded: () => void) => Bucket) | undefined;
   /** Notes how far the node has shipped. Without it, a copy of the node's disk goes unnoticed. */
   readonly backupReceipt?: ReceiptFile | undefined;
-  /** Notes when the world was in play. Without it, a restart can let a mistaken restore close the world. */
-  readonly playSpans?: PlaySpansFile | undefined;
   /** Does all that precedes a `put`, for a bundle that another node stores. Returns whether that has worked. */
   readonly prepareUpload?: (() => Promise<boolean>) | undefined;
   /** Stores a log's audit lines up to a committed entry in the bucket. A base waits for it. It never fails. */

@@ -6,7 +6,7 @@ import type { Events } from '../../runtime/ports.ts';
 import { erasures } from '../../system/erasures.ts';
 import { STORE } from '../../wire/calls/levels.ts';
 import type { Feature } from '../../world/core/feature.ts';
-import { isFenced } from '../backup/timeline.ts';
+import { isClosed } from '../backup/timeline.ts';
 import type { Route } from '../calls/route.ts';
 import { Dispatcher, ledGroup, type LedLog } from '../core/dispatcher.ts';
 import { ErasureOutbox } from '../erasures/erasure-outbox.ts';
@@ -109,7 +109,7 @@ export class GroupOutboxes {
     const former = formerSagas(setting);
     const isHere = ({ name }: Feature): boolean => homeIn(setting.topology, name) === log.number;
     // Two worlds must not both act for one game, so the steps of a fenced one wait.
-    const isPaused = (): boolean => isFenced(setting.topology) || setting.backup?.isChecking === true;
+    const isPaused = (): boolean => isClosed(setting) || setting.backup?.isChecking === true;
     const features = () => (isPaused() ? [] : askingAmong(featuresNow(setting)).filter(isHere));
     const restoredMs = setting.topology.rewind?.restoredMs;
     const isRegion = (home: number): boolean => setting.topology.regions.some(({ number }) => number === home);

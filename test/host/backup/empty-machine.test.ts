@@ -22,11 +22,11 @@ const founded = podTopology(onOneMachine);
 const backed: Topology = { ...founded, backupId: 'id' };
 const WORLD: BucketState = { kind: 'world', topology: backed };
 
-const NO_FILES = { mayFound: false, ignoresSilent: false, isOutlived: false };
+const USUAL = { mayFound: false, replaces: true, ignoresSilent: false, isOutlived: false };
 const standard: Topology = { ...podTopology(firstTopology({ world: 'game' }, [], 'standard')), backupId: 'id' };
 
 function alone(name: string, bucket: BucketState, { empty = [], ...files }: Facts = {}): string {
-  const machine = { name, world: 'game', folder: '/data', address: 's3://bucket', ...NO_FILES, ...files };
+  const machine = { name, world: 'game', folder: '/data', address: 's3://bucket', ...USUAL, ...files };
   return withoutWorld(machine, bucket, { worlds: new Map(), empty: new Set(empty) }).kind;
 }
 
@@ -55,6 +55,13 @@ test('a restore waits for every node that stores data, unless the operator vouch
   assert.equal(alone('global-0', bucket, { empty }), 'wait');
   assert.equal(alone('global-0', bucket, { empty, ignoresSilent: true }), 'restore');
   assert.equal(alone('global-1', bucket, { empty, ignoresSilent: true }), 'wait');
+});
+
+test('an empty cluster restores nothing until the operator says that the old world is gone', () => {
+  const empty = ['node-1', 'node-2'];
+  assert.equal(alone('node-0', WORLD, { empty, replaces: false }), 'wait');
+  assert.equal(alone('node-0', WORLD, { empty, replaces: false, mayFound: true }), 'wait');
+  assert.equal(alone('node-0', WORLD, { replaces: false, ignoresSilent: true }), 'restore');
 });
 
 test('a second cluster never replaces a world that has outlived its restores', () => {

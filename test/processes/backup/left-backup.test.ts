@@ -1,6 +1,6 @@
 // A service never takes a bucket that its world has left for the world's latest state.
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { checkLeft, markLeft } from '../../../src/host/backup/left-backup.ts';
@@ -19,18 +19,22 @@ test('a service refuses a backup that was moved or stopped, unless it has later 
   await run(world.folder, 'backup', '--to', first);
   assert.equal(readFileSync(join(first, '.gitignore'), 'utf8'), '*\n');
   await run(world.folder, 'backup', '--to', away);
-  renameSync(away, folderOf(t));
+  const aside = folderOf(t);
+  renameSync(away, aside);
   const moved = await runCommand(['backup', '--to', last, '--data', world.folder]);
   assert.equal(moved.code, 0, moved.err);
   assert.match(moved.err, /couldn't be marked as outdated/);
   await run(world.folder, 'backup', '--stop');
   await end(world, 'SIGKILL');
+  renameSync(aside, away);
+  rmSync(world.folder, { recursive: true });
 
   for (const [address, words] of [
     [first, `This backup moved to ${away} at`],
+    [away, 'or have a newer backup'],
     [last, 'This backup was stopped at'],
   ] as const) {
-    const folder = folderOf(t);
+    const { folder } = world;
     const { code, err } = await runCommand(['up', '--service', '--backup', address, '--data', folder]);
     assert.ok(err.includes(words), err);
     assert.deepEqual([code, existsSync(folder)], [2, false]);

@@ -7,6 +7,7 @@ import {
   readFileSync,
   readlinkSync,
   statSync,
+  rmSync,
   symlinkSync,
   utimesSync,
   writeFileSync,
@@ -100,6 +101,23 @@ test('an empty disk restores the bucket only once the world backs up to it', (t)
   };
   assert.equal(optionsAfter(1), 'UP_OPTIONS=--existing\n');
   assert.equal(optionsAfter(0), 'UP_OPTIONS=--backup s3://backups/farm\n');
+});
+
+test('a server without a world restores one only with --replace, which its service never keeps', (t) => {
+  const { root, upload, ship, read } = runningServerIn(t);
+  rmSync(`${root}/var/lib/farm/world.json`);
+  const calls = `case $* in *SubState*) echo $STATE ;; show*) echo 0 ;; enable*) cp ${root}/etc/farm.env ${root}/at-start ;; esac`;
+  write(`${root}/bin/journalctl`, '#!/bin/sh\necho ready in 1 s');
+  const codeOf = (state: string, ...options: string[]): number | null => {
+    write(`${root}/bin/systemctl`, `#!/bin/sh\nSTATE=${state}\n${calls}`);
+    upload('new', { [`deploy/${WRAPPER}`]: `echo '{"timelines":[1],"fileBytes":1}'` });
+    return ship('new', '', ...options).status;
+  };
+  assert.deepEqual([codeOf('running'), codeOf('running', '--new'), read('etc/farm.env')], [2, 2, '']);
+  const line = 'UP_OPTIONS=--backup s3://backups/farm';
+  assert.deepEqual([codeOf('failed', '--replace'), read('etc/farm.env')], [1, `${line}\n`]);
+  assert.deepEqual([codeOf('running', '--replace'), read('etc/farm.env')], [0, `${line}\n`]);
+  assert.equal(read('at-start'), `${line} --replace\n`);
 });
 
 test('a failed restart puts the former project, unit and secrets back, and keeps the page', (t) => {

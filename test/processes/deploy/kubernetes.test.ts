@@ -130,6 +130,8 @@ test('a realm is one more manifest, and an empty cluster restores the grown worl
     await exec('node-0', 'bluemarble down --all --data /data || true');
     for (const pod of [...FIRST, 'gateway-0']) pods.kill(pod, { wipes: true });
     for (const pod of FIRST) pods.start(pod);
+    await pods.untilLogged('node-0', /touch .data..replace/);
+    await exec('node-0', 'touch /data/.replace');
     await pods.untilLogged('node-0', /waits for asia-0, asia-1, asia-2,/);
     pods.start('asia-2');
     for (const pod of FIRST) await pods.untilLogged(pod, /still on asia-2/);
@@ -155,6 +157,8 @@ test('a realm is one more manifest, and an empty cluster restores the grown worl
 
   await step('all pods get the same moment, in any order and although some are killed', async () => {
     for (const pod of ['asia-0', 'node-1', 'node-0']) pods.start(pod);
+    await pods.untilLogged('node-0', /touch .data..replace/);
+    await exec('node-0', 'touch /data/.replace');
     await pods.untilLogged('node-0', /waits for node-2/);
     pods.start('node-2');
     await pods.untilLogged('node-0', /waits for asia-1, asia-2,/);
@@ -222,6 +226,8 @@ test('a world gains its backup later, outlives a second cluster, and goes on wit
 
   pods.addCluster(Object.fromEntries(SECOND.map((pod) => [pod, pod.replace('second', 'node')])));
   for (const pod of SECOND) pods.start(pod);
+  await pods.untilLogged('second-0', /may still exist elsewhere/);
+  await exec('second-0', 'touch /data/.replace');
   await pods.untilLogged('second-0', /A world still writes[^]*no longer replaces it/);
 
   for (const pod of FIRST.slice(1)) pods.kill(pod, { wipes: true });

@@ -1,6 +1,7 @@
 // Tests what `bluemarble world ship` sends. A script stands in for ssh, and keeps its words and the upload.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
+import { lookup } from 'node:dns/promises';
 import {
   existsSync,
   mkdirSync,
@@ -111,6 +112,19 @@ test("the studio keeps the backup's key, which only a new or a replaced server g
   ship({ ...KEY, ON_SERVER: Object.keys(KEY).join('\n') }, '--no-tests');
   assert.equal(sentKey(), undefined, 'a server with a plain backup needs no restart');
   assert.match(ship({ ...KEY, BLUEMARBLE_BACKUP_KEY: key.slice(1) }, '--no-tests').stderr, /is mistyped/);
+});
+
+test('only a server that the domain points at may replace the world, unless the operator says so', async (t) => {
+  const { server, ship, got } = shippable(t);
+  const replaces = (more: object, ...words: string[]): boolean => {
+    rmSync(join(server, 'words'), { force: true });
+    ship({ ...KEY, ...more }, ...words, '--new', '--no-tests');
+    return /install\.sh" .*--replace/.test(got('words'));
+  };
+  const ofDomain = (await lookup('localhost', { all: true })).map(({ address }) => address).join(' ');
+  assert.deepEqual([replaces({}), replaces({}, 'root@127.0.0.2')], [true, false]);
+  assert.equal(replaces({ ON_SERVER: ofDomain }, 'root@127.0.0.2'), true);
+  assert.equal(replaces({}, 'root@127.0.0.2', '--replace'), true);
 });
 
 test('a missing key, a key in a file and a failing test each stop the upload', (t) => {

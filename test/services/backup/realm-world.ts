@@ -33,6 +33,8 @@ export class RealmWorld {
   readonly seed: SeedWorld;
   /** The bucket takes nothing from these nodes. */
   readonly muted = new Set<NodeId>();
+  /** These nodes find another owner at their next read. */
+  readonly superseded = new Set<NodeId>();
   /** Has the words that each realm has confirmed, with their times. */
   readonly written = new Map<Realm, { words: string; atMs: number }[]>();
   readonly #players = new Map<Realm, { link: TestLink; session: number; calls: number }>();
@@ -44,9 +46,9 @@ export class RealmWorld {
     const { bucket } = this;
     this.seed = new SeedWorld({ ...topology, nodes }, game, undefined, (id) => ({
       openStore: () => openCopyStorage(new VirtualDisk()),
-      openBucket: () => ({
+      openBucket: (_address, superseded) => ({
         put: (key, bytes) => (this.muted.has(id) ? new Promise(() => {}) : bucket.put(key, bytes)),
-        get: (key) => bucket.get(key),
+        get: (key) => (this.superseded.has(id) && superseded(), bucket.get(key)),
         list: (prefix, range) => bucket.list(prefix, range),
         remove: (keys) => bucket.remove(keys),
         close: () => bucket.close(),
@@ -59,7 +61,9 @@ export class RealmWorld {
     const made = new RealmWorld();
     const { seed } = made;
     await seed.clock.live(3_000);
-    const backup = seed.node(made.nodesOf('eu')[0]).changeTopology((now) => withBackup(now, { to: '/b', keepMs }));
+    const backup = seed
+      .node(made.nodesOf('eu')[0])
+      .changeTopology((now) => withBackup({ ...now, backupId: 'first' }, { to: '/b', keepMs }));
     const [{ kind }] = await Promise.all([backup, seed.clock.live(1_000)]);
     assert.equal(kind, 'done');
     for (const realm of REALMS) {

@@ -13,7 +13,6 @@ import { Troubles } from '../../../src/runtime/troubles.ts';
 import { NodeBackup } from '../../../src/services/backup/node-backup.ts';
 import { findCut, listBackup } from '../../../src/services/backup/reader.ts';
 import type { Receipt } from '../../../src/services/core/backup-receipt.ts';
-import type { PlaySpan } from '../../../src/services/core/play-spans.ts';
 import type { ShippingLimits } from '../../../src/services/backup/shipment.ts';
 import { MomentClock } from '../../../src/services/moments/moment-clock.ts';
 import type { BackupPlan } from '../../../src/services/topology/backup-plan.ts';
@@ -85,7 +84,6 @@ export class ShippingNodes {
   bucket = new MemoryBucket();
   receipts = new Map<number, Receipt>();
   writeReceipt = async (node: number, receipt: Receipt): Promise<void> => void this.receipts.set(node, receipt);
-  readonly #playSpans = new Map<number, readonly PlaySpan[]>();
   /** The markers are this many seconds ahead of the clock. */
   ahead = 0;
   /** The wall clock has jumped this far. */
@@ -108,7 +106,7 @@ export class ShippingNodes {
   /** Nodes store through this, so a test can make it hang or fail. */
   put: Bucket['put'] = (key, bytes) => this.bucket.put(key, bytes);
   /** Each tells one node that a restored world owns the bucket. */
-  readonly supersede = new Map<number, (owner: string) => void>();
+  readonly supersede = new Map<number, () => void>();
   topology: Topology;
   readonly #limits: ShippingOptions;
   /** Copies share it, so no two processes draw the same name. */
@@ -193,10 +191,7 @@ export class ShippingNodes {
         },
       },
       peers: { connected: (to) => this.nodes.has(to) },
-      playSpans: {
-        read: async () => this.#playSpans.get(node) ?? [],
-        write: async (spans) => void this.#playSpans.set(node, spans),
-      },
+      closed() {},
       logger: { log() {} },
       moment: this.#limits.canRest
         ? moment

@@ -117,8 +117,8 @@ test('a replaced world that starts again serves nobody and runs no effect, until
     ...(!untilNight && { openStore: () => openCopyStorage(new VirtualDisk()) }),
     effects: { logsMessages: false, secret: () => undefined, contain: (work) => work() },
     openBucket(_address, superseded) {
-      if (isReplaced) queueMicrotask(() => superseded('a.1.b'));
-      else watchers.push(() => superseded('a.1.b'));
+      if (isReplaced) queueMicrotask(superseded);
+      else watchers.push(superseded);
       return isReplaced ? Object.assign(new MemoryBucket(), { trouble: 'another world owns it' }) : bucket;
     },
   }));
@@ -158,7 +158,7 @@ test('a replaced world that starts again serves nobody and runs no effect, until
   isReplaced = false;
   for (const [how, backup] of Object.entries({ stops: null, moves: { to: '/d', keepMs: 60_000 } })) {
     await t.test(
-      `a world that loses its bucket in play stays open, and is well when its backup ${how}`,
+      `a world that is replaced in play closes, and is well when its backup ${how}`,
       { skip: untilNight },
       async () => {
         const set = (plan: typeof backup) =>
@@ -170,10 +170,9 @@ test('a replaced world that starts again serves nobody and runs no effect, until
         await set({ to: '/c', keepMs: 60_000 });
         await world.player(how);
         for (const superseded of watchers.splice(0)) superseded();
-        const connections = node.status().gateway?.connections;
         await world.clock.live(6_000);
-        assert.match(JSON.stringify(node.status().troubles), /plays on without a backup/);
-        assert.deepEqual([node.status().gateway?.connections, ready()], [connections, new Set([true])]);
+        assert.match(JSON.stringify(node.status().troubles), /lets nobody play/);
+        assert.deepEqual([node.status().gateway?.connections, ready()], [0, new Set([false])]);
 
         await set(backup);
         const [back, effects] = [await world.logIn(how), new Set(keys).size];

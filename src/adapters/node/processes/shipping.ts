@@ -15,10 +15,11 @@ const ANSWER_MS_MAX = 5_000;
 const STDERR = 2;
 const SSH_OPTIONS = ['-T', '-o', 'ConnectTimeout=15', '-o', 'ServerAliveInterval=15'];
 
-export function isResolving(domain: string): Promise<boolean> {
-  return lookup(domain).then(
-    () => true,
-    () => false,
+/** Returns no address for a name that doesn't resolve. */
+export function addressesOf(host: string): Promise<readonly string[]> {
+  return lookup(host, { all: true }).then(
+    (found) => found.map(({ address }) => address),
+    () => [],
   );
 }
 

@@ -1,10 +1,12 @@
-// A restore replaces only a world that had stopped. A rehearsal without `--trial` never closes one that plays.
+// A restore refuses beside a world that runs, and a world that reads of its replacement closes.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Terminal } from '../../../src/adapters/node/terminal.ts';
 import { refuseRunning } from '../../../src/host/backup/running-world.ts';
 import type { Bucket } from '../../../src/runtime/ports.ts';
-import { restoredId } from '../../../src/services/backup/backup-id.ts';
+import { copiedId, rankForClients, restoredId } from '../../../src/services/backup/backup-id.ts';
+import { lossOfBucket } from '../../../src/services/backup/timeline.ts';
+import { withBackup } from '../../../src/services/topology/backup-plan.ts';
 import { ShippingNodes } from './shipping-nodes.ts';
 
 const ALL = [1, 2, 3];
@@ -25,19 +27,6 @@ async function cutOff(): Promise<ShippingNodes> {
   return nodes;
 }
 
-/** Returns the ID of a world that is restored now. */
-function restore({ clock, jumpedMs }: ShippingNodes): string {
-  return restoredId('first', 'copy', clock.wallMs() + jumpedMs);
-}
-
-/** Node 1 reaches the bucket again, and finds this owner. */
-async function verdictOn(nodes: ShippingNodes, owner: string): Promise<string | null | undefined> {
-  await nodes.pass(1);
-  nodes.supersede.get(1)?.(owner);
-  await nodes.pass(2);
-  return nodes.topology.timeline?.lost;
-}
-
 async function stop(nodes: ShippingNodes, stopped: readonly number[], moments: number): Promise<void> {
   for (const node of stopped) nodes.nodes.delete(node);
   await nodes.pass(moments);
@@ -50,64 +39,36 @@ function start(nodes: ShippingNodes, started: readonly number[]): void {
 for (const [when, restarted] of [
   ['that runs', []],
   ['whose machines restart in turn', [1, 2]],
-  ['that restarts to repair its uploads', ALL],
+  ['that restarts', ALL],
 ] as const) {
-  test(`a restore only takes the backup of a world ${when}`, async () => {
+  test(`a replaced world ${when} closes once one node reaches the bucket`, async () => {
     const nodes = await cutOff();
-    const owner = restore(nodes);
-    await nodes.pass(6);
-    await stop(nodes, restarted, 30);
+    await stop(nodes, restarted, 5);
     start(nodes, restarted);
-    assert.equal(await verdictOn(nodes, owner), 'in-play');
-    assert.match(nodes.troubles.list()[0]?.text ?? '', /plays on without a backup.*backup --to/);
+    await nodes.pass(2);
+    assert.equal(nodes.nodes.get(1)?.isChecking, false, 'a bucket that is away keeps nobody out');
+    nodes.supersede.get(1)?.();
+    assert.equal(nodes.nodes.get(1)?.isReplaced, true, 'the node waits for no vote');
+    await nodes.pass(2);
+    assert.equal(nodes.topology.timeline?.lost, 'fenced');
+    assert.match(nodes.troubles.list()[0]?.text ?? '', /lets nobody play.*backup --to/);
   });
 }
 
-test('a world that has never reached its bucket since its start plays on', async () => {
-  const nodes = await cutOff();
-  start(nodes, ALL);
-  assert.equal(nodes.nodes.get(1)?.isChecking, true);
+test('the news of a former bucket closes no world that has moved its backup', async () => {
+  const nodes = await running();
+  const former = nodes.supersede.get(1);
+  nodes.adopt(withBackup(withBackup(nodes.topology, undefined), { to: '/next', keepMs: 60_000 }));
+  await nodes.pass(3);
+  former?.();
   await nodes.pass(2);
-  assert.equal(nodes.nodes.get(1)?.isChecking, false, 'a bucket that is away keeps nobody out');
-  assert.equal(await verdictOn(nodes, restore(nodes)), 'in-play');
+  assert.deepEqual([nodes.nodes.get(1)?.isReplaced, lossOfBucket(nodes.topology)], [false, undefined]);
 });
 
-test("a running world plays on if the restore's clock is wrong, or its ID has no time", async () => {
-  for (const owner of [restoredId('first', 'copy', 0), 'first.1.copy'])
-    assert.equal(await verdictOn(await cutOff(), owner), 'in-play');
-});
-
-for (const [when, stopped, moments] of [
-  ['that restarts at once', ALL, 0],
-  ['that restarts, and finds its bucket only much later', ALL, 200],
-  ['of which one machine ran on', [2, 3], 0],
-] as const) {
-  test(`a restore closes a stopped world ${when}`, async () => {
-    const nodes = await cutOff();
-    await stop(nodes, stopped, 5);
-    const owner = restore(nodes);
-    await nodes.pass(stopped.length < ALL.length ? 30 : 1);
-    start(nodes, stopped);
-    await nodes.pass(moments);
-    assert.equal(await verdictOn(nodes, owner), 'fenced');
-  });
-}
-
-test('a restore closes a world whose machines were paused', async () => {
-  const nodes = await cutOff();
-  nodes.jumpedMs += 60_000;
-  const owner = restore(nodes);
-  nodes.jumpedMs += 60_000;
-  assert.equal(await verdictOn(nodes, owner), 'fenced');
-});
-
-test('a world that is stopped after the restore stays closed', async () => {
-  const nodes = await cutOff();
-  const owner = restore(nodes);
-  await nodes.pass(10);
-  await stop(nodes, ALL, 160);
-  start(nodes, ALL);
-  assert.equal(await verdictOn(nodes, owner), 'fenced');
+test('each restore outranks the earlier ones for clients, also with a slow clock or from an older bucket', () => {
+  const first = restoredId('origin', 'a', 5_000);
+  const ids = ['origin', first, restoredId(first, 'b', 0), restoredId('origin', 'c', 9_000), copiedId(first, 'd')];
+  assert.deepEqual(ids.map(rankForClients), [0, 5, 6, 9, undefined]);
 });
 
 /** Lets time pass while a restore checks for a running world. */
