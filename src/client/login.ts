@@ -60,6 +60,7 @@ export class Login {
   #retryAtMs = 0;
   #maybe = false;
   #doubts = 0;
+  readonly #tried = new Set<string>();
 
   constructor(account: Proof, limits: BookLimits, asked?: AskedLogin) {
     this.account = account;
@@ -137,6 +138,15 @@ export class Login {
       this.#unavailableAtMs = this.#deadlineMs;
     }
     return this.#retryAtMs > this.#unavailableAtMs && !this.#maybe ? outcome : undefined;
+  }
+
+  /** The gateway at `url` has decided nothing. Once the time for repeats is over, each further address gets one try. */
+  nextAddress(url: string, urls: readonly string[]): string | undefined {
+    const isLate = this.#retryAtMs > this.askedAtMs + this.#limits.unavailableMs;
+    this.#tried.add(url);
+    const next = isLate ? urls.find((each) => !this.#tried.has(each)) : undefined;
+    if (next) this.#tried.add(next);
+    return next;
   }
 
   /** After a refusal: what its proof has left to try, for whoever waits for this one. */

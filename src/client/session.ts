@@ -331,7 +331,16 @@ export class ClientSession {
     const { random } = this.#options;
     if (outcome.kind === 'unavailable' && outcome.place !== undefined) this.#toldPlace(outcome.place, outcome.slip);
     const decided = login?.answered(frame, outcome, { nowMs, random });
-    if (login === undefined || decided === undefined) return;
+    if (login === undefined) return;
+    // The gateway's whole realm may be cut off, and it names only its neighbours.
+    const isStuck = outcome.kind === 'uncertain' || (outcome.kind === 'unavailable' && outcome.place === undefined);
+    const other = isStuck && login.account.call !== 'account.resume' && login.nextAddress(this.url, this.#options.urls);
+    if (other) {
+      this.#dropLink(nowMs);
+      this.#dialer.lead([other]);
+      return this.#dialer.hurry(nowMs);
+    }
+    if (decided === undefined) return;
     // A log-in that was sent on has a ticket, which must get this answer.
     const isResumption = login.account.call === 'account.resume' && login.ticket === undefined;
     if (loggedIn !== undefined) {

@@ -54,3 +54,16 @@ test("one player's travels can't flood the keepers of another realm", async (t) 
   assert.partialDeepStrictEqual(first, { reason: 'realm-full' });
   assert.ok(mock.callCount() < 30, `${mock.callCount()} requests`);
 });
+
+test('a newcomer at a realm that is cut off gets in at the last of their addresses', async () => {
+  const game = await start('founded');
+  const addressOf = (name: string) => addressOfNode(clusterOf(game), idOf(game, name));
+  const urls = ['asia-1', 'asia-2', 'asia-3', 'node-1'].map(addressOf);
+  game.cut('asia');
+  for (const name of ['bao', 'chen']) {
+    const client = clientAt(game, 'asia-1', { urls });
+    const outcome = await settled(game, client.register(who(name)));
+    assert.deepEqual([outcome.kind, client.realm], ['done', 'eu']);
+    await game.pass('15 s');
+  }
+});

@@ -98,6 +98,8 @@ namespace BlueMarble
 
         public Uri Gateway => _gateways[_at];
 
+        public IReadOnlyList<Uri> Given => _given;
+
         public double DialAtMs { get; private set; }
 
         public bool HasOthers => _gateways.Count > 1;

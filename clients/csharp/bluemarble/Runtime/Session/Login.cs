@@ -3,6 +3,7 @@
 // `Session` holds at most one. One that the game asked for ends in time. One that the client makes by itself, after a
 // connection broke or a session ended, is repeated until it's decided.
 using System;
+using System.Collections.Generic;
 
 namespace BlueMarble
 {
@@ -28,6 +29,7 @@ namespace BlueMarble
 
         private readonly Limits _limits;
         private readonly double _askedAtMs;
+        private readonly HashSet<Uri> _tried = new HashSet<Uri>();
         private double _deadlineMs;
         private double _unavailableAtMs;
         private long _frame;
@@ -104,6 +106,18 @@ namespace BlueMarble
             RetryAtMs = nowMs + Math.Max(outcome.RetryAfterMs, RetryMsMin);
             if (Waits && outcome.PlaceInLine != null) _unavailableAtMs = _deadlineMs = nowMs + PlaceMs;
             return RetryAtMs > _unavailableAtMs && !_mayHaveHappened;
+        }
+
+        /// <summary>This gateway has decided nothing. Once the time for repeats is over, each further address gets one try.</summary>
+        public Uri NextAddress(Uri gateway, IReadOnlyList<Uri> given)
+        {
+            _tried.Add(gateway);
+            if (RetryAtMs <= _askedAtMs + _limits.UnavailableMs) return null;
+            foreach (Uri each in given)
+            {
+                if (_tried.Add(each)) return each;
+            }
+            return null;
         }
 
         /// <summary>The session is open, and goes on by `resumption`. A registration has happened, so it can't end as unavailable.</summary>

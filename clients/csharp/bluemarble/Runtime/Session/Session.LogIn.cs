@@ -2,6 +2,7 @@
 //
 // `Login` has the repeats of one attempt, and `Proof` what is sent.
 using System;
+using System.Collections.Generic;
 
 namespace BlueMarble
 {
@@ -129,9 +130,22 @@ namespace BlueMarble
                 _placeInLine = frame.Outcome.PlaceInLine;
                 login.Asker?.InLine?.Invoke(_placeInLine.Value);
             }
-            if (!login.IsDecidedBy(frame.Id, frame.Outcome, NowMs, _jitter)) return;
+            bool isDecided = login.IsDecidedBy(frame.Id, frame.Outcome, NowMs, _jitter);
+            if (TriesNextAddress(login, frame.Outcome) || !isDecided) return;
             if (loggedIn != null) Admitted(login.Proof, loggedIn, frame.Outcome);
             else Refused(login, frame.Outcome);
+        }
+
+        // The gateway's whole realm may be cut off, and it names only its neighbours.
+        private bool TriesNextAddress(Login login, Outcome outcome)
+        {
+            bool isStuck = outcome.Kind == OutcomeKind.Uncertain || (outcome.Kind == OutcomeKind.Unavailable && outcome.PlaceInLine == null);
+            Uri other = isStuck && !login.Proof.IsResumption ? login.NextAddress(_dialer.Gateway, _dialer.Given) : null;
+            if (other == null) return false;
+            DropLink();
+            _dialer.Lead(new List<Uri> { other });
+            _dialer.Hurry(NowMs);
+            return true;
         }
 
         private void Accept(Proof proof, LoggedIn loggedIn)
