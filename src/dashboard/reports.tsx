@@ -184,7 +184,8 @@ function Decision({ label, choices, children, onDecide, onDone }: DecisionProps)
     if (said?.kind !== 'staff-call')
       return setAnswer('The world does not answer: decide again, and nothing is done twice.');
     setAnswer(wordsOf(said));
-    if (said.outcome.kind === 'done') onDone();
+    // A fresh list would take the form away, and with it the names of the logs that lack the decision.
+    if (said.outcome.kind === 'done' && said.outcome.incomplete === undefined) onDone();
     // What was refused is refused for ever under its id.
     else if (said.outcome.kind === 'rejected') setId(crypto.randomUUID());
   };

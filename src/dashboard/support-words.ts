@@ -16,7 +16,7 @@ export type Tried = Extract<SupportAnswer, { kind: 'staff-call' }>;
 export function wordsOf({ outcome }: Tried): string {
   switch (outcome.kind) {
     case 'done':
-      return `Done${outcome.staffCall === undefined ? '' : `, staff call ${outcome.staffCall}`}.`;
+      return `Done${outcome.staffCall === undefined ? '' : `, staff call ${outcome.staffCall}`}. ${outcome.incomplete ?? ''}`.trim();
     case 'waiting':
       return `Nothing is done before somebody else runs bluemarble access confirm ${outcome.staffCall}.`;
     case 'rejected':

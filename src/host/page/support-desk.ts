@@ -12,7 +12,7 @@ import type { ShownRow, ShownStaffCall, SupportAnswer, SupportQuestion } from '.
 import { worldFeatures } from '../../presets/registry.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import { studioFeatures } from '../../world/core/stock-mark.ts';
-import { callAsOperator, callWorld, changesIn } from '../staff/calls.ts';
+import { callByName, callWorld, changesIn } from '../staff/calls.ts';
 import type { ArgsOf } from '../staff/operator-calls.ts';
 import { nameInRegion } from '../staff/same-rows.ts';
 import { findPlayers } from '../staff/find-player.ts';
@@ -146,7 +146,7 @@ async function makeCall(
 ): Promise<SupportAnswer> {
   const isPreview = id === undefined;
   const request = { call: String(call), args: JSON.stringify(args), region: undefined, why: String(why), isPreview };
-  const outcome = await callAsOperator(world(), isPreview ? request : { ...request, id: String(id) }, clock);
+  const outcome = await callByName(world(), isPreview ? request : { ...request, id: String(id) }, clock);
   if (!isPreview || outcome.kind !== 'done') return { kind: 'staff-call', outcome, changes: [] };
   const preview = outcome.value as Preview;
   const sanction = await sanctionPreview({ call: request.call, args }, preview, { world: world(), clock });

@@ -11,6 +11,8 @@ import { type Terminal, userName } from '../../adapters/node/terminal.ts';
 import { gatewayKeyOf, loadWholeKey } from '../../adapters/node/keys/world-key.ts';
 import { toBase64Url } from '../../base/base64url.ts';
 import { atHost } from '../../base/host.ts';
+import { listed } from '../../base/listed.ts';
+import { UNREACHED_LOGS } from '../../wire/staff/sanction-calls.ts';
 import { parseJson } from '../../base/typed-amounts.ts';
 import { rejected } from '../../base/errors.ts';
 import type { Clock } from '../../runtime/ports.ts';
@@ -61,6 +63,9 @@ const BLIND_REFUSALS: readonly string[] = [
   'not-waiting',
   'no-such-call',
 ];
+/** These commands change the sanctions, which each log must learn. */
+const SANCTIONING =
+  /^(?:moderation\.(?:(?:un)?(?:ban|mute)|hold|release|replace|close|open|decideAppeal)(?:Longer)?|proofs\.signOut)$/;
 /** This many random bytes make a call's ID unique. */
 const ID_BYTES = 12;
 
@@ -95,7 +100,7 @@ export async function makeCall(
   }
   const id = request.id ?? newId();
   begins?.(id);
-  const outcome = await callAsOperator(world, { ...request, id }, clock);
+  const outcome = await callByName(world, { ...request, id }, clock);
   if (isJson) terminal.print(`${JSON.stringify({ id, ...outcome })}\n`);
   else if (outcome.kind !== 'done') terminal.note(`${sentenceOf(request.call, id, outcome)}\n`);
   else if (request.isPreview === true) terminal.print(previewText(request.call, outcome.value as Preview));
@@ -108,6 +113,33 @@ export async function makeCall(
   if (outcome.kind === 'done' || outcome.kind === 'waiting')
     return outcome.incomplete === undefined ? 0 : EXIT_NOT_DONE;
   return outcome.kind === 'rejected' && Object.hasOwn(statusOfRefusal, outcome.reason) ? EXIT_USAGE : EXIT_NOT_DONE;
+}
+
+/** Makes a call that a person has named. The answer to a sanction names the logs that it hasn't reached. */
+export async function callByName(
+  world: World,
+  request: Parameters<typeof callAsOperator>[1],
+  clock: Clock,
+): Promise<StaffAnswer> {
+  const outcome = await callAsOperator(world, request, clock);
+  if (outcome.kind !== 'done' || request.isPreview === true || !SANCTIONING.test(request.call)) return outcome;
+  const incomplete = await whyNotEverywhere(world, { clock });
+  return incomplete === undefined ? outcome : { ...outcome, incomplete };
+}
+
+/** Returns a sentence if some players may not notice the latest sanctions yet, and otherwise `undefined`. */
+export async function whyNotEverywhere(
+  world: World,
+  { clock }: Pick<CommandPorts, 'clock'>,
+): Promise<string | undefined> {
+  const answer = await callWorld(world, { call: UNREACHED_LOGS, args: null }, clock);
+  // A gateway of 0.4.0 doesn't know the call, and a program's key may not ask.
+  if (answer.kind === 'rejected' || (answer.kind === 'done' && answer.value.length === 0)) return undefined;
+  const where = answer.kind === 'done' ? `hasn't reached ${listed(answer.value)}` : 'may not have reached all logs';
+  return (
+    `The change is recorded, but ${where}. Players there go on as before, until the connection is back. ` +
+    "You needn't repeat the command. `bluemarble player sanctions` shows what is still missing."
+  );
 }
 
 /** Says how to add a stock feature, if `feature` is one that the world lacks. */

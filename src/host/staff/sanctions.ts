@@ -8,13 +8,13 @@ import { SANCTION_REASON_MAX, type SanctionKind } from '../../wire/staff/sanctio
 import type { FoundPlayer } from '../../wire/staff/support-questions.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../core/commands.ts';
 import { ask } from '../control/ask-supervisor.ts';
-import { callOrReport, worldIn } from './calls.ts';
+import { callOrReport, whyNotEverywhere, worldIn } from './calls.ts';
 import type { AnswerOf } from './operator-calls.ts';
 import { playerLabel, caseNumbered, closeCase, namesOf } from './cases.ts';
 import { cutOffGateways } from './cut-off-gateways.ts';
 import { closableIn, readDescription } from './described-features.ts';
 import { ownerInWorld, playerInWorld } from './find-player.ts';
-import { realmClosings, whyNotEverywhere } from './sanction-reach.ts';
+import { realmClosings } from './sanction-reach.ts';
 import { plainText, printResult, untilWhen } from '../core/lines.ts';
 import type { World } from '../core/world-folder.ts';
 

@@ -41,7 +41,7 @@ export interface OutsideCall {
 /** `waiting`: the call is recorded, and another person has to confirm it. */
 export type StaffAnswer<Value = unknown> = (Outcome<Value> | { readonly kind: 'waiting' }) & {
   readonly staffCall?: number;
-  /** Says why the value may lack rows. */
+  /** Says why the value may lack rows, or which logs a sanction hasn't reached. */
   readonly incomplete?: string;
   /** The call is `uncertain` for good: it was done, but a restore or an accepted loss may have undone it. */
   readonly mayBeLost?: boolean;

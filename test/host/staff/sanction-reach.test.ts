@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { nodeId } from '../../../src/base/id.ts';
+import { makeCall } from '../../../src/host/staff/calls.ts';
 import { closeCalls, imposeOn, liftFrom } from '../../../src/host/staff/sanctions.ts';
 import type { Topology } from '../../../src/services/topology/topology.ts';
 import { UNREACHED_LOGS } from '../../../src/wire/staff/sanction-calls.ts';
@@ -22,20 +23,27 @@ function closing(isClosed: boolean): StaffCommand {
 
 test('a sanction that a log has missed names that log, and arrives there without a repeat', async (t) => {
   const world = await StaffedWorld.open(t, undefined, 1, withLonelyLog);
-  const { name: player } = await world.enter();
+  const { name: player, player: number } = await world.enter();
   const ban = { kind: 'ban', player, forMs: 60_000, reason: 'gold', note: '', report: undefined } as const;
+  const mute = {
+    call: 'moderation.mute',
+    args: JSON.stringify({ player: number, reason: 'rude', forMs: '1h' }),
+    id: undefined,
+    why: 'a test',
+  };
   const commands: readonly StaffCommand[] = [
     closing(true),
     closing(false),
     (...rest) => imposeOn({ ...ban, mayShorten: true }, ...rest),
     (...rest) => liftFrom({ kind: 'ban', player, why: 'a mistake' }, ...rest),
+    (...rest) => makeCall(mute, ...rest),
   ];
   for (const command of commands) assert.partialDeepStrictEqual(await world.run(command), { code: 0, err: '' });
 
   await world.seed.stop(LONELY);
   for (const [place, command] of commands.entries()) {
     const { code, out, err } = await world.run(command);
-    assert.equal(code, [1, 1, 0, 0][place]);
+    assert.equal(code, [1, 1, 0, 0, 1][place]);
     assert.match(err, /recorded, but hasn't reached na-west\. /);
     assert.match(out, /"incomplete":/);
   }
