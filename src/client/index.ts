@@ -6,7 +6,8 @@
 // repeats what was unanswered under the same command ids. No dependency, nothing of Node's.
 import { Client } from './client.ts';
 import type { SocketConstructor } from './connection.ts';
-import { type DeviceStore, deviceStore } from './device-store.ts';
+import { type DeviceStore, deviceStore, memoryStore } from './device-store.ts';
+import { rankCheck } from './highest-rank.ts';
 import { Entrance, type FreshClient } from './entrance.ts';
 import { HeardCalls, type KnownCalls, knownCalls } from './known-calls.ts';
 import type { SessionOptions, StoredSession } from './session.ts';
@@ -143,19 +144,21 @@ export function connect(
   if (urls.length === 0) throw new InvalidInputError("name at least one gateway, such as 'wss://play.example.com'");
   const Socket = options.WebSocket ?? globalSocket();
   const { findGateways = true } = options;
+  let opened: DeviceStore | undefined;
+  const store = (): DeviceStore => (opened ??= deviceStore(options.device));
+  const isLatest = rankCheck(store);
   const make = (stored?: StoredSession): FreshClient => {
     const calls = new HeardCalls();
     return {
       calls,
       client: new Client(
-        sessionOptions({ ...options, urls, stored, findGateways, heardCalls: calls, reachMs: REACH_MS }),
+        sessionOptions({ ...options, urls, stored, findGateways, heardCalls: calls, reachMs: REACH_MS }, isLatest),
         calls,
         Socket,
       ),
     };
   };
-  let store: DeviceStore | undefined;
-  return new Entrance(urls, make, () => (store ??= deviceStore(options.device)));
+  return new Entrance(urls, make, store);
 }
 
 function isOptions(where: string | readonly string[] | ConnectOptions | undefined): where is ConnectOptions {
@@ -168,8 +171,12 @@ function clientOf(options: ConnectOptions): Client {
   }
   for (const url of options.urls) checkUrl(url);
   const calls: KnownCalls = knownCalls(options.calls ?? {});
+  const store = memoryStore();
   return new Client(
-    sessionOptions({ ...options, stored: options.session }),
+    sessionOptions(
+      { ...options, stored: options.session },
+      rankCheck(() => store),
+    ),
     calls,
     options.WebSocket ?? globalSocket(),
   );
@@ -177,6 +184,7 @@ function clientOf(options: ConnectOptions): Client {
 
 function sessionOptions(
   o: LinkOptions & Pick<SessionOptions, 'urls' | 'stored' | 'heardCalls' | 'reachMs'>,
+  isLatest: Required<SessionOptions>['isLatest'],
 ): SessionOptions {
   return {
     urls: o.urls,
@@ -191,6 +199,7 @@ function sessionOptions(
       outstandingMax: Math.min(o.outstandingMax ?? OUTSTANDING_CALLS_MAX, OUTSTANDING_CALLS_MAX),
       waitingMax: o.waitingMax ?? WAITING_MAX,
     },
+    isLatest,
     random: Math.random,
   };
 }

@@ -7,6 +7,7 @@ import type { Resumed } from './login.ts';
 import type { Proof } from './proofs.ts';
 import type { Outcome } from '../base/errors.ts';
 import type { RealmList } from '../wire/clients/realm-list.ts';
+import type { WorldRank } from '../wire/clients/world-rank.ts';
 
 /**
  * The state of a client's connection.
@@ -51,6 +52,8 @@ export interface SessionOptions {
   readonly findsGateways?: boolean;
   /** A log-in for which no gateway could be reached in this time ends, once all were tried. */
   readonly reachMs?: number;
+  /** Says whether no restore has replaced this world. */
+  readonly isLatest?: (world: WorldRank) => boolean;
   /** From 0 to 1, for jitter. */
   random(): number;
 }

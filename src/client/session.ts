@@ -27,6 +27,7 @@ import {
   serverFrameOf,
 } from '../wire/clients/player.ts';
 import { isRealmList, REALM_PUSH, SENT_ON_PUSH, type SentOn } from '../wire/clients/realm-list.ts';
+import { RANK_PUSH, worldRank } from '../wire/clients/world-rank.ts';
 import { usableGateways } from './named-gateways.ts';
 
 export type { ClientState, Renewed, SessionEffect, SessionOptions, StoredSession };
@@ -267,6 +268,7 @@ export class ClientSession {
     switch (frame.kind) {
       case 'push':
         if (frame.push === GATEWAYS_PUSH) return this.#heardOfGateways(frame.value, nowMs);
+        if (frame.push === RANK_PUSH) return this.#heardOfRank(frame.value, nowMs);
         if (frame.push === SENT_ON_PUSH) return this.#sentOn(Object(frame.value) as SentOn, nowMs);
         if (frame.push === REALM_PUSH) return void (this.realm ??= realmOf(frame.value));
         if (frame.push === CALLS_PUSH) this.#options.heardCalls?.heard(frame.value);
@@ -290,6 +292,10 @@ export class ClientSession {
           if (askedAtMs !== undefined) this.#weighGateway(frame.outcome, askedAtMs, nowMs);
         }
     }
+  }
+
+  #heardOfRank(value: unknown, nowMs: number): void {
+    if (this.#options.isLatest?.(knownFields(worldRank, value, RANK_PUSH)) === false) this.#dropLink(nowMs);
   }
 
   #heardOfGateways(value: unknown, nowMs: number): void {

@@ -11,6 +11,7 @@ import { FOUND_PUSH, NEAR_PUSH } from '../wire/space/nearby.ts';
 import { lookMetresOf, looksBack } from '../world/space-rules.ts';
 import { hasMaps, needsLayers } from '../world/maps/plots.ts';
 import { regionAt } from '../world/space/region-map.ts';
+import { worldRankOf } from './backup/backup-id.ts';
 import { isClosed } from './backup/timeline.ts';
 import { Accounts, type AccountsOptions } from './log-ins/accounts.ts';
 import { BrowserLogIns } from './log-ins/browser-log-ins.ts';
@@ -335,6 +336,7 @@ function openGateway(
   const outside = openOutsideCalls(setting, { calls, ...keys, clock, survey, shards, profiles, zones });
   const gateway: Gateway = new Gateway({
     finder: openFinder(setting, () => gateway.links),
+    rank: () => worldRankOf(setting.topology),
     isDraining: () =>
       isClosed(setting) || setting.topology.nodes.some(({ id, isDraining }) => id === self && isDraining === true),
     clock,

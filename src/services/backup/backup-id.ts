@@ -3,6 +3,8 @@
 // A bucket names its owner by the topology's `backupId`. The first ID is random. Worlds that stem from that one add
 // `.RANK.NAME` to it. A restored world outranks the bucket's owner, and a mere copy outranks nobody. A restored world
 // also adds the Unix second of its restore, by which clients tell it from the world that it has replaced.
+import type { WorldRank } from '../../wire/clients/world-rank.ts';
+import type { Topology } from '../topology/topology.ts';
 
 /** A node that may not write gives this reason. It has no full stop, like the reasons of a bucket. */
 export const FENCED: string =
@@ -23,6 +25,12 @@ export function rankForClients(id: string): number | undefined {
   if (id === originOf(id)) return 0;
   const second = /^(?:[^.]+\.){3}(\d{1,12})$/.exec(id)?.[1];
   return second === undefined ? undefined : Number(second);
+}
+
+/** A world without a continuous backup, such as a trial, shows clients no rank. They then never refuse it. */
+export function worldRankOf({ backup, backupId }: Pick<Topology, 'backup' | 'backupId'>): WorldRank | undefined {
+  const [origin, rank] = backup && backupId ? [originOf(backupId), rankForClients(backupId)] : [];
+  return origin === undefined || rank === undefined ? undefined : { origin, rank };
 }
 
 /** Returns an ID that opens none of the original's buckets. */

@@ -7,6 +7,7 @@ import type { GatewayPoses } from '../space/gateway-poses.ts';
 import type { NearPushes } from '../space/near-pushes.ts';
 import type { Presences } from '../space/presences.ts';
 import type { Sights } from '../space/sights.ts';
+import type { WorldRank } from '../../wire/clients/world-rank.ts';
 import type { Accounts } from '../log-ins/accounts.ts';
 import type { CatchUps } from './catch-ups.ts';
 import type { GatewayFinder } from './gateway-finder.ts';
@@ -34,6 +35,8 @@ export interface GatewayParts {
   readonly profiles: Profiles;
   /** Names other gateways to clients. */
   readonly finder: GatewayFinder;
+  /** Returns the rank by which clients notice a replaced world, if this world has one. */
+  readonly rank?: () => WorldRank | undefined;
   /** Queries that players watch. */
   readonly live: LiveQueries;
   /** Brings watches up to date with their player's commands. */

@@ -13,6 +13,7 @@ import type { Entered } from '../../wire/space/position-calls.ts';
 import { decodeCommand, encodeCommand, encodeQuery, type GroupRefusal } from '../../wire/calls/command.ts';
 import { CALLS_PUSH } from '../../wire/calls/described-calls.ts';
 import { GATEWAYS_PUSH } from '../../wire/clients/gateway-list.ts';
+import { RANK_PUSH } from '../../wire/clients/world-rank.ts';
 import { CARRY } from '../../wire/economy/journeys.ts';
 import {
   type CloseName,
@@ -248,6 +249,7 @@ export class PlayerSession implements Viewer {
 
   #call(frame: PlayerFrame): void {
     const { accounts } = this.#gateway.parts;
+    if (this.#identity === undefined) this.#nameRank();
     if (frame.gateways === true && this.#identity === undefined) this.#nameGateways();
     if (this.#gateway.isDraining === true) return this.close('node-leaving');
     if (frame.call === RESUME || accounts.ways.has(frame.call)) return this.#account(frame);
@@ -621,6 +623,11 @@ export class PlayerSession implements Viewer {
     if (outcome.kind !== 'rejected') return;
     this.#failedLogIns += 1;
     if (this.#failedLogIns >= FAILED_LOG_INS_MAX) this.close('too-many-log-ins');
+  }
+
+  #nameRank(): void {
+    const rank = this.#gateway.parts.rank?.();
+    if (rank !== undefined) this.#link.sendText(formatPush(RANK_PUSH, JSON.stringify(rank)));
   }
 
   #nameGateways(): void {

@@ -5,7 +5,9 @@ import type { Terminal } from '../../../src/adapters/node/terminal.ts';
 import type { NodeId } from '../../../src/base/id.ts';
 import { refuseRunning } from '../../../src/host/backup/running-world.ts';
 import { routesOf } from '../../../src/host/core/ask-node.ts';
+import { withBackup } from '../../../src/services/topology/backup-plan.ts';
 import { groupOfSite } from '../../../src/services/topology/sites.ts';
+import type { Topology } from '../../../src/services/topology/topology.ts';
 import { type Realm, RealmWorld } from './realm-world.ts';
 
 const terminal = { note: (_: string) => {} } as Terminal;
@@ -33,6 +35,20 @@ test('a restore is refused while any realm lives, and names the silent ones', as
   assert.match(await refusalBeside(world), /No answer came from eu, us\./);
   await lose(world, 'asia');
   assert.equal(await refusalBeside(world), '');
+});
+
+test("a gateway names the world's rank before it answers a log-in, unless the backup is off", async () => {
+  const world = await RealmWorld.start();
+  const [id] = world.nodesOf('asia');
+  const ranks = async (edit: (now: Topology) => Topology): Promise<unknown[]> => {
+    await Promise.all([world.seed.node(id).changeTopology(edit), world.seed.clock.live(1_000)]);
+    const link = world.seed.link(id);
+    link.send({ call: 'account.resume', args: { token: 'none' } });
+    return link.frames.filter((frame) => frame['push'] === 'world-rank').map((frame) => frame['value']);
+  };
+  assert.deepEqual(await ranks((now) => now), [{ origin: 'first', rank: 0 }]);
+  assert.deepEqual(await ranks((now) => ({ ...now, backupId: 'first.1.a.77' })), [{ origin: 'first', rank: 77 }]);
+  assert.deepEqual(await ranks((now) => withBackup(now, undefined)), []);
 });
 
 test('a realm without its hub closes when one of its nodes reads of the replacement', async () => {

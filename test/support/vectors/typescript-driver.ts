@@ -13,6 +13,7 @@ import { DeviceKeys } from '../../../src/client/device-keys.ts';
 import { memoryStore } from '../../../src/client/device-store.ts';
 import { Entrance } from '../../../src/client/entrance.ts';
 import { type CallError, connect, type PlayerMap, type StoredSession } from '../../../src/client/index.ts';
+import { rankCheck } from '../../../src/client/highest-rank.ts';
 import { HeardCalls } from '../../../src/client/known-calls.ts';
 import { playerOf } from '../../../src/client/player.ts';
 import { byDevice, byPassword, byRegistering } from '../../../src/client/proofs.ts';
@@ -416,6 +417,7 @@ class Game {
       heardCalls: this.#calls,
       findsGateways: true,
       reachMs: 1_000,
+      isLatest: rankCheck(() => this.#store),
       random: Math.random,
     };
     return this.#listened(new Client(options, this.#calls, this.#socketClass()));

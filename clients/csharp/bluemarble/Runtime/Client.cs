@@ -45,9 +45,11 @@ namespace BlueMarble
         {
             if (options == null) throw new ArgumentNullException(nameof(options));
             IReadOnlyList<Uri> addresses = Gateways.Of(gateways);
-            _session = new Session(addresses, options);
-            _keys = new DeviceKeys(options.Device ?? Platform.DeviceStore(), addresses);
-            _sideCalls = new SideCalls(() => new Session(addresses, options));
+            IDeviceStore store = options.Device ?? Platform.DeviceStore();
+            var rank = new HighestRank(store);
+            _session = new Session(addresses, options, rank);
+            _keys = new DeviceKeys(store, addresses);
+            _sideCalls = new SideCalls(() => new Session(addresses, options, rank));
             _watches = new Watches(_session, _main);
             Position = new Position(_session, _main);
             Account = new Account(_session, _main, _keys);

@@ -4,6 +4,7 @@
 // 1. The latest player stands at the top. The rest stand in `others`.
 // 2. Only a key proves a guest, so no limit drops it. Worlds on this machine are the exception: developers make many.
 // 3. A store that can't be read is never taken for an empty one: a new guest would overwrite the player.
+// 4. `world` has the highest rank that the device has met. A store keeps only one text, so it stands here too.
 using System;
 using System.Collections.Generic;
 
@@ -57,7 +58,7 @@ namespace BlueMarble
             .With("older", JsonValue.List(Older, key => (JsonValue)key)).With("addresses", JsonValue.List(Addresses, address => (JsonValue)address));
     }
 
-    /// <summary>Both methods throw a `DeviceStoreException` if the store fails.</summary>
+    /// <summary>Each method throws a `DeviceStoreException` if the store fails.</summary>
     internal static class RememberedPlayers
     {
         // The device keeps this many players whom it may forget. Each costs one question in an unknown world.
@@ -65,6 +66,20 @@ namespace BlueMarble
 
         /// <summary>The latest player comes first.</summary>
         public static List<Remembered> Read(IDeviceStore store)
+        {
+            JsonValue stored = Stored(store);
+            List<Remembered> players = stored["others"].ToList(other => Remembered.Of(other));
+            players.Insert(0, Remembered.Of(stored));
+            return players.FindAll(each => each != null);
+        }
+
+        public static JsonValue ReadRank(IDeviceStore store) => Stored(store)["world"];
+
+        public static void WriteRank(IDeviceStore store, JsonValue world) => Write(store, Read(store), world);
+
+        public static void Write(IDeviceStore store, List<Remembered> players) => Write(store, players, ReadRank(store));
+
+        private static JsonValue Stored(IDeviceStore store)
         {
             string text;
             try
@@ -75,17 +90,15 @@ namespace BlueMarble
             {
                 throw new DeviceStoreException(cause);
             }
-            JsonValue stored = JsonText.ParseOrNull(text);
-            List<Remembered> players = stored["others"].ToList(other => Remembered.Of(other));
-            players.Insert(0, Remembered.Of(stored));
-            return players.FindAll(each => each != null);
+            return JsonText.ParseOrNull(text);
         }
 
-        public static void Write(IDeviceStore store, List<Remembered> players)
+        private static void Write(IDeviceStore store, List<Remembered> players, JsonValue world)
         {
             int dispensable = 0;
             List<JsonValue> kept = players.FindAll(each => !each.IsDispensable || ++dispensable <= DispensableMax).ConvertAll(each => each.ToJson());
-            string text = kept.Count == 0 ? "" : kept[0].With("others", JsonValue.Holding(kept.GetRange(1, kept.Count - 1))).ToString();
+            JsonValue top = kept.Count == 0 ? JsonValue.Object() : kept[0].With("others", JsonValue.Holding(kept.GetRange(1, kept.Count - 1)));
+            string text = kept.Count == 0 && world.IsNull ? "" : top.WithOptional("world", world).ToString();
             try
             {
                 store.Write(text);

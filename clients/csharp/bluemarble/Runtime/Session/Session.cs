@@ -33,6 +33,7 @@ namespace BlueMarble
         private readonly Limits _limits;
         private readonly CallBook _book;
         private readonly Dialer _dialer;
+        private readonly HighestRank _rank;
         private readonly bool _findsGateways;
         private readonly Patience _patience = new Patience();
         // Callbacks run once the session is in order again, since they may make calls.
@@ -48,8 +49,9 @@ namespace BlueMarble
         // The session is over: the answers under way are awaited, then the connection is given up.
         private bool _isOver;
 
-        public Session(IReadOnlyList<Uri> gateways, ClientOptions options)
+        public Session(IReadOnlyList<Uri> gateways, ClientOptions options, HighestRank rank)
         {
+            _rank = rank;
             var watch = Stopwatch.StartNew();
             var random = new Random(BitConverter.ToInt32(Platform.FillRandom(new byte[4]), 0));
             var checkCertificate = options.CheckCertificate;
@@ -244,6 +246,13 @@ namespace BlueMarble
             if (push == NamedGateways.Push)
             {
                 if (_dialer.Learn(value, NowMs) && link.Stage == LinkStage.Open) DropLink();
+                return;
+            }
+            if (push == HighestRank.Push)
+            {
+                if (_rank.Admits(value)) return;
+                _dialer.LastError = HighestRank.Replaced;
+                DropLink();
                 return;
             }
             if (push == SentOnPush)
