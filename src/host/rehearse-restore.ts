@@ -7,7 +7,7 @@ import { makeProcessFolder } from '../adapters/node/files/process-folders.ts';
 import { isDiskFull, StartError } from '../adapters/node/start-error.ts';
 import type { Bucket } from '../runtime/ports.ts';
 import { BackupError, valueOf } from '../services/backup/backup-error.ts';
-import { listBackup, lostPlay } from '../services/backup/reader.ts';
+import { listBackup, lostPlay, lostRealms } from '../services/backup/reader.ts';
 import { getBytes, OWNER } from './backup/bucket-files.ts';
 import { newestKey } from './backup/fetch-files.ts';
 import { beginFromBucket, RESTORED_START_MS } from './backup/from-bucket.ts';
@@ -19,6 +19,7 @@ import { paintLine, printResult } from './core/lines.ts';
 import { timeText } from './core/past-time.ts';
 import { hasStockFeature } from './core/stock-in-world.ts';
 import { Stops } from './core/stops.ts';
+import { waitFor } from './core/waits.ts';
 import { findWorld } from './core/world-folder.ts';
 import { EXIT_STOPPED } from './load/temporary-world.ts';
 import type { RunPorts } from './run.ts';
@@ -48,6 +49,9 @@ interface Rehearsal {
   readonly checks: readonly Invariant[];
 }
 
+/** After a rest, one realm's first upload may come this long before another's. */
+const WAKING_MS = 6_000;
+
 type Findings = Pick<Rehearsal, 'atMs' | 'tookMs' | 'isVersioned' | 'checks'>;
 
 /** Returns the exit code. Throws `StartError` if the temporary folder is missing or full. */
@@ -69,7 +73,7 @@ export async function rehearseRestore(address: string, isJson: boolean, ports: R
 }
 
 async function rehearse(address: string, stops: Stops, ports: RunPorts): Promise<Rehearsal> {
-  const listed = await checkBucket(address, stops).catch(failedCheck('the bucket can be read'));
+  const listed = await checkBucket(address, stops, ports).catch(failedCheck('the bucket can be read'));
   if (listed.isVersioned === undefined) return { state: 'unreadable', address, ...listed };
   const folder = makeProcessFolder('bluemarble-rehearsal-');
   try {
@@ -89,11 +93,16 @@ function failedCheck(name: string): (cause: unknown) => Findings {
   };
 }
 
-function checkBucket(address: string, stops: Stops): Promise<Findings> {
+function checkBucket(address: string, stops: Stops, { clock }: RunPorts): Promise<Findings> {
   return withBackupAt(address, async (bucket) => {
     void stops.first.then(() => bucket.close());
-    const timelines = await listBackup(bucket);
-    const detail = [...timelines.flatMap(({ faults }) => faults), lostPlay(timelines) ?? []].flat().join(' ');
+    let timelines = await listBackup(bucket);
+    if (lostRealms(timelines).length > 0) {
+      await waitFor(clock, WAKING_MS).over;
+      timelines = await listBackup(bucket);
+    }
+    const losses = [lostPlay(timelines) ?? [], lostRealms(timelines)].flat();
+    const detail = [...timelines.flatMap(({ faults }) => faults), ...losses].join(' ');
     const check = { name: 'the indexes show no damage and no gap at the end', held: detail === '', detail };
     return { checks: [check, await checkKey(bucket)], isVersioned: valueOf(await bucket.hasShownVersions()) };
   });

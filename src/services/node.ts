@@ -18,6 +18,7 @@ import { Reconciler } from './core/reconciler.ts';
 import { DrainFinisher } from './changes/drain-finisher.ts';
 import { TopologyLog } from './changes/topology-log.ts';
 import type { ChangeAuthor, TopologyEdit, EditResult } from './core/topology-edits.ts';
+import { SteadyClock } from './moments/steady-clock.ts';
 import { metricsText } from './monitoring/metrics.ts';
 import { missingSecrets } from './sagas/missing-secrets.ts';
 import { describedWorld, type DescribedWorld } from './calls/described-world.ts';
@@ -300,7 +301,8 @@ function sharedParts(
     troubles.end(`link ${other}`);
     releases?.lost(other);
   };
-  const { links, common, moment } = linksAndClocks(given, troubles, { known, live, closed, adopt: later.adopt });
+  const clocks = linksAndClocks(given, troubles, { known, live, closed, adopt: later.adopt });
+  const { links, common, moment, ...steady } = clocks;
   const { peers, requests, fence } = links;
   const ports = { ...given.ports, peers, clock: trustsOwnClock === true ? own : common.clock };
   const releases = releasesFor(given, { peers, fence, known, troubles, release: version });
@@ -327,7 +329,7 @@ function sharedParts(
   });
   const reconciler = new Reconciler({ ...ports, troubles, isActive: () => isInLog(known.now) });
   topologyLog.watch(() => reconciler.wake());
-  const forBackup = { clock: ports.clock, moment, troubles, topologyLog, limits, requests, closed: later.closed };
+  const forBackup = { ...steady, moment, troubles, topologyLog, limits, requests, closed: later.closed };
   const backup = backupFor(given, forBackup, known);
   const parts = { topologyLog, reconciler, links, moment, backup, preparations, outcomeChecks, playerRoom };
   const keepers = linkedKeepers(ports.peers, { self: node, known, releases });
@@ -377,7 +379,10 @@ function linkedKeepers(
 
 function backupFor(
   given: WorldNodeOptions,
-  parts: Pick<NodeBackupOptions, 'clock' | 'moment' | 'troubles' | 'topologyLog' | 'limits' | 'requests' | 'closed'>,
+  parts: Pick<
+    NodeBackupOptions,
+    'clock' | 'isClockChecked' | 'moment' | 'troubles' | 'topologyLog' | 'limits' | 'requests' | 'closed'
+  >,
   known: KnownTopology,
 ): NodeBackup | undefined {
   const { openBucket } = given.ports;
@@ -463,14 +468,14 @@ function linksAndClocks(
   { node: self, ports }: WorldNodeOptions,
   troubles: Troubles,
   o: Pick<NodeLinksOptions, 'known' | 'live' | 'closed' | 'adopt'>,
-): Pick<SharedParts, 'links' | 'common' | 'moment'> {
+): Pick<SharedParts, 'links' | 'common' | 'moment'> & Pick<NodeBackupOptions, 'clock' | 'isClockChecked'> {
   const isGateway = (node: NodeId): boolean => findNode(o.known.now, node)?.isGateway === true;
   const moment: MomentClock = new MomentClock({
     get clock() {
-      return common.clock;
+      return steady.clock;
     },
     isTicking: () => o.known.now.backup !== undefined && !isGateway(self),
-    isChecked: () => common.isChecked,
+    isChecked: () => isClockChecked(),
   });
   const links = new NodeLinks({ ...ports, ...o, self, moments: { moment, logger: ports.logger, isGateway } });
   const common: CommonClock = new CommonClock({
@@ -480,8 +485,19 @@ function linksAndClocks(
     get others() {
       return links.clocks;
     },
+    takes: (from, answer) => steady.heard(from, answer),
   });
-  return { links, common, moment };
+  const topology = (): Topology => o.known.now;
+  const steady: SteadyClock = new SteadyClock({
+    self,
+    common: common.clock,
+    machine: ports.clock,
+    peers: links.peers,
+    troubles,
+    topology,
+  });
+  const isClockChecked = (): boolean => common.isChecked && steady.check();
+  return { links, common, moment, clock: steady.clock, isClockChecked };
 }
 
 function settingOf(setting: LinkedSetting, known: KnownTopology): LinkedSetting {

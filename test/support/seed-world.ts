@@ -49,6 +49,8 @@ export class SeedWorld {
   readonly nodes: Map<NodeId, WorldNode> = new Map();
   /** How full the heap of a node is. */
   readonly heapPercents: Map<NodeId, number> = new Map();
+  /** How far the wall clock of a node is ahead. */
+  readonly aheadMs: Map<NodeId, number> = new Map();
   readonly failures: unknown[] = [];
   readonly lines: LogLine[] = [];
   readonly #portsOf: ((id: NodeId) => Partial<NodePorts>) | undefined;
@@ -86,7 +88,12 @@ export class SeedWorld {
         isApart: this.isApart,
         node: id,
         ports: {
-          clock: this.clock,
+          clock: {
+            monotonicMs: () => this.clock.monotonicMs(),
+            wallMs: () => this.clock.wallMs() + (this.aheadMs.get(id) ?? 0),
+            wakeAt: (atMs, wake) => this.clock.wakeAt(atMs, wake),
+            defer: (run) => this.clock.defer(run),
+          },
           entropy: { bytes: (count) => new Uint8Array(count).fill(++this.#seed) },
           logger: {
             log: (level, event, facts) => {

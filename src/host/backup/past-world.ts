@@ -15,6 +15,7 @@ import { withHistory } from '../../services/topology/lineage.ts';
 import type { WorldCode } from '../../services/topology/log-rules.ts';
 import { withZoneFeatures } from '../../services/topology/zone-features.ts';
 import { withKeptTopologies } from '../core/logged-topology.ts';
+import { timeText } from '../core/past-time.ts';
 import { operatedWorld } from '../machines/operators-folder.ts';
 import type { World } from '../core/world-folder.ts';
 import { fetchCode } from './fetch-files.ts';
@@ -115,7 +116,13 @@ export async function openPastWorld(bucket: Bucket, source: PastSource, folder: 
     code,
     cut,
     versions,
-    open: async (log) => openPastLog({ topology: world.topology, code }, log, await cut.read(log)),
+    async open(log) {
+      const lastMs = cut.momentOf(log);
+      if (lastMs === atMs) return openPastLog({ topology: world.topology, code }, log, await cut.read(log));
+      throw new StartError(
+        `The backup lacks that realm at ${timeText(atMs)}. Try --at ${timeText(lastMs)}, its last moment.`,
+      );
+    },
   };
 }
 

@@ -47,6 +47,8 @@ import { PROGRESS_EVERY_MS } from './resumed-restore.ts';
 import { versionAt } from './world-versions.ts';
 
 const BRANCH_ID_BYTES = 6;
+const AS_AFTER_LOSS =
+  'So the world starts as after an accepted loss. Players log in again, and goods that may have doubled are held for staff: see `bluemarble status`.';
 
 export interface WantedMoment extends Omit<PastSource, 'atMs'> {
   readonly at: PastTime | undefined;
@@ -96,9 +98,17 @@ export async function writeMoment(
   const { rewind: _, ...features } = world.topology;
   const topology = parseTopology(withHistory(placed.topology, features));
   saveWorld({ ...world, basePort: placed.basePort, topology, here: wanted.here, published: pinned(world) });
-  for (const warning of latest.warnings) ports.terminal.note(`${warning}\n`);
+  for (const warning of [...latest.warnings, ...silenceNotes(past)]) ports.terminal.note(`${warning}\n`);
   if (!wanted.isSealed && groupsInEtcd(past.cut.topology).length > 0) ports.terminal.note(`${LOGS_ARE_EMBEDDED}\n`);
   return past.atMs;
+}
+
+function silenceNotes({ cut: { silent } }: PastWorld): readonly string[] {
+  const realms = silent.map(
+    ({ realm, atMs }) =>
+      `The realm ${realm} goes back to ${timeText(atMs)}, because the backup has nothing later of it.`,
+  );
+  return realms.length === 0 ? [] : [...realms, AS_AFTER_LOSS];
 }
 
 /** Returns the `--at` of a restore that goes back. It's `undefined` for the newest moment. */
@@ -116,7 +126,8 @@ async function placedWorld(wanted: WantedMoment, { bucket, past, latest, ports }
   // The nodes take the bucket over with this ID, which keeps the old world out.
   const backupId = isSealed ? undefined : await successorId(bucket, today.backupId, id, ports.clock.wallMs());
   const owning = { ...today, ...(backupId && { backupId }) };
-  const topology = restoredTopology(owning, { id, isSealed, at, toMs: past.atMs, nowMs: ports.clock.wallMs() });
+  const times = { toMs: past.atMs, nowMs: ports.clock.wallMs(), hasLoss: past.cut.silent.length > 0 };
+  const topology = restoredTopology(owning, { id, isSealed, at, ...times });
   if (wanted.here !== undefined) return { ...world, topology: withoutGateways(topology) };
   if (!isSealed && isOnOneMachine(topology)) return { ...world, topology };
   // A world that grew by invitations began at its base port, and its proxy may still point there.

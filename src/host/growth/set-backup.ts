@@ -21,7 +21,7 @@ import { makeChange } from './change-command.ts';
 import { movedBackupNotes, unmarkedNote } from './moved-backup.ts';
 import { printResult } from '../core/lines.ts';
 import { isOperatorsFolder } from '../machines/operators-folder.ts';
-import { BackupWatch, costOf } from '../status/backup-watch.ts';
+import { BackupWatch, costOf, hasRecentMoment } from '../status/backup-watch.ts';
 import { readPlaces } from '../core/topology-file.ts';
 import { waitFor } from '../core/waits.ts';
 import { KEY_FILE, TOPOLOGY_FILE } from '../core/world-folder.ts';
@@ -215,7 +215,7 @@ async function awaitMoment(
     if (typeof world !== 'string' && world.topology.backup?.to === to) {
       const statuses = await statusesOf(world.topology);
       const view = watch.see(world.topology, statuses, clock.wallMs());
-      if (view?.newestAtMs !== undefined && !view.isBehind) return view;
+      if (view !== undefined && hasRecentMoment(view)) return view;
       for (const { name, backup } of statuses) {
         const line = `${name}: ${backup?.trouble}\n`;
         if (backup?.trouble !== undefined && !shown.has(line)) terminal.note(line);

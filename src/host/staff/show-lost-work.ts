@@ -38,7 +38,7 @@ export async function showLostWork(
     return 0;
   }
   const isAfterLoss = rewind.cause === 'loss';
-  const isFromBucket = rewind.id === `moment-${rewind.branch?.id}`;
+  const isFromBucket = !isAfterLoss && rewind.id.endsWith(`moment-${rewind.branch?.id}`);
   const kept = isFromBucket || isAfterLoss ? readLostWork(folder, rewind) : undefined;
   if (kept === undefined && !isFromBucket) {
     const restoredToMs = rewind.kept?.toMs ?? null;

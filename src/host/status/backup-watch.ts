@@ -2,13 +2,16 @@
 //
 // `watch.ts` and `backup --to` each have one. A moment counts once the bucket has it for every log, and for most copies
 // of the CRDT store. The watch remembers the reports, so the age keeps growing while nobody uploads a log.
+// As in the bucket's catalog, a realm that is far behind doesn't hold the others back.
 import { timeOfMoment } from '../../base/moment.ts';
 import { majority } from '../../base/quorum.ts';
 import { shippingNodes } from '../../services/backup/moment-relay.ts';
 import { monthlyWrites } from '../../services/backup/pace.ts';
+import { lagMsOf } from '../../services/backup/restorable.ts';
 import { uploadGroups } from '../../services/backup/shared-uploads.ts';
 import { timelineOf } from '../../services/backup/timeline.ts';
 import { DEFAULT_LOSS_MS } from '../../services/topology/backup-plan.ts';
+import { realmHolding, realmOfNode } from '../../services/topology/realms.ts';
 import { STORE_NAME, storeCopies } from '../../services/topology/store-plan.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { NodeStatus } from '../../wire/status/status.ts';
@@ -24,6 +27,16 @@ const LOGS_NAMED_MAX = 5;
 type Report = Pick<NodeStatus, 'node' | 'backup' | 'isBackupEncrypted'> & {
   readonly store?: unknown;
 };
+
+interface RealmMoment {
+  readonly realm: string;
+  /** It's 0 if no report has told it. */
+  readonly moment: number;
+  /** The realm is opening, so the last sweep may have come before it. */
+  readonly isNew: boolean;
+  /** Says whether any of its nodes has answered. */
+  readonly isHeard: boolean;
+}
 
 export class BackupWatch {
   #timeline: string | undefined;
@@ -49,7 +62,7 @@ export class BackupWatch {
       [this.#baseMoment, this.#highestMarker] = [0, 0];
     }
     if (backup === undefined) return undefined;
-    this.#sinceMs ??= nowMs;
+    const sinceMs = (this.#sinceMs ??= nowMs);
     this.#hasStore ||= statuses.some(({ store }) => store !== undefined);
     const reports = statuses.filter((status) => timeline !== undefined && status.backup?.timeline === timeline);
     for (const report of reports) this.#note(report);
@@ -58,11 +71,18 @@ export class BackupWatch {
     const logs = [...groups, ...regions].map(({ name }) => ({ name, moment: this.#moments.get(name) ?? 0 }));
     if (this.#hasStore) logs.push({ name: STORE_NAME, moment: this.#momentOfStore(topology) });
     // A new log has no moment yet, and the earlier moments don't need it.
-    const shared = Math.min(...logs.map(({ moment }) => moment));
+    const realms = this.#realmMoments(topology, statuses);
+    const behind = realmsBehind(realms, reports, lagMsOf(topology));
+    const counted = behind.length === 0 ? logs : realms.filter((realm) => !behind.includes(realm));
+    const shared = Math.min(...counted.map(({ moment }) => moment));
     if (shared > this.#baseMoment) this.#newest = Math.max(this.#newest, shared);
     const newestAtMs = this.#newest === 0 ? undefined : timeOfMoment(this.#newest);
     const { lossMs = DEFAULT_LOSS_MS } = backup;
     const behindMs = lossMs + MARGIN_MS;
+    // A failover between two polls makes a healthy realm look some seconds behind.
+    const named = behind
+      .filter(({ moment, isHeard }) => nowMs - (moment === 0 && isHeard ? sinceMs : timeOfMoment(moment)) > behindMs)
+      .map(({ realm, moment }) => ({ realm, ...(moment > 0 && { newestAtMs: timeOfMoment(moment) }) }));
     const copies = this.#hasStore ? storeCopies(topology).length : 0;
     const nodes = shippingNodes(topology).length;
     const carriers = uploadGroups(topology).length;
@@ -75,7 +95,8 @@ export class BackupWatch {
       monthlyWrites: monthlyWrites(backup, size),
       ...(isEncrypted !== undefined && { isEncrypted }),
       ...(newestAtMs !== undefined && { newestAtMs, ageMs: Math.max(0, Math.round(nowMs - newestAtMs)) }),
-      isBehind: nowMs - (newestAtMs ?? this.#sinceMs) > behindMs,
+      ...(named.length > 0 && { realmsBehind: named }),
+      isBehind: named.length > 0 || nowMs - (newestAtMs ?? sinceMs) > behindMs,
       awaited: logs.filter(({ moment }) => nowMs - timeOfMoment(moment) > behindMs).map(({ name }) => name),
       hasGap: reports.some((report) => report.backup?.hasGap === true || (report.backup?.gaps ?? 0) > 0),
     };
@@ -90,18 +111,55 @@ export class BackupWatch {
     }
   }
 
+  #realmMoments(topology: Topology, statuses: readonly Report[]): readonly RealmMoment[] {
+    const { groups, regions, realms = [] } = topology;
+    const logs = Map.groupBy([...groups, ...regions], ({ number }) => realmHolding(topology, number));
+    const heard = new Set(statuses.map(({ node }) => realmOfNode(topology, node)));
+    return realms.map((realm) => {
+      const moment = Math.min(...(logs.get(realm) ?? []).map(({ name }) => this.#moments.get(name) ?? 0));
+      return { realm: realm.name, moment, isNew: realm.state === 'opening', isHeard: heard.has(realm) };
+    });
+  }
+
   #momentOfStore(topology: Topology): number {
     const moments = storeCopies(topology).map((node) => this.#moments.get(node) ?? 0);
     return moments.toSorted((a, b) => b - a)[majority(moments.length) - 1] ?? 0;
   }
 }
 
+/**
+ * Returns the realms that a restore would take at earlier moments. The bucket may have nothing at all of a realm without
+ * a reported moment. The leader of `world` knows whether it has, from its sweep.
+ */
+function realmsBehind(
+  realms: readonly RealmMoment[],
+  reports: readonly Report[],
+  lagMs: number,
+): readonly RealmMoment[] {
+  const newest = Math.max(...realms.map(({ moment }) => moment));
+  const behind = realms.filter(({ moment }) => timeOfMoment(newest - moment) > lagMs);
+  const verdict = reports.find(({ backup }) => backup?.hasMoment !== undefined)?.backup?.hasMoment;
+  return behind.every(({ moment, isNew, isHeard }) => moment > 0 || (!isNew && (verdict ?? !isHeard))) ? behind : [];
+}
+
+/** Some realms may still be behind that moment. */
+export function hasRecentMoment({ ageMs = Infinity, lossMs = DEFAULT_LOSS_MS }: BackupView): boolean {
+  return ageMs <= lossMs + MARGIN_MS;
+}
+
 /** The nodes say what is wrong with the bucket. This says what that could cost. */
 export function backupTroubles(backup: BackupView | undefined): readonly TroubleView[] {
   if (backup?.isBehind !== true) return [];
-  const { newestAtMs, awaited, ageMs = 0 } = backup;
-  const lacks = newestAtMs === undefined ? 'recent play' : `all play since ${new Date(newestAtMs).toISOString()}`;
-  const text = `a restore would lack ${lacks}. It waits for ${listed(awaited, LOGS_NAMED_MAX)}`;
+  const { newestAtMs, awaited, ageMs = 0, realmsBehind: realms = [] } = backup;
+  const since = (atMs?: number): string =>
+    atMs === undefined ? 'recent play' : `all play since ${new Date(atMs).toISOString()}`;
+  const ofRealms = realms.map((each) => `${since(each.newestAtMs)} in the realm ${each.realm}`);
+  const isOfRealms = ofRealms.length > 0 && hasRecentMoment(backup);
+  // A realm that is only cut off from this machine may still reach the bucket.
+  const lacks = isOfRealms
+    ? `a restore may lack ${listed(ofRealms, LOGS_NAMED_MAX)}`
+    : `a restore would lack ${since(newestAtMs)}`;
+  const text = `${lacks}. It waits for ${listed(awaited, LOGS_NAMED_MAX)}`;
   return [{ node: 'backup', about: 'backup', text, times: 1, lastsMs: ageMs }];
 }
 
@@ -114,11 +172,16 @@ export function costOf({ lossMs, monthlyWrites: writes }: BackupView): string | 
 
 export function backupLines(backup: BackupView | undefined): readonly Line[] {
   if (backup === undefined) return [];
-  const { to, keepMs, ageMs, isBehind, hasGap, isEncrypted } = backup;
+  const { to, keepMs, ageMs, isBehind, hasGap, isEncrypted, realmsBehind: realms = [] } = backup;
   const age = ageMs === undefined ? 'no recent moment yet' : `${formatDuration(ageMs)} old`;
   const [label, cost] = [piece('BACKUP  ', 'faint'), costOf(backup)];
   return [
     [label, piece(age, isBehind ? 'bad' : 'plain'), piece(`, keeps ${formatLongSpan(keepMs)} in ${to}`)],
+    ...realms.map(({ realm, newestAtMs }) => {
+      const since = newestAtMs === undefined ? '' : ` since ${new Date(newestAtMs).toISOString()}`;
+      const text = `the realm ${realm} is behind. It has reported no upload${since}: see \`bluemarble backup --list\``;
+      return [label, piece(text, 'bad')];
+    }),
     ...(cost === undefined ? [] : [[label, piece(cost, 'faint')]]),
     ...(isEncrypted === undefined ? [] : [[label, piece(isEncrypted ? 'encrypted' : 'not encrypted', 'faint')]]),
     ...(hasGap ? [[label, piece('has had a gap: see `bluemarble backup --list`', 'warning')]] : []),

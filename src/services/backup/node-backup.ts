@@ -45,6 +45,8 @@ const PHASE_STEP_MS = 100;
 export interface NodeBackupOptions extends LayoutSource, Pick<RivalWatchOptions, 'peers' | 'closed'> {
   readonly self: NodeId;
   readonly clock: Clock;
+  /** Until it returns `true`, the clock may be wrong, and no moment may come from it. */
+  readonly isClockChecked?: () => boolean;
   readonly entropy: Entropy;
   readonly logger: Logger;
   readonly moment: NodeMoment;
@@ -63,6 +65,8 @@ interface Target extends WatchedShelf {
   readonly sweeping: BucketJob;
   /** The last sweep has found times that can't be restored. */
   hasGap: boolean;
+  /** The last sweep has found a time that can be restored. */
+  hasMoment: boolean;
   sweptMs: number | undefined;
   readonly openedMs: number;
   /** It's `undefined` while another node leads the group `world`. */
@@ -163,6 +167,7 @@ export class NodeBackup implements LogBackup {
       shippedBytes: this.#shippedBytes,
       gaps: this.#gaps,
       hasGap: this.#target?.hasGap === true,
+      ...(this.#worldLog?.leads() === true && { hasMoment: this.#target?.hasMoment === true }),
       isChecking: this.isChecking,
     };
   }
@@ -170,7 +175,8 @@ export class NodeBackup implements LogBackup {
   /** Begins a moment between two ticks, so that the last cut has all play so far. All nodes choose the same one. */
   beginLastMoment(): void {
     if (this.#target === undefined) return;
-    this.#o.moment.reach(momentAt(this.#o.clock.wallMs()) + 1);
+    const { moment, clock, isClockChecked } = this.#o;
+    moment.reach((isClockChecked?.() === false ? moment.now : momentAt(clock.wallMs())) + 1);
     for (const log of this.#logs.values()) if (log.leads()) log.appendMarker();
   }
 
@@ -289,6 +295,7 @@ export class NodeBackup implements LogBackup {
       shipment,
       sweeping: new BucketJob(),
       hasGap: false,
+      hasMoment: false,
       sweptMs: undefined,
       openedMs: clock.monotonicMs(),
       leading: undefined,
@@ -297,7 +304,7 @@ export class NodeBackup implements LogBackup {
   }
 
   async #nameTimeline(): Promise<void> {
-    if (this.#worldLog?.leads() !== true) return;
+    if (this.#worldLog?.leads() !== true || this.#o.isClockChecked?.() === false) return;
     const { clock, entropy, moment, topologyLog } = this.#o;
     const last = Math.max(moment.now, momentAt(clock.wallMs()));
     const result = await topologyLog.change((now) => withTimeline(now, last, entropy));
@@ -345,7 +352,8 @@ export class NodeBackup implements LogBackup {
     const led = { from: leading.since.moment, ranMs: Math.floor(target.sweptMs - leading.since.atMs) };
     leading.since = { moment: moment.now, atMs: target.sweptMs };
     const { retired = [] } = topology();
-    const found = ({ length }: readonly unknown[]): void => void (target.hasGap = length > 1);
+    const found = ({ length }: readonly unknown[]): void =>
+      void Object.assign(target, { hasGap: length > 1, hasMoment: length > 0 });
     sweeping.run(() =>
       sweep(shelf.bucket, { timeline: shelf.timeline, keepMs, nowMs: clock.wallMs(), led, retired, found }),
     );

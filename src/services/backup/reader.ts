@@ -115,6 +115,13 @@ export function lostPlay(timelines: readonly Timeline[]): string | undefined {
   return `The backup ends with a gap. The world ran at least until ${shown(played)}, but no play after ${shown(newest)} can be restored.`;
 }
 
+/** Returns a warning for each realm that is silent at the newest moment. */
+export function lostRealms(timelines: readonly Timeline[]): readonly string[] {
+  const newest = Math.max(0, ...timelines.map(({ spans }) => spans.at(-1)?.to ?? 0));
+  const silent = timelines.flatMap((timeline) => silentAt(timeline, newest));
+  return silent.map(({ realm, standsAt }) => `The backup has nothing of the realm ${realm} after ${shown(standsAt)}.`);
+}
+
 /** Finds the world at a time. Damage in a log shows only when that log is read. */
 export async function findCut(bucket: Bucket, { atMs, timeline }: WantedCut = {}): Promise<WorldCut> {
   const catalogs = ranked(await readCatalogs(bucket), timeline);

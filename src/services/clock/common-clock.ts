@@ -23,6 +23,8 @@ export interface CommonClockOptions {
   /** The nodes to ask, as they are at each moment. A sparse world asks only a few. */
   readonly others: readonly NodeId[];
   readonly troubles: Troubles;
+  /** Gets each answer first. It returns `true` for a node that it asks itself, which then counts only among `others`. */
+  readonly takes?: (from: NodeId, answer: Extract<PeerMessage, { kind: 'clock' }>) => boolean;
 }
 
 export class CommonClock {
@@ -73,8 +75,10 @@ export class CommonClock {
   /** Whether the message was about clocks, and is done with. */
   received(from: NodeId, message: PeerMessage): boolean {
     const { own, peers } = this.#o;
-    if (message.kind === 'clock') this.#time.heard(from, message, own.monotonicMs());
-    else if (message.kind !== 'clock-asked') return false;
+    if (message.kind === 'clock') {
+      const isForeign = this.#o.takes?.(from, message) === true && !this.#o.others.includes(from);
+      if (!isForeign) this.#time.heard(from, message, own.monotonicMs());
+    } else if (message.kind !== 'clock-asked') return false;
     else {
       const { askedMs } = message;
       peers.send(from, encodePeerMessage({ kind: 'clock', askedMs, wallMs: Math.max(0, own.wallMs()) }));

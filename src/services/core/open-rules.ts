@@ -14,6 +14,7 @@ import { worldRevision } from './releases.ts';
 import { logRules, type RulesListener } from '../topology/log-rules.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../topology/topology.ts';
 import { lastEntryOf, nearbyShards, openHomes, shardsOf, siteOfShard, wantsHomes } from '../topology/homes.ts';
+import { isLoss } from '../topology/rewind.ts';
 import type { HomeRegistry } from '../../world/homes/home-rules.ts';
 import { keepersOf } from '../topology/keepers.ts';
 import { ownerOf } from '../topology/log-places.ts';
@@ -146,11 +147,13 @@ function engineGoals(
   };
   const acceptedLoss = () => {
     const { topology } = setting;
-    return topology.rewind?.cause === 'loss' ? { atMs: topology.rewind.atMs, shards: openHomes(topology) } : undefined;
+    return topology.rewind && isLoss(topology.rewind)
+      ? { atMs: topology.rewind.atMs, shards: openHomes(topology) }
+      : undefined;
   };
   const rewind = () => {
     const last = setting.topology.rewind;
-    return last && { id: last.id, atMs: last.atMs, isLoss: last.cause === 'loss' };
+    return last && { id: last.id, atMs: last.atMs, isLoss: isLoss(last) };
   };
   const commonRevision = () => worldRevision(setting);
   const [keepers, lastEntry] = [() => keepersOf(setting.topology), () => lastEntryOf(setting.topology, log)];

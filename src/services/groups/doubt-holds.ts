@@ -14,6 +14,7 @@ import type { AskingRoute } from '../calls/group-calls.ts';
 import type { Task, TaskSource } from '../core/reconciler.ts';
 import type { NodeSetting } from '../core/node-role.ts';
 import { shardsOf } from '../topology/homes.ts';
+import { isLoss } from '../topology/rewind.ts';
 import { homeIn } from '../topology/surroundings.ts';
 import type { GroupPlan } from '../topology/topology.ts';
 import type { HeldGroups } from './held-groups.ts';
@@ -62,7 +63,8 @@ export class DoubtHolds implements TaskSource {
       ports,
     } = this.#setting;
     const { atMs, pauseEndMs } = loss.get();
-    return head.get().isOn && rewind?.cause === 'loss' && (atMs !== rewind.atMs || ports.clock.wallMs() < pauseEndMs);
+    if (!head.get().isOn || rewind === undefined || !isLoss(rewind)) return false;
+    return atMs !== rewind.atMs || ports.clock.wallMs() < pauseEndMs;
   }
 
   async #holdNext(shard: GroupPlan, { doubts }: HomeState): Promise<void> {

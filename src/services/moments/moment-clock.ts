@@ -19,7 +19,7 @@ const GATEWAY_AHEAD_MS_MAX = 10_000;
 const GATEWAY_STEP_MS = 1_000;
 
 export interface MomentClockOptions {
-  /** The common clock of the nodes. */
+  /** The common clock of the nodes, which `steady-clock.ts` guards. */
   readonly clock: Clock;
   /** Returns whether the clock should raise the moment. Messages and markers always do. */
   readonly isTicking: () => boolean;
@@ -84,8 +84,10 @@ export class MomentClock implements NodeMoment {
     this.#cancel = undefined;
     const { clock, isChecked, isTicking } = this.#o;
     if (this.#isStopped || !isTicking()) return;
-    const [nowMs, wallMs] = [clock.monotonicMs(), clock.wallMs()];
+    const nowMs = clock.monotonicMs();
     if (!isChecked()) return this.#tickAt(nextTickMs(nowMs, UNCHECKED_MS));
+    // The check may have corrected the clock.
+    const wallMs = clock.wallMs();
     if (!this.#isResting) this.#rise(momentAt(wallMs), nowMs);
     this.#tickAt(nowMs + nextTickMs(wallMs, MOMENT_EVERY_MS) - wallMs);
   }

@@ -35,6 +35,8 @@ export interface MomentRestore extends Omit<Branch, 'at'> {
   /** The time that the world goes back to, in Unix ms. */
   readonly toMs: number;
   readonly nowMs: number;
+  /** Some realm goes back further than the others. */
+  readonly hasLoss?: boolean;
 }
 
 export interface KeptSessions {
@@ -81,9 +83,22 @@ export function isSealed(topology: Rewound): boolean {
 }
 
 /** Each restore must have a random `id`. */
-export function rewindToMoment({ toMs, nowMs, at, ...rest }: MomentRestore, before: Rewind | undefined): Rewind {
+export function rewindToMoment(restore: MomentRestore, before: Rewind | undefined): Rewind {
+  const { toMs, nowMs, at, hasLoss = false, ...rest } = restore;
   const branch = { ...rest, at: at ?? null };
-  return { ...rewindToBackup(toMs, nowMs, before), id: `moment-${branch.id}`, branch };
+  const restored = { ...rewindToBackup(toMs, nowMs, before), id: `moment-${branch.id}`, branch };
+  if (!hasLoss) return restored;
+  // Nobody knows which sessions are left, so their times are empty. The end still names the restored time.
+  return {
+    ...restored,
+    id: LOSS_PREFIX + restored.id,
+    kept: { signedFor: before?.id ?? null, fromMs: toMs + 1, toMs },
+  };
+}
+
+/** Returns whether the logs went back to different times, so that they may disagree. A restore may do that too. */
+export function isLoss(last: Rewind): boolean {
+  return last.cause === 'loss' || last.id.startsWith(LOSS_PREFIX);
 }
 
 function inheritedFrom({ branch, restoredMs }: Partial<Rewind> = {}): Pick<Rewind, 'branch' | 'restoredMs'> {

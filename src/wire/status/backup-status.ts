@@ -16,6 +16,8 @@ export interface BackupStatus {
   readonly gaps: number;
   /** Says whether the bucket has a gap within the retention. Only the leader of `world` looks, at each sweep. */
   readonly hasGap?: boolean;
+  /** Says whether the last sweep has found a moment that can be restored. Only the leader of `world` has it. */
+  readonly hasMoment?: boolean;
   /** Says whether the node has just started, and still checks that no other world has its bucket. */
   readonly isChecking?: boolean;
 }

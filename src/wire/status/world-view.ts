@@ -338,7 +338,9 @@ export interface BackupView {
   /** The newest moment that can be restored, in Unix ms. It's absent until the nodes have reported one. */
   readonly newestAtMs?: number;
   readonly ageMs?: number;
-  /** The backup is 20 seconds older than its loss allows. */
+  /** These realms are behind the newest moment. `newestAtMs` is the last moment that their nodes have reported. */
+  readonly realmsBehind?: readonly { readonly realm: string; readonly newestAtMs?: number }[];
+  /** The backup, or one realm's part of it, is 20 seconds older than its loss allows. */
   readonly isBehind: boolean;
   /** The bucket has nothing recent of these logs. */
   readonly awaited: readonly string[];

@@ -1,17 +1,19 @@
 // Runs three realms as whole nodes in one process, with a backup in memory.
 import assert from 'node:assert/strict';
 import type { NodeId } from '../../../src/base/id.ts';
+import { BackupWatch } from '../../../src/host/status/backup-watch.ts';
 import { feature, t, table, takes, tilemaps, world } from '../../../src/index.ts';
 import { worldFeatures } from '../../../src/presets/registry.ts';
 import { firstTopology, withAllFeatures } from '../../../src/presets/world-topology.ts';
 import type { WorldCut } from '../../../src/services/backup/reader.ts';
 import { withFirstRealms } from '../../../src/services/changes/first-realms.ts';
 import { logsOf } from '../../../src/services/changes/unfinished-changes.ts';
-import { withBackup } from '../../../src/services/topology/backup-plan.ts';
+import { type BackupPlan, withBackup } from '../../../src/services/topology/backup-plan.ts';
 import { findRealm, nodesOfRealm, realmHolding } from '../../../src/services/topology/realms.ts';
 import { MemoryBucket } from '../../../src/sim/machine/bucket.ts';
 import { VirtualDisk } from '../../../src/sim/machine/disk.ts';
 import type { LoggedIn } from '../../../src/wire/calls/calls.ts';
+import type { BackupView } from '../../../src/wire/status/world-view.ts';
 import { openCopyStorage } from '../../support/copy-storage.ts';
 import { SeedWorld } from '../../support/seed-world.ts';
 import type { TestLink } from '../../support/tiny-world.ts';
@@ -32,14 +34,18 @@ export class RealmWorld {
   readonly bucket = new MemoryBucket();
   readonly seed: SeedWorld;
   /** The bucket takes nothing from these nodes. */
-  readonly muted = new Set<NodeId>();
+  readonly #muted = new Set<NodeId>();
   /** These nodes find another owner at their next read. */
   readonly superseded = new Set<NodeId>();
   /** Has the words that each realm has confirmed, with their times. */
   readonly written = new Map<Realm, { words: string; atMs: number }[]>();
   readonly #players = new Map<Realm, { link: TestLink; session: number; calls: number }>();
 
-  constructor() {
+  readonly #backup: BackupPlan;
+
+  constructor(keepMs: number) {
+    this.#backup = { to: '/b', keepMs };
+    const away = Object.assign(new MemoryBucket(), { trouble: 'no route' });
     const first = withAllFeatures(firstTopology({ world: 'realms' }, game), game);
     const topology = withFirstRealms(first, REALMS, worldFeatures(game));
     const nodes = topology.nodes.map((node) => ({ ...node, host: `machine-${node.id}` }));
@@ -47,7 +53,7 @@ export class RealmWorld {
     this.seed = new SeedWorld({ ...topology, nodes }, game, undefined, (id) => ({
       openStore: () => openCopyStorage(new VirtualDisk()),
       openBucket: (_address, superseded) => ({
-        put: (key, bytes) => (this.muted.has(id) ? new Promise(() => {}) : bucket.put(key, bytes)),
+        put: (key, bytes) => (this.#muted.has(id) ? away.put(key, bytes) : bucket.put(key, bytes)),
         get: (key) => (this.superseded.has(id) && superseded(), bucket.get(key)),
         list: (prefix, range) => bucket.list(prefix, range),
         remove: (keys) => bucket.remove(keys),
@@ -58,12 +64,12 @@ export class RealmWorld {
 
   /** Starts the backup, and gives each realm a player who has played for a while. */
   static async start(keepMs: number = 86_400_000): Promise<RealmWorld> {
-    const made = new RealmWorld();
+    const made = new RealmWorld(keepMs);
     const { seed } = made;
     await seed.clock.live(3_000);
     const backup = seed
       .node(made.nodesOf('eu')[0])
-      .changeTopology((now) => withBackup({ ...now, backupId: 'first' }, { to: '/b', keepMs }));
+      .changeTopology((now) => withBackup({ ...now, backupId: 'first' }, made.#backup));
     const [{ kind }] = await Promise.all([backup, seed.clock.live(1_000)]);
     assert.equal(kind, 'done');
     for (const realm of REALMS) {
@@ -101,12 +107,36 @@ export class RealmWorld {
     }
   }
 
-  /** The realm's nodes lose all links, and upload nothing more. */
+  /** The realm's nodes lose their links to other realms, and the bucket fails them. */
   silence(realm: Realm): void {
-    for (const node of this.nodesOf(realm)) {
-      this.muted.add(node);
-      for (const other of this.seed.nodes.keys()) if (other !== node) this.seed.network.cut(node, other);
+    const own = this.nodesOf(realm);
+    for (const node of own) {
+      this.#muted.add(node);
+      for (const other of this.seed.nodes.keys()) if (!own.includes(other)) this.seed.network.cut(node, other);
     }
+  }
+
+  heal(): void {
+    const all = [...this.seed.nodes.keys()];
+    for (const node of this.#muted)
+      for (const other of all) if (!this.#muted.has(other)) this.seed.network.mend(node, other);
+    this.#muted.clear();
+  }
+
+  setClocks(realm: Realm, aheadMs: number): void {
+    for (const node of this.nodesOf(realm)) this.seed.aheadMs.set(node, aheadMs);
+  }
+
+  /** Returns the backup's state for an operator who reaches only these realms. */
+  view(realms: readonly Realm[], watch: BackupWatch = new BackupWatch()): BackupView {
+    const nodes = realms.flatMap((realm) => this.nodesOf(realm)).map((id) => this.seed.node(id));
+    const statuses = nodes.map((node) => node.status());
+    const topology = {
+      ...this.seed.topology,
+      backup: this.#backup,
+      timeline: { id: statuses[0]?.backup?.timeline ?? '', rewind: null },
+    };
+    return watch.see(topology, statuses, this.seed.clock.wallMs()) ?? assert.fail();
   }
 
   /** Returns the time of the realm's last confirmed call that a cut has. */

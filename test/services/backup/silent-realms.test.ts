@@ -1,7 +1,9 @@
 // The backup goes on while realms are silent, and has each of them at its own last moment.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { findCut, listBackup } from '../../../src/services/backup/reader.ts';
+import { timeOfMoment } from '../../../src/base/moment.ts';
+import { backupLines, backupTroubles, BackupWatch } from '../../../src/host/status/backup-watch.ts';
+import { findCut, listBackup, lostRealms } from '../../../src/services/backup/reader.ts';
 import { type Realm, REALMS, RealmWorld } from './realm-world.ts';
 
 const LOST_MS_MAX = 10_000;
@@ -35,6 +37,9 @@ for (const lost of LOSSES) {
     assert.ok((await cut.readStore()).size >= 2);
     const [timeline] = await listBackup(bucket);
     assert.deepEqual([timeline?.spans.length, timeline?.gapUntil, timeline?.faults], [1, undefined, []]);
+    const view = world.view(REALMS.filter((each) => !endMs.has(each)));
+    assert.ok(Math.abs((view.newestAtMs ?? 0) - timeOfMoment(cut.moment)) <= 2_000);
+    assert.deepEqual(new Set(view.realmsBehind?.map(({ realm }) => realm)), new Set(lost));
     assert.deepEqual(seed.failures, []);
   });
 }
@@ -51,4 +56,66 @@ test('retention goes on beside a silent realm, and keeps its last moment', async
   const has = (words: string) => [...world.bucket.objects.values()].some((bytes) => Buffer.from(bytes).includes(words));
   assert.deepEqual([has('eu page 15.'), has('us page 15.'), has('eu page 135.')], [false, false, true]);
   assert.ok(((await listBackup(world.bucket))[0]?.spans[0]?.from ?? 0) > before.moment);
+});
+
+test('status names a silent realm and its last moment, and all is as before once it returns', async () => {
+  const [world, watch] = [await RealmWorld.start(), new BackupWatch()];
+  world.silence('asia');
+  await world.play(2, REALMS);
+  world.view(REALMS, watch);
+  await world.play(30, REALMS);
+  const [{ silent, moment }, view] = [await findCut(world.bucket), world.view(['eu', 'us'], watch)];
+  assert.deepEqual(view.realmsBehind, [{ realm: 'asia', newestAtMs: silent[0]?.atMs }]);
+  assert.match(JSON.stringify(backupLines(view)), /s old.*the realm asia is behind/);
+  assert.match(backupTroubles(view)[0]?.text ?? '', /may lack all play since \S+ in the realm asia/);
+  assert.match(lostRealms(await listBackup(world.bucket)).join(), /nothing of the realm asia after/);
+
+  world.heal();
+  await world.play(10, REALMS);
+  const timelines = await listBackup(world.bucket);
+  assert.deepEqual([timelines[0]?.spans.length, timelines[0]?.silences, lostRealms(timelines)], [1, [], []]);
+  const during = await findCut(world.bucket, { atMs: timeOfMoment(moment) });
+  assert.ok((await world.lastCallIn(during, 'asia')) > timeOfMoment(moment) - 2_000);
+  assert.equal(world.view(REALMS, watch).isBehind, false);
+});
+
+const HOUR_MS = 3_600_000;
+for (const [realm, aheadMs] of [
+  ['asia', HOUR_MS],
+  ['eu', HOUR_MS],
+  ['eu', -HOUR_MS],
+] as const) {
+  test(`the backup keeps the right time while the clocks of ${realm} are ${aheadMs} ms ahead`, async () => {
+    const world = await RealmWorld.start();
+    const { seed, bucket } = world;
+    const assertRight = async (): Promise<void> => {
+      const { moment, silent } = await findCut(bucket);
+      const ageMs = seed.clock.wallMs() - timeOfMoment(moment);
+      assert.ok(ageMs >= 0 && ageMs <= LOST_MS_MAX && silent.length === 0, `it's ${ageMs} ms old`);
+    };
+    const troubles = () => JSON.stringify(seed.node(world.nodesOf(realm)[0]).status().troubles);
+    world.setClocks(realm, aheadMs);
+    await world.play(12, REALMS);
+    await assertRight();
+    assert.match(troubles(), /3600 s/);
+    const restarted = world.nodesOf(realm).at(-1) ?? assert.fail();
+    await seed.stop(restarted);
+    seed.start(restarted);
+    for (const other of seed.nodes.keys()) if (other !== restarted) seed.network.mend(restarted, other);
+    await seed.clock.live(3_000);
+    await world.play(12, REALMS);
+    await assertRight();
+    world.setClocks(realm, 0);
+    await world.play(12, REALMS);
+    await assertRight();
+    assert.doesNotMatch(troubles(), /clock/);
+  });
+}
+
+test('the backup follows a jump of the clocks that two realms share', async () => {
+  const world = await RealmWorld.start();
+  for (const realm of REALMS) world.setClocks(realm, HOUR_MS);
+  await world.play(15, REALMS);
+  const ageMs = world.seed.clock.wallMs() + HOUR_MS - timeOfMoment((await findCut(world.bucket)).moment);
+  assert.ok(ageMs >= 0 && ageMs <= LOST_MS_MAX, `it's ${ageMs} ms old`);
 });
