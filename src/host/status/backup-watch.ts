@@ -18,6 +18,7 @@ import type { NodeStatus } from '../../wire/status/status.ts';
 import type { BackupView, TroubleView } from '../../wire/status/world-view.ts';
 import { formatDuration, formatLongSpan } from '../core/duration.ts';
 import { type Line, piece } from '../core/lines.ts';
+import { timeText } from '../core/past-time.ts';
 import { listed } from '../../base/listed.ts';
 
 /** A healthy backup is younger than its loss. A failover between two of a supervisor's rare polls can look like more. */
@@ -178,9 +179,8 @@ export function backupLines(backup: BackupView | undefined): readonly Line[] {
   return [
     [label, piece(age, isBehind ? 'bad' : 'plain'), piece(`, keeps ${formatLongSpan(keepMs)} in ${to}`)],
     ...realms.map(({ realm, newestAtMs }) => {
-      const since = newestAtMs === undefined ? '' : ` since ${new Date(newestAtMs).toISOString()}`;
-      const text = `the realm ${realm} is behind. It has reported no upload${since}: see \`bluemarble backup --list\``;
-      return [label, piece(text, 'bad')];
+      const rest = newestAtMs === undefined ? ': see `bluemarble backup --list`' : `, at ${timeText(newestAtMs)}`;
+      return [label, piece(`the realm ${realm} is behind${rest}`, 'bad')];
     }),
     ...(cost === undefined ? [] : [[label, piece(cost, 'faint')]]),
     ...(isEncrypted === undefined ? [] : [[label, piece(isEncrypted ? 'encrypted' : 'not encrypted', 'faint')]]),

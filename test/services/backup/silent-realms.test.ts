@@ -3,10 +3,22 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { timeOfMoment } from '../../../src/base/moment.ts';
 import { backupLines, backupTroubles, BackupWatch } from '../../../src/host/status/backup-watch.ts';
+import { pauseFor } from '../../../src/runtime/in-pieces.ts';
+import type { Bucket, Clock } from '../../../src/runtime/ports.ts';
 import { findCut, listBackup, lostRealms } from '../../../src/services/backup/reader.ts';
 import { type Realm, REALMS, RealmWorld } from './realm-world.ts';
 
 const LOST_MS_MAX = 10_000;
+
+function slowly(bucket: Bucket, clock: Clock): Bucket {
+  return {
+    get: (key) => pauseFor(clock, 100).then(() => bucket.get(key)),
+    list: (prefix, range) => pauseFor(clock, 100).then(() => bucket.list(prefix, range)),
+    put: () => assert.fail('a reader writes nothing'),
+    remove: () => assert.fail('a reader removes nothing'),
+    close: () => bucket.close(),
+  };
+}
 
 const LOSSES: readonly (readonly Realm[])[] = [['asia'], ['eu'], ['asia', 'us'], ['us', 'eu']];
 for (const lost of LOSSES) {
@@ -44,13 +56,20 @@ for (const lost of LOSSES) {
   });
 }
 
-test('retention goes on beside a silent realm, and keeps its last moment', async () => {
+test('retention goes on beside a silent realm, and a reader always finds its last moment', async () => {
   const world = await RealmWorld.start(60_000);
   world.silence('asia');
   await world.play(10, ['eu', 'us']);
   const before = await findCut(world.bucket);
   const lastCallMs = await world.lastCallIn(before, 'asia');
-  await world.play(120, ['eu', 'us']);
+  // This reader is so slow that uploads and sweeps happen between its requests.
+  const slow = slowly(world.bucket, world.seed.clock);
+  const readings: number[] = [];
+  for (let left = 10; left > 0; left--) {
+    const reading = findCut(slow).then((cut) => world.lastCallIn(cut, 'asia'));
+    readings.push((await Promise.all([reading, world.play(12, ['eu', 'us'])]))[0]);
+  }
+  assert.deepEqual(new Set(readings), new Set([lastCallMs]));
   const cut = await findCut(world.bucket);
   assert.deepEqual([cut.silent, await world.lastCallIn(cut, 'asia')], [before.silent, lastCallMs]);
   const has = (words: string) => [...world.bucket.objects.values()].some((bytes) => Buffer.from(bytes).includes(words));
