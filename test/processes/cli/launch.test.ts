@@ -26,7 +26,7 @@ fs.mkdirSync('node_modules/.bin', { recursive: true });
 fs.copyFileSync('package-lock.json', 'node_modules/.package-lock.json');
 const { packages } = JSON.parse(fs.readFileSync('package-lock.json', 'utf8'));
 for (const [place, { bin }] of Object.entries(packages)) {
-  if (!bin) continue;
+  if (!bin || fs.existsSync(__dirname + '/npm-skips')) continue;
   fs.mkdirSync(place);
   fs.symlinkSync(process.execPath, place + '/' + bin.node);
 }
@@ -171,6 +171,15 @@ test('where this Node is too old for the servers, npm fetches one, once', (conte
   assert.equal(first.stdout, `[${UP}]\n`);
   assert.match(first.stderr, /^bluemarble: the servers need Node\.js 99\.0 or newer, and found .*: fetching .* once/);
   assert.equal(launch(folder, 'start').stderr, '');
+});
+
+test("a download of Node that npm skips silently is named, and doesn't block the next one", (context) => {
+  const pins = { 'bin/node/package.json': NEEDS_99, 'bin/node/package-lock.json': PINNED_NODE };
+  const folder = makeClone(context, { ...pins, 'npm-skips': '' });
+  assert.match(launch(folder, 'start').stderr, /npm couldn't download it\. Connect to the network/);
+  rmSync(join(folder, 'npm-skips'));
+  mkdirSync(join(folder, `cache/bluemarble/node-${process.versions.node}/node_modules`), { recursive: true });
+  assert.equal(launch(folder, 'start').stdout, `[${UP}]\n`);
 });
 
 test('where no Node can be had for the servers, nothing runs and a sentence says what to do', (context) => {
