@@ -95,6 +95,8 @@ export interface RunOptions extends ShowOptions, NodeStartOptions, BotsOptions, 
   readonly keepsPublished?: boolean | undefined;
   /** Its logs are to have other rules than before. */
   readonly isChanging?: boolean;
+  /** A service manager stops it, and `world ship` shows its lines in a terminal that can't. */
+  readonly isService?: boolean | undefined;
 }
 
 export interface RunPorts extends CommandPorts {
@@ -451,7 +453,7 @@ export class Run {
     const startMs = readyAtMs - this.#startedAtMs;
     this.#show.ready(this.#world.folder, formatDuration(startMs));
     await this.#openPage();
-    if (this.#options.forMs === undefined) this.#show.event('Ctrl-C stops the world');
+    if (this.#options.forMs === undefined && !this.#options.isService) this.#show.event('Ctrl-C stops the world');
     const watch = this.#watch ?? this.#openEyes();
     const crowd = letCrowdIn(
       { ...this.#options, folder },
