@@ -37,7 +37,7 @@ export interface FilledFolder {
   /** How long the start may take, if that differs from the default. */
   readonly startMs?: number | undefined;
   /** These options replace those of the line. */
-  readonly instead?: Partial<Pick<UpOptions, 'join' | 'only' | 'topologyFile'>>;
+  readonly instead?: Partial<Pick<UpOptions, 'join' | 'only' | 'topologyFile' | 'mayFound'>>;
   /** The world gets its first backup at this address. */
   readonly firstBackup?: string;
 }
@@ -79,7 +79,7 @@ async function fillTogether(
 ): Promise<FilledFolder> {
   const start = hasWorld ? undefined : await startTogether({ address, folder, name, topologyFile, replaces }, ports);
   await confirmPart(folder, ports);
-  if (start?.kind === 'found') return { firstBackup: address };
+  if (start?.kind === 'found') return { firstBackup: address, instead: { mayFound: true } };
   // Without the file, a machine that loses sight of the others can't found a second world.
   const joining = start?.kind === 'join' && { join: start.machines, only: undefined };
   return { firstBackup: address, instead: { topologyFile: undefined, ...joining } };

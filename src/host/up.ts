@@ -27,6 +27,8 @@ import {
   type KnownWorld,
   refuseFewerShards,
 } from './joining/joining.ts';
+import { askUntilKnown } from './joining/founding.ts';
+import { isRefusedCode } from './code/refused-files.ts';
 import { refuseBesidePrevious } from './code/first-start.ts';
 import { isSameFiles, readAsInWorld } from './code/known-files.ts';
 import { defaultFileFor, type DefaultWorldOptions } from './code/default-world.ts';
@@ -62,6 +64,8 @@ export type ServePage = (basePort: number | undefined) => Promise<string>;
 
 export interface UpOptions extends Omit<RunOptions, 'gameAddress'>, UpPlanOptions, JoinOptions {
   readonly servePage?: ServePage | undefined;
+  /** An operator has let this machine found the world, so it needn't hear from the others. */
+  readonly mayFound?: boolean;
   /** How long a change of the world may make no headway while it is tried. */
   readonly trialMs: number | undefined;
 }
@@ -94,9 +98,8 @@ async function endDrained(world: World, ports: RunPorts): Promise<number> {
 async function runPlanned(options: UpOptions, ports: RunPorts): Promise<number> {
   const { clock, entropy, terminal } = ports;
   const booting = { clock, note: terminal.note };
-  const askOnce = askOthers(options.folder, terminal.note);
   const hasOwnFile = options.worldFile !== undefined && options.isService !== true;
-  const ask = options.joined === undefined ? askOnce : askPatiently(askOnce, ports);
+  const ask = askFor(options, ports);
   const {
     changes,
     former,
@@ -143,6 +146,12 @@ async function runPlanned(options: UpOptions, ports: RunPorts): Promise<number> 
     await sweeps.stop();
     await claim.release();
   }
+}
+
+function askFor({ folder, joined, mayFound }: UpOptions, ports: RunPorts): AskOthers {
+  const askOnce = askOthers(folder, ports.terminal.note);
+  if (joined !== undefined) return askPatiently(askOnce, ports);
+  return mayFound === true ? askOnce : askUntilKnown(askOnce, folder, ports);
 }
 
 function whyPassedOver({ here, topology }: World): string {
@@ -287,7 +296,8 @@ export async function planUp(wanted: UpPlanOptions, entropy: Entropy, askOthers:
     asking && reported ? hereAtStart(found, asking, withFileGateways(reported, topologyFile).topology) : asking;
   const isShared = reported !== undefined && (asking !== undefined || networkOf(reported.topology) !== undefined);
   if (unloaded !== undefined && !isShared) throw unloaded;
-  const read = reported === undefined ? named : await storedFile(reported, named, { ...options, isShared });
+  const chosen = reported === undefined ? named : await storedFile(reported, named, { ...options, isShared });
+  const { read, refusals } = unlessPublishRefused(reported, chosen);
   const file =
     read?.code !== undefined && reported?.others !== undefined ? await readAsInWorld(reported, read.file) : read;
   if (reported !== undefined) refuseBesidePrevious(reported, file);
@@ -307,6 +317,7 @@ export async function planUp(wanted: UpPlanOptions, entropy: Entropy, askOthers:
     ...(former && options.topologyName
       ? [`This world ${origin}, so it keeps its nodes. \`bluemarble node\` changes them.`]
       : []),
+    ...refusals,
     ...otherCodeNotes(reported, file),
     ...(given && ported ? contradictionsOf(given.file, ported, world.topology) : []),
     ...(former && addsShards(former, world)
@@ -321,7 +332,7 @@ export async function planUp(wanted: UpPlanOptions, entropy: Entropy, askOthers:
   const added = further.map(({ name }) => `${name} is new, and takes new players`);
   const changes = [...lines, ...added, ...historyChanges(former, world)];
   const isNamedRun = named !== undefined && file !== undefined && isSameFiles(folder, named, file.digest);
-  const passedOver = isNamedRun ? undefined : worldFile;
+  const passedOver = isNamedRun || refusals.length > 0 ? undefined : worldFile;
   return { former, world, changes, toTry, untried, passedOver, notes };
 }
 
@@ -335,6 +346,22 @@ async function storedFile(
   if (isShared) return sharedFile(world, named);
   if (world.published !== undefined && isSaidBefore(world, named)) return keptFile(world.folder, world.published.own);
   return named ?? keptInstead(world) ?? rememberedFile(world);
+}
+
+/** Returns the code that the world last ran in place of a file that a publish has refused, and a note that says so. */
+function unlessPublishRefused(
+  world: World | undefined,
+  file: WorldFile | undefined,
+): { readonly read: WorldFile | undefined; readonly refusals: readonly string[] } {
+  if (
+    world === undefined ||
+    file === undefined ||
+    file.digest === world.own?.digest ||
+    !isRefusedCode(world.folder, file.digest)
+  )
+    return { read: file, refusals: [] };
+  const note = `A publish has refused ${file.file}, so the world keeps its code. Correct the file, or publish it again.`;
+  return { read: serviceFile(world), refusals: [note] };
 }
 
 /**
