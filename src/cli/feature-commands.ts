@@ -217,8 +217,9 @@ export function publishCommand(program: Command): void {
 The change is first tried on a copy of the world's state. Then your project's \`npm test\` runs. Last, simulated
 players use the change while simulated servers fail. If anything fails, nothing is published. Players stay connected.
 To take a change back, publish the former file. If the command is cut off, run it again.
-Nodes that restart load what was published. On one machine, the next \`bluemarble up\` reads the published file again. On
-several machines, run the command once, on any of them or with --data keys/operator.
+Nodes that restart load what was published. On one machine, the next \`bluemarble up\` reads the published file again, unless a
+publish has refused it. On several machines, run the command once, on any of them or with --data keys/operator.
+It goes on without a node that is down or a realm that is cut off, and names the logs that it hasn't reached.
 To remove a feature, add \`export const retired = ['name']\` to the file. Its data is kept.
 
 Examples:

@@ -284,13 +284,18 @@ function loadCode({ home }: ChangeableWorld, { digest }: Asked): Answer {
   }
 }
 
-async function publish(world: ChangeableWorld, { file, digest, over }: Asked): Promise<Answer> {
+async function publish(world: ChangeableWorld, { file, digest, over, untried }: Asked): Promise<Answer> {
   if (typeof file !== 'string' || typeof digest !== 'string')
     return refused('Name the file, and the digest of its code.');
   try {
     return {
       kind: 'published',
-      published: await publishCode(world, { file, digest, over: typeof over === 'string' ? over : undefined }),
+      published: await publishCode(world, {
+        file,
+        digest,
+        over: typeof over === 'string' ? over : undefined,
+        untried: Array.isArray(untried) ? untried.map(String) : [],
+      }),
     };
   } catch (cause) {
     if (cause instanceof StartError) return misused(cause.message);

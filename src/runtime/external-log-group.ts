@@ -57,6 +57,8 @@ export interface ExternalLogGroupOptions extends Omit<
   readonly restored: Snapshot | undefined;
   readonly limits?: StateLimits;
   readonly connected: (member: NodeId) => boolean;
+  /** Whether this node lacks the code that a command brings into force. The member stops before it, until it has that. */
+  readonly lacksCode?: (command: Uint8Array) => boolean;
   readonly send: (to: NodeId, body: Uint8Array) => void;
   readonly onNotices: (notices: readonly Notice[]) => void;
   readonly onElected: (group: number, epoch: number) => void;
@@ -197,7 +199,7 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
     // Nobody can take the lead of a log that takes no writes. Any member may read, since each read looks at the head.
     const isServed = this.#head.leads > 0 || at === 'here' || this.#answers.isAway('write');
     if (!isServed) return answer(this.#head.moved);
-    if (this.#answers.isAway('read')) return answer(BUSY);
+    if (this.#answers.isAway('read') || this.#looks.awaitsCode) return answer(BUSY);
     this.#calls.read({ body: request, answer });
     this.#loop.wake();
   }
@@ -361,6 +363,7 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
       head: this.#head,
       log,
       loop: this.#loop,
+      isEarly: ({ data }) => this.#o.lacksCode?.(data) === true,
       forgotten: () => this.#states.want(this.#head.leader),
       followed: () => this.#tellStanding(),
     });

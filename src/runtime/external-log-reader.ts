@@ -29,6 +29,8 @@ export interface ExternalLogReaderOptions {
   readonly head: ExternalLogHead;
   readonly log: Pick<CommandLog, 'read'>;
   readonly loop: WakeLoop;
+  /** Whether this node lacks the code that the entry brings into force. */
+  readonly isEarly: (entry: Entry) => boolean;
   /** The log has forgotten what comes next here. */
   readonly forgotten: () => void;
   /** This member knows more entries than before, or has looked for them. */
@@ -39,11 +41,17 @@ export class ExternalLogReader {
   readonly #o: ExternalLogReaderOptions;
   #isLooking = false;
   #isNews = true;
+  #awaitsCode = false;
   #dueMs = 0;
   #wantedMs: number = Number.NEGATIVE_INFINITY;
 
   constructor(options: ExternalLogReaderOptions) {
     this.#o = options;
+  }
+
+  /** Whether the log goes on with code that this node lacks. The member then neither reads nor leads. */
+  get awaitsCode(): boolean {
+    return this.#awaitsCode;
   }
 
   /** There is more in the log than is known here. */
@@ -79,7 +87,8 @@ export class ExternalLogReader {
     if (answer.kind === 'done') {
       loop.guarded(() => this.#take(answer.value, after));
       head.seen(answer.value.head);
-      calls.confirmed(reads, answer.value.head.last);
+      if (this.#awaitsCode) for (const read of reads) read.answer(BUSY);
+      else calls.confirmed(reads, answer.value.head.last);
     } else {
       if (answers.isAway('read')) for (const read of reads) read.answer(BUSY);
       else calls.putBack(reads);
@@ -100,8 +109,11 @@ export class ExternalLogReader {
     const found = batches.map(decodeBatch);
     const isForgotten = found.length === 0 ? head.last > entries.last : this.#isBeyond(found[0]);
     if (isForgotten) return this.#wantState();
-    for (const each of found) entries.push(each);
-    if (head.last > entries.last) this.news();
+    // No link brings such a batch, because the links of a node that has missed a publish are fenced.
+    const early = found.findIndex((batch) => batch.some(this.#o.isEarly));
+    this.#awaitsCode = early >= 0;
+    for (const each of early < 0 ? found : found.slice(0, early)) entries.push(each);
+    if (head.last > entries.last && early < 0) this.news();
     this.#o.followed();
   }
 

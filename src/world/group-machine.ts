@@ -42,6 +42,7 @@ import {
   RULES_CHANGE,
   studioCodeOf,
   RULES_JOIN,
+  RULES_STEP,
 } from './core/feature-versions.ts';
 import { isOwnFeature } from './core/stock-mark.ts';
 import { EntryWork, type EntryWorkOptions, type Fault } from './core/entry-work.ts';
@@ -430,7 +431,7 @@ class FeatureMachine implements StateMachine {
     const first = this.#firstEntry();
     if (first !== undefined) return first;
     const ofDivision = this.#division.opening();
-    const ofRules = this.goal.changeTo(this.goal.wanted);
+    const ofRules = this.goal.nextChange();
     // The wanted rules come first, because the former ones may not fit the division.
     const change = this.goal.isRefused ? (ofDivision ?? ofRules) : (ofRules ?? ofDivision);
     return change ?? (this.#drawsChance ? this.#offer.commandFor(this.#secret, this.#timeMs) : undefined);
@@ -640,7 +641,7 @@ class FeatureMachine implements StateMachine {
     if (command.call === NEW_SECRET) return this.#takeSecret(command, { order, atMs });
     if (command.call === ARRIVED.name) return this.#takeArrivals(command, order);
     if (command.call === REWOUND && this.#rewinds.atMs > 0) return valueReply(nothing, done(null), order);
-    const isChange = command.call === RULES_CHANGE || command.call === RULES_JOIN;
+    const isChange = [RULES_CHANGE, RULES_STEP, RULES_JOIN].includes(command.call);
     return isChange ? this.#change(command, order) : refusal('unknown-call', order);
   }
 
@@ -732,7 +733,7 @@ class FeatureMachine implements StateMachine {
       this.goal.refuse();
       this.#rules.refused?.(cause.message, to);
       // A replay refuses earlier code again, which says nothing about the code that is wanted now.
-      if (studioCodeOf(to) !== studioCodeOf(this.goal.wanted ?? this.featureVersions)) this.#settle();
+      if (studioCodeOf(to) !== studioCodeOf(this.goal.next ?? this.featureVersions)) this.#settle();
       return valueReply(changeRules.value, rejected('rules-refused', cause.message), order);
     }
     // The former rules may not have reported these rows to the archive.

@@ -113,7 +113,7 @@ export class LogDivision {
   }
 
   /** The log's own state chooses a home's features, because a node's topology may be outdated. */
-  get goal(): Pick<FeatureRegistry, 'wanted' | 'coming'> {
+  get goal(): Pick<FeatureRegistry, 'wanted' | 'coming' | 'missed'> {
     return this.#homes.hooks?.shard.isHub === false ? (this.#rules.atHome?.() ?? {}) : this.#rules;
   }
 

@@ -1,6 +1,7 @@
 // Tracks which rules the world wants for one log, and leads the log to them.
 //
 // `group-machine.ts` has one. It writes the leader's command for a change, and holds back requests for the wanted rules.
+// A log whose realm was cut off takes the publishes that it has missed one by one.
 // Nothing here is stored, because copies learn what the world wants at different entries.
 import {
   type CommandEnvelope,
@@ -19,6 +20,8 @@ import {
   isRuledAlike,
   isStudiosCode,
   RULES_CHANGE,
+  RULES_STEP,
+  stepRules,
   studioCodeOf,
 } from './core/feature-versions.ts';
 import { deliversEarly } from './changes/early-events.ts';
@@ -44,7 +47,9 @@ export interface RulesGoalOptions {
 export class RulesGoal {
   /** It's `undefined` while the rules in force are those that the world wants. */
   wanted: FeatureVersions | undefined;
-  /** Whether this log has refused the wanted rules. */
+  /** These rules come first on the way to `wanted`. They differ from it only after several missed publishes. */
+  next: FeatureVersions | undefined;
+  /** Whether this log has refused the next rules. */
   isRefused = false;
   /** Numbers the offers of refused rules that the world wants again. A leader appends equal bytes only once a term. */
   offers = 0;
@@ -58,6 +63,7 @@ export class RulesGoal {
   settle(): void {
     this.isRefused = false;
     this.wanted = this.#unlessInForce(this.#o.division.goal.wanted);
+    this.next = this.wanted && (this.#firstMissed(this.wanted) ?? this.wanted);
     this.#settleSkips();
     this.#o.rules.settled?.(this.wanted === undefined);
   }
@@ -66,6 +72,15 @@ export class RulesGoal {
   refuse(): void {
     this.isRefused = true;
     this.#settleSkips();
+  }
+
+  /** Returns the command that leads to the next rules, if one is due. */
+  nextChange(): Uint8Array | undefined {
+    const { division, parts, rules } = this.#o;
+    if (this.next === undefined || (division.goal.missed ?? []).length === 0) return this.changeTo(this.next);
+    if (rules.mayChange?.() === false) return undefined;
+    const args = encodeWith(stepRules.args, { from: studioCodeOf(parts().featureVersions), to: this.next });
+    return encodeCommand({ ...OF_A_SERVICE, number: this.offers, call: RULES_STEP, args });
   }
 
   /** Returns the command that changes to these rules, unless some node may not know them yet. */
@@ -80,9 +95,7 @@ export class RulesGoal {
     const { rules, division, parts } = this.#o;
     // Refused rules are wanted until others come.
     const next =
-      this.wanted === undefined || this.isRefused
-        ? (this.#unlessInForce(division.goal.coming) ?? this.wanted)
-        : this.wanted;
+      this.next === undefined || this.isRefused ? (this.#unlessInForce(division.goal.coming) ?? this.next) : this.next;
     const chores =
       next === undefined ? parts().all.flatMap(renewals) : new NextFeatures(parts(), next, rules).preparations();
     return chores.length === 0 ? undefined : oneByOne(chores);
@@ -123,6 +136,14 @@ export class RulesGoal {
     const [code, wanted] = [studioCodeOf(featureVersions), studioCodeOf(next ?? featureVersions)];
     const barsPlayers = revisionHas(this.#o.revision(), 'bounded-rules');
     this.#o.skipped.settle({ code, since, wanted, barsPlayers });
+  }
+
+  /** After a rollback, the same code is listed twice. The log then skips all that lies between. */
+  #firstMissed(wanted: FeatureVersions): FeatureVersions | undefined {
+    const { missed = [] } = this.#o.division.goal;
+    const own = studioCodeOf(this.#o.parts().featureVersions);
+    if (own === '' || own === studioCodeOf(wanted)) return undefined;
+    return this.#unlessInForce(missed[missed.findLastIndex(({ code }) => code === own) + 1]?.rules());
   }
 
   /** Returns this log's next rules in a world that wants these, or `undefined` if they're in force already. */

@@ -8,7 +8,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import { noteLimit } from '../../base/reached-limits.ts';
 import { type Columns, keptSchema } from '../../wire/columns.ts';
 import { hasDecimals, storedDecimals } from '../../wire/decimals.ts';
-import { EVENT_BYTES_MAX, type PersonalEvent } from '../../wire/events/events.ts';
+import { EVENT_BYTES_MAX, type EventShape, type PersonalEvent } from '../../wire/events/events.ts';
 import { decodeWith, formOf, type Schema } from '../../wire/schema.ts';
 import { declaredMarks, erasedMarks } from './written-texts.ts';
 
@@ -33,6 +33,15 @@ export function eventSchema(columns: Columns): Schema<unknown> {
       return sent === undefined ? decodeWith(byPosition, bytes) : parse(valuesFor(columns, sent), 'event');
     },
   };
+}
+
+export function fallbacksOf(columns: Columns): NonNullable<EventShape<unknown>['fallbacks']> {
+  return Object.fromEntries(
+    Object.entries(columns).map(([name, { '~column': column }]) => [
+      name,
+      { was: column.formerly, hasDefault: column.initial !== undefined },
+    ]),
+  );
 }
 
 /** An erasure rewrites a skipped event. The event keeps all values that this taker doesn't know. */

@@ -1,7 +1,7 @@
 // Finds the name that `world({ … })` gives a feature, because a feature doesn't know its own.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { EventShape } from '../../wire/events/events.ts';
-import { eventSchema, personalEvent } from './event-schema.ts';
+import { eventSchema, fallbacksOf, personalEvent } from './event-schema.ts';
 import type { SomeFeature } from './plan.ts';
 import { partNamed } from './push.ts';
 
@@ -43,7 +43,13 @@ export class Names {
     const known = this.#events.get(name);
     if (known !== undefined) return known;
     const columns = partNamed(from.parts, event, 'event');
-    const shape = { name, args: eventSchema(columns), personal: personalEvent(columns), isShared: true };
+    const shape = {
+      name,
+      args: eventSchema(columns),
+      personal: personalEvent(columns),
+      isShared: true,
+      fallbacks: fallbacksOf(columns),
+    };
     this.#events.set(name, shape);
     return shape;
   }

@@ -25,6 +25,7 @@ import { DESCRIPTION_BYTES_MAX } from '../../services/calls/described-world.ts';
 import type { WorldNode } from '../../services/node.ts';
 import type { LiveFeatures } from '../../services/topology/live-features.ts';
 import type { KnownPublish, StudioCode } from '../../services/topology/log-rules.ts';
+import type { MissedPublish } from '../../services/topology/missed-publishes.ts';
 import { type LogIns, readLogIns } from '../../wire/accounts/log-ins.ts';
 import type { CallAnswers, WorldDescription } from '../../wire/calls/world-description.ts';
 import { findFeature, findOtherVersion, worldFeatures } from '../../presets/registry.ts';
@@ -244,6 +245,8 @@ export interface PublishedCode {
   readonly described?: string | undefined;
   /** See `KnownPublish`. */
   readonly isFenced?: true;
+  /** It's absent if the code was tried on all logs. */
+  readonly missed?: readonly MissedPublish[];
 }
 
 /** Returns what a node needs to know about its machine's last publish. */
@@ -252,6 +255,7 @@ export function knownPublish(published: PublishedCode | undefined): KnownPublish
     number: published?.number ?? 0,
     digest: published?.own.digest ?? '',
     isFenced: published?.isFenced === true,
+    ...(published?.missed && { missed: published.missed }),
   };
 }
 

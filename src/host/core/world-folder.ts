@@ -39,6 +39,7 @@ import {
   todaysStock,
   withKeptNames,
 } from './kept-code.ts';
+import { parseMissed } from '../../services/topology/missed-publishes.ts';
 import { orRefuse } from './refusals.ts';
 import { refuseRenamedLogIns } from './renamed-log-ins.ts';
 import { planChange, type OwnFeatures } from './world-change.ts';
@@ -74,6 +75,7 @@ const GENERATED_NAMES = [
     'row-previews',
     'owed-erasures.json',
     'lost-work.json',
+    'refused-code.json',
   ],
   ['control.json', '*.sock', '*.stderr', '*.retired-*', '*.draft', '*.tmp', '.backup', '.from-backup*', '.publish'],
 ].flat();
@@ -559,7 +561,7 @@ function parseVersions(value: unknown): World['stock'] {
 /** Throws `InvalidInputError` for a value that no release has written. */
 function parsePublished(value: unknown): PublishedCode | undefined {
   if (value === undefined) return undefined;
-  const { number, own, former, described, isFenced } = isObject(value) ? value : {};
+  const { number, own, former, described, isFenced, missed } = isObject(value) ? value : {};
   const [features, digests] = [parseOwnFeatures(own), parseNames(former, 'former')];
   if (typeof number === 'number' && features !== undefined && digests !== undefined) {
     return {
@@ -568,6 +570,7 @@ function parsePublished(value: unknown): PublishedCode | undefined {
       former: digests,
       ...(typeof described === 'string' ? { described } : {}),
       ...(isFenced === true && { isFenced }),
+      ...(missed !== undefined && { missed: parseMissed(missed) }),
     };
   }
   throw new InvalidInputError('published must be a number, features, and the digests of former ones');

@@ -47,7 +47,7 @@ export async function readWorld({ topologyFile, worldFile, code, data }: NodeOpt
     digest: string,
     logIns?: LogIns,
   ): WorldCode & { readonly live: LiveFeatures } => {
-    const live = new LiveFeatures(features, digest);
+    const live = new LiveFeatures(features, digest, (missed) => worldFeatures(keptFeatures(folder, missed)));
     const studio = studioCode(folder, digest);
     // The given file has its own log-ins, because it may not be kept.
     const logInsBy = (code: string): LogIns =>

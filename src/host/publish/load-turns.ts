@@ -8,6 +8,7 @@ import type { NodeStatus } from '../../wire/status/status.ts';
 import type { WorldView } from '../../wire/status/world-view.ts';
 import { grouped } from '../core/lines.ts';
 import { type ChangeableWorld, pollUntil } from '../repair/changeable-world.ts';
+import { unreachedLogs } from './absent-realms.ts';
 import type { LoadOrder } from './code-loader.ts';
 
 /** About how long a player waits for another leader or primary, or to reach another gateway. */
@@ -43,7 +44,14 @@ interface Log {
 
 /** Starts the next turn, if it's safe. Returns `undefined` once all running nodes have loaded the code. */
 export async function loadInTurns(world: ChangeableWorld, digest: string): Promise<LoadTurn | undefined> {
-  const view = await world.view();
+  const whole = await world.view();
+  // The logs of an absent realm lose nothing if one of their few reachable copies loads.
+  const unreached = unreachedLogs(world.topology(), whole);
+  const view = {
+    nodes: whole.nodes,
+    groups: whole.groups.filter(({ group }) => !unreached.includes(group)),
+    regions: whole.regions.filter(({ region }) => !unreached.includes(region)),
+  };
   const statuses = (): LoadStatuses => world.latest?.().statuses ?? new Map();
   const turn = nextTurn(view, statuses(), digest);
   if (turn === undefined || turn.nodes.length === 0) return turn;

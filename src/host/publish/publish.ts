@@ -1,7 +1,7 @@
 // `bluemarble publish`: applies a changed world file to a running world.
 //
 // This process tries the change on a copy of the nodes' stored state, so the supervisor isn't blocked. Then it asks the
-// supervisor (`publishing.ts`) repeatedly, until all logs have the new rules.
+// supervisor (`publishing.ts`) repeatedly, until all logs that it can reach have the new rules.
 import { askControl } from '../../adapters/node/processes/control.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { worldFeatures } from '../../presets/registry.ts';
@@ -27,9 +27,11 @@ import { printResult } from '../core/lines.ts';
 import { catalogueChanges, catalogueLines } from '../code/catalogue-change.ts';
 import { newPlayersLines } from '../code/new-players.ts';
 import { previousDigest } from '../code/pending-removal.ts';
+import { noteVerdict } from '../code/refused-files.ts';
 import { bagWarnings } from '../../world/ledger/bag-changes.ts';
 import { retiredNotes } from '../code/retired-notes.ts';
-import { changeInPlace, formerFeaturesOf } from './publishing.ts';
+import { refuseUntried, unreachedLogs, untriedLine } from './absent-realms.ts';
+import { changeInPlace, formerFeaturesOf, type TriedCode } from './publishing.ts';
 import type { Published } from '../supervisor/questions.ts';
 import { StockChange } from '../../presets/changes/stock-change.ts';
 import { waitFor } from '../core/waits.ts';
@@ -37,6 +39,7 @@ import { proveKept, unkeptNotes, type WorldFile } from '../core/world-file.ts';
 import { findWorld, type World } from '../core/world-folder.ts';
 import { isMarkedUpgraded } from '../core/world-format.ts';
 import { needsEmptyTables, zonedChangeFault } from './zoned-change.ts';
+import { logsOf } from '../../services/changes/unfinished-changes.ts';
 import { shardsOf } from '../../services/topology/shards.ts';
 import type { LogTrial, Rollback } from '../code/log-trial.ts';
 import { mapChanges, mapLines } from '../code/map-changes.ts';
@@ -74,7 +77,7 @@ export interface PublishOptions extends AskOptions {
 /** Returns the exit code. Throws `StartError` if the world can't use this file. */
 export async function publishFile(options: PublishOptions, ports: CommandPorts): Promise<number> {
   const { terminal } = ports;
-  const { folder, file, isDryRun, isJson } = options;
+  const { folder, file } = options;
   const status = await ask(options, { kind: 'status' }, terminal);
   if (status?.kind !== 'status') return refuse(status, terminal);
   const world = findWorld(folder);
@@ -84,15 +87,31 @@ export async function publishFile(options: PublishOptions, ports: CommandPorts):
     );
   }
   refuseWhileHanging(world, status.view);
-  const read = await readToPublish(world, file);
+  const read = await readAsInWorld(world, file);
   if (read.digest !== world.own?.digest) refuseUnlessUpgraded(folder, status.isUpgraded === true);
+  try {
+    return await publishRead({ world, read, view: status.view }, options, ports);
+  } catch (cause) {
+    if (cause instanceof StartError) noteVerdict(folder, read.digest, 'refused');
+    throw cause;
+  }
+}
+
+async function publishRead(
+  { world, read, view }: Pick<PlannedChange, 'world' | 'read' | 'view'>,
+  options: PublishOptions,
+  ports: CommandPorts,
+): Promise<number> {
+  const { terminal } = ports;
+  const { folder, file, isDryRun, isJson } = options;
+  const isWayBack = world.inForce?.some((digest) => isSameFiles(folder, read, digest)) === true;
+  if (!isWayBack) refuseRenamedLogIns(world, read);
   const { lines: loading, ...load } = forecastLoad(world.topology, await timedProof(world, read));
   const notes = [...unkeptNotes(read), ...retiredNotes(world, read), ...bagWarnings(read.features)];
   for (const line of notes) terminal.note(`${line}\n`);
-  const isWayBack = world.inForce?.some((digest) => isSameFiles(folder, read, digest)) === true;
   const { topology, lines: planned, logs: changing } = changeInPlace(world, read, isWayBack);
   const former = formerFeaturesOf(world);
-  const fault = zonedChangeFault({ ...world, features: former }, { topology, features: read.features }, status.view);
+  const fault = zonedChangeFault({ ...world, features: former }, { topology, features: read.features }, view);
   if (fault !== undefined) throw new StartError(refusalOf(fault));
   const [maps, catalogue] = [mapChanges(former, read.features), catalogueChanges(former, read.features)];
   const changes = [
@@ -106,7 +125,10 @@ export async function publishFile(options: PublishOptions, ports: CommandPorts):
       `This world had ${file} before. Publishing it again takes later changes back:\n${changes.map((line) => `  ${line}\n`).join('')}`,
     );
   }
-  const change = { world, read, topology, logs: changing, view: status.view, isWayBack };
+  const untried = unreachedLogs(world.topology, view);
+  refuseUntried(untried, { world, former, read, isWayBack });
+  if (untried.length > 0) terminal.note(`${untriedLine(world.topology, untried)}\n`);
+  const change = { world, read, topology, logs: logsToTry(world, changing, untried), untried, view, isWayBack };
   const { logs, rehearsed, rollback } = await runTrials(change, options, ports);
   const losses = [...lossLines(logs), ...hiddenInStoreLines(former, read)];
   const notify = (published?: Published): void => {
@@ -114,30 +136,51 @@ export async function publishFile(options: PublishOptions, ports: CommandPorts):
       changes.length === 0
         ? ['The world has this file already.']
         : [...changes, ...logs.flatMap((log) => logLines(log, load.pauseMs)), ...loading, ...losses, ...rehearsed];
-    printResult(terminal, isJson, { changes, maps, catalogue, logs, load, losses, rollback, rehearsed, published }, [
-      ...lines,
-      ...(published === undefined ? [] : [published.text]),
-    ]);
+    printResult(
+      terminal,
+      isJson,
+      { changes, maps, catalogue, logs, untried, load, losses, rollback, rehearsed, published },
+      [...lines, ...(published === undefined ? [] : [published.text])],
+    );
   };
   if (isDryRun) {
     notify();
     return 0;
   }
-  await giveCode(read, options);
-  if (loading.length > 0) await loadInSupervisor(read.digest, options);
-  const answer = await askUntilDecided({ file, digest: read.digest, over: world.own?.digest ?? '' }, options, ports);
-  if (answer?.kind !== 'published') return refuse(answer, terminal);
-  const { kind, text } = answer.published;
-  const remedy = kind === 'refused' ? await restorePrevious({ world, read, refusal: text }, options, ports) : [];
-  notify({ kind, text: [text, ...remedy].join('\n') });
-  return kind === 'in-force' ? 0 : EXIT_NOT_DONE;
+  const published = await putInForce({ world, read, untried }, loading.length > 0, options, ports);
+  if (typeof published === 'number') return published;
+  notify(published);
+  return published.kind === 'in-force' ? 0 : EXIT_NOT_DONE;
 }
 
-async function readToPublish(world: World, file: string): Promise<WorldFile> {
-  const read = await readAsInWorld(world, file);
-  const isKnown = world.inForce?.some((digest) => isSameFiles(world.folder, read, digest)) === true;
-  if (!isKnown) refuseRenamedLogIns(world, read);
-  return read;
+/** Gives the tried code to the world. Returns the exit code if no supervisor takes it. */
+async function putInForce(
+  { world, read, untried }: Pick<PlannedChange, 'world' | 'read' | 'untried'>,
+  isSlow: boolean,
+  options: PublishOptions,
+  ports: CommandPorts,
+): Promise<Published | number> {
+  const { folder, file } = options;
+  await giveCode(read, options);
+  if (isSlow) await loadInSupervisor(read.digest, options);
+  const code = { file, digest: read.digest, over: world.own?.digest ?? '', untried };
+  const answer = await askUntilDecided(code, options, ports);
+  if (answer?.kind !== 'published') return refuse(answer, ports.terminal);
+  const { kind, text, unreached } = answer.published;
+  noteVerdict(folder, read.digest, kind === 'refused' ? 'refused' : 'passed');
+  const remedy =
+    kind === 'refused' ? await restorePrevious({ world, read, refusal: text, untried }, options, ports) : [];
+  return { kind, text: [text, ...remedy].join('\n'), ...(unreached && { unreached }) };
+}
+
+/** A log that has missed publishes goes straight to this file from now on. So it's tried, even if the file is the same. */
+function logsToTry(
+  { topology, published }: World,
+  changing: readonly string[],
+  untried: readonly string[],
+): readonly string[] {
+  const behind = logsOf(topology).filter(({ number }) => published?.missed?.some(({ by }) => by.includes(number)));
+  return [...new Set([...changing, ...behind.map(({ name }) => name)])].filter((log) => !untried.includes(log));
 }
 
 /** Busy nodes may all miss a poll, so the folder's mark counts too. */
@@ -172,17 +215,20 @@ interface PlannedChange extends Pick<ChangeToTry, 'topology' | 'logs'> {
   readonly world: World;
   readonly read: WorldFile;
   readonly view: WorldView;
+  /** These logs are out of reach. */
+  readonly untried: readonly string[];
   /** Whether the world has had this file. */
   readonly isWayBack: boolean;
 }
 
 /** Runs all trials, and warns if the change can't be rolled back. Throws `StartError` if a trial fails. */
 async function runTrials(
-  { world, read, view, isWayBack, ...change }: PlannedChange,
+  { world, read, view, isWayBack, untried, ...change }: PlannedChange,
   { folder, file, isDryRun, trialMs: limitMs, rehearse }: PublishOptions,
   { terminal, clock }: PublishPorts,
 ): Promise<{ readonly logs: readonly LogTrial[]; readonly rehearsed: readonly string[]; readonly rollback: Rollback }> {
-  const wanted = { world, view, logs: withAllShards(change.topology, change.logs), terminal };
+  const isReached = (log: string): boolean => !untried.includes(log);
+  const wanted = { world, view, logs: withAllShards(change.topology, change.logs).filter(isReached), terminal };
   const toTry = { ...change, folder, own: { file, digest: read.digest }, ends: logEnds(view) };
   const tryOnRows = async (tried: ChangeToTry): Promise<readonly LogTrial[]> => {
     const { logs, refusal } = await tryChange(tried, { clock, limitMs });
@@ -200,8 +246,9 @@ async function runTrials(
     return { logs, rehearsed, rollback };
   });
   // Shards don't check their goods themselves, and players have gone on while the tests ran.
-  const shards = shardsOf(change.topology).map(({ name }) => name);
-  if (!isDryRun && found.rehearsed.length > 0 && shards.length > 1 && changesCatalogue(world, read))
+  const all = shardsOf(change.topology).map(({ name }) => name);
+  const shards = all.filter(isReached);
+  if (!isDryRun && found.rehearsed.length > 0 && all.length > 1 && changesCatalogue(world, read))
     await withFetchedLogs({ ...wanted, logs: shards }, (fetched) => tryOnRows({ ...toTry, logs: shards, fetched }));
   return found;
 }
@@ -218,7 +265,7 @@ async function loadInSupervisor(digest: string, { folder }: AskOptions): Promise
 
 /** Returns the supervisor's last answer. That is `later` if the time ran out. */
 async function askUntilDecided(
-  code: { readonly file: string; readonly digest: string; readonly over: string },
+  code: TriedCode & { readonly over: string },
   options: AskOptions & Pick<PublishOptions, 'begins'>,
   { terminal, clock }: PublishPorts,
 ): ReturnType<typeof ask> {
@@ -249,7 +296,7 @@ async function askUntilDecided(
  * returns lines to print. `world` is the world before the publish.
  */
 async function restorePrevious(
-  { world, read, refusal }: { readonly world: World; readonly read: WorldFile; readonly refusal: string },
+  { world, read, refusal, untried }: Pick<PlannedChange, 'world' | 'read' | 'untried'> & { readonly refusal: string },
   options: AskOptions,
   ports: PublishPorts,
 ): Promise<readonly string[]> {
@@ -264,7 +311,11 @@ async function restorePrevious(
     own !== undefined && needsEmptyTables(world.topology, formerFeaturesOf({ ...world, own }), read.features);
   if (leaving.length === 0 && !changesCatalogue(world, read) && !isZoned) return advice;
   if (own !== undefined) {
-    const answer = await askUntilDecided({ file: own.file, digest: own.digest, over: read.digest }, options, ports);
+    const answer = await askUntilDecided(
+      { file: own.file, digest: own.digest, over: read.digest, untried },
+      options,
+      ports,
+    );
     if (answer?.kind === 'published' && answer.published.kind === 'in-force')
       return ['The previous file applies again.'];
   }

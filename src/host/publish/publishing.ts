@@ -5,10 +5,11 @@
 //
 // On several machines, each supervisor switches its own nodes. The supervisor that the operator asked notifies the
 // others. One that misses the message notices at its next poll (`catching-up.ts`). The nodes wait for each other
-// (`releases.ts`), but not for those that are down (`absent-nodes.ts`).
-import { isOfRules, isRefusedRules } from '../../services/core/open-rules.ts';
+// (`releases.ts`), but not for those that are down (`absent-nodes.ts`), nor for a realm that is cut off (`absent-realms.ts`).
+import { isOfRules, isOfRulesIn, isRefusedRules } from '../../services/core/open-rules.ts';
 import { groupCalls, misreadCalls } from '../../services/calls/group-calls.ts';
 import { changeOf, logsOf } from '../../services/changes/unfinished-changes.ts';
+import { MISSED_MAX, missedAfter } from '../../services/topology/missed-publishes.ts';
 import { isZone } from '../../services/topology/growth.ts';
 import { logFeaturesOf, type Topology } from '../../services/topology/topology.ts';
 import { worldFeatures } from '../../presets/registry.ts';
@@ -46,6 +47,8 @@ import type { TakeOverStep } from '../machines/machine-questions.ts';
 import { loadInTurns, QUICK_LOAD_MS_MAX } from './load-turns.ts';
 import type { Published } from '../supervisor/questions.ts';
 import { absentNodes, awaitedNodes, fenced, laterNote, mayFence, whyCutOff } from './absent-nodes.ts';
+import { reachText, unreachedLogs } from './absent-realms.ts';
+import type { WorldView } from '../status/view.ts';
 
 /** These limits add up to less than the timeout of an operator's request. */
 const STEP_MS_MAX = 2_000;
@@ -85,6 +88,14 @@ function takenBack(file: NamedFeatures, world: FormerWorld, today: readonly Feat
   return { ...file, features, retired: [...(file.retired ?? []), ...gone, ...missing] };
 }
 
+export interface TriedCode {
+  readonly file: string;
+  readonly digest: string;
+  readonly over?: string | undefined;
+  /** The trial couldn't reach these logs. */
+  readonly untried?: readonly string[];
+}
+
 /**
  * The code must be in the world's folder. A file that lacks some of the world's features rolls the world back.
  * `publish.ts` has refused such a file unless it was in force before.
@@ -94,7 +105,7 @@ function takenBack(file: NamedFeatures, world: FormerWorld, today: readonly Feat
  */
 export async function publishCode(
   world: ChangeableWorld,
-  { file, digest, over }: { readonly file: string; readonly digest: string; readonly over?: string | undefined },
+  { file, digest, over, untried = [] }: TriedCode,
 ): Promise<Published> {
   const { home, inHand } = world;
   if (home === undefined || !isCodeKept(home.folder, digest)) {
@@ -135,7 +146,7 @@ export async function publishCode(
     home.publish(topology, {
       own,
       stock: todaysStock(next.features),
-      published: publishedNow(world, home, own),
+      published: publishedNow(world, home, own, untried),
     });
     void notifyOthers(world, home, { step: 'take' });
     return (await giveToNodes(world, home, digest)) ?? (await inForce(world, home));
@@ -262,13 +273,23 @@ async function refusedRemoval(world: ChangeableWorld, home: WorldHome): Promise<
   if (lastRemoved(stored).length === 0) return undefined;
   let refusals: readonly string[] = [];
   await pollUntil(world, DECIDED_MS_MAX, async () => {
-    const view = await world.view();
+    const view = reachedPart(stored.topology, await world.view());
     refusals = removalRefusals(view, stored);
     // A silent leader reports no trouble, though its log may not have decided.
     const areHeard = view.groups.every(({ leader }) => leader !== undefined);
     return areHeard && view.troubles.filter(isOfRules).every(isRefusedRules);
   });
   return refusals.length === 0 ? undefined : refusals.join('\n');
+}
+
+/** Leaves out the logs of absent realms. A few of their copies may answer, but those can't change the rules. */
+function reachedPart(topology: Topology, view: WorldView): WorldView {
+  const unreached = unreachedLogs(topology, view);
+  return {
+    ...view,
+    groups: view.groups.filter(({ group }) => !unreached.includes(group)),
+    troubles: view.troubles.filter((trouble) => !unreached.some((log) => isOfRulesIn(log, trouble))),
+  };
 }
 
 /** Returns a clause that says why a world on several machines can't publish now, or `undefined` if it can. */
@@ -298,21 +319,29 @@ async function whyOtherMachinesBlock(
 }
 
 /** Returns the record to publish. A repeated command reuses the last record, unless a machine now runs other code. */
-function publishedNow(world: ChangeableWorld, home: WorldHome, own: OwnFeatures): PublishedCode | undefined {
+function publishedNow(
+  world: ChangeableWorld,
+  home: WorldHome,
+  own: OwnFeatures,
+  untried: readonly string[],
+): PublishedCode | undefined {
   if (world.machines === undefined && world.keepsPublished !== true) return undefined;
   const reports: Machines['reports'] = world.machines?.reports ?? new Map();
-  const { own: before, published } = home.world();
+  const { own: before, published, topology } = home.world();
   const goBy = [
     before,
     ...[...reports.values()].filter((report) => !isLater(published, report.published)).map((report) => report.own),
   ];
   const described = markOfDescription(home.folder, own.digest);
+  const replaced = before?.digest === own.digest ? undefined : before?.digest;
+  const missed = missedAfter(published?.missed ?? [], untried, { topology, replaced }).slice(-MISSED_MAX);
   const isRepeated =
     published?.own.digest === own.digest &&
     published.described === described &&
+    JSON.stringify(published.missed ?? []) === JSON.stringify(missed) &&
     goBy.every((each) => each?.digest === own.digest);
   if (isRepeated) return published;
-  const next = { ...publishedAfter(published, own, before), described };
+  const next = { ...publishedAfter(published, own, before), described, ...(missed.length > 0 && { missed }) };
   return mayFence(world) ? fenced(next, world) : next;
 }
 
@@ -350,9 +379,11 @@ async function askNodes(world: ChangeableWorld, home: WorldHome, step: PublishSt
 async function inForce(world: ChangeableWorld, home: WorldHome): Promise<Published> {
   let found: Published = { kind: 'later', text: 'The world is stopping.' };
   await pollUntil(world, IN_FORCE_MS_MAX, async () => {
-    const { groups, nodes, troubles } = await world.view();
-    const refused = troubles.filter(isRefusedRules);
+    const view = await world.view();
     const { published, topology } = home.world();
+    const { groups, nodes, troubles } = reachedPart(topology, view);
+    const unreached = unreachedLogs(topology, view);
+    const refused = troubles.filter(isRefusedRules);
     const isFenced = published?.isFenced === true;
     const coming = nodes.filter(({ condition }) => !isFenced && ['starting', 'restarting'].includes(condition));
     const awaited = [
@@ -367,7 +398,7 @@ async function inForce(world: ChangeableWorld, home: WorldHome): Promise<Publish
     ];
     if (refused.length > 0) found = { kind: 'refused', text: [...new Set(refused.map(({ text }) => text))].join('\n') };
     else if (awaited.length > 0) found = { kind: 'later', text: [...new Set(awaited)].join('\n') };
-    else found = { kind: 'in-force', text: `All logs are decided by the published file.${laterNote(nodes)}` };
+    else found = { kind: 'in-force', text: reachText(topology, unreached) + laterNote(nodes), unreached };
     return found.kind !== 'later';
   });
   return found;

@@ -27,7 +27,14 @@ export type Question =
   /** `host`: where the new one runs, if not where the old one did. */
   | { readonly kind: 'replace'; readonly node: string; readonly host?: string; readonly by?: string }
   /** `digest`: of the code of that file, which lies in the world's folder. `over`: of the code on which it was tried, empty for none. */
-  | { readonly kind: 'publish'; readonly file: string; readonly digest: string; readonly over?: string }
+  | {
+      readonly kind: 'publish';
+      readonly file: string;
+      readonly digest: string;
+      readonly over?: string;
+      /** The logs on whose rows the code wasn't tried. */
+      readonly untried?: readonly string[];
+    }
   /** Makes the supervisor load slow code before its publish. */
   | { readonly kind: 'load-code'; readonly digest: string }
   | { readonly kind: 'move-log'; readonly group: string; readonly to: 'embedded' | 'etcd' }
@@ -106,4 +113,6 @@ export interface Published {
   readonly text: string;
   /** How many nodes have yet to load slow code. */
   readonly nodesLeft?: number;
+  /** With `in-force`: the logs of absent realms, which take the code later. */
+  readonly unreached?: readonly string[];
 }

@@ -29,6 +29,10 @@ export function isOfRules({ about }: { readonly about: string }): boolean {
   return about.startsWith(RULES_OF);
 }
 
+export function isOfRulesIn(log: string, { about }: { readonly about: string }): boolean {
+  return about === RULES_OF + log;
+}
+
 /** Whether a trouble says that a log has refused them. */
 export function isRefusedRules(trouble: { readonly about: string; readonly text: string }): boolean {
   return isOfRules(trouble) && trouble.text.includes(REFUSED);

@@ -2,12 +2,14 @@
 //
 // `releases.ts` has one. While a log waits to change its rules, its nodes ask one member of the group `world`. Only
 // that member, the surveyor, links to every node, and only for as long as somebody asks.
+// A realm that can't reach that group asks its own, because the code may have come by the supervisors.
 // Invariant: an answer counts only while it's fresh, and only for the rules that the surveyor has last announced.
 import type { NodeId } from '../../base/id.ts';
 import type { Clock, Peers } from '../../runtime/ports.ts';
 import type { LinkNews } from '../../wire/peers/link-news.ts';
 import { linkFrame } from '../../wire/peers/peer.ts';
-import { worldGroupOf } from '../topology/sites.ts';
+import { realmOfNode } from '../topology/realms.ts';
+import { homeGroupOf, worldGroupOf } from '../topology/sites.ts';
 import { Timers } from './timers.ts';
 import type { Topology } from '../topology/topology.ts';
 
@@ -74,7 +76,12 @@ export class ReleaseSurvey {
 
   #ask(): void {
     const { peers, self } = this.#o;
-    const surveyor = worldGroupOf(this.#o.topology())?.members.find((node) => node === self || peers.connected(node));
+    const topology = this.#o.topology();
+    const groups = [
+      worldGroupOf(topology),
+      realmOfNode(topology, self)?.site ? homeGroupOf(topology, self) : undefined,
+    ];
+    const surveyor = groups.flatMap((group) => group?.members ?? []).find((id) => id === self || peers.connected(id));
     if (surveyor !== undefined) peers.send(surveyor, linkFrame({ kind: 'survey-asked' }));
     peers.flush();
     this.#timers.after(ASK_EVERY_MS, () => {

@@ -3,7 +3,7 @@
 // `node.ts` has one where machines are upgraded one by one. Nodes that one supervisor starts together announce nothing.
 // A node announces the rules for every log over each new link, and again after a publish. Leaders keep the current
 // rules until all nodes announce the same. An announcement ends with its link, because a node may return with another release.
-// `release-survey.ts` asks the unlinked nodes. Only a publish goes on without nodes that are down (`needed-nodes.ts`).
+// `release-survey.ts` asks the unlinked nodes. Only a publish goes on without nodes and realms that are away (`needed-nodes.ts`).
 import type { NodeId } from '../../base/id.ts';
 import { type Clock, isLinked, type Peers } from '../../runtime/ports.ts';
 import { decodeCommand, decodeQuery } from '../../wire/calls/command.ts';
@@ -20,6 +20,7 @@ import { findNode, type NodePlan, type Topology } from '../topology/topology.ts'
 import { WorldUpgrade, type WorldUpgradeOptions } from './world-upgrade.ts';
 import { listed } from '../../base/listed.ts';
 import { neededNodes } from '../topology/needed-nodes.ts';
+import { realmOfNode } from '../topology/realms.ts';
 import { homeGroupOf } from '../topology/sites.ts';
 
 const UPGRADING_RETRY_MS = 1_000;
@@ -87,11 +88,11 @@ export class Releases {
 
   /** These nodes are down, and get the published code when they return. A node that is being dialled isn't down. */
   get #excused(): ReadonlySet<NodeId> {
-    const { studio, peers, topology } = this.#o;
+    const { studio, peers, topology, self } = this.#o;
     const { publish, digest } = studio?.live ?? {};
     if (publish?.isFenced !== true || publish.digest !== digest) return new Set();
     const down = new Set(this.#others.flatMap(({ id }) => (peers.connected(id) ? [] : id)));
-    return down.difference(neededNodes(topology, down));
+    return down.difference(neededNodes(topology, down, realmOfNode(topology, self)));
   }
 
   /** Whether the world has gone on to code that this node lacks. A single node may merely have restarted early. */

@@ -42,6 +42,8 @@ export interface StreamEventsOptions {
   readonly clock: Clock;
   readonly streams: Streams;
   readonly moment?: Pick<NodeMoment, 'now'> | undefined;
+  /** Whether some node may lack a publish that this one has. */
+  readonly isFenced?: () => boolean;
   /** The way to any log of the world. */
   readonly links: Events;
   /** The named regions, by number. Events from or to a zone take the links. */
@@ -85,8 +87,9 @@ export class StreamEvents implements Events {
   publish(batch: EventBatch, notify: (published: Published) => void): void {
     const { links, moment, regions } = this.#o;
     if (!regions.has(batch.origin) || !regions.has(batch.to)) return links.publish(batch, notify);
-    if ((moment?.now ?? 0) === 0) return void this.#append(batch).then(notify);
+    if ((moment?.now ?? 0) === 0 && this.#o.isFenced?.() !== true) return void this.#append(batch).then(notify);
     // Streams carry no moments. So the links deliver first, and a backup never has an event without its cause.
+    // They also pass no fence, so a node that has missed a publish could skip an event that only the new code reads.
     links.publish(batch, (published) => {
       const events = published.kind === 'taken' ? batch.events.filter(({ number }) => number <= published.upTo) : [];
       if (events.length === 0) notify(published);
@@ -201,6 +204,7 @@ export function openEvents(setting: NodeSetting, route: Pick<Route, 'ask'>): Ope
     clock,
     streams,
     moment: setting.moment,
+    isFenced: () => setting.studio?.live?.publish?.isFenced === true,
     links,
     regions: new Map(streamed(topology).map(({ number, name }) => [number, name])),
     get here() {

@@ -9,6 +9,7 @@ import type { Checkpoints } from '../../runtime/checkpoints.ts';
 import { ExternalLogGroup } from '../../runtime/external-log-group.ts';
 import { answerAfterLeaving } from '../../runtime/external-log-reader.ts';
 import { encodePeerMessage } from '../../wire/peers/peer.ts';
+import { codeBroughtBy } from '../../world/built-in/joined-features.ts';
 import type { GroupRequestServer } from '../calls/group-request-server.ts';
 import type { NodeSetting } from '../core/node-role.ts';
 import { groupsInEtcd } from '../topology/etcd-logs.ts';
@@ -58,6 +59,7 @@ export class ExternalLogGroups {
       restored: this.#checkpoints.usable(name, { term: 0, index: 0 }),
       clock,
       connected: (member) => peers.connected(member),
+      lacksCode: (command) => this.#lacksCode(name, command),
       send: (to, body) => this.#send(number, to, body),
       onNotices: (notices) => this.#requestServer().notify(notices),
       onElected: (group, epoch) => {
@@ -102,6 +104,23 @@ export class ExternalLogGroups {
 
   async leave(): Promise<void> {
     await Promise.all(Array.from(this.#groups.values(), (group) => group.leave()));
+  }
+
+  /** Etcd brings a node the entries of a publish that it has missed, past its fence. */
+  #lacksCode(log: string, command: Uint8Array): boolean {
+    const { studio, troubles } = this.#setting;
+    // A node without a supervisor gets no further code.
+    const code = studio?.live?.publish === undefined ? '' : codeBroughtBy(command);
+    if (code === '') return false;
+    const isLacking = code !== studio?.live?.digest && studio?.featuresOf?.(code) === undefined;
+    const about = `code of ${log}`;
+    if (isLacking)
+      troubles.report(
+        about,
+        `${log}: this node has missed a publish, and waits until its supervisor has fetched the code`,
+      );
+    else troubles.end(about);
+    return isLacking;
   }
 
   #send(group: number, to: NodeId, body: Uint8Array): void {

@@ -2,7 +2,7 @@
 //
 // Nodes of `bluemarble up` have one for what an operator publishes, and `bluemarble dev` for saved files.
 import type { Skip } from '../../wire/status/hangs.ts';
-import type { FeatureVersions } from '../../world/core/feature-versions.ts';
+import type { FeatureVersions, MissedRules } from '../../world/core/feature-versions.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import { featureVersionsOf, type KnownPublish, type LiveCode, type PlannedLog } from './log-rules.ts';
 import { featuresNamed } from './surroundings.ts';
@@ -34,8 +34,15 @@ export class LiveFeatures implements LiveCode {
   /** What logs are to be decided by next, and are not yet. */
   #coming: CodedFeatures | undefined;
 
-  /** All features of the world, and the digest of the studio's code. */
-  constructor(features: readonly Feature[], digest: string) {
+  readonly #featuresOf: (digest: string) => readonly Feature[];
+
+  /** All features of the world, and the digest of the studio's code. `featuresOf` returns those of a missed publish. */
+  constructor(
+    features: readonly Feature[],
+    digest: string,
+    featuresOf = (_digest: string): readonly Feature[] => features,
+  ) {
+    this.#featuresOf = featuresOf;
     this.#now = { features, digest, logs: new Map() };
     this.#taken = digest;
   }
@@ -99,6 +106,26 @@ export class LiveFeatures implements LiveCode {
 
   coming(log: PlannedLog): FeatureVersions | undefined {
     return this.#coming && versionsIn(this.#coming, log);
+  }
+
+  missed(log: PlannedLog, as: PlannedLog = log): readonly MissedRules[] {
+    const { digest: published, missed = [] } = this.publish ?? {};
+    // A start may have brought other code since.
+    if (published !== this.digest) return [];
+    return missed
+      .filter(({ by }) => by.includes(log.number))
+      .map(({ digest, logs }) => ({
+        code: digest,
+        rules: () =>
+          versionsIn(
+            {
+              features: this.#featuresOf(digest),
+              digest,
+              logs: new Map(logs.map(({ number, features }) => [number, features])),
+            },
+            as,
+          ),
+      }));
   }
 
   watch(changed: () => void): void {

@@ -13,6 +13,7 @@ import {
   type FeatureRegistry,
   type FeatureVersion,
   type FeatureVersions,
+  type MissedRules,
   versionOfFeature,
 } from '../../world/core/feature-versions.ts';
 import type { Feature } from '../../world/core/feature.ts';
@@ -22,6 +23,7 @@ import type { GroupPlan, LogFeatures, RegionPlan, Topology } from './topology.ts
 import type { Skip } from '../../wire/status/hangs.ts';
 import { homeFeatures } from '../../world/homes/home-features.ts';
 import { shardsOf } from './homes.ts';
+import type { MissedPublish } from './missed-publishes.ts';
 import { PREVIOUS_REVISION } from '../../world/core/revision.ts';
 import type { FormerLog } from '../../world/former-log.ts';
 import type { LogRegistry } from '../../world/group-machine.ts';
@@ -77,6 +79,7 @@ export interface KnownPublish {
   readonly digest: string;
   /** Logs may take it while nodes are down, because `publish-fence.ts` keeps those apart. */
   readonly isFenced: boolean;
+  readonly missed?: readonly MissedPublish[] | undefined;
 }
 
 /** Code that changes while nodes run with it. */
@@ -93,6 +96,8 @@ export interface LiveCode {
   wanted(log: PlannedLog): FeatureVersions;
   /** What a log is to be decided by next, so that its copies build what that needs; `undefined` where nothing is about to change. */
   coming(log: PlannedLog): FeatureVersions | undefined;
+  /** Lists the publishes that a log must pass, with the rules that they have for `as`. A home passes the hub there. */
+  missed(log: PlannedLog, as?: PlannedLog): readonly MissedRules[];
   /** The skips that this node has accepted. It's `undefined` in a process that is no node. */
   readonly skips: readonly Skip[] | undefined;
   watchSkips(skipped: () => void): void;
@@ -194,9 +199,12 @@ export function logRules(
     get coming() {
       return studio?.live?.coming(plan);
     },
+    get missed() {
+      return studio?.live?.missed(plan);
+    },
     atHome() {
       const [hub] = topology === undefined ? [] : shardsOf(topology);
-      return hub === undefined ? {} : homeRulesOf(logRules(hub, { features, studio }));
+      return hub === undefined ? {} : homeRulesOf(logRules(hub, { features, studio }), studio?.live?.missed(plan, hub));
     },
     watch: (changed) => studio?.live?.watch(changed),
     watchSkips: (skipped) => studio?.live?.watchSkips(skipped),
@@ -232,12 +240,19 @@ function asToday(began: FeatureVersion, code: WorldCode): FeatureVersion {
 }
 
 /** Returns the part of the hub's rules that every home runs. */
-function homeRulesOf({ wanted, coming, find }: FeatureRegistry): Pick<FeatureRegistry, 'wanted' | 'coming'> {
+function homeRulesOf(
+  { wanted, coming, find }: FeatureRegistry,
+  missed: readonly MissedRules[] = [],
+): Pick<FeatureRegistry, 'wanted' | 'coming' | 'missed'> {
   const atHome = (versions: FeatureVersions): FeatureVersions => {
     const names = homeFeatures(versions.flatMap((each) => find(each) ?? [])).map(({ name }) => name);
     return versions.filter(({ name }) => names.includes(name));
   };
-  return { wanted: wanted && atHome(wanted), coming: coming && atHome(coming) };
+  return {
+    wanted: wanted && atHome(wanted),
+    coming: coming && atHome(coming),
+    missed: missed.map(({ code, rules }) => ({ code, rules: () => atHome(rules()) })),
+  };
 }
 
 /** Finds any version of any stock feature, even one that the world has given up or has gained since the node started. */

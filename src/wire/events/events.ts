@@ -28,6 +28,8 @@ export interface EventShape<Args> {
   isUnderstood?(args: Args): boolean;
   /** Whether several features of one log may handle the event. `event()` sets it. */
   readonly isShared?: boolean;
+  /** Says how each column reads an event of other rules. `event()` sets it. */
+  readonly fallbacks?: Readonly<Record<string, { readonly was: string | undefined; readonly hasDefault: boolean }>>;
 }
 
 export interface PersonalEvent {

@@ -3,19 +3,23 @@
 // A service sends `rules.join`. No topology and no world file names these features, so
 // worlds that don't need them keep their bytes.
 import { InvalidInputError } from '../../base/errors.ts';
-import type { CommandEnvelope } from '../../wire/calls/command.ts';
+import { type CommandEnvelope, decodeCommand } from '../../wire/calls/command.ts';
 import {
   changeRules,
   type FeatureVersions,
   versionOfFeature,
   type FeatureVersion,
   LOG_RULES,
+  RULES_CHANGE,
   RULES_JOIN,
   joinRules,
+  RULES_STEP,
+  stepRules,
+  studioCodeOf,
 } from '../core/feature-versions.ts';
 import type { Feature } from '../core/feature.ts';
 import { topologyFeature } from './topology-feature.ts';
-import { argsOf } from '../core/replies.ts';
+import { argsOf, readable } from '../core/replies.ts';
 import { hubMark } from '../shards/hub-mark.ts';
 import { zonesFeature } from '../zones/zones-feature.ts';
 import { issuedKeysFeature } from './issued-keys-feature.ts';
@@ -33,10 +37,10 @@ export const joinedFeatures: readonly Feature[] = [
   realmsFeature as Feature,
 ];
 
-/** Returns the rules that a `rules.change` or a `rules.join` asks for. */
+/** Returns the rules that a `rules.change`, `rules.step` or `rules.join` asks for. */
 export function rulesAskedBy(command: CommandEnvelope, inForce: FeatureVersions): FeatureVersions | InvalidInputError {
   if (command.call !== RULES_JOIN) {
-    const asked = argsOf(changeRules.args, command.args);
+    const asked = command.call === RULES_STEP ? stepIn(command, inForce) : argsOf(changeRules.args, command.args);
     if (asked instanceof InvalidInputError) return asked;
     // The leader may have written this change before a feature joined, and that feature must stay.
     return joinedFeatures.filter((feature) => isIn(inForce, feature)).reduce(withFeature, asked);
@@ -47,6 +51,23 @@ export function rulesAskedBy(command: CommandEnvelope, inForce: FeatureVersions)
   return feature === undefined
     ? new InvalidInputError(`no feature ${name} can join a log`)
     : withFeature(inForce, feature);
+}
+
+/** Returns the digest of the studio's code that an entry brings into force. It's empty for most entries. */
+export function codeBroughtBy(entry: Uint8Array): string {
+  const command = readable(entry, decodeCommand);
+  if (command?.call === RULES_STEP) {
+    const step = argsOf(stepRules.args, command.args);
+    return step instanceof InvalidInputError ? '' : studioCodeOf(step.to);
+  }
+  const to = command?.call === RULES_CHANGE ? argsOf(changeRules.args, command.args) : [];
+  return to instanceof InvalidInputError ? '' : studioCodeOf(to);
+}
+
+function stepIn({ args }: CommandEnvelope, inForce: FeatureVersions): FeatureVersions | InvalidInputError {
+  const step = argsOf(stepRules.args, args);
+  if (step instanceof InvalidInputError) return step;
+  return step.from === studioCodeOf(inForce) ? step.to : inForce;
 }
 
 function isIn(rules: FeatureVersions, feature: Feature): boolean {

@@ -122,10 +122,11 @@ function followsRenames(next: Feature, former: Feature): boolean {
 }
 
 /** Finds where each table of `next` gets its rows. It changes nothing. */
-export function match(next: FormerState, former: FormerState): MatchedTables {
+export function match(next: FormerState, former: FormerState, mayHaveRows?: (table: Table) => boolean): MatchedTables {
   if (!followsRenames(next.feature, former.feature)) return matchByName(next, former);
   return matchTables(authorsTables(former), authorsTables(next), {
     removed: removedBy(next.feature),
+    mayHaveRows,
     earlierNames: (path) => former.feature.renaming?.earlierNames(former.state, path) ?? [],
   });
 }

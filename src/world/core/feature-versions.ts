@@ -73,6 +73,27 @@ export const changeRules: Shape<FeatureVersions, { readonly isChanged: boolean }
   ['rules-refused'],
 );
 
+export const RULES_STEP = 'rules.step';
+
+/** Works like `changeRules`, but only while the studio's code `from` decides. A leader that still replays may be wrong about that. */
+export const stepRules: Shape<RulesStep, { readonly isChanged: boolean }, 'rules-refused'> = shape(
+  object({ from: text(0, 64), to: featureVersions }),
+  object({ isChanged: boolean() }),
+  ['rules-refused'],
+);
+
+interface RulesStep {
+  readonly from: string;
+  readonly to: FeatureVersions;
+}
+
+/** The rules of a publish that a log may have missed. */
+export interface MissedRules {
+  readonly code: string;
+  /** This may load the code. */
+  rules(): FeatureVersions;
+}
+
 /** All rules that a log may be decided by: those of today, and those of its past. */
 export interface FeatureRegistry {
   /** What decides the entries before the first change. */
@@ -81,6 +102,8 @@ export interface FeatureRegistry {
   readonly wanted?: FeatureVersions | undefined;
   /** What the world will want next. Copies build what it needs, and nothing else goes by it. */
   readonly coming?: FeatureVersions | undefined;
+  /** The log takes those after its own code in turn, before `wanted`. Each file was only tried on the one before it. */
+  readonly missed?: readonly MissedRules[] | undefined;
   /** Returns the world's last restore or accepted loss. */
   rewind?(): KnownRewind | undefined;
   /** Returns the epoch of this region's last forced promotion, which its log may still lack. Only a query uses it. */

@@ -17,7 +17,7 @@ import { GOODS } from '../../wire/economy/orders.ts';
 /** A node tells a shard's log these facts besides its rules. */
 export interface HomeRegistry extends FeatureRegistry, RealmRegistry {
   /** A further shard wants these instead, once its log has homes on. */
-  atHome?(): Pick<FeatureRegistry, 'wanted' | 'coming'>;
+  atHome?(): Pick<FeatureRegistry, 'wanted' | 'coming' | 'missed'>;
   /** Returns the shards of the log's site, if the log is a shard whose leader must turn homes on. */
   nearbyHomes?(): readonly number[] | undefined;
   /** Lists the shards that keep the bags of realms. It's the same list until the topology changes. */

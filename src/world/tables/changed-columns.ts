@@ -188,7 +188,7 @@ function fitOf(schema: Schema<unknown>, former: Schema<unknown>): ChangedColumn[
 }
 
 /** Whether every value of the former one is also one of this. */
-function takes(form: Form, former: Form): boolean {
+export function takes(form: Form, former: Form): boolean {
   switch (form.kind) {
     case 'optional':
       return takes(form.of, former.kind === 'optional' ? former.of : former);

@@ -36,12 +36,14 @@ interface MatchOptions {
   /** Tables that the author deletes on purpose. */
   readonly removed: readonly string[];
   readonly earlierNames: MatchNotes['earlierNames'];
+  /** Says that an empty former table stands for one with rows. */
+  readonly mayHaveRows?: ((table: Table) => boolean) | undefined;
 }
 
 export function matchTables(
   from: NamedTables,
   to: NamedTables,
-  { removed, earlierNames }: MatchOptions,
+  { removed, earlierNames, mayHaveRows }: MatchOptions,
 ): MatchedTables {
   const wasOf = ({ tables }: NamedTables, name: string): string | undefined =>
     tables.get(name)?.plan.wasNamed?.split('.').at(-1);
@@ -57,7 +59,7 @@ export function matchTables(
     const sourceName = names.sources.get(name);
     const source = sourceName === undefined ? undefined : from.tables.get(sourceName);
     if (sourceName === undefined || source === undefined) return [];
-    const rows = source.size;
+    const rows = mayHaveRows?.(source) === true ? 1 : source.size;
     const [dropped, added]: [Dropped[], (readonly string[])[]] = [[], []];
     const notes: MatchNotes = {
       earlierNames,

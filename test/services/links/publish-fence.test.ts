@@ -6,10 +6,10 @@ import { feature, t, table, world as worldOf } from '../../../src/index.ts';
 import { stockFeatures } from '../../../src/presets/registry.ts';
 import { isOfRules } from '../../../src/services/core/open-rules.ts';
 import { LiveFeatures } from '../../../src/services/topology/live-features.ts';
-import { neededNodes } from '../../../src/services/topology/needed-nodes.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import type { Feature } from '../../../src/world/core/feature.ts';
 import { liveUntil } from '../../support/growing-world.ts';
+import { MemoryLog } from '../../support/memory-log.ts';
 import { type Entered, REGION, SeedWorld } from '../../support/seed-world.ts';
 
 const codeOf = (version: string): readonly Feature[] =>
@@ -29,21 +29,27 @@ const MACHINE = [nodeId(1), REGION];
 const OTHER_GATEWAY = nodeId(6);
 
 class PublishedWorld {
-  readonly world = new SeedWorld({}, CODE.get('a'));
-  readonly all = this.world.topology.nodes.map(({ id }) => id);
+  readonly world: SeedWorld;
+  readonly all: readonly NodeId[];
   isFenced = true;
   readonly #versions = ['a'];
   readonly #lives = new Map<NodeId, LiveFeatures>();
   #commands = 0;
 
-  static async open(): Promise<PublishedWorld> {
-    const opened = new PublishedWorld();
+  constructor(world: SeedWorld) {
+    this.world = world;
+    this.all = world.topology.nodes.map(({ id }) => id);
+  }
+
+  static async open(seed = new SeedWorld({}, CODE.get('a'))): Promise<PublishedWorld> {
+    const opened = new PublishedWorld(seed);
     const { world, all } = opened;
     for (const id of all) void world.node(id).stop();
     await world.clock.live(600);
     world.isApart = true;
     for (const id of all) opened.start(id);
-    await world.ready();
+    await world.clock.live(2_000);
+    await opened.settled(all);
     return opened;
   }
 
@@ -53,10 +59,15 @@ class PublishedWorld {
     const publish = this.#lives.get(id)?.publish ?? { number: 0, digest: 'a', isFenced: false };
     const topology = this.#lives.has(id) ? world.node(id).topology() : { ...world.topology, revision: 1 };
     const live = Object.assign(new LiveFeatures(featuresOf(publish.digest), publish.digest), { publish });
-    const kept = (code: string) => (this.#versions.indexOf(code) <= live.publish.number ? CODE.get(code) : []);
+    const kept = (code: string) => (this.#versions.indexOf(code) <= live.publish.number ? CODE.get(code) : undefined);
     this.#lives.set(id, live);
     world.features = live.features;
-    world.studio = { digest: live.digest, live, former: (of) => kept(of.code)?.find(({ name }) => name === of.name) };
+    world.studio = {
+      digest: live.digest,
+      live,
+      featuresOf: kept,
+      former: (of) => kept(of.code)?.find(({ name }) => name === of.name),
+    };
     world.start(id, topology);
   }
 
@@ -179,9 +190,31 @@ for (const [why, away, isFenced] of [
   });
 }
 
-test('a publish needs every node if entries or events travel through an external service', () => {
-  const [topology, absent] = [seedTopology({ world: 'mine' }), new Set(MACHINE)];
-  assert.equal(neededNodes(topology, absent).size, 0);
-  for (const engines of [{ log: 'etcd://127.0.0.1' }, { events: 'kafka://127.0.0.1' }])
-    assert.deepEqual(neededNodes({ ...topology, engines }, absent), absent);
+test('a member that reads a missed publish in etcd stops before it, and leads again once it has the code', async () => {
+  const logs = new Map<string, MemoryLog>();
+  const groups = seedTopology({ world: 'seed' }).groups.map((group) => ({ ...group, log: 'etcd' as const }));
+  const openLog = (name: string) =>
+    (logs.get(name) ?? logs.set(name, new MemoryLog()).get(name) ?? assert.fail()).seen();
+  const tuned = { groups, engines: { log: 'etcd://127.0.0.1:2379' } };
+  const game = await PublishedWorld.open(new SeedWorld(tuned, CODE.get('a'), undefined, () => ({ openLog })));
+  const ann = await game.world.player('ann', OTHER_GATEWAY);
+  const rest = game.without(MACHINE);
+  await game.stop(MACHINE);
+  for (const version of ['b', 'c']) {
+    game.publish(version, rest);
+    await game.settled(rest);
+    assert.equal(await game.decider(ann), version);
+  }
+  for (const id of MACHINE) game.start(id);
+  await game.reports(nodeId(1), 'economy: this node has missed a publish');
+  await game.world.clock.live(4_000);
+  assert.notEqual(game.world.leaderOf('economy'), nodeId(1));
+  assert.equal(await game.decider(ann), 'c');
+
+  game.give(MACHINE);
+  await game.settled(game.all);
+  await game.stop(groups.find(({ name }) => name === 'economy')?.members.filter((id) => id !== nodeId(1)) ?? []);
+  await liveUntil(game.world, 'it leads', () => game.world.leaderOf('economy') === nodeId(1));
+  assert.equal(await game.decider(ann), 'c');
+  assert.deepEqual(game.world.failures, []);
 });

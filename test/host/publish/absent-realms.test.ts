@@ -1,0 +1,127 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { reachText, refuseUntried, unreachedLogs } from '../../../src/host/publish/absent-realms.ts';
+import type { WorldView } from '../../../src/host/status/view.ts';
+import { event, feature, holdings, removed, t, table, tilemaps, world } from '../../../src/index.ts';
+import { worldFeatures } from '../../../src/presets/registry.ts';
+import { firstTopology, withAllFeatures } from '../../../src/presets/world-topology.ts';
+import { withFirstRealms } from '../../../src/services/changes/first-realms.ts';
+import { MISSED_MAX, missedAfter, parseMissed } from '../../../src/services/topology/missed-publishes.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
+
+const town = { rows: ['....'], objects: [{ type: 'spawn', x: 0.5, y: 0.5 }] };
+const SIZE = { size: t.int(0, 9) };
+
+/** Each option has the columns of one table or event. */
+function game(
+  {
+    regional = SIZE,
+    owned = SIZE,
+    shared = SIZE,
+    sent = SIZE,
+    kinds = ['ore'],
+  }: Partial<Record<'regional' | 'owned' | 'shared' | 'sent', {}> & { kinds: string[] }> = {},
+  more: {} = { wells: table({ id: t.id }) },
+): readonly Feature[] {
+  const goods = holdings.with({ kinds: kinds.map((kind) => ({ kind, stack: 9 })) });
+  const maps = tilemaps({ town }, { start: 'town', realms: true });
+  const field = feature('regional', {
+    maps,
+    huts: table({ id: t.id, ...regional }),
+    built: event({ player: t.player, ...sent }),
+    ...more,
+  });
+  const farm = feature('linearizable', {
+    goods,
+    plots: table({ player: t.player.key, ...owned }).ownedBy('player'),
+    prices: table({ id: t.id, ...shared }),
+  }).on(field, 'built', () => {});
+  return world({ field, farm }, { topology: 'small', stock: [] });
+}
+
+const former = game();
+const topology = withFirstRealms(
+  withAllFeatures(firstTopology({ world: 'realms' }, former), former),
+  ['eu', 'asia'],
+  worldFeatures(former),
+);
+const without = (...away: string[]) =>
+  ({
+    nodes: topology.nodes.map(({ name }) => ({ name, condition: away.includes(name) ? 'away' : 'up' })),
+  }) as unknown as WorldView;
+const ASIA = unreachedLogs(topology, without('asia-1', 'asia-2'));
+
+function verdict(features: readonly Feature[], isWayBack = false, untried = ASIA): string {
+  try {
+    refuseUntried(untried, {
+      world: { topology, own: undefined },
+      former,
+      read: { features, digest: 'next' },
+      isWayBack,
+    });
+    return 'goes on';
+  } catch (cause) {
+    return String(cause);
+  }
+}
+
+test('a publish leaves only an added realm behind, and names the logs on both sides', () => {
+  assert.deepEqual(unreachedLogs(topology, without('asia-1')), []);
+  assert.deepEqual(unreachedLogs(topology, without(...topology.nodes.slice(0, 3).map(({ name }) => name))), []);
+  const [reached = '', unreached = ''] = reachText(topology, ASIA).split('\n');
+  assert.equal(ASIA.length, 3);
+  assert.ok(unreached.startsWith(`These logs were not reached: ${ASIA.join(', ')}. `));
+  assert.match(reached, /^These logs are decided by the published file: .*economy/);
+  assert.doesNotMatch(reached, /asia/);
+});
+
+test('a change that fits any rows goes on without a realm', () => {
+  const changes = [
+    { size: t.int(0, 99) },
+    { ...SIZE, level: t.int.default(1), note: t.text(9).optional },
+    { width: t.int(0, 9).was('size') },
+  ];
+  for (const columns of changes)
+    assert.equal(verdict(game({ regional: columns, owned: columns, sent: columns })), 'goes on');
+  assert.equal(
+    verdict(game({ regional: { size: removed }, sent: {}, kinds: ['ore', 'gem'] }, { wells: removed })),
+    'goes on',
+  );
+  assert.equal(verdict(game({ shared: { size: t.int(0, 3) } })), 'goes on', 'the trial has seen all shared rows');
+});
+
+test("a change that depends on a realm's rows, events or goods waits for that realm", () => {
+  for (const part of ['regional', 'owned', 'sent']) {
+    assert.match(
+      verdict(game({ [part]: { size: t.int(0, 3) } })),
+      /the realm asia can't be reached.*\n.*size.* bounds/,
+    );
+    assert.match(verdict(game({ [part]: { ...SIZE, level: t.int } })), /level.*default/);
+  }
+  assert.match(verdict(game({ owned: {} })), /size: removed/);
+  assert.match(verdict(game({}, {})), /wells: removed/);
+  assert.match(verdict(game({ kinds: ['gem'] })), /catalogue doesn't fit if a player holds.*ore/);
+  assert.equal(verdict(game({ owned: {} }), true), 'goes on', 'a rollback only hides values');
+  assert.equal(verdict(game({ owned: {} }), false, []), 'goes on');
+});
+
+test('a log must pass each publish since its last trial, and none after the next one', () => {
+  const first = missedAfter([], ASIA, { topology, replaced: 'a' });
+  const second = missedAfter(first, ASIA, { topology, replaced: 'b' });
+  assert.deepEqual(
+    second.map(({ digest }) => digest),
+    ['a', 'b'],
+  );
+  assert.deepEqual(parseMissed(JSON.parse(JSON.stringify(second))), second);
+  assert.deepEqual(missedAfter(second, ASIA, { topology, replaced: undefined }), second);
+  assert.deepEqual(missedAfter(second, [], { topology, replaced: 'c' }), []);
+  const own = { file: 'world.ts', versions: {}, digest: 'z' };
+  const published = { number: 1, own, former: [], missed: Array.from({ length: MISSED_MAX }, () => first).flat() };
+  const change = {
+    world: { topology, own, published },
+    former,
+    read: { features: former, digest: 'next' },
+    isWayBack: false,
+  };
+  assert.throws(() => refuseUntried(ASIA, change), /has missed 64 publishes/);
+});

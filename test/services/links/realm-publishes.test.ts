@@ -1,0 +1,221 @@
+// Publishes while a realm is cut off. Each node keeps only the code that its own supervisor would have fetched.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import type { NodeId } from '../../../src/base/id.ts';
+import { event, feature, holdings, t, table, takes, tilemaps, world } from '../../../src/index.ts';
+import { worldFeatures } from '../../../src/presets/registry.ts';
+import { firstTopology, withAllFeatures } from '../../../src/presets/world-topology.ts';
+import { withFirstRealms } from '../../../src/services/changes/first-realms.ts';
+import { isOfRules, isRefusedRules } from '../../../src/services/core/open-rules.ts';
+import { LiveFeatures } from '../../../src/services/topology/live-features.ts';
+import type { KnownPublish } from '../../../src/services/topology/log-rules.ts';
+import { missedAfter } from '../../../src/services/topology/missed-publishes.ts';
+import { logsLeftBehind } from '../../../src/services/topology/needed-nodes.ts';
+import { findRealm, nodesOfRealm } from '../../../src/services/topology/realms.ts';
+import { rulesAskedBy } from '../../../src/world/built-in/joined-features.ts';
+import { RULES_STEP, stepRules } from '../../../src/world/core/feature-versions.ts';
+import { OF_A_SERVICE } from '../../../src/wire/calls/command.ts';
+import { encodeWith } from '../../../src/wire/schema.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
+import { liveUntil } from '../../support/growing-world.ts';
+import { SeedWorld } from '../../support/seed-world.ts';
+
+const town = { rows: ['....'], objects: [{ type: 'spawn', x: 0.5, y: 0.5 }] };
+
+/** Each version keeps a player's count under the column `name`, in the realm's region and in its shard. */
+function codeOf(version: string, name: string, column: object): readonly Feature[] {
+  const counts = () => table({ player: t.player.key, ...({ [name]: column } as {}) });
+  const add = (
+    rows: { get(key: number): object | undefined; put(row: never): unknown },
+    player: number,
+    by: number,
+  ) => {
+    const count = Number((rows.get(player) as Record<string, number> | undefined)?.[name] ?? 0) + by;
+    rows.put({ player, [name]: count } as never);
+    return `${version} ${count}`;
+  };
+  const maps = tilemaps({ town }, { start: 'town', realms: true });
+  const field = feature('regional', { maps, counts: counts(), dug: event({ player: t.player }) }).commands({
+    dig(call) {
+      call.send('dug', { player: call.player });
+      return add(call.counts, call.player, 1);
+    },
+  });
+  const farm = feature('linearizable', { holdings, counts: counts().ownedBy('player') }).commands({
+    sow: takes({ by: t.int }, (call, { by }) => add(call.counts, call.player, by)),
+  });
+  const board = feature('linearizable', { holes: table({ id: t.id }) })
+    .on(field, 'dug', ({ holes }) => void holes.insert({}))
+    .queries({ holes: ({ holes }) => `${version} ${holes.all().length}` });
+  return world({ field, farm, board }, { topology: 'small', stock: [] });
+}
+
+const CODE = new Map([
+  ['a', codeOf('a', 'seeds', t.int.default(0))],
+  ['b', codeOf('b', 'grains', t.int.default(0).was('seeds'))],
+  // A log that went from `a` straight to this file would lose sight of its counts.
+  ['c', codeOf('c', 'grains', t.int.default(0))],
+  ['narrow', codeOf('narrow', 'seeds', t.int(0, 5).default(0))],
+]);
+const featuresOf = (digest: string): readonly Feature[] => worldFeatures(CODE.get(digest) ?? []);
+
+async function twoRealms() {
+  const first = CODE.get('a') ?? [];
+  const plain = withAllFeatures(firstTopology({ world: 'realms' }, first), first);
+  const topology = withFirstRealms(plain, ['eu', 'asia'], featuresOf('a'));
+  const nodesOf = (name: string) => nodesOfRealm(topology, findRealm(topology, name)).map(({ id }) => id);
+  const [eu, asia] = [nodesOf('eu'), nodesOf('asia')];
+  const publishes: KnownPublish[] = [{ number: 0, digest: 'a', isFenced: false }];
+  const lives = new Map<NodeId, LiveFeatures>();
+  const seed = new (class extends SeedWorld {
+    override start(id: NodeId): void {
+      const publish = lives.get(id)?.publish ?? publishes[0] ?? assert.fail();
+      const live = Object.assign(new LiveFeatures(featuresOf(publish.digest), publish.digest, featuresOf), { publish });
+      const kept = (code: string) =>
+        publishes.slice(0, live.publish.number + 1).some(({ digest }) => digest === code) ? CODE.get(code) : undefined;
+      const former = (of: { code: string; name: string }) => kept(of.code)?.find(({ name }) => name === of.name);
+      lives.set(id, live);
+      Object.assign(this, { features: live.features, isApart: true });
+      this.studio = { digest: live.digest, live, featuresOf: kept, former };
+      super.start(id, this.nodes.get(id)?.topology() ?? { ...topology, revision: 1 });
+    }
+  })(topology, first);
+  await seed.clock.live(3_000);
+  const troublesOf = (ids: readonly NodeId[]) => ids.flatMap((id) => seed.node(id).status().troubles);
+  const give = (ids: readonly NodeId[]): void => {
+    const publish = publishes.at(-1) ?? assert.fail();
+    for (const id of ids) {
+      const live = Object.assign(lives.get(id) ?? assert.fail(), { publish });
+      live.want({ features: featuresOf(publish.digest), digest: publish.digest, logs: new Map() });
+      seed.node(id).become?.();
+    }
+  };
+  const settled = (ids: readonly NodeId[]): Promise<void> =>
+    liveUntil(seed, 'the logs have the rules', () => {
+      return ids.every((id) => seed.node(id).isReady()) && !troublesOf(ids).some(isOfRules);
+    });
+  return {
+    ...{ seed, eu, asia, give, settled, troublesOf },
+    /** The nodes `without` miss it, and the trial has missed their logs. */
+    async publish(digest: string, without: readonly NodeId[] = asia): Promise<void> {
+      const { missed = [], digest: replaced } = publishes.at(-1) ?? assert.fail();
+      const untried = logsLeftBehind(topology, new Set(without)).map(({ name }) => name);
+      const number = publishes.length;
+      publishes.push({ number, digest, isFenced: true, missed: missedAfter(missed, untried, { topology, replaced }) });
+      const reached = [...eu, ...asia].filter((id) => !without.includes(id));
+      give(reached);
+      await settled(reached);
+    },
+    link(how: 'cut' | 'mend'): void {
+      for (const one of eu) for (const other of asia) seed.network[how](one, other);
+    },
+    async restart(ids: readonly NodeId[]): Promise<void> {
+      for (const id of ids) void seed.node(id).stop();
+      await seed.clock.live(1_500);
+      for (const id of ids) seed.start(id);
+    },
+    player: (name: string, [at]: readonly NodeId[]) => playerAt(seed, name, at ?? assert.fail()),
+  };
+}
+
+/** Returns a function that makes a call, and returns its value, or else why it has none. */
+async function playerAt(seed: SeedWorld, name: string, at: NodeId) {
+  const link = seed.link(at);
+  const ask = async (call: string, args: object | null, commandId?: string) => {
+    const id = link.send({ call, args, commandId });
+    await liveUntil(seed, `${call} is answered`, () => link.outcome(id) !== undefined);
+    return link.outcome(id) ?? {};
+  };
+  const { value } = await ask('account.register', { name, password: 'long enough' }, name.padEnd(16, '-'));
+  let made = 0;
+  const play = async (call: string, args: object | null = null): Promise<unknown> => {
+    const commandId = call === 'board.holes' ? undefined : `${(value as { session: number }).session}.${++made}`;
+    const outcome = await ask(call, args, commandId);
+    return outcome['value'] ?? outcome['reason'] ?? outcome['kind'];
+  };
+  await play('holdings.open');
+  await seed.clock.live(1_000);
+  return play;
+}
+
+const ONE = { by: 1 };
+
+test('a cut realm plays on by its rules through two publishes and a restart, and then takes both', async () => {
+  const game = await twoRealms();
+  const { seed, eu, asia } = game;
+  const [ann, bao] = [await game.player('ann', eu), await game.player('bao', asia)];
+  assert.deepEqual([await ann('farm.sow', ONE), await bao('farm.sow', ONE)], ['a 1', 'a 1']);
+  await seed.clock.live(1_000);
+  game.link('cut');
+  await game.publish('b');
+  assert.deepEqual([await bao('farm.sow', ONE), await bao('field.dig')], ['a 2', 'a 1']);
+  await game.publish('c');
+  await game.restart([...asia.slice(1), ...eu.slice(1)]);
+  game.link('cut');
+  await seed.clock.live(5_000);
+  assert.deepEqual([await bao('farm.sow', ONE), await bao('field.dig')], ['a 3', 'a 2']);
+  assert.deepEqual([await ann('farm.sow', ONE), await ann('board.holes')], ['c 2', 'c 0']);
+
+  game.link('mend');
+  for (const id of asia) {
+    await seed.clock.live(700);
+    game.give([id]);
+  }
+  await game.settled([...eu, ...asia]);
+  await seed.clock.live(5_000);
+  assert.deepEqual([await bao('farm.sow', ONE), await bao('field.dig')], ['c 4', 'c 3']);
+  await seed.clock.live(1_000);
+  assert.equal(await ann('board.holes'), 'c 3', 'the events of the cut have arrived once');
+  assert.equal(await ann('session.travel', { realm: 'asia' }), 'done');
+  assert.deepEqual(seed.failures, []);
+});
+
+test('logs that start from their disks with the newest code take each publish that they have missed', async () => {
+  const game = await twoRealms();
+  const bao = await game.player('bao', game.asia);
+  assert.deepEqual([await bao('farm.sow', ONE), await bao('field.dig')], ['a 1', 'a 1']);
+  game.link('cut');
+  for (const version of ['narrow', 'a', 'b', 'c']) await game.publish(version);
+  const [gateway, ...others] = game.asia;
+  for (const id of others) void game.seed.node(id).stop();
+  await game.seed.clock.live(1_500);
+  game.give(game.asia);
+  game.link('mend');
+  await game.restart(others);
+  await game.settled([gateway ?? assert.fail(), ...others]);
+  await game.seed.clock.live(5_000);
+  assert.deepEqual([await bao('farm.sow', { by: 9 }), await bao('field.dig')], ['c 10', 'c 2']);
+  assert.deepEqual(game.seed.failures, []);
+});
+
+test('a realm whose rows refuse a missed publish keeps them, says why, and takes the corrected file', async () => {
+  const game = await twoRealms();
+  const bao = await game.player('bao', game.asia);
+  await game.seed.clock.live(1_000);
+  game.link('cut');
+  await game.publish('narrow');
+  assert.equal(await bao('farm.sow', { by: 9 }), 'a 9');
+  game.link('mend');
+  game.give(game.asia);
+  await liveUntil(game.seed, 'the shard refuses', () => game.troublesOf(game.asia).some(isRefusedRules));
+  assert.equal(await bao('farm.sow', ONE), 'a 10');
+  await game.publish('b', []);
+  assert.equal(await bao('farm.sow', ONE), 'b 11');
+  assert.deepEqual(game.seed.failures, []);
+});
+
+test('a realm that gets the code past a cut between the nodes takes it at once', async () => {
+  const game = await twoRealms();
+  const bao = await game.player('bao', game.asia);
+  await game.seed.clock.live(1_000);
+  game.link('cut');
+  await game.publish('b', []);
+  assert.equal(await bao('farm.sow', ONE), 'b 1');
+});
+
+test('a step that a leader has written for an earlier state changes nothing', () => {
+  const rulesOf = (code: string) => [{ name: 'farm', version: 1, code, isAsleep: false }];
+  const args = encodeWith(stepRules.args, { from: 'a', to: rulesOf('b') });
+  const step = { ...OF_A_SERVICE, number: 0, call: RULES_STEP, args };
+  assert.deepEqual([rulesAskedBy(step, rulesOf('a')), rulesAskedBy(step, rulesOf('c'))], [rulesOf('b'), rulesOf('c')]);
+});
