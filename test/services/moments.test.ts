@@ -101,26 +101,31 @@ test("a gateway passes moments on, but can't move them into the future", () => {
   assert.deepEqual(logged, ['gateway-refused', 'gateway-refused', 'unreadable-peer-message']);
 });
 
-test('in a world with moments, a stream gets only the events that the links have delivered', async () => {
-  const appended: unknown[] = [];
-  const streams: Pick<Streams, 'append' | 'taken'> = {
-    append: async (_stream, records) => ({
-      kind: 'done',
-      value: appended.push(...records.map(({ value }) => value['number'])),
-    }),
-    taken: async () => ({ kind: 'done', value: appended.length }),
-  };
-  const events = new StreamEvents({
-    clock: new VirtualClock(),
-    streams: streams as Streams,
-    moment: { now: 10 },
-    links: { publish: (_batch, notify) => notify({ kind: 'taken', upTo: 2 }) },
-    regions: new Map([101, 102].map((number) => [number, `region-${number}`])),
-    here: [],
-    shapeOf: () => undefined,
+for (const [when, world] of [
+  ['in a world with moments', { moment: { now: 10 } }],
+  ['after a publish that a node may have missed', { isFenced: () => true }],
+] as const) {
+  test(`${when}, a stream gets only the events that the links have delivered`, async () => {
+    const appended: unknown[] = [];
+    const streams: Pick<Streams, 'append' | 'taken'> = {
+      append: async (_stream, records) => ({
+        kind: 'done',
+        value: appended.push(...records.map(({ value }) => value['number'])),
+      }),
+      taken: async () => ({ kind: 'done', value: appended.length }),
+    };
+    const events = new StreamEvents({
+      clock: new VirtualClock(),
+      streams: streams as Streams,
+      ...world,
+      links: { publish: (_batch, notify) => notify({ kind: 'taken', upTo: 2 }) },
+      regions: new Map([101, 102].map((number) => [number, `region-${number}`])),
+      here: [],
+      shapeOf: () => undefined,
+    });
+    const body = new ByteWriter().text('camp.lit').finish();
+    const batch = { origin: 101, to: 102, events: [1, 2, 3].map((number) => ({ number, body })) };
+    assert.deepEqual(await new Promise((resolve) => events.publish(batch, resolve)), { kind: 'taken', upTo: 2 });
+    assert.deepEqual(appended, [1, 2]);
   });
-  const body = new ByteWriter().text('camp.lit').finish();
-  const batch = { origin: 101, to: 102, events: [1, 2, 3].map((number) => ({ number, body })) };
-  assert.deepEqual(await new Promise((resolve) => events.publish(batch, resolve)), { kind: 'taken', upTo: 2 });
-  assert.deepEqual(appended, [1, 2]);
-});
+}
