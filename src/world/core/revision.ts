@@ -56,6 +56,8 @@ export const FIRST_REVISIONS = {
   pledges: 3,
   /** A state of the CRDT store takes more than 1,024 replica numbers. */
   'many-replicas': 3,
+  /** After a restore or a loss, sagas skip the lost numbers, and effects have that rewind in their keys. */
+  'unused-keys': 3,
 } as const;
 
 export type RevisedBehaviour = keyof typeof FIRST_REVISIONS;

@@ -19,6 +19,7 @@ import {
 import { type Command, command, type EntryContext, type Feature, query } from '../core/feature.ts';
 import { isIdle, vouched } from '../core/idle-promise.ts';
 import { isRevised } from '../core/revision.ts';
+import { lostNumbers } from '../rewinds/lost-numbers.ts';
 import type { Saga } from './saga.ts';
 import type { RunningSaga } from './running-saga.ts';
 import { type SagaContext, SagaStates } from './saga-states.ts';
@@ -164,8 +165,10 @@ function starter(saga: Saga, contextOf: (context: EntryContext) => SagaContext):
     const { order, player, nowMs, here } = context;
     if (states.runsAtLeast(player, PLAYER_SAGAS_MAX) && isRevised(here, 'player-shares'))
       return rejected('too-many-sagas');
+    // A lost saga's number may be in a player's receipt, or in a key. Its time alone repeats if the log's clock stands.
+    const number = order + (isRevised(here, 'unused-keys') ? lostNumbers(here) : 0);
     const running: RunningSaga = {
-      saga: order,
+      saga: number,
       name,
       version,
       player,
@@ -178,6 +181,6 @@ function starter(saga: Saga, contextOf: (context: EntryContext) => SagaContext):
       history: [],
     };
     states.start(running, withinMs, contextOf(context));
-    return done({ saga: order });
+    return done({ saga: number });
   });
 }
