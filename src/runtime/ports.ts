@@ -344,6 +344,10 @@ export interface PlayerLink {
   queuedBytes(): number;
   /** Closes the connection with a WebSocket code, and a reason for the game's developer. */
   close(code: number, reason: string): void;
+  /** Whether the client has come through a proxy, a tunnel or the public port. It then can't dial this machine's other ports. */
+  readonly isProxied?: boolean;
+  /** Connects the player with the first of these gateways that answers, and sends `first` there. Only `closed` follows. */
+  passOn?(addresses: readonly string[], first: string): void;
 }
 
 /** Receives players' connections and their frames. */

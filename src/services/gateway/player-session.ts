@@ -22,6 +22,7 @@ import {
   CROSSED_PUSH,
   formatError,
   formatOutcome,
+  formatPlayerFrame,
   formatPush,
   LOGIN_DEADLINE_MS,
   LONG_ANSWER_BYTES,
@@ -517,13 +518,27 @@ export class PlayerSession implements Viewer {
     this.#isLoggingIn = true;
     const admitting: Promise<Outcome<Admission>> = door.admit(knock, realm).then((admission) => done(admission));
     void this.#outcomeOf(frame, admitting).then((decided) => {
-      const { outcome, sentOn, isStuck }: Admission = decided.kind === 'done' ? decided.value : { outcome: decided };
+      const { outcome, sentOn, isStuck, mayPass }: Admission =
+        decided.kind === 'done' ? decided.value : { outcome: decided };
       this.#isLoggingIn = false;
+      if (sentOn !== undefined && mayPass === true && this.#canPass) return this.#passOn(frame, sentOn);
       if (sentOn !== undefined) return this.#sendOn(frame, sentOn, outcome);
       this.#queued = outcome.kind === 'unavailable' && outcome.place !== undefined ? proof.value.player : 0;
       answer(outcome);
       if (isStuck === true) this.close('node-leaving');
     });
+  }
+
+  /** The other gateway would know neither this link's player nor its other calls. */
+  get #canPass(): boolean {
+    return this.#link.isProxied === true && !this.#isEnded && this.#identity === undefined && this.#outstanding === 1;
+  }
+
+  /** Each link begins with another gateway, so a client that tries again gets past one that is cut off. */
+  #passOn(frame: PlayerFrame, { others }: SentOn): void {
+    const from = this.#link.number % others.length;
+    this.ended();
+    this.#link.passOn?.([...others.slice(from), ...others.slice(0, from)], formatPlayerFrame(frame));
   }
 
   /** A client that doesn't know the push takes the outcome, and then tries the named gateways. */

@@ -4,6 +4,7 @@
 // 1. It admits a player only if a log has just said that they live here. It never guesses.
 // 2. It admits only a token that names a shard of this realm.
 // 3. A token that may have sent commands gets another shard only in `sent-on`, after which clients repeat none.
+// 4. On one machine, realms need no public addresses. A gateway passes a link on if its client can't dial their ports.
 import { done, type Outcome, rejected } from '../../base/errors.ts';
 import type { PlayerId } from '../../base/id.ts';
 import type { Clock } from '../../runtime/ports.ts';
@@ -26,7 +27,7 @@ import { isNative, realmOfLog, realmsOf, takingRealm } from '../topology/realms.
 import { nodePlan, type Topology } from '../topology/topology.ts';
 import type { Accounts } from '../log-ins/accounts.ts';
 import { addressOf } from './gateway-finder.ts';
-import { addressesOf, listRealms } from './realm-list.ts';
+import { addressesOf, isOnlyLocal, listRealms } from './realm-list.ts';
 import type { Residence } from './residence.ts';
 import { isUnplaced, shardIn } from '../log-ins/token.ts';
 
@@ -55,6 +56,8 @@ export type Admission = (
 ) & {
   /** This gateway may be cut off. The link closes, because no client leaves a gateway that answers its resumes. */
   readonly isStuck?: boolean;
+  /** The gateways of `sentOn` run on this machine, have no public address, and take the same resume. */
+  readonly mayPass?: boolean;
 };
 
 export interface RealmDoorOptions {
@@ -119,7 +122,8 @@ export class RealmDoor {
     if (hasMoved || realm.name !== own.name) {
       // A client that doesn't know `sent-on` would repeat its commands in the new home. A new session keeps it from that.
       const outcome = isResume ? (hasMoved ? rejected('token-expired') : undefined) : done(placed);
-      return { outcome, sentOn: this.#sentOn(placed, realm) };
+      const mayPass = outcome === undefined && isOnlyLocal(this.#setting.topology, realm);
+      return { outcome, sentOn: this.#sentOn(placed, realm), mayPass };
     }
     const waits = await this.#seat(own, loggedIn.player);
     return waits === undefined ? { outcome: done(placed) } : this.#later({ ...knock, loggedIn: placed }, own, waits);

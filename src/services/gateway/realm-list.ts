@@ -41,6 +41,12 @@ export function addressesOf(topology: Topology, realm: RealmPlan, turn: number):
     .flatMap((node) => addressOf(node) ?? []);
 }
 
+/** Whether clients can dial the realm's gateways only from the world's own machine. */
+export function isOnlyLocal(topology: Topology, realm: RealmPlan): boolean {
+  const all = gatewaysOf(topology, realm);
+  return all.length > 0 && all.every(({ url }) => url === undefined);
+}
+
 function gatewaysOf(topology: Topology, realm: RealmPlan): readonly NodePlan[] {
   const known = gateways.get(topology) ?? new Map<string, readonly NodePlan[]>();
   const found = known.get(realm.name) ?? nodesOfRealm(topology, realm).filter((node) => isNamedGateway(topology, node));

@@ -34,6 +34,16 @@ export function isOnOneMachine({ nodes }: Pick<Topology, 'nodes'>): boolean {
   return nodes.every(({ host }) => isLoopback(host));
 }
 
+/** Gives each gateway its latest public address, because an earlier one may lead nowhere by now. */
+export function withUrlsOf(latest: Pick<Topology, 'nodes'>, topology: Topology): Topology {
+  const urls = new Map(latest.nodes.map(({ name, url }) => [name, url]));
+  const nodes = topology.nodes.map((node) => {
+    const url = urls.get(node.name);
+    return url === undefined || node.kind !== 'region' ? node : { ...node, url };
+  });
+  return { ...topology, nodes };
+}
+
 /** Leaves out the added gateways, which store nothing. */
 export function withoutGateways(topology: Topology): Topology {
   const nodes = topology.nodes.filter(({ isGateway }) => isGateway !== true);
@@ -42,7 +52,7 @@ export function withoutGateways(topology: Topology): Topology {
 
 /**
  * Puts all nodes on this machine, at ports above `basePort`. Added gateways store nothing, so they're left out. No node
- * keeps its `url`, which would send players to another world.
+ * keeps its `url`, which would send players to another world. Each gateway then passes players on to their realm.
  */
 export function onOneMachine({ network: _network, ...topology }: Topology, basePort: number): Topology {
   const staying = withoutGateways(topology).nodes;

@@ -8,6 +8,7 @@ import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { BlockList, Socket } from 'node:net';
 
 import { InvalidInputError } from '../../../base/errors.ts';
+import { isLoopback } from '../../../base/host.ts';
 import type { Logger, PlayerListener } from '../../../runtime/ports.ts';
 import { EXPOSITION_TYPE } from '../../../wire/status/exposition.ts';
 import { challengeFor } from './bearer.ts';
@@ -17,6 +18,7 @@ import { answerGuestCookie, isGuestCookiePath } from './guest-cookie.ts';
 import { http, listen } from './listen.ts';
 import { tlsFrontOf, type PlayersCertificate } from '../keys/players-certificate.ts';
 import { type BrowserHandler, answerLogIn, isLogInPath } from './log-in-pages.ts';
+import { PASSED_HEADER } from './passed-link.ts';
 import { PLAYER_LIMITS, type PlayerLimits, Players, PLAYERS_PATH } from './players.ts';
 import { rareLogger } from '../log.ts';
 import { answerCall, type OutsideCallHandler, isCallPath } from './http-calls.ts';
@@ -113,7 +115,7 @@ export async function openHttp(options: HttpOptions): Promise<{ readonly port: n
     server.on('upgrade', (request, socket, head) => {
       heard(request.socket);
       const isPlayer = request.headers.upgrade?.toLowerCase() === 'websocket';
-      if (isPlayer) players.upgrade(request, socket, head);
+      if (isPlayer) players.upgrade(request, socket, head, isProxied(request, options));
       else answerAnyway(server, request);
     });
   }
@@ -195,6 +197,15 @@ function answerer(
 /** A proxy in front of a node serves players. Supervisors and Prometheus ask the node itself. Service meshes add only a protocol. */
 function isForwarded({ headers }: IncomingMessage): boolean {
   return ['x-forwarded-for', 'x-real-ip', 'forwarded'].some((name) => name in headers);
+}
+
+/** Clients dial a loopback address that a gateway names only if they have dialled that gateway's own port, too. */
+function isProxied(request: IncomingMessage, { isPublic }: HttpOptions): boolean {
+  if (PASSED_HEADER in request.headers) return false;
+  const dialled = URL.parse(`http://${request.headers.host}`);
+  const isOwn =
+    dialled?.port === String(request.socket.localPort) && isLoopback(dialled.hostname.replace(/^\[|\]$/g, ''));
+  return isPublic === true || isForwarded(request) || !isOwn;
 }
 
 function noSuchPath(pages: typeof PAGES): Reply {

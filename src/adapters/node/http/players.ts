@@ -97,7 +97,7 @@ export class Players {
   }
 
   /** Takes over a connection that asked for an upgrade: a link, or a plain HTTP refusal. */
-  upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
+  upgrade(request: IncomingMessage, socket: Duplex, head: Buffer, isProxied: boolean = false): void {
     socket.on('error', ignore);
     const [path, query = ''] = (request.url ?? '').split('?', 2);
     const { links = this.#links.size } = this.#listener;
@@ -112,7 +112,7 @@ export class Players {
     } else {
       // Whatever else is wrong (method, version, key), ws answers with a plain 400 or 405.
       this.#upgrader.handleUpgrade(request, socket, head, (webSocket) => {
-        this.#open(webSocket, socket, address, query.split('&').includes(READS_LISTS));
+        this.#open(webSocket, socket, { address, isProxied, readsLists: query.split('&').includes(READS_LISTS) });
       });
     }
   }
@@ -128,10 +128,15 @@ export class Players {
     for (const link of this.#links.values()) link.cutOff();
   }
 
-  #open(webSocket: WebSocket, socket: Duplex, address: string | undefined, readsLists: boolean): void {
+  #open(
+    webSocket: WebSocket,
+    socket: Duplex,
+    { address, isProxied, readsLists }: Pick<SocketLink, 'address' | 'isProxied' | 'readsLists'>,
+  ): void {
     this.#lastNumber += 1;
     const link = new SocketLink(this.#lastNumber, webSocket, socket, this.#outgoing);
     link.address = address;
+    link.isProxied = isProxied;
     link.readsLists = readsLists;
     this.#links.set(webSocket, link);
     const { message, pong, error, close } = this.#heard;
@@ -174,6 +179,7 @@ function hearing(links: Map<WebSocket, SocketLink>, listener: PlayerListener, ra
       const link = links.get(this);
       if (link === undefined) return;
       link.unanswered = 0;
+      if (link.passed !== undefined) return link.passed.send(message, isBinary);
       const bytes = joined(message);
       if (isBinary) listener.binary(link, new Uint8Array(bytes));
       else listener.text(link, bytes.toString());

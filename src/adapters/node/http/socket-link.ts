@@ -11,6 +11,7 @@ import type { WebSocket } from 'ws';
 import { invariant } from '../../../base/errors.ts';
 import type { PlayerLink } from '../../../runtime/ports.ts';
 import { LIST_FRAMES_MAX, PLAYER_FRAME_BYTES_MAX } from '../../../wire/clients/player.ts';
+import { PassedLink } from './passed-link.ts';
 
 /** The first byte of a message that is in one piece. */
 const FINAL_TEXT = 0x81;
@@ -40,6 +41,9 @@ export class SocketLink implements PlayerLink {
   readsLists = false;
   /** Pings since the player was last heard. */
   unanswered = 0;
+  isProxied = false;
+  /** It gets the player's messages after `passOn`. */
+  passed: PassedLink | undefined;
   readonly #webSocket: WebSocket;
   readonly #socket: Duplex;
   readonly #outgoing: Outgoing;
@@ -86,6 +90,12 @@ export class SocketLink implements PlayerLink {
   close(code: number, reason: string): void {
     this.#write();
     this.#webSocket.close(code, reason);
+  }
+
+  passOn(addresses: readonly string[], first: string): void {
+    this.#write();
+    const { address, readsLists } = this;
+    this.passed = new PassedLink({ webSocket: this.#webSocket, address, readsLists }, addresses, first);
   }
 
   ping(): void {
