@@ -27,6 +27,7 @@ export interface BackupOptions extends Pick<UpOptions, 'folder' | 'only' | 'topo
   readonly again: string | undefined;
   readonly isSealed: boolean;
   readonly replaces?: boolean;
+  readonly revertsAccess?: boolean;
   readonly isExisting: boolean;
   readonly isDryRun: boolean;
   readonly isTogether: boolean;
@@ -122,7 +123,7 @@ export async function runCopy({ of, at, ...options }: CopyOptions, ports: RunPor
   if ((await supervisorOf(folder)) !== undefined || (left !== undefined && !isSealed(left.topology)))
     throw new StartError(`Another world uses ${folder}. End it, or run this command in another folder.`);
   removeFolder(folder);
-  await beginFromBucket({ ...source, at, folder, isSealed: true }, ports);
+  await beginFromBucket({ ...source, at, folder, revertsAccess: true, isSealed: true }, ports);
   ports.terminal.note(
     `To reach the copy, add --data ${shellWord(relative('', folder))} to a command. Ctrl-C deletes it.\n`,
   );

@@ -73,6 +73,7 @@ interface UpOptions extends AskOptions, PageOptions {
   readonly service: boolean;
   readonly existing: boolean;
   readonly together: boolean;
+  readonly revertAccess: boolean;
   readonly trialLimit?: number;
   readonly startLimit?: number;
   readonly regionHistory?: number;
@@ -189,7 +190,7 @@ async function start(options: UpOptions, script: string): Promise<void> {
   const { at, again, trial: isSealed, replace: replaces, existing: isExisting, together: isTogether } = options;
   const from = { ...settings, address: backup, at, again, isSealed, replaces, isExisting, isDryRun, isTogether };
   const { fillFolder, runFilled } = await import('./restore-options.ts');
-  const filled = await fillFolder(from, ports);
+  const filled = await fillFolder({ ...from, revertsAccess: options.revertAccess }, ports);
   if (isDryRun) {
     process.exitCode = await dryRun(settings, ports);
     return;
@@ -235,6 +236,7 @@ function withBackupOptions(up: Command): Command {
     .option('--again <name>', 'with --backup: repeat an earlier restore, and give up the play since')
     .option('--trial', 'with --backup: make only a copy, which calls nothing outside and has no backup', false)
     .option('--replace', 'with --backup: take the place of the old world, which then lets nobody play', false)
+    .option('--revert-access', 'with --at: leave out later sanctions, passwords and ways to log in', false)
     .option('--service', 'run only published code, and use --world or --backup only if the folder has no world', false)
     .option('--existing', 'with --service: never create an empty world', false)
     .option(
@@ -252,6 +254,8 @@ function checkBackupOptions(options: UpOptions): void {
   if (together && (trial || dryRun || existing))
     throw new StartError("--together doesn't go with --trial, --dry-run or --existing. Leave them out.");
   if (existing && !service) throw new StartError('--existing is an option of a service. Add --service.');
+  if (options.revertAccess && at === undefined)
+    throw new StartError('--revert-access is for a restore to an earlier time. Add --at TIME, or leave it out.');
   if (trial && replace) throw new StartError('A trial replaces no world. Leave --trial or --replace out.');
   if (at === undefined && !trial && !replace) return;
   if (backup === undefined) throw new StartError('--at, --trial and --replace need a backup. Add --backup ADDRESS.');

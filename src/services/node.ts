@@ -41,6 +41,7 @@ import { watchUse } from './links/node-use.ts';
 import { RecentMax } from '../base/recent-max.ts';
 import { nextTickMs } from '../base/ticks.ts';
 import { openRegionNode } from './region-node.ts';
+import { logsWithoutSanctions } from './restore/later-access.ts';
 import { unerasedLogs } from './restore/later-erasures.ts';
 import { isInLog, isSparse } from './topology/topology-mode.ts';
 import { holdersOf } from './topology/growth.ts';
@@ -72,6 +73,8 @@ export interface WorldNode {
   whenReady(): Promise<void>;
   /** Names the logs that haven't applied the world's first `count` erasures. */
   unerasedLogs(count: number): Promise<readonly string[]>;
+  /** Names the logs that lack some of the world's sanctions, or don't answer. */
+  logsWithoutSanctions(): Promise<readonly string[]>;
   /** Returns the node's status, as `/v1/status` shows it. */
   status(): NodeStatus;
   /** Returns the node's status as Prometheus metrics. */
@@ -182,7 +185,7 @@ export function startWorldNode(given: WorldNodeOptions, version: string, probe: 
   return {
     players: role.players,
     ...readiness(parts, role),
-    unerasedLogs: (count) => unerasedLogs(count, role.route, known.now),
+    ...restoreChecks(parts, role),
     status,
     metrics: () => metricsText(status(), known.now),
     operate: (message) => role.operate(message),
@@ -212,6 +215,13 @@ function readiness(parts: SharedParts, role: NodeRole): Pick<WorldNode, 'isReady
     isReady: () => isReady(parts.setting, role),
     isClosed: () => isClosed(parts.setting),
     whenReady: () => pollUntilReady(parts, role),
+  };
+}
+
+function restoreChecks(parts: SharedParts, role: NodeRole): Pick<WorldNode, 'unerasedLogs' | 'logsWithoutSanctions'> {
+  return {
+    unerasedLogs: (count) => unerasedLogs(count, role.route, parts.known.now),
+    logsWithoutSanctions: () => logsWithoutSanctions(role.route, parts.known.now),
   };
 }
 

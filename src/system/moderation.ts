@@ -289,6 +289,7 @@ const sanctionArgs = { ...who, ...why, ...untilWhen, report: t.int(1).optional }
 const ended = { number: t.int, untilMs: imposed.untilMs };
 const closing = { call: t.text(1, 64) };
 const { change: _change, forgottenAtMs: _forgotten, guildKeptUntilMs: _kept, ...listed } = imposed;
+const { number: _number, ...repeated } = listed;
 const shown = {
   kind: imposed.kind,
   reason: imposed.reason,
@@ -385,6 +386,12 @@ const calls = moderationDefinition
       signOut(state, player, by);
     }),
     adopt: call({ takes: adoption }, (state, { realm, sanction }) => adopt(state, realm, sanction)),
+    /** A restore imposes or lifts a sanction as the lost history did. The restore may have lost the player, too. */
+    repeat: call({ takes: repeated }, (state, { atMs, untilMs, ...said }) => {
+      if (!isInForce({ untilMs }, state.now)) return void liftAlone(state, said);
+      const { about } = imposeAlone(state, { ...said, forMs: untilMs === null ? null : untilMs - state.now });
+      state.list.update(about, { atMs });
+    }),
     addTombstones: call({ takes: gonePlayers }, (state, { players }) => {
       for (const player of players) updateTombstone(state, player);
     }),

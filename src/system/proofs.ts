@@ -69,6 +69,8 @@ export const LATE_KEY_MS = 60_000;
 export const CODE_MS = 3_600_000;
 /** Thieves also ask support for codes. So a player can't give goods away for this long after using one. */
 export const RESET_RESTRICTION_MS: number = DAY_MS;
+/** A restore repeats this many of a player's notes, so that they fit one command. */
+export const REPEATED_NOTES_MAX = 512;
 const ONLY = 1;
 /** This is the end time of a device that never expires. */
 export const NEVER: number = Number.MAX_SAFE_INTEGER;
@@ -97,6 +99,26 @@ const proofsShown = {
   identities: t.list(t.object(identity), IDENTITIES_MAX),
   devices: t.list(t.object({ ...number, name: t.text(64), seenAtMs: t.int, device: digest }), DEVICES_MAX),
 };
+
+const storedDevice = {
+  ...newDevice,
+  keyNumber: t.int(1),
+  formerKey: t.text(43).unexported,
+  sessions: t.list(t.int, SESSIONS_MAX),
+  seenAtMs: t.int,
+  isEnded: t.flag,
+  endsAtMs: t.int,
+};
+const laterProofs = {
+  ...found,
+  isKept: t.flag,
+  identities: t.list(t.object({ ...identity, linkedAtMs: t.int }), IDENTITIES_MAX + 1),
+  devices: t.list(t.object(storedDevice), DEVICES_MAX),
+  notes: t.list(t.object({ hash: t.text(22, 22), checkAtMs: t.int }), REPEATED_NOTES_MAX),
+  cautionEndsAtMs: t.int.optional,
+};
+/** All of one player's ways in. */
+export type LaterProofs = ObjectOf<typeof laterProofs>;
 
 const desk = feature('linearizable', {
   accounts: accountBook,
@@ -254,6 +276,8 @@ const calls = desk
       removeIdentities(state, player, state.identities.by('player', player));
       forgetNotes(state, player);
     }),
+    /** Only a restore calls it (`services/restore/later-proofs.ts`). */
+    repeat: call({ takes: laterProofs }, (state, later) => repeatProofs(state, later)),
     /** Opens a session without a check. */
     open: call(
       { takes: { ...player, ...withDevice }, returns: session, refuses: openWithDevice.refusals, fromGateway: true },
@@ -466,6 +490,34 @@ export function removeIdentities(state: Desk, player: number, gone: readonly Ide
     barIfBanned(state, player, { issuer, subject });
     forgetLink(state, player, { issuer, subject });
   }
+}
+
+/**
+ * Gives a player the ways in that they had when the world last ran. It copies rows, because a repeated call would end
+ * other ways in than it did at its own time. A lost account gets only the rows that bar its identities.
+ */
+function repeatProofs(state: Desk, later: LaterProofs): void {
+  const { player } = later;
+  const { accounts, identities, devices, barred, cautions } = state;
+  for (const { hash } of barred.by('player', player)) barred.delete(hash);
+  for (const note of later.notes) barred.put({ ...note, player });
+  const own = accounts.of(player);
+  if (own === undefined) return;
+  // An erasure has freed this name later, and hasn't run again yet.
+  const name = accounts.has(later.name) ? own.name : later.name;
+  accounts.change(player, { name, credential: later.credential });
+  if (later.isKept) accounts.keep(player);
+  for (const { issuer, subject } of identities.by('player', player)) identities.delete({ issuer, subject });
+  for (const identity of later.identities) identities.put({ ...identity, player });
+  // A device may have belonged to another player.
+  const replaced = [
+    ...devices.by('player', player),
+    ...later.devices.flatMap(({ device }) => devices.by('device', device)),
+  ];
+  for (const number of new Set(replaced.map((each) => each.number))) devices.delete(number);
+  for (const device of later.devices) devices.insert({ ...device, player });
+  endCodes(state, player);
+  if (later.cautionEndsAtMs !== null) cautions.put({ player, endsAtMs: later.cautionEndsAtMs });
 }
 
 /** Unlinks all identities, and leaves the address no right to reset. */

@@ -423,6 +423,23 @@ test('a session opens only by the present password, or after a session that goes
   assert.equal(desk.reason('openInSession', { player, session, device: null }), 'session-ended');
 });
 
+test('a restore replaces the ways in of a player, and makes no account', () => {
+  const desk = new Desk();
+  const { player } = desk.session('identify', { ...steam, device: device('phone') });
+  const ways = {
+    name: 'ada',
+    credential,
+    isKept: false,
+    identities: [],
+    devices: [],
+    notes: [],
+    cautionEndsAtMs: null,
+  };
+  for (const each of [player, player + 1]) assert.equal(desk.reason('repeat', { player: each, ...ways }), 'done');
+  assert.deepEqual(desk.proofsOf(player), { name: 'ada', hasPassword: true, identities: [], devices: [] });
+  assert.equal(desk.reason('open', { player: player + 1, device: null }), 'no-such-account');
+});
+
 test('each refusal that is declared was answered above, and no other', () => {
   for (const caller of ['service', 'operator'] as const) {
     for (const [call, answers] of answersOf(proofs, caller)) {

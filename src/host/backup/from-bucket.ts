@@ -93,10 +93,10 @@ export async function beginFromBucket(
 function continueRestored(start: BucketStart, { terminal }: RestorePorts): void {
   const { folder } = start;
   const file = readJson(folder, RESTORED_FILE);
-  const { address, at, isSealed, to }: Readonly<Record<string, unknown>> =
+  const { address, at, isSealed, revertsAccess, to }: Readonly<Record<string, unknown>> =
     file.kind === 'json' ? { ...(file.value as object) } : {};
   const isSame = address === start.address && isSealed === start.isSealed && at === (writtenTime(start) ?? at);
-  if (!isSame) throw hasWorldAlready(folder);
+  if (!isSame || (start.revertsAccess === true && revertsAccess !== true)) throw hasWorldAlready(folder);
   terminal.note(
     `This world was already restored to ${String(to)}, so it continues. To restore again, name a new folder with --data.\n`,
   );
@@ -145,9 +145,9 @@ export function newDraft(folder: string): string {
 
 /** From here on, an interrupted restore only moves files. `to` is the restored time. */
 export function finishDraft(start: BucketStart, to: string): void {
-  const { address, folder, isSealed } = start;
+  const { address, folder, isSealed, revertsAccess } = start;
   const draft = `${folder}/${DRAFT}`;
-  publishJson(draft, RESTORED_FILE, { address, at: writtenTime(start), isSealed, to });
+  publishJson(draft, RESTORED_FILE, { address, at: writtenTime(start), isSealed, revertsAccess, to });
   if (hasFile(`${folder}/.gitignore`)) removeFile(draft, '.gitignore');
   finishFolder(draft, `${folder}/${WHOLE}`);
 }

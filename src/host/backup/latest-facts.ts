@@ -1,4 +1,4 @@
-// Reads the facts that must never go back in time: erasures, sign-outs, salts, external services and the backup's settings.
+// Reads the facts that must never go back in time: erasures, who may get in, external services and the backup's settings.
 //
 // A restore takes them from the ends of all timelines, whichever moment it restores. Damage at an end must not block
 // earlier moments. So it reads as far as it can, and says what may be missing.
@@ -10,7 +10,7 @@ import { ignoreDamage } from '../../services/backup/backup-error.ts';
 import { findCut, listBackup, lostPlay, readNewest, type Timeline } from '../../services/backup/reader.ts';
 import { erasuresIn, type KnownErasures } from '../../services/restore/later-erasures.ts';
 import { LaterSignOuts } from '../../services/restore/later-sign-outs.ts';
-import { openPastLog } from '../../services/restore/past-log.ts';
+import { openPastLog, type PastLog } from '../../services/restore/past-log.ts';
 import { DEFAULT_KEEP_MS } from '../../services/topology/backup-plan.ts';
 import { homeIn } from '../../services/topology/surroundings.ts';
 import type { Topology } from '../../services/topology/topology.ts';
@@ -32,6 +32,8 @@ export interface LatestFacts {
   readonly played: readonly PlayedTimeline[];
   readonly erasures: KnownErasures;
   readonly signOuts: LaterSignOuts;
+  /** The last states of the accounts' log in the cut's timeline and in the later ones, the newest first. */
+  readonly ends: PastLog[];
   readonly topology: Topology;
   readonly keepMs: number;
   /** Each says which play or erasures may be missing. */
@@ -47,6 +49,7 @@ export async function latestFacts(
   const timelines = (await listBackup(bucket)).toSorted((a, b) => endOf(a) - endOf(b));
   let known: KnownErasures = { begun: new Set(), waiting: new Map() };
   const signOuts = new LaterSignOuts();
+  const ends: PastLog[] = [];
   let { topology } = world;
   const played: PlayedTimeline[] = [];
   const warnings = timelines.filter(({ faults }) => faults.length > 0).map((each) => warningFor(endOf(each)));
@@ -66,6 +69,7 @@ export async function latestFacts(
       const accounts = openPastLog({ topology, code: await fetchedCodeOf(last) }, log, end.stored);
       const found = erasuresIn(accounts);
       signOuts.note(accounts);
+      if (played.some(({ id }) => id === cut.timeline)) ends.unshift(accounts);
       known = { begun: known.begun.union(found.begun), waiting: found.waiting };
     }
     if (!isOwn) removeFolder(folder);
@@ -76,7 +80,7 @@ export async function latestFacts(
   const end = newest && (await findCut(bucket, { timeline: newest.id, atMs: newest.endMs }).catch(ignoreDamage));
   const isCutLater = newest?.id === cut.timeline && (world.topology.revision ?? 0) > (topology.revision ?? 0);
   topology = end?.topology ?? (isCutLater ? world.topology : topology);
-  return { played, erasures: known, signOuts, topology, keepMs, warnings: [...new Set(warnings)] };
+  return { played, erasures: known, signOuts, ends, topology, keepMs, warnings: [...new Set(warnings)] };
 }
 
 function endOf({ spans }: Timeline): number {
@@ -106,6 +110,9 @@ async function readableEnd(
 }
 
 function warningFor(moment: number): string {
-  const which = moment === 0 ? 'Some erasures' : `Erasures after ${timeText(timeOfMoment(moment))}`;
+  const which =
+    moment === 0
+      ? 'Some erasures, bans and passwords'
+      : `Erasures, bans and passwords after ${timeText(timeOfMoment(moment))}`;
   return `${which} may be unknown, because the backup is damaged. After a restore, check \`bluemarble player erasures\`.`;
 }

@@ -1,4 +1,4 @@
-// Keeps a restored node's ports closed until the world has repeated its erasures.
+// Keeps a restored node's ports closed until the world has repeated its erasures, and each log has its sanctions.
 //
 // A restore leaves a note in the world's folder, so the wait outlasts restarts. It ends when the note is gone. The first
 // node that sees all erasures done removes it. If an erasure is stuck, the operator may remove it.
@@ -24,7 +24,7 @@ export function owedErasures(worldFolder: string): number {
 }
 
 interface WaitingNode {
-  readonly node: Pick<WorldNode, 'unerasedLogs'>;
+  readonly node: Pick<WorldNode, 'unerasedLogs' | 'logsWithoutSanctions'>;
   readonly clock: Clock;
   readonly logger: Logger;
   /** Shows the operator why the node isn't ready. */
@@ -40,11 +40,13 @@ export async function awaitOwedErasures(worldFolder: string, o: WaitingNode): Pr
     if (note.kind === 'absent') return;
     if (note.kind !== 'json' || typeof note.value !== 'number')
       throw new StartError(`${FILE} is damaged. Restore the backup again, into a new folder. ${wayOut}`);
-    const logs = await node.unerasedLogs(note.value);
+    const unerased = note.value === 0 ? [] : await node.unerasedLogs(note.value);
+    const logs = unerased.length > 0 ? unerased : await node.logsWithoutSanctions();
     if (logs.length === 0) return removeFile(worldFolder, FILE);
     if (clock.monotonicMs() < reportAtMs) continue;
     reportAtMs = clock.monotonicMs() + REPORT_MS;
     logger.log('warn', 'awaits-erasures', { count: note.value, logs });
-    o.report(`The restored world lets nobody in until its erasures are done in ${logs.join(', ')}. ${wayOut}`);
+    const awaited = unerased.length > 0 ? 'its erasures are done in' : 'its sanctions have reached';
+    o.report(`The restored world lets nobody in until ${awaited} ${logs.join(', ')}. ${wayOut}`);
   }
 }

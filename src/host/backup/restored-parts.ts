@@ -115,7 +115,7 @@ export function laterPart(key: string, name: string): FetchWorld {
       if (added[0] !== undefined && added[0].index !== endOfState(stored).index + 1) throw changed;
       return added.map(({ log: _, ...entry }) => entry);
     });
-    if (plan.owedErasures > 0) noteOwedErasures(draft, plan.owedErasures);
+    if (plan.owedErasures > 0 || plan.added.length > 0) noteOwedErasures(draft, plan.owedErasures);
     saveWorld(world);
     if (!(await hasPart(bucket, key))) throw unusable('a later restore has replaced this one');
     publishJson(draft, TAKEN_FILE, { address, key });

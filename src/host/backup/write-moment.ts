@@ -15,13 +15,15 @@ import { randomName } from '../../services/backup/timeline.ts';
 import { type LogPlan, logsOf } from '../../services/changes/unfinished-changes.ts';
 import { withMembersNamed } from '../../services/groups/named-members.ts';
 import { LOGS_ARE_EMBEDDED } from '../../services/restore/embedded-log.ts';
-import { repeatErasures } from '../../services/restore/later-erasures.ts';
+import { repeatAccess } from '../../services/restore/later-access.ts';
+import { type RepeatedErasures, repeatErasures } from '../../services/restore/later-erasures.ts';
 import { openPastLog, type PastLog } from '../../services/restore/past-log.ts';
 import {
   isOnOneMachine,
   onOneMachine,
   restoredTopology,
   withoutGateways,
+  withUrlsOf,
 } from '../../services/restore/restored-topology.ts';
 import { type DiskLog, writeDisks } from '../../services/restore/write-disks.ts';
 import { groupsInEtcd } from '../../services/topology/etcd-logs.ts';
@@ -43,6 +45,7 @@ import { fetchAuditLog, fetchKey } from './fetch-files.ts';
 import { type LatestFacts, latestFacts } from './latest-facts.ts';
 import { atCut, openPastWorld, type PastSource, type PastWorld } from './past-world.ts';
 import { refuseRepeated, refuseYesterday } from './mistaken-times.ts';
+import { repeatedLines } from './repeated-lines.ts';
 import { PROGRESS_EVERY_MS } from './resumed-restore.ts';
 import { versionAt } from './world-versions.ts';
 
@@ -56,6 +59,8 @@ export interface WantedMoment extends Omit<PastSource, 'atMs'> {
   readonly again?: string | undefined;
   /** A sealed world is only a copy. It gets its own key and free ports, and calls nothing outside. */
   readonly isSealed: boolean;
+  /** Sanctions and players' ways in go back too. Erasures, sign-outs and ended keys still hold. */
+  readonly revertsAccess?: boolean | undefined;
   /** All nodes stay on their machines, and the folder gets only these. */
   readonly here?: readonly string[] | undefined;
   /** Gets the entries that the restore adds to a log. Other machines must add the same ones. */
@@ -98,6 +103,7 @@ export async function writeMoment(
   const { rewind: _, ...features } = world.topology;
   const topology = parseTopology(withHistory(placed.topology, features));
   saveWorld({ ...world, basePort: placed.basePort, topology, here: wanted.here, published: pinned(world) });
+  if (!wanted.isSealed) ports.terminal.note(addressAdvice(past.cut.topology, topology));
   for (const warning of [...latest.warnings, ...silenceNotes(past)]) ports.terminal.note(`${warning}\n`);
   if (!wanted.isSealed && groupsInEtcd(past.cut.topology).length > 0) ports.terminal.note(`${LOGS_ARE_EMBEDDED}\n`);
   return past.atMs;
@@ -109,6 +115,15 @@ function silenceNotes({ cut: { silent } }: PastWorld): readonly string[] {
       `The realm ${realm} goes back to ${timeText(atMs)}, because the backup has nothing later of it.`,
   );
   return realms.length === 0 ? [] : [...realms, AS_AFTER_LOSS];
+}
+
+/** Returns a line about the addresses that lead players to the restored world, or nothing. */
+function addressAdvice(former: Topology, restored: Topology): string {
+  const urlsOf = ({ nodes }: Topology): string => [...new Set(nodes.flatMap(({ url }) => url ?? []))].join(', ');
+  if (urlsOf(restored) !== '')
+    return `Gateways send players to ${urlsOf(restored)}. Each must lead to its restored node.\n`;
+  if (urlsOf(former) === '' || !isOnOneMachine(restored)) return '';
+  return `Any gateway of this machine now lets in the players of all realms. Point your clients' addresses here: ${urlsOf(former)}.\n`;
 }
 
 /** Returns the `--at` of a restore that goes back. It's `undefined` for the newest moment. */
@@ -125,7 +140,7 @@ async function placedWorld(wanted: WantedMoment, { bucket, past, latest, ports }
   const id = randomName(ports.entropy, BRANCH_ID_BYTES);
   // The nodes take the bucket over with this ID, which keeps the old world out.
   const backupId = isSealed ? undefined : await successorId(bucket, today.backupId, id, ports.clock.wallMs());
-  const owning = { ...today, ...(backupId && { backupId }) };
+  const owning = { ...withUrlsOf(latest.topology, today), ...(backupId && { backupId }) };
   const times = { toMs: past.atMs, nowMs: ports.clock.wallMs(), hasLoss: past.cut.silent.length > 0 };
   const topology = restoredTopology(owning, { id, isSealed, at, ...times });
   if (wanted.here !== undefined) return { ...world, topology: withoutGateways(topology) };
@@ -147,8 +162,9 @@ async function replayNodes(world: World, wanted: WantedMoment, restoring: Restor
       opened.machine.former()?.close();
       return [];
     }
-    const erasing = eraseAgain(opened, world, restoring);
-    const entries = [...erasing, ...signOutAgain(opened, erasing, restoring)];
+    const { entries: erasing, due } = eraseAgain(opened, restoring);
+    const entries = [...erasing, ...protectAgain(opened, erasing, wanted, restoring)];
+    if (due > 0 || entries.length > 0) noteOwedErasures(world.folder, due);
     wanted.added?.(number, entries);
     return entries;
   });
@@ -197,26 +213,27 @@ function auditProgress(log: string, { clock, terminal }: CommandPorts): (done: n
   };
 }
 
-function eraseAgain(accounts: PastLog, world: World, { latest, ports }: Restoring): StoredState['entries'] {
-  const { entries, due, added } = repeatErasures(accounts, latest.erasures, ports.clock.wallMs());
-  if (due > 0) noteOwedErasures(world.folder, due);
-  if (added > 0) ports.terminal.note(`  The world repeats ${count(added, 'later erasure')} before anybody gets in.\n`);
-  return entries;
+function eraseAgain(accounts: PastLog, { latest, ports }: Restoring): RepeatedErasures {
+  const repeated = repeatErasures(accounts, latest.erasures, ports.clock.wallMs());
+  if (repeated.added > 0)
+    ports.terminal.note(`  The world repeats ${count(repeated.added, 'later erasure')} before anybody gets in.\n`);
+  return repeated;
 }
 
-/** `earlier` has the entries that the restore has already added. */
-function signOutAgain(
+/** `erasing` has the entries that the restore has already added. */
+function protectAgain(
   accounts: PastLog,
-  earlier: StoredState['entries'],
+  erasing: StoredState['entries'],
+  { revertsAccess: reverts = false, isSealed }: WantedMoment,
   { latest, ports }: Restoring,
 ): StoredState['entries'] {
-  const log = { ...accounts, end: earlier.at(-1) ?? accounts.end };
-  const { entries, players } = latest.signOuts.repeat(log, accounts.end.timeMs, ports.clock.wallMs());
-  if (players.length > 0)
-    ports.terminal.note(
-      `  These players were signed out later, and are again: ${players.join(', ')}. Their passwords and identities go back.\n`,
-    );
-  return entries;
+  // Each of these states is as large as the log, and the other logs still need memory.
+  const [ends, nowMs] = [latest.ends.splice(0), ports.clock.wallMs()];
+  const log = { ...accounts, end: erasing.at(-1) ?? accounts.end };
+  const later = { ends, signOuts: latest.signOuts, cutMs: accounts.end.timeMs, erased: latest.erasures.begun };
+  const access = repeatAccess(log, { ...later, reverts, nowMs });
+  for (const line of repeatedLines(access, { warns: reverts && !isSealed, nowMs })) ports.terminal.note(`  ${line}\n`);
+  return access.entries;
 }
 
 function folderOf(

@@ -1,7 +1,7 @@
 // Carries sign-outs across a restore, so that a stolen token or device doesn't work again.
 //
 // `host/backup` reads them from the newest states of the accounts' log, and appends entries to its cut.
-// Passwords, identities and bans do go back, because an intruder's changes may be the reason for the restore.
+// It does so even if passwords and bans go back (`later-access.ts`), because a sign-out locks no owner out.
 import type { Entry } from '../../protocols/state-machine.ts';
 import { moderation } from '../../system/moderation.ts';
 import { proofs, proofsOf } from '../../system/proofs.ts';
@@ -56,7 +56,7 @@ export class LaterSignOuts {
   }
 }
 
-/** A guest's first password ends their devices too. That password is gone now, so the device is their only way in. */
+/** A guest's first password ends their devices too. If that password has gone back, the device is their only way in. */
 function mustEnd({ number, player, device }: Device, { machine, end }: PastLog): boolean {
   const ways = serviceValue(
     PROOFS_OF,

@@ -9,6 +9,7 @@ import { decodeReply, encodeCommand, OF_A_SERVICE } from '../../wire/calls/comma
 import { encodeWith } from '../../wire/schema.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../world/group-machine.ts';
+import type { Table } from '../../world/tables/table.ts';
 import { type LogPlan, logsOf } from '../changes/unfinished-changes.ts';
 import { logRules, type WorldCode } from '../topology/log-rules.ts';
 import { surroundingsOf } from '../topology/surroundings.ts';
@@ -49,9 +50,13 @@ export function openPastLog(
 }
 
 /** Returns the rows of a table, which is named as `feature.table`. A log without that table has none. */
-export function rowsIn<Row>({ machine }: PastLog, table: string): Iterable<Row> {
+export function rowsIn<Row>(log: PastLog, table: string): Iterable<Row> {
+  return (tableIn(log, table) ?? []) as Iterable<Row>;
+}
+
+export function tableIn<Row extends object>({ machine }: PastLog, table: string): Table<Row> | undefined {
   const tables = machine.parts().flatMap(({ feature, state }) => feature.tables?.(state) ?? []);
-  return (tables.find(({ name }) => name === table) ?? []) as Iterable<Row>;
+  return tables.find(({ name }) => name === table) as Table<Row> | undefined;
 }
 
 /** Applies a restore's own commands to a past log, and collects their entries. */

@@ -57,7 +57,7 @@ test('a node waits until the erasures are done, or until the operator follows it
     },
   };
   const wait = (doneAtMs: number, report: (sentence: string) => void): Promise<void> => {
-    const node = { unerasedLogs: async () => (nowMs < doneAtMs ? ['eu'] : []) };
+    const node = { unerasedLogs: async () => (nowMs < doneAtMs ? ['eu'] : []), logsWithoutSanctions: async () => [] };
     noteOwedErasures(folder, 1);
     return awaitOwedErasures(folder, { node, clock, logger: memoryLogger(), report });
   };

@@ -178,7 +178,7 @@ test('a realm is one more manifest, and an empty cluster restores the grown worl
     const restores = [...new Set([...FIRST, ...ASIA].map(restoreOf))];
     assert.match(restores.join(), /^moment-\w+$/);
     await untilBackedUp(world);
-    assert.match(killedLog + pods.logOf('node-0'), /signed out later/);
+    assert.match(killedLog + pods.logOf('node-0'), /sign-outs of players/);
   });
 
   await step("the realm's job changes nothing when it runs again", async () => {
