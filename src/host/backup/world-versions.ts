@@ -22,10 +22,26 @@ export async function fetchVersions(
   timeline: string,
   folder: string,
 ): Promise<readonly WorldVersion[]> {
-  return fetchAll(await listFacts(bucket, timeline), async ({ atMs, fetch }) => ({
+  const versions = await fetchAll(await listFacts(bucket, timeline), async ({ atMs, fetch }) => ({
     atMs,
     world: parseWorld(folder, await fetch()),
   }));
+  return withoutOutdated(versions);
+}
+
+/** A realm that has missed a publish may upload its version again. A restore must not take that for a rollback. */
+export function withoutOutdated<Facts extends { readonly published?: { readonly number: number } | undefined }>(
+  versions: readonly WorldVersion<Facts>[],
+): readonly WorldVersion<Facts>[] {
+  const seen = new Set<number>();
+  let latest = 0;
+  return versions.filter(({ world }) => {
+    const { number = 0 } = world.published ?? {};
+    const isOutdated = number < latest && seen.has(number);
+    seen.add(number);
+    latest = Math.max(latest, number);
+    return !isOutdated;
+  });
 }
 
 /** Returns the times at which a timeline got other code. A log may have switched some seconds earlier. */

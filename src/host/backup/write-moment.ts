@@ -253,5 +253,9 @@ function diskOf(nodeFolder: string, { kind, name }: DiskLog): Disk {
 /** The world file on this machine may be the one that did the damage. A start passes over all files in `former`. */
 function pinned({ folder, own, published }: World): PublishedCode | undefined {
   const others = newestModules(codeFolder(folder)).filter((digest) => digest !== own?.digest);
-  return own && { number: (published?.number ?? 0) + 1, own, former: others.slice(0, FORMER_MAX).toReversed() };
+  // A realm that was cut off at that moment must still pass the publishes that it had missed.
+  const missed = published?.missed && { missed: published.missed };
+  return (
+    own && { number: (published?.number ?? 0) + 1, own, former: others.slice(0, FORMER_MAX).toReversed(), ...missed }
+  );
 }

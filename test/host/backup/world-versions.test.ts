@@ -1,7 +1,7 @@
 // A restore picks the code that the logs ran at its moment, even if a machine's clock was wrong.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { basePortAt, versionAt } from '../../../src/host/backup/world-versions.ts';
+import { basePortAt, versionAt, withoutOutdated } from '../../../src/host/backup/world-versions.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 
 const versions = ['good', 'bad', 'good'].map((digest, at) => ({
@@ -37,5 +37,16 @@ test('the base port follows a world that has moved to other ports, but not a sin
   assert.deepEqual(
     [at(7_400), at(9_000), at(5_000), fewer, oneMoved].map((moment) => basePortAt(version, moment)),
     [7_400, 9_000, 5_000, 9_000, 7_400],
+  );
+});
+
+test('a cut realm that uploads its older version again takes no publish back', () => {
+  const uploads = [undefined, 1, 2, undefined, 1, 2].map((number, atMs) => ({
+    atMs,
+    world: { published: number === undefined ? undefined : { number } },
+  }));
+  assert.deepEqual(
+    withoutOutdated(uploads).map(({ atMs }) => atMs),
+    [0, 1, 2, 5],
   );
 });
