@@ -8,6 +8,7 @@ import { Random } from '../../../src/base/random.ts';
 import { shuffled } from '../../../src/chaos/schedule.ts';
 import { worldFeatures } from '../../../src/presets/registry.ts';
 import { withFirstRealms } from '../../../src/services/changes/first-realms.ts';
+import { hasMoment } from '../../../src/services/backup/moment-spans.ts';
 import { listBackup } from '../../../src/services/backup/reader.ts';
 import type { Topology } from '../../../src/services/topology/topology.ts';
 import { WALL_START_MS } from '../../../src/sim/machine/queue.ts';
@@ -217,10 +218,12 @@ export class SeedPlay implements Known {
   async #restore(): Promise<void> {
     const { bucket } = this.life;
     await this.#stop();
-    const spans = (await listBackup(bucket)).flatMap((timeline) => timeline.spans);
+    const timelines = await listBackup(bucket);
+    const [spans, silences] = [timelines.flatMap((each) => each.spans), timelines.flatMap((each) => each.silences)];
     const first = this.#settledCalls + (this.calls.length - this.#settledCalls) / 3;
     const busy = this.calls.slice(first).map(({ beganMs }) => momentAt(beganMs + MOMENT_EVERY_MS / 2));
-    const listed = busy.filter((each) => spans.some(({ from, to }) => from <= each && each <= to));
+    // A restore beside a silent realm accepts a loss, which these checks would take for a fault.
+    const listed = busy.filter((each) => hasMoment(spans, each) && !hasMoment(silences, each));
     const moment = this.#random.pick(listed) ?? spans.at(-1)?.from ?? 0;
     this.dropped = { fromMs: timeOfMoment(moment), untilMs: this.life.nowMs };
     this.life = await this.life.restored(moment);
