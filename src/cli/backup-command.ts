@@ -50,7 +50,7 @@ export function backupCommand(program: Command, script: string): void {
     )
     .summary('back up the whole world while players play')
     .description(
-      'Starts, changes or lists the continuous backup, which pauses nobody. With a folder instead, it copies the world once, and players wait a fraction of a second.',
+      'Starts, changes or lists the continuous backup. With a folder instead, it writes one moment there. Neither pauses play.',
     )
     .argument('[folder]', 'a new folder for a one-time copy', folder)
     .option('--to <address>', 'back up continuously to s3://BUCKET/PREFIX, or to a folder that all machines share')
@@ -151,12 +151,12 @@ async function runLostWork(given: string | true, { data, json: isJson }: BackupO
   return showLostWork(address, { folder: data, isJson }, { clock, terminal: openTerminal() });
 }
 
-async function runOnce(into: string, { data, check, json: isJson }: BackupOptions): Promise<number> {
+async function runOnce(into: string, { data, check, json: isJson, plain: isPlain }: BackupOptions): Promise<number> {
   const terminal = openTerminal();
   if (check) return (await import('../host/backup/contents.ts')).checkBackup(into, { isJson, terminal });
   const { takeBackup } = await import('../host/backup/take.ts');
   const { systemClock: clock } = await import('../adapters/node/clock.ts');
-  return takeBackup({ folder: data, into, isJson }, { clock, terminal });
+  return takeBackup({ folder: data, into, isJson, isPlain }, { clock, terminal });
 }
 
 function loss(text: string): number {

@@ -4,7 +4,7 @@ import { removeFolder } from '../adapters/node/files/process-files.ts';
 import { supervisorOf } from '../adapters/node/processes/control.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { shellWord } from '../base/shell-word.ts';
-import { beginFromBackup } from '../host/backup/contents.ts';
+import { beginFromBackup, isInBucketFormat } from '../host/backup/contents.ts';
 import { beginFromBucket, isContinuous, RESTORED_START_MS } from '../host/backup/from-bucket.ts';
 import { type PastOptions, pastSource } from '../host/backup/past-world.ts';
 import { requirePurpose } from '../host/backup/restore-purpose.ts';
@@ -100,13 +100,13 @@ export async function runFilled(options: UpOptions, filled: FilledFolder, ports:
 async function beginFrom(address: string, options: BackupOptions, ports: RunPorts): Promise<number | undefined> {
   const { at, again, folder, only, topologyFile } = options;
   if (options.isService !== true) requirePurpose(folder, options);
-  if (isContinuous(address, folder)) {
+  if (isContinuous(address, folder) || (options.isSealed && isInBucketFormat(address))) {
     await beginFromBucket({ ...options, address, hasLayout: (only ?? topologyFile) !== undefined }, ports);
     return RESTORED_START_MS;
   }
   if (at !== undefined || options.isSealed)
     throw new StartError(`${address} has no continuous backup, which --at and --trial need. Check the address.`);
-  ports.terminal.note(`${await beginFromBackup({ backup: address, folder, only, again })}\n`);
+  ports.terminal.note(`${await beginFromBackup({ backup: address, folder, only, again }, ports)}\n`);
   return undefined;
 }
 

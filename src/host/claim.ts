@@ -26,7 +26,7 @@ import {
   type World,
 } from './core/world-folder.ts';
 import { hideFromProject } from './core/kept-code.ts';
-import { removeWorkFolder } from './publish/work-folder.ts';
+import { removeWorkFolder } from './machines/work-folder.ts';
 
 /** A node ends within three seconds of its supervisor. */
 const LEFTOVERS_MS_MAX = 4_000;

@@ -9,6 +9,7 @@ import type { Bucket } from '../runtime/ports.ts';
 import { BackupError, valueOf } from '../services/backup/backup-error.ts';
 import { listBackup, lostPlay, lostRealms } from '../services/backup/reader.ts';
 import { getBytes, OWNER } from './backup/bucket-files.ts';
+import { isInBucketFormat } from './backup/contents.ts';
 import { newestKey } from './backup/fetch-files.ts';
 import { beginFromBucket, RESTORED_START_MS } from './backup/from-bucket.ts';
 import { withBackupAt } from './backup/past-world.ts';
@@ -104,7 +105,9 @@ function checkBucket(address: string, stops: Stops, { clock }: RunPorts): Promis
     const losses = [lostPlay(timelines) ?? [], lostRealms(timelines)].flat();
     const detail = [...timelines.flatMap(({ faults }) => faults), ...losses].join(' ');
     const check = { name: 'the indexes show no damage and no gap at the end', held: detail === '', detail };
-    return { checks: [check, await checkKey(bucket)], isVersioned: valueOf(await bucket.hasShownVersions()) };
+    // The machines of a world get their keys from the operator when they restore a one-time backup.
+    const ofKey = isInBucketFormat(address) ? [] : [await checkKey(bucket)];
+    return { checks: [check, ...ofKey], isVersioned: valueOf(await bucket.hasShownVersions()) };
   });
 }
 

@@ -10,6 +10,7 @@ import { TimeShares } from '../runtime/time-shares.ts';
 import { Troubles } from '../runtime/troubles.ts';
 import type { ArchivedStatus, NodeAudit, NodeStatus } from '../wire/status/status.ts';
 import { findingsIn } from '../world/findings/findings.ts';
+import type { MarkedLogs } from './backup/marked-logs.ts';
 import { NodeBackup, type NodeBackupOptions } from './backup/node-backup.ts';
 import { isClosed } from './backup/timeline.ts';
 import { CommonClock } from './clock/common-clock.ts';
@@ -75,6 +76,8 @@ export interface WorldNode {
   unerasedLogs(count: number): Promise<readonly string[]>;
   /** Names the logs that lack some of the world's sanctions, or don't answer. */
   logsWithoutSanctions(): Promise<readonly string[]>;
+  /** Begins a moment for a one-time backup. A node that can't back up returns `undefined`. */
+  markMoment(moment: number): Promise<MarkedLogs> | undefined;
   /** Returns the node's status, as `/v1/status` shows it. */
   status(): NodeStatus;
   /** Returns the node's status as Prometheus metrics. */
@@ -186,10 +189,9 @@ export function startWorldNode(given: WorldNodeOptions, version: string, probe: 
     players: role.players,
     ...readiness(parts, role),
     ...restoreChecks(parts, role),
-    status,
     metrics: () => metricsText(status(), known.now),
     operate: (message) => role.operate(message),
-    ...{ share, maps, read, moveLog, call, logInPages, hold, become },
+    ...{ status, share, maps, read, moveLog, call, logInPages, hold, become },
     prepare: () => preparations.prepare(),
     describedCalls: () =>
       role.players === undefined ? undefined : describedWorld({ topology: known.now, ...codeNow(given) }),
@@ -198,6 +200,7 @@ export function startWorldNode(given: WorldNodeOptions, version: string, probe: 
     adopt: (later) => adoptGiven(parts, role, later),
     topology: () => known.now,
     ...topologyChanges(parts, role),
+    markMoment: (moment) => parts.backup?.markMoment(moment),
     audit: async (fresh) => ({ name, world: given.topology.world, groups: await role.audit(fresh) }),
     async stop() {
       setting.memory.stop();

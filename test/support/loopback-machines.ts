@@ -83,7 +83,8 @@ export class Computer {
     const child = spawn(process.execPath, [join(this.#release, 'dist/cli/main.js'), ...words], {
       cwd: this.project,
       stdio: ['ignore', 'pipe', 'pipe'],
-      env: { ...process.env, BLUEMARBLE_LAUNCHER: String(process.pid) },
+      // An operator's computer refuses to make a backup's key in a CI job.
+      env: { ...process.env, CI: '', BLUEMARBLE_LAUNCHER: String(process.pid) },
     });
     this.#t.after(() => child.kill('SIGKILL'));
     return { process: child, folder: this.data, out: text(child.stdout), err: text(child.stderr) };

@@ -115,7 +115,7 @@ export function openMachines(
     command = process.execPath,
   ): ChildProcessByStdio<null, Readable, Readable> => {
     const inside = ['netns', 'exec', spaceOf(machine), command, ...words];
-    const env = { ...process.env, BLUEMARBLE_LAUNCHER: String(process.pid) };
+    const env = { ...process.env, CI: '', BLUEMARBLE_LAUNCHER: String(process.pid) };
     const child = spawn('ip', inside, { stdio: ['ignore', 'pipe', 'pipe'], env });
     t.after(() => child.kill('SIGKILL'));
     return child;

@@ -11,6 +11,7 @@ import type { SupervisorRoutes } from '../../adapters/node/http/http.ts';
 import { staffHalfOf, supervisorToken } from '../../adapters/node/keys/world-key.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { BackupError, valueOf } from '../../services/backup/backup-error.ts';
+import type { MarkedLogs } from '../../services/backup/marked-logs.ts';
 import { type SetBackup, setBackup } from '../../services/changes/backup-change.ts';
 import type { WorldNode } from '../../services/node.ts';
 import { isOnOneMachine } from '../../services/restore/restored-topology.ts';
@@ -50,6 +51,7 @@ interface LeaveOrder {
 
 export type BackupOrder =
   | { readonly kind: 'look' }
+  | { readonly kind: 'mark'; readonly moment: number }
   | BucketOrder
   | LeaveOrder
   | { readonly kind: 'set'; readonly change: SetBackup; readonly revision: number | undefined; readonly by: string };
@@ -63,6 +65,7 @@ export type OrderAnswer =
       /** Names the key of the bucket's backup. It's `null` for a plain one. */
       readonly keyId?: string | null;
     }
+  | ({ readonly kind: 'marked' } & MarkedLogs)
   | { readonly kind: 'refused'; readonly why: string };
 
 /** Signs orders with the whole `world.key`, and the salt of its tokens. */
@@ -76,12 +79,12 @@ interface OrderSetting {
   readonly isSupervised: boolean;
 }
 
-type OrderedNode = Pick<WorldNode, 'topology' | 'status' | 'changeTopology'>;
+type OrderedNode = Pick<WorldNode, 'topology' | 'status' | 'changeTopology' | 'markMoment'>;
 
 /** Returns `undefined` if the node is down, lacks this route, or has another key. */
 export async function sendOrder(node: NodePlan, order: BackupOrder, key: OrderKey): Promise<OrderAnswer | undefined> {
   const query = new URLSearchParams({ order: JSON.stringify(order) }).toString();
-  const answerMs = order.kind === 'look' ? LOOK_MS_MAX : ANSWER_MS_MAX;
+  const answerMs = isHarmless(order) ? LOOK_MS_MAX : ANSWER_MS_MAX;
   const bytes = await askNode(node, `${PATH}?${query}`, bearer(tokenFor(query, key)), answerMs);
   return bytes && (JSON.parse(new TextDecoder().decode(bytes)) as OrderAnswer);
 }
@@ -96,7 +99,7 @@ export function withBackupOrders(
   const answer = async (query: string): Promise<Uint8Array> => {
     const order = JSON.parse(new URLSearchParams(query).get('order') ?? '') as BackupOrder;
     // A gateway may drain itself and keep its key. So it doesn't matter whether the topology has one now.
-    const isForgeable = order.kind !== 'look' && staffHalfOf(key) === undefined && !isOnOneMachine(node.topology());
+    const isForgeable = !isHarmless(order) && staffHalfOf(key) === undefined && !isOnOneMachine(node.topology());
     const why = order.kind === 'set' ? `Nothing was changed, because ${OLD_KEY}.` : OLD_KEY;
     const result: OrderAnswer = isForgeable
       ? { kind: 'refused', why }
@@ -108,6 +111,11 @@ export function withBackupOrders(
       path === PATH ? tokenFor(query, { key, salt: node.topology().salts?.tokens }) : routes.wordFor(path),
     answers: new Map([...routes.answers, [PATH, answer]]),
   };
+}
+
+/** Such an order touches no bucket, and no setting. */
+function isHarmless({ kind }: BackupOrder): boolean {
+  return kind === 'look' || kind === 'mark';
 }
 
 function tokenFor(query: string, { key, salt = '' }: OrderKey): string {
@@ -123,6 +131,10 @@ async function carryOut(
   const { engines: _engines, salts: _salts, ...topology } = node.topology();
   if (order.kind === 'look') return { kind: 'seen', topology, isSupervised };
   if (order.kind === 'set') return change(order, node);
+  if (order.kind === 'mark') {
+    const marked = await node.markMoment(order.moment);
+    return marked === undefined ? { kind: 'refused', why: "it can't back up" } : { kind: 'marked', ...marked };
+  }
   const bucket = openBucketInThread(order.to, { worldKey: key, isPlain: order.kind !== 'leave' && order.isPlain });
   try {
     if (order.kind !== 'leave') return await tryBucket(bucket, order, node, key);

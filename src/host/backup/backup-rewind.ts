@@ -16,8 +16,11 @@ import { WORLD_FILE } from '../core/world-format.ts';
 /** Earlier versions of `accounts` promised that keys stay valid after a restore. Their backups keep that promise. */
 const FIRST_PAUSING_VERSION = 2;
 
-/** `suffix` tells this restore from others of the same backup. Throws `StartError` if the folder has no world. */
-export function noteRewind(folder: string, takenAtMs: number, suffix: string): void {
+/**
+ * `suffix` tells this restore from others of the same backup. With a `branch`, its nodes never link to the old world's.
+ * Throws `StartError` if the folder has no world.
+ */
+export function noteRewind(folder: string, takenAtMs: number, suffix: string, branch?: string): void {
   const world = findWorld(folder);
   const file = readJson(folder, WORLD_FILE);
   if (world === undefined || file.kind !== 'json') {
@@ -30,7 +33,12 @@ export function noteRewind(folder: string, takenAtMs: number, suffix: string): v
   const topology = {
     // This may be a copy for tests. Its moments would hide the real world's in their common bucket.
     ...editedOffline(world.topology, withBackup(copy, undefined)),
-    rewind: { ...rewind, id: rewind.id + suffix, keepsKeys },
+    rewind: {
+      ...rewind,
+      id: rewind.id + suffix,
+      keepsKeys,
+      ...(branch && { branch: { id: branch, isSealed: false, at: null } }),
+    },
   };
   refuseUnstorable(topology);
   publishJson(folder, TOPOLOGY_FILE, topology);

@@ -1,4 +1,4 @@
-// What a backup says of itself: `backup.json` in its folder, written last. Without it there is no backup.
+// What a one-time backup says of itself: `backup.json` in its folder, written last. Without it there is no backup.
 //
 // `take.ts` writes it, `bluemarble up --backup` begins worlds from it, and `bluemarble backup --check` compares it with the files.
 import {
@@ -9,38 +9,35 @@ import {
   moveInto,
   type ChecksummedFile,
 } from '../../adapters/node/files/backup-files.ts';
-import { formerIncarnationsIn, keepFormerIncarnations } from '../../adapters/node/files/data-folder.ts';
 import { isKeptSource, KEPT_CODE_PATTERN } from '../../adapters/node/code/kept-contents.ts';
-import {
-  hasFile,
-  makeFolder,
-  namesIn,
-  publishJson,
-  readJson,
-  removeFolder,
-} from '../../adapters/node/files/process-files.ts';
+import { hasFile, makeFolder, namesIn, readJson, removeFolder } from '../../adapters/node/files/process-files.ts';
 import { systemEntropy } from '../../adapters/node/keys/secrets.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import { DATE_MS_MAX } from '../../base/moment.ts';
-import { majority } from '../../base/quorum.ts';
 import { shellWord } from '../../base/shell-word.ts';
 import { randomName } from '../../services/backup/timeline.ts';
-import { LOGS_ARE_EMBEDDED } from '../../services/restore/embedded-log.ts';
-import type { Topology } from '../../services/topology/topology.ts';
-import { FORMER_MAX, INCARNATION_BYTES, type KnownNode, knownNodes } from '../../wire/peers/incarnation.ts';
-import { integer, list, object, type Schema, text } from '../../wire/schema.ts';
+import { LOGS_ARE_EMBEDDED } from '../../services/restore/restored-topology.ts';
+import { integer, list, nullable, object, type Schema, text } from '../../wire/schema.ts';
 import { NODES_MAX } from '../../wire/topology/topology-calls.ts';
 import { namedHere } from '../core/logged-topology.ts';
 import { noteRewind } from './backup-rewind.ts';
 import { OWNER } from './bucket-files.ts';
+import { unpackCopy } from './from-copy.ts';
+import { incarnationsIn, renewIncarnations } from './old-incarnations.ts';
+import type { RestorePorts } from './write-moment.ts';
 import { COPY_KNOWS_NO_WORK } from './lost-work-lines.ts';
 import { orRefuse } from '../core/refusals.ts';
 import { findWorld } from '../core/world-folder.ts';
 import { WORLD_FILE } from '../core/world-format.ts';
 
 export const CONTENTS_FILE = 'backup.json';
-const FORMAT = 1;
+/** In the folder of a backup until it is whole. */
+export const UNFINISHED_FILE = 'unfinished.json';
+/** The folder has the objects of a continuous backup. */
+export const FORMAT = 2;
+/** The folder has the nodes' own files, as releases up to 0.4.0 wrote it. */
+const NODE_FILES_FORMAT = 1;
 const FILES_MAX = 100_000;
 /** Each version of the code lists a file for each map. */
 const CONTENTS_BYTES_MAX: number = 400 * FILES_MAX;
@@ -50,20 +47,22 @@ export interface BackupContents {
   readonly world: string;
   /** Unix. */
   readonly takenAtMs: number;
-  /** So long the nodes stood still. */
+  /** So long the nodes stood still. It's 0 in today's format. */
   readonly heldMs: number;
-  /** The nodes whose data is there. */
+  /** The nodes whose machines answered. */
   readonly nodes: readonly string[];
-  /** The nodes whose machines did not answer. In the new world they begin with a new identity and no data. */
+  /** The nodes whose machines did not answer. The other nodes had their data. */
   readonly away: readonly string[];
   readonly files: readonly ChecksummedFile[];
+  /** Names the key of an encrypted backup. */
+  readonly keyId?: string | null;
 }
 
 const name = text(1, 32);
 /** A restore must write nothing outside the world's folder. */
 const innerPath = text(1, 1_024, /^(?!(?:.*[/\\])?\.\.(?:[/\\]|$))/s, 'a path inside the backup');
 const contents: Schema<BackupContents> = object({
-  format: integer(FORMAT, FORMAT),
+  format: integer(NODE_FILES_FORMAT, FORMAT),
   world: name,
   takenAtMs: integer(0, DATE_MS_MAX),
   heldMs: integer(0, Number.MAX_SAFE_INTEGER),
@@ -73,12 +72,13 @@ const contents: Schema<BackupContents> = object({
     object({ path: innerPath, bytes: integer(0, Number.MAX_SAFE_INTEGER), sha256: text(64, 64, /^[0-9a-f]+$/) }),
     FILES_MAX,
   ),
-});
+  keyId: nullable(text(1, 64)),
+}) as Schema<BackupContents>;
 
 /** Throws `StartError` for a folder that is no whole backup. */
 export function readContents(folder: string): BackupContents {
   const file = readJson(folder, CONTENTS_FILE, CONTENTS_BYTES_MAX);
-  if (file.kind === 'absent' && hasFile(`${folder}/${OWNER}`)) {
+  if (file.kind === 'absent' && hasFile(`${folder}/${OWNER}`) && !hasFile(`${folder}/${UNFINISHED_FILE}`)) {
     const trial = `bluemarble up --backup ${shellWord(folder)} --trial --data trial`;
     throw new StartError(`${folder} has a continuous backup. To check it, restore a copy with \`${trial}\`.`);
   }
@@ -98,19 +98,6 @@ export function faultsOf(folder: string, { files }: BackupContents): readonly st
   return files.flatMap((file) => checksumFault(folder, file) ?? []);
 }
 
-/**
- * Why the data of these nodes is not the whole world: what was acknowledged is on a majority of a log's members, so any
- * majority of them has it.
- */
-export function whatLacks({ groups, nodes: plans, regions }: Topology, nodes: readonly string[]): string | undefined {
-  const has = (id: number): boolean => plans.some((plan) => plan.id === id && nodes.includes(plan.name));
-  const logs = [...groups, ...regions.map(({ name: region, copies: members }) => ({ name: region, members }))];
-  const short = logs.find(({ members }) => members.filter(has).length < majority(members.length));
-  if (short === undefined) return undefined;
-  const missing = plans.filter(({ id }) => short.members.includes(id) && !has(id)).map((plan) => plan.name);
-  return `The backup would lack data of ${short.name}, because ${missing.join(' and ')} did not answer: bring ${missing.length === 1 ? 'it' : 'one of them'} back first.`;
-}
-
 /** The exit code. Throws `StartError` for a folder that is no whole backup. */
 export function checkBackup(
   folder: string,
@@ -120,9 +107,10 @@ export function checkBackup(
   const faults = faultsOf(folder, contents);
   const { files, ...rest } = contents;
   const takenAt = new Date(contents.takenAtMs).toISOString();
+  const key = contents.keyId ? `. A restore needs the key with the ID ${contents.keyId}` : '';
   if (isJson) terminal.print(`${JSON.stringify({ folder, ...rest, files: files.length, faults })}\n`);
   else if (faults.length === 0)
-    terminal.print(`${folder} is whole: ${contents.world} as it was at ${takenAt}, ${files.length} files\n`);
+    terminal.print(`${folder} is whole: ${contents.world} as it was at ${takenAt}, ${files.length} files${key}\n`);
   else terminal.note(`${folder} is damaged: ${faults.join('; ')}. Keep another backup.\n`);
   if (!isJson && files.some(({ path }) => isKeptSource(`${folder}/${path}`)))
     terminal.note(
@@ -132,12 +120,11 @@ export function checkBackup(
   return faults.length === 0 ? 0 : 1;
 }
 
-/** Of a node. */
-const INCARNATIONS_FILE = 'incarnations.json';
 /** In the world's folder: half written, and whole. Hidden files do not keep a world from beginning there. */
 export const DRAFT = '.from-backup.partial';
 export const WHOLE = '.from-backup';
 const SUFFIX_DIGITS = 8;
+const BRANCH_DIGITS = 12;
 export const NUMBERS_REPEAT =
   "New items and rows of your own features may get lost ones' numbers. Don't act on older notes.";
 const UNNAMED =
@@ -167,64 +154,81 @@ export interface BeginOptions {
  * 1. A backup with a fault is refused before anything is written.
  * 2. All that belongs to the world is in the folder before `world.json` is, and without that no node starts. What is cut off
  *    is done again by the same command.
- * 3. Members know each other by new incarnations. So they turn away one that was started with its folder of the old world,
- *    which remembers a future that the others never had. Region nodes do not know each other so: each node gets the folders
- *    of the old world.
+ * 3. The nodes turn away one that was started with its folder of the old world, which remembers a future that the others
+ *    never had.
  * Returns the warnings for the operator.
  * Throws `StartError` for a folder that has a world, and a backup that is not whole.
  */
-export async function beginFromBackup({ backup, folder, only, again }: BeginOptions): Promise<string> {
+export async function beginFromBackup(options: BeginOptions, ports: RestorePorts): Promise<string> {
+  const { backup, folder } = options;
   const contents = readContents(backup);
-  const isAlone = only === undefined && new Set(findWorld(backup)?.topology.nodes.map(({ host }) => host)).size === 1;
-  const restore = isAlone ? randomName(systemEntropy) : again;
-  const suffix = restore === undefined ? '' : `-${digestOf(restore).slice(0, SUFFIX_DIGITS)}`;
-  const there = namesIn(folder);
-  if (!there.includes(WHOLE)) {
+  const isNew = !hasFile(folder);
+  if (!namesIn(folder).includes(WHOLE)) {
     if (findWorld(folder) !== undefined) throw hasWorldAlready(folder);
     const faults = faultsOf(backup, contents);
     if (faults.length > 0) throw new StartError(`${backup} is damaged, so no world was started: ${faults.join('; ')}.`);
-    makeFolder(folder);
-    removeFolder(`${folder}/${DRAFT}`);
-    const here = only && namedHere(findWorld(backup), only);
-    const others = here === undefined ? [] : contents.nodes.filter((name) => !here.includes(name));
-    const wanted = contents.files.filter(({ path }) => !others.includes(path.split('/')[0] ?? ''));
-    for (const file of wanted) await copyWithChecksum(backup, `${folder}/${DRAFT}`, file);
-    const former = contents.nodes.flatMap((name) => knownIn(`${backup}/${name}`)).map(({ incarnation }) => incarnation);
-    for (const name of contents.nodes.filter((each) => !others.includes(each)))
-      renew(`${folder}/${DRAFT}/${name}`, `${contents.takenAtMs}${suffix}`, former);
-    noteRewind(`${folder}/${DRAFT}`, contents.takenAtMs, suffix);
-    finishFolder(`${folder}/${DRAFT}`, `${folder}/${WHOLE}`);
+    try {
+      await writeDraft(`${makeFolder(folder)}/${DRAFT}`, contents, options, ports);
+      finishFolder(`${folder}/${DRAFT}`, `${folder}/${WHOLE}`);
+    } finally {
+      removeFolder(`${folder}/${DRAFT}`);
+      if (isNew && namesIn(folder).length === 0) removeFolder(folder);
+    }
   }
   moveInto(`${folder}/${WHOLE}`, folder, WORLD_FILE);
-  const { backup: continuous, engines } = findWorld(backup)?.topology ?? {};
-  const { keepsKeys } = findWorld(folder)?.topology.rewind ?? {};
+  const { backupId, engines, rewind } = findWorld(folder)?.topology ?? {};
   return [
     SESSIONS_GO_ON,
-    ...(keepsKeys ? [KEYS_GO_ON] : []),
+    ...(rewind?.keepsKeys ? [KEYS_GO_ON] : []),
     NUMBERS_REPEAT,
     COPY_KNOWS_NO_WORK,
-    ...(restore === undefined ? [UNNAMED] : []),
-    ...(continuous === undefined ? [] : [NO_BACKUP]),
+    ...(options.again === undefined && !isAlone(folder, options) ? [UNNAMED] : []),
+    ...(backupId === undefined ? [] : [NO_BACKUP]),
     ...(engines?.log === undefined ? [] : [LOGS_ARE_EMBEDDED]),
   ].join('\n');
+}
+
+async function writeDraft(
+  draft: string,
+  contents: BackupContents,
+  options: BeginOptions,
+  ports: RestorePorts,
+): Promise<void> {
+  const { backup, only, again } = options;
+  const hasNodeFiles = contents.format === NODE_FILES_FORMAT;
+  removeFolder(draft);
+  const others = hasNodeFiles ? othersThan(only, backup, contents) : [];
+  if (hasNodeFiles) {
+    for (const file of contents.files)
+      if (!others.includes(file.path.split('/')[0] ?? '')) await copyWithChecksum(backup, draft, file);
+  } else await unpackCopy(backup, { draft: makeFolder(draft), only }, ports);
+  const restore = isAlone(draft, options) ? randomName(systemEntropy) : again;
+  const suffix = restore === undefined ? '' : `-${digestOf(restore).slice(0, SUFFIX_DIGITS)}`;
+  const name = `${contents.takenAtMs}${suffix}`;
+  // Today's nodes begin without incarnations. So only a branch keeps them apart from the old world until they have met.
+  if (!hasNodeFiles) return noteRewind(draft, contents.takenAtMs, suffix, digestOf(name).slice(0, BRANCH_DIGITS));
+  const former = incarnationsIn(contents.nodes.map((node) => `${backup}/${node}`));
+  for (const node of contents.nodes) if (!others.includes(node)) renewIncarnations(`${draft}/${node}`, name, former);
+  noteRewind(draft, contents.takenAtMs, suffix);
+}
+
+function othersThan(only: BeginOptions['only'], backup: string, { nodes }: BackupContents): readonly string[] {
+  const here = only && namedHere(findWorld(backup), only);
+  return here === undefined ? [] : nodes.filter((node) => !here.includes(node));
+}
+
+/** Returns whether no other machine restores a part of the world in this folder. */
+function isAlone(folder: string, { only }: BeginOptions): boolean {
+  return only === undefined && new Set(findWorld(folder)?.topology.nodes.map(({ host }) => host)).size === 1;
+}
+
+/** Returns whether the folder has a one-time backup that every reader of a continuous one can open. */
+export function isInBucketFormat(folder: string): boolean {
+  return hasFile(`${folder}/${CONTENTS_FILE}`) && readContents(folder).format === FORMAT;
 }
 
 export function hasWorldAlready(folder: string): StartError {
   return new StartError(
     `${folder} has a world already: leave --backup out to continue that world, or name a new folder with --data.`,
   );
-}
-
-/** The same on every machine. `former`: the folders of the old world. */
-function renew(node: string, restore: string, former: readonly string[]): void {
-  const known = knownIn(node).map((each) => {
-    return { ...each, incarnation: digestOf(`${each.incarnation} ${restore}`).slice(0, 2 * INCARNATION_BYTES) };
-  });
-  if (known.length > 0) publishJson(node, INCARNATIONS_FILE, known);
-  keepFormerIncarnations(node, [...new Set([...former, ...formerIncarnationsIn(node)])].slice(0, FORMER_MAX));
-}
-
-function knownIn(node: string): readonly KnownNode[] {
-  const file = readJson(node, INCARNATIONS_FILE);
-  return file.kind === 'json' ? knownNodes.parse(file.value, 'incarnations') : [];
 }

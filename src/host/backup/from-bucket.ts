@@ -24,7 +24,7 @@ import { timeText } from '../core/past-time.ts';
 import { findWorld } from '../core/world-folder.ts';
 import { WORLD_FILE } from '../core/world-format.ts';
 import { OWNER } from './bucket-files.ts';
-import { CONTENTS_FILE, DRAFT, hasWorldAlready, NUMBERS_REPEAT, WHOLE } from './contents.ts';
+import { CONTENTS_FILE, DRAFT, hasWorldAlready, NUMBERS_REPEAT, UNFINISHED_FILE, WHOLE } from './contents.ts';
 import { checkLeft } from './left-backup.ts';
 import { keepLostWork } from './lost-work-file.ts';
 import { requireOwnMachine } from './own-machine.ts';
@@ -56,7 +56,7 @@ export type FetchWorld = (bucket: Bucket, start: BucketStart, ports: RestorePort
 /** Tells a continuous backup from a one-time backup, and from a folder that is neither. */
 export function isContinuous(address: string, folder: string): boolean {
   if (s3Address(address) !== undefined) return true;
-  if (hasFile(`${address}/${CONTENTS_FILE}`)) return false;
+  if ([CONTENTS_FILE, UNFINISHED_FILE].some((name) => hasFile(`${address}/${name}`))) return false;
   // A restored world must start even while its bucket is away.
   return hasFile(`${address}/${OWNER}`) || hasFile(`${folder}/${RESTORED_FILE}`);
 }

@@ -1,21 +1,18 @@
-// One machine's part in a backup: its nodes stand still together, and their files are set apart.
+// One machine's part in a one-time backup: its nodes begin a moment, and their files are set apart.
 //
-// `run.ts` has one and hands it the questions of `take.ts`, from this machine or another. In order: `hold` stops the
-// nodes, `cut` sets their files apart, `release` lets the nodes go on, `read` gives the files away, `drop` forgets them.
-// Between these, `keep` says that the command is still alive, and `hash` names the contents of the code's files.
-// Invariants: nodes stand still for no longer than `HOLD_MS_MAX`, whoever dies meanwhile; a cut counts only if they stood
-// still all the time, which `release` returns.
-import { fileHasher } from '../../adapters/node/code/shared-files.ts';
-import { canPauseProcesses, signalProcess } from '../../adapters/node/processes/children.ts';
+// `run.ts` has one and hands it the questions of `take.ts`, from this machine or another. In order: `mark` begins the
+// moment, `cut` sets the files apart, `read` gives them away, and `drop` forgets them. Between these, `keep` says that
+// the command is still alive. The nodes run all the time.
 import { type CutFile, cutFolders, readPiece } from '../../adapters/node/files/backup-files.ts';
-import { guardPaused } from '../../adapters/node/processes/pause-guard.ts';
 import { namesIn, removeFolder } from '../../adapters/node/files/process-files.ts';
+import { loadWorldKey } from '../../adapters/node/keys/world-key.ts';
 import type { Clock } from '../../runtime/ports.ts';
+import type { MarkedLogs } from '../../services/backup/marked-logs.ts';
 import type { NodeFacts } from '../status/view.ts';
-import { waitFor } from '../core/waits.ts';
+import { withKeptTopologies } from '../core/logged-topology.ts';
+import { findWorld, KEY_FILE } from '../core/world-folder.ts';
+import { sendOrder } from './backup-orders.ts';
 
-/** Links are given up after a second of silence, and players notice each tenth. */
-export const HOLD_MS_MAX = 5_000;
 /** If nobody asks for the files of a backup for so long, the process that takes it is dead. */
 export const KEPT_MS_MAX = 600_000;
 /** A backup whose command was silent for so long gives way to a new one. A live command asks every few seconds. */
@@ -25,29 +22,29 @@ export const PIECE_BYTES: number = 8 * 1024 * 1024;
 export const CODE = 'code';
 /** In the world's folder. */
 const SET_APART = '.backup';
-/** The supervisor answers others after this many files. */
-const HASHED_AT_ONCE = 64;
 
 export interface PartQuestion {
   readonly kind: 'backup';
-  readonly step: 'hold' | 'cut' | 'release' | 'read' | 'keep' | 'hash' | 'drop';
+  readonly step: 'mark' | 'cut' | 'read' | 'keep' | 'drop';
   /** Of this backup: a second one that is started meanwhile has another. */
   readonly id: string;
+  /** Of `mark`. With 0, the nodes only say which moment is next. */
+  readonly moment?: number;
   /** Of `read`: the file, and from which byte on. */
   readonly path?: string;
   readonly from?: number;
 }
 
+export interface MarkedNode extends MarkedLogs {
+  readonly name: string;
+}
+
 export type PartAnswer =
-  /** Of `hold`: the nodes whose folders are here. */
-  | { readonly kind: 'held'; readonly nodes: readonly string[] }
+  | { readonly kind: 'marked'; readonly nodes: readonly MarkedNode[] }
   /** `folder`: where the files are, for whoever is on the same machine. */
   | { readonly kind: 'cut'; readonly folder: string; readonly files: readonly CutFile[] }
-  | { readonly kind: 'released'; readonly heldMs: number }
   /** In base64; empty at the end. */
   | { readonly kind: 'piece'; readonly bytes: string }
-  /** It has the SHA-256 of each file of code, by path. */
-  | { readonly kind: 'hashes'; readonly hashes: Readonly<Record<string, string>> }
   | { readonly kind: 'kept' }
   | { readonly kind: 'dropped' }
   /** `isBusy`: another backup is being taken, or its command was killed a moment ago. */
@@ -61,17 +58,8 @@ export interface PartOptions {
   facts(): readonly NodeFacts[];
 }
 
-interface Hold {
-  readonly id: string;
-  readonly pids: readonly number[];
-  readonly sinceMs: number;
-  readonly cancel: () => void;
-  readonly dismissGuard: () => void;
-}
-
 export class BackupPart {
   readonly #o: PartOptions;
-  #hold: Hold | undefined;
   /** Whose files are set apart, and which. */
   #kept: { readonly id: string; files: readonly CutFile[] } | undefined;
   #forget: () => void = () => {};
@@ -90,20 +78,17 @@ export class BackupPart {
   /** `undefined` for a question that is something else. */
   async answer(asked: unknown): Promise<PartAnswer | undefined> {
     if (typeof asked !== 'object' || asked === null || !('kind' in asked) || asked.kind !== 'backup') return undefined;
-    const { step, id, path = '', from = 0 } = asked as PartQuestion;
+    const { step, id, moment = 0, path = '', from = 0 } = asked as PartQuestion;
     if (this.#kept?.id === id) this.#keep(id);
-    if (step === 'keep' && this.#kept?.id === id) return { kind: 'kept' };
-    if (step === 'hold') return this.#holdAll(id);
-    if (step === 'cut' && this.#hold?.id === id) return this.#cut(id);
-    if (step === 'release') return this.#release(id);
-    if (step === 'read' && this.#kept?.id === id) return this.#read(path, from);
-    if (step === 'hash' && this.#kept?.id === id) return this.#hashCode(id, this.#kept.files);
+    if (step === 'mark') return this.#mark(moment);
+    if (step === 'cut') return this.#cut(id);
     if (step === 'drop') return this.#drop(id);
-    return refused('the nodes went on before their files were copied');
+    if (step !== 'keep' && step !== 'read') return refused('a later release runs: use its command');
+    if (this.#kept?.id !== id) return refused('another backup has taken its turn');
+    return step === 'keep' ? { kind: 'kept' } : this.#read(path, from);
   }
 
   stop(): void {
-    if (this.#hold !== undefined) this.#release(this.#hold.id);
     if (this.#kept !== undefined) this.#drop(this.#kept.id);
   }
 
@@ -111,25 +96,31 @@ export class BackupPart {
     return `${this.#o.folder}/${SET_APART}`;
   }
 
-  #holdAll(id: string): PartAnswer {
-    const { clock, facts, folder } = this.#o;
-    if (this.#kept !== undefined && clock.monotonicMs() - this.#askedAtMs >= SILENT_MS_MAX) this.#drop(this.#kept.id);
-    if (this.#hold !== undefined || this.#kept !== undefined)
-      return { kind: 'refused', sentence: 'another backup is being taken', isBusy: true };
-    const there = namesIn(folder);
-    // A node that an operator has paused stands still already, and must stay so.
-    const pids = facts().flatMap(({ pid, condition }) => (pid === undefined || condition === 'paused' ? [] : pid));
-    if (pids.length > 0 && !canPauseProcesses()) return refused("Windows can't pause the nodes: use `backup --to`");
-    const dismissGuard = guardPaused(pids);
-    for (const pid of pids) signalProcess(pid, 'SIGSTOP');
-    const sinceMs = clock.monotonicMs();
-    const cancel = clock.wakeAt(sinceMs + HOLD_MS_MAX, () => void this.#release(id));
-    this.#hold = { id, pids, sinceMs, cancel, dismissGuard };
-    return { kind: 'held', nodes: facts().flatMap(({ name }) => (there.includes(name) ? name : [])) };
+  async #mark(moment: number): Promise<PartAnswer> {
+    const { facts, folder } = this.#o;
+    const world = findWorld(folder);
+    if (world === undefined) return { kind: 'marked', nodes: [] };
+    const { nodes, salts } = withKeptTopologies(world).topology;
+    const key = { key: loadWorldKey(`${folder}/${KEY_FILE}`), salt: salts?.tokens };
+    const running = facts().flatMap(({ name, pid, condition }) =>
+      pid === undefined || condition === 'paused' ? [] : name,
+    );
+    const answers = nodes
+      .filter(({ name }) => running.includes(name))
+      .map(async (node) => {
+        const answer = await sendOrder(node, { kind: 'mark', moment }, key);
+        return answer?.kind === 'marked' ? [{ ...answer, name: node.name }] : [];
+      });
+    return { kind: 'marked', nodes: (await Promise.all(answers)).flat() };
   }
 
+  /** A backup that has missed its moment cuts again. */
   async #cut(id: string): Promise<PartAnswer> {
-    const { facts, folder } = this.#o;
+    const { clock, facts, folder } = this.#o;
+    const isSilent = clock.monotonicMs() - this.#askedAtMs >= SILENT_MS_MAX;
+    if (this.#kept !== undefined && this.#kept.id !== id && !isSilent)
+      return { kind: 'refused', sentence: 'another backup is being taken', isBusy: true };
+    this.stop();
     const here = facts().map(({ name }) => name);
     const kept = { id, files: [] as readonly CutFile[] };
     this.#kept = kept;
@@ -150,39 +141,11 @@ export class BackupPart {
     this.#forget = clock.wakeAt(this.#askedAtMs + KEPT_MS_MAX, () => void this.#drop(id));
   }
 
-  #release(id: string): PartAnswer {
-    const { clock, facts } = this.#o;
-    const hold = this.#hold;
-    if (hold?.id !== id)
-      return refused(`the nodes went on after ${HOLD_MS_MAX / 1_000} s, because the disk was too slow`);
-    this.#hold = undefined;
-    hold.cancel();
-    const now = facts().flatMap(({ pid }) => pid ?? []);
-    for (const pid of hold.pids) signalProcess(pid, 'SIGCONT');
-    hold.dismissGuard();
-    const areSame = now.every(
-      (pid) => hold.pids.includes(pid) || facts().some((each) => each.pid === pid && each.condition === 'paused'),
-    );
-    if (!areSame) return refused('a node started meanwhile');
-    return { kind: 'released', heldMs: clock.monotonicMs() - hold.sinceMs };
-  }
-
   #read(path: string, from: number): PartAnswer {
     if (this.#kept?.files.some((file) => file.path === path) !== true || !Number.isSafeInteger(from) || from < 0) {
       return refused(`the backup has no file ${JSON.stringify(path)}`);
     }
     return { kind: 'piece', bytes: readPiece(`${this.#folder}/${path}`, from, PIECE_BYTES).toString('base64') };
-  }
-
-  async #hashCode(id: string, files: readonly CutFile[]): Promise<PartAnswer> {
-    const { clock } = this.#o;
-    const [hashOf, hashes] = [fileHasher(), new Map<string, string>()];
-    for (const { path } of files.filter(isCode)) {
-      if (hashes.size % HASHED_AT_ONCE === 0) await waitFor(clock, 0).over;
-      if (this.#kept?.id !== id) return refused('the backup has ended');
-      hashes.set(path, hashOf(`${this.#folder}/${path}`));
-    }
-    return { kind: 'hashes', hashes: Object.fromEntries(hashes) };
   }
 
   #drop(id: string): PartAnswer {
@@ -193,10 +156,6 @@ export class BackupPart {
     }
     return { kind: 'dropped' };
   }
-}
-
-export function isCode({ path }: CutFile): boolean {
-  return path.split(/[/\\]/)[0] === CODE;
 }
 
 function refused(sentence: string): PartAnswer {

@@ -1,34 +1,29 @@
 // The machines of a world, as whoever takes a backup meets them: asked all at once, and read from.
 //
-// `take.ts` opens them. A world on one machine is asked at its control socket, and its files are read where they are. A
+// `take.ts` opens them. A world on one machine is asked at its control socket. A
 // world that does not run is claimed meanwhile, so that nobody starts it.
-import { type CutFile, readPiece } from '../../adapters/node/files/backup-files.ts';
+import type { CutFile } from '../../adapters/node/files/backup-files.ts';
 import { askControl, serveControl } from '../../adapters/node/processes/control.ts';
 import { systemEntropy } from '../../adapters/node/keys/secrets.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { noWorld } from '../core/commands.ts';
-import { askRemoteSupervisor, openOthers, type Others } from '../machines/far-world.ts';
+import { askRemoteSupervisor, openOthers, type Others, reportedWorld } from '../machines/far-world.ts';
 import type { Answer } from '../supervisor/questions.ts';
-import { basePortOf } from '../core/topology-file.ts';
 import { toType } from '../core/refusals.ts';
 import type { WorldView } from '../status/view.ts';
 import { findWorld, livingNodes, type World } from '../core/world-folder.ts';
-import { BackupPart, type PartAnswer, type PartQuestion, PIECE_BYTES } from './part.ts';
+import { BackupPart, type PartAnswer, type PartQuestion } from './part.ts';
 import { trustedReports } from '../machines/certificate-rights.ts';
 
-/** For the last segments of a machine's journals to be copied: longer than its nodes may stand still. */
+/** A machine copies the last segments of its journals, or waits for its nodes' markers, within this time. */
 const STEP_MS_MAX = 10_000;
 const PIECE_MS_MAX = 60_000;
 const ID_BYTES = 8;
 /** What a world on one machine calls it. */
 const HERE = 'this machine';
 
-export interface FetchedFile {
-  readonly host: string;
-  readonly cut: Extract<PartAnswer, { kind: 'cut' }>;
-  readonly file: CutFile;
-}
+type PartStep = Pick<PartQuestion, 'step' | 'moment' | 'path' | 'from'>;
 
 export interface Parts {
   readonly world: World;
@@ -38,16 +33,16 @@ export interface Parts {
   /** `undefined` for a world that does not run. */
   view(): Promise<WorldView | undefined>;
   /** Returns each asked machine's answer; `undefined` where nobody does. Machines of gateways aren't asked. */
-  askAll(step: PartQuestion['step'], hosts?: readonly string[]): Promise<ReadonlyMap<string, PartAnswer | undefined>>;
-  /** Reads the next piece of a file that was set apart. */
-  read(file: FetchedFile, from: number): Promise<Uint8Array>;
+  askAll(step: PartStep): Promise<ReadonlyMap<string, PartAnswer | undefined>>;
+  /** Reads the next piece of a file that a machine has set apart. */
+  read(host: string, file: CutFile, from: number): Promise<Uint8Array>;
   close(): Promise<void>;
 }
 
 /** Throws `StartError` where there is no world, or where its nodes run without a supervisor. */
 export async function openParts(folder: string, clock: Clock): Promise<Parts> {
   const id = Buffer.from(systemEntropy.bytes(ID_BYTES)).toString('hex');
-  const question = (step: PartQuestion['step']): PartQuestion => ({ kind: 'backup', step, id });
+  const question = (step: PartStep): PartQuestion => ({ kind: 'backup', ...step, id });
   const others = await openOthers(folder, []);
   if (others !== undefined) return openApart(folder, others, question);
   const world = findWorld(folder);
@@ -60,7 +55,7 @@ export async function openParts(folder: string, clock: Clock): Promise<Parts> {
     isRunning,
     view: async () => (isRunning ? viewIn(await askControl(folder, { kind: 'status' })) : undefined),
     askAll: async (step) => new Map([[HERE, await asked.ask(question(step))]]),
-    read: async ({ cut, file }, from) => readPiece(`${cut.folder}/${file.path}`, from, PIECE_BYTES),
+    read: async (_, { path }, from) => bytesIn(HERE, await asked.ask(question({ step: 'read', path, from }))),
     close: asked.close,
   };
 }
@@ -98,7 +93,7 @@ async function askedHere(world: World, clock: Clock): Promise<BackupPeer> {
   return { ask: (question) => part.answer(question), close: () => claim.close() };
 }
 
-function openApart(folder: string, others: Others, question: (step: PartQuestion['step']) => PartQuestion): Parts {
+function openApart(folder: string, others: Others, question: (step: PartStep) => PartQuestion): Parts {
   const { caller, machines, topology } = others;
   const [shared] = trustedReports(topology, machines.reports).values();
   if (shared?.limit !== undefined) {
@@ -107,10 +102,8 @@ function openApart(folder: string, others: Others, question: (step: PartQuestion
       "This folder's certificate can't take a backup. Use the folder keys/operator, or a machine that stores data.",
     );
   }
-  const { own, stock, published, regionHistoryBytes } = shared ?? {};
-  const basePort = basePortOf(topology.nodes);
   return {
-    world: { folder, topology, own, stock, inForce: published?.former, basePort, regionHistoryBytes },
+    world: reportedWorld(folder, others).world,
     isApart: true,
     isRunning: true,
     async view() {
@@ -118,21 +111,24 @@ function openApart(folder: string, others: Others, question: (step: PartQuestion
       if (reply.kind === 'answered') return viewIn(reply);
       throw new StartError('No supervisor of the world answers: start it, or copy the folder of each machine.');
     },
-    async askAll(step, hosts) {
-      const all = hosts ?? [...trustedReports(topology, machines.reports).keys()];
+    async askAll(step) {
+      const all = [...trustedReports(topology, machines.reports).keys()];
       const answers = all.map(
         async (host) => [host, await machines.askOne(host, question(step), STEP_MS_MAX)] as const,
       );
       return new Map(await Promise.all(answers)) as ReadonlyMap<string, PartAnswer | undefined>;
     },
-    async read({ host, file }, from) {
-      const asked = { ...question('read'), path: file.path, from };
-      const piece = (await machines.askOne(host, asked, PIECE_MS_MAX)) as PartAnswer | undefined;
-      if (piece?.kind === 'piece') return Buffer.from(piece.bytes, 'base64');
-      throw new StartError(`${host} stopped answering while its files were fetched: take the backup again.`);
+    async read(host, { path }, from) {
+      const piece = await machines.askOne(host, question({ step: 'read', path, from }), PIECE_MS_MAX);
+      return bytesIn(host, piece as PartAnswer | undefined);
     },
     close: async () => caller.close(),
   };
+}
+
+function bytesIn(host: string, piece: PartAnswer | undefined): Uint8Array {
+  if (piece?.kind === 'piece') return Buffer.from(piece.bytes, 'base64');
+  throw new StartError(`${host} stopped answering while its files were fetched: take the backup again.`);
 }
 
 function viewIn(reply: { readonly kind: string; readonly answer?: unknown }): WorldView | undefined {

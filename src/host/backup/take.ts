@@ -1,61 +1,60 @@
-// `bluemarble backup`: the whole world as it is at one moment, in one folder, while players play.
+// `bluemarble backup FOLDER`: writes one moment of the whole world into a folder, while players play.
 //
-// The CLI calls it. All nodes of all machines stand still together for a fraction of a second; meanwhile each supervisor
-// sets their files apart (`part.ts`). That is what the disks would hold if the power had failed everywhere at once, and
-// every world starts from that. Logs in etcd are read meanwhile (`etcd-tails.ts`).
-// Then the files are fetched. A machine that does not answer is left out, where every group
-// and region has a majority without it.
-// Invariants: nothing is copied unless all nodes stood still at the same time; the folder gets its name when all is in it.
+// The CLI calls it. `take-moment.ts` cuts all logs, and `write-copy.ts` stores them in the format of a continuous backup.
+// This process writes the folder, so the nodes need neither that folder nor its key.
+// Invariants: the key is saved before the first object; the folder gets its name when all is in it.
+import { backupKeys, derivedKey, textOf } from '../../adapters/buckets/backup-key.ts';
+import { makeStudioKey, readStudioKey, studioKeyFile } from '../../adapters/buckets/studio-key-file.ts';
+import { filesBelow, finishFolder, withChecksum, writeWithChecksum } from '../../adapters/node/files/backup-files.ts';
+import { keepFolderOutOfGit } from '../../adapters/node/files/keep-out-of-git.ts';
 import {
-  copyWithChecksum,
-  filesBelow,
-  finishFolder,
-  type ChecksummedFile,
-  withChecksum,
-  writeWithChecksum,
-} from '../../adapters/node/files/backup-files.ts';
-import { makeFolder, namesIn, publishJson, removeFile, removeFolder } from '../../adapters/node/files/process-files.ts';
+  hasFile,
+  makeFolder,
+  namesIn,
+  publishJson,
+  removeFile,
+  removeFolder,
+} from '../../adapters/node/files/process-files.ts';
+import { loadWholeKey } from '../../adapters/node/keys/world-key.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
-import type { Terminal } from '../../adapters/node/terminal.ts';
-import type { Clock } from '../../runtime/ports.ts';
+import { CorruptionError, ForeignDataError } from '../../base/errors.ts';
+import { momentAt } from '../../base/moment.ts';
+import { openBucket } from '../../adapters/buckets/open.ts';
+import { BackupError } from '../../services/backup/backup-error.ts';
 import { unfinishedChanges } from '../../services/changes/unfinished-changes.ts';
-import { withEmbeddedLogs } from '../../services/topology/etcd-logs.ts';
 import { invitationClauses } from '../../services/topology/network.ts';
-import { replaceNode } from '../../services/topology/replacement.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { CommandPorts } from '../core/commands.ts';
 import { printResult } from '../core/lines.ts';
-import { editedOffline, withKeptTopologies } from '../core/logged-topology.ts';
-import type { WorldView } from '../status/view.ts';
+import { withKeptTopologies } from '../core/logged-topology.ts';
 import { pauseUntil, repeat, waitFor } from '../core/waits.ts';
-import { KEY_FILE, saveWorld } from '../core/world-folder.ts';
-import { CONTENTS_FILE, type BackupContents, readContents, whatLacks } from './contents.ts';
-import { EtcdTails } from './etcd-tails.ts';
-import { type FetchedFile, openParts, type Parts } from './parts.ts';
-import { CODE, isCode, type PartAnswer, SILENT_MS_MAX } from './part.ts';
-import { keepFolderOutOfGit } from '../../adapters/node/files/keep-out-of-git.ts';
-import { fileHasher } from '../../adapters/node/code/shared-files.ts';
-import { renameKeptSources } from '../../adapters/node/code/kept-module.ts';
+import { KEY_FILE } from '../core/world-folder.ts';
+import { withWorkFolder } from '../machines/work-folder.ts';
+import type { WorldView } from '../status/view.ts';
+import { type BackupContents, CONTENTS_FILE, FORMAT, readContents, UNFINISHED_FILE } from './contents.ts';
+import { highestMarker, type LogSource, MissedMoment, readRunning, readStopped } from './cut-logs.ts';
+import { type KeyReport, keyText, refuseKeysInside, saveOperatorsKey } from './operators-key.ts';
+import { CODE, SILENT_MS_MAX } from './part.ts';
+import { openParts, type Parts } from './parts.ts';
+import { nodeOfPath, OtherBackup, type TakenMoment, takeMoment } from './take-moment.ts';
+import { type WorldAtMoment, writeCopy } from './write-copy.ts';
 
 /** A region whose primary has just died has another one by then. */
 const CALM_MS_MAX = 15_000;
-/** Of a world on one machine. On several, each machine is given its own by `bluemarble world certs`. */
-const KEYS = [KEY_FILE, 'operator.key', 'certs'];
-
+/** A new leader or a checkpoint may spoil a try. */
+const TRIES_MAX = 5;
 /** Well below the silence after which a supervisor lets another backup begin. */
 const KEEP_EVERY_MS = 2_000;
 /** As a shell reports a process that Ctrl-C ended. */
 const EXIT_STOPPED = 130;
 
-/** In the folder of a backup until it is whole. */
-const UNFINISHED_FILE = 'unfinished.json';
-
 export interface TakeBackupOptions {
   /** The world's folder, or an operator's. */
   readonly folder: string;
-  /** The folder of the backup, which must not be there yet; absolute. */
+  /** The backup's absolute folder, which must be new or empty. */
   readonly into: string;
   readonly isJson: boolean;
+  readonly isPlain?: boolean | undefined;
 }
 
 /** The exit code. Throws `StartError` for what a person must change first; there is no backup then. */
@@ -84,48 +83,110 @@ interface StoppablePorts extends CommandPorts {
   readonly stopped: AbortSignal;
 }
 
-async function writeBackup({ folder, into, isJson }: TakeBackupOptions, ports: StoppablePorts): Promise<void> {
-  const { clock, terminal } = ports;
+async function writeBackup(options: TakeBackupOptions, ports: StoppablePorts): Promise<void> {
+  const { folder, into } = options;
   if (namesIn(into).length > 0) throw new StartError(`${into} is not empty: name a new folder for the backup.`);
   const draft = `${into}.partial`;
   removeUnfinished(draft);
-  const parts = await openParts(folder, clock);
-  let tails: EtcdTails | undefined;
+  const parts = await openParts(folder, ports.clock);
+  const keeping = repeat(ports.clock, KEEP_EVERY_MS, () => parts.askAll({ step: 'keep' }));
   try {
-    const { world } = parts;
-    tails = new EtcdTails(withKeptTopologies(world).topology);
-    const moment = await cutWhenFree(parts, tails, ports);
-    makeFolder(draft);
-    publishJson(draft, UNFINISHED_FILE, {});
-    keepFolderOutOfGit(draft);
-    const fetched = await fetchAll(parts, moment, draft, ports);
-    const topology = topologyOf(parts, moment, draft);
-    const files = [
-      ...(await tails.embed(draft, topology.filled, fetched, clock)),
-      ...(await describe(parts, editedOffline(topology.latest, withEmbeddedLogs(topology.filled)), draft)),
-    ];
-    const { takenAtMs, heldMs, nodes, away } = moment;
-    const contents: BackupContents = {
-      format: 1,
-      world: world.topology.world,
-      takenAtMs,
-      heldMs,
-      nodes,
-      away,
-      files,
-    };
-    publishJson(draft, CONTENTS_FILE, contents);
+    const { keys, ...key } = keyFor(parts.world.topology.world, options);
+    const contents = await tryOften(ports, () => writeDraft(parts, { draft, keys }, ports));
+    publishJson(draft, CONTENTS_FILE, { ...contents, keyId: key.keyId });
     readContents(draft);
     removeFile(draft, UNFINISHED_FILE);
     removeFolder(into);
     finishFolder(draft, into);
-    notify(into, contents, { isJson, isRunning: parts.isRunning, terminal });
+    notify(contents, key, options, ports);
   } finally {
-    tails?.close();
-    await parts.askAll('drop');
+    await keeping.stop();
+    await parts.askAll({ step: 'drop' });
     await parts.close();
     removeFolder(draft);
   }
+}
+
+/** `keys` is empty for a plain backup. An operator's computer has no `world.key`, and keeps a key of its own. */
+function keyFor(world: string, { folder, into, isPlain }: TakeBackupOptions): KeyReport & { readonly keys: string } {
+  if (isPlain === true) return { isEncrypted: false, keys: '' };
+  const [given] = backupKeys();
+  if (given !== undefined) return { isEncrypted: true, keyId: given.id, keys: textOf(given) };
+  if (hasFile(`${folder}/${KEY_FILE}`)) {
+    const key = derivedKey(loadWholeKey(`${folder}/${KEY_FILE}`));
+    return {
+      isEncrypted: true,
+      keyId: key.id,
+      keyFile: saveOperatorsKey(world, key, [folder, into]),
+      keys: textOf(key),
+    };
+  }
+  refuseKeysInside([folder, into]);
+  const keyFile = studioKeyFile(world);
+  const keys = readStudioKey(keyFile) ?? makeStudioKey(keyFile);
+  return { isEncrypted: true, keyId: backupKeys(keys)[0]?.id ?? '', keyFile, keys };
+}
+
+/** It waits once for a killed backup to expire. */
+async function tryOften<Result>(ports: StoppablePorts, attempt: () => Promise<Result>): Promise<Result> {
+  const { clock, terminal, stopped } = ports;
+  for (let [tries, hasWaited] = [1, false]; ; tries++) {
+    try {
+      return await attempt();
+    } catch (cause) {
+      if (cause instanceof OtherBackup && !hasWaited) {
+        terminal.note(
+          `Another backup is being taken, or was killed. This command waits for ${SILENT_MS_MAX / 1_000} s.\n`,
+        );
+        await pauseUntil(clock, SILENT_MS_MAX, () => stopped.aborted);
+        hasWaited = true;
+      } else if (!(cause instanceof MissedMoment) || tries >= TRIES_MAX) throw explained(cause);
+    }
+  }
+}
+
+function explained(cause: unknown): unknown {
+  if (cause instanceof BackupError) return new StartError(`No backup was made, because ${cause.why}.`, { cause });
+  if (!(cause instanceof MissedMoment || cause instanceof CorruptionError || cause instanceof ForeignDataError))
+    return cause;
+  return new StartError(`No backup was made, because ${cause.message}. See \`bluemarble status\`, and try again.`, {
+    cause,
+  });
+}
+
+async function writeDraft(
+  parts: Parts,
+  { draft, keys }: { readonly draft: string; readonly keys: string },
+  ports: StoppablePorts,
+): Promise<BackupContents> {
+  const { clock } = ports;
+  const { topology } = withKeptTopologies(parts.world);
+  await calm(parts, ports);
+  const takenAtMs = clock.wallMs();
+  const taken = await takeMoment(parts, topology);
+  removeFolder(draft);
+  publishJson(makeFolder(draft), UNFINISHED_FILE, {});
+  keepFolderOutOfGit(draft);
+  const bucket = openBucket(draft, { keys });
+  try {
+    await withFiles(parts, taken, ports, async (folder) =>
+      writeCopy(bucket, await worldIn(folder, parts, taken, takenAtMs), { clock, rest: () => rest(ports) }),
+    );
+  } finally {
+    await bucket.close();
+  }
+  const answered = new Set([...taken.cuts.values()].flatMap(({ files }) => files.map(({ path }) => nodeOfPath(path))));
+  const storing = topology.nodes.flatMap(({ name, isGateway }) => (isGateway === true ? [] : name));
+  const [nodes, away] = [storing.filter((name) => answered.has(name)), storing.filter((name) => !answered.has(name))];
+  const objects = ['files', 'index', 'logs'].flatMap((name) => filesBelow(draft, name));
+  const files = objects.map(({ path }) => withChecksum(draft, path));
+  return { format: FORMAT, world: topology.world, takenAtMs, heldMs: 0, nodes, away, files };
+}
+
+/** Local files are read without a turn of the event loop, which signals and timers need. */
+async function rest({ clock, stopped }: StoppablePorts): Promise<void> {
+  await waitFor(clock, 0).over;
+  stopped.throwIfAborted();
 }
 
 /** Of a backup that was cut off; whatever else has that name is a person's. */
@@ -165,163 +226,62 @@ function hindranceIn(view: WorldView | undefined, topology: Topology): string | 
   return sought && `${sought.region} has no primary: \`bluemarble status\` says which nodes are missing.`;
 }
 
-type Cut = Extract<PartAnswer, { kind: 'cut' }>;
-
-/** The files of all nodes at one moment. */
-interface Moment {
-  readonly cuts: ReadonlyMap<string, Cut>;
-  /** A time at which all nodes were paused (Unix). */
-  readonly takenAtMs: number;
-  readonly heldMs: number;
-  readonly nodes: readonly string[];
-  readonly away: readonly string[];
-}
-
-class OtherBackup extends StartError {}
-
-/** Waits until a killed backup has expired. It tries only twice, because each try pauses the other machines' nodes. */
-async function cutWhenFree(parts: Parts, tails: EtcdTails, ports: StoppablePorts): Promise<Moment> {
-  const { clock, terminal, stopped } = ports;
-  const cut = () => calm(parts, ports).then(() => cutAll(parts, tails, clock));
-  try {
-    return await cut();
-  } catch (cause) {
-    if (!(cause instanceof OtherBackup)) throw cause;
-    terminal.note(`Another backup is being taken, or was killed. This command waits for ${SILENT_MS_MAX / 1_000} s.\n`);
-    await pauseUntil(clock, SILENT_MS_MAX, () => stopped.aborted);
-    return cut();
-  }
-}
-
-async function cutAll(parts: Parts, tails: EtcdTails, clock: Clock): Promise<Moment> {
-  const { topology } = parts.world;
-  await tails.follow();
-  const held = await parts.askAll('hold');
-  const takenAtMs = clock.wallMs();
-  let cut: ReadonlyMap<string, PartAnswer | undefined> = new Map();
-  let released: ReadonlyMap<string, PartAnswer | undefined> = new Map();
-  const hosts = [...held].flatMap(([host, answer]) => (answer?.kind === 'held' ? host : []));
-  const nodes = [...held.values()].flatMap((answer) => (answer?.kind === 'held' ? answer.nodes : []));
-  const lack = whatLacks(topology, nodes);
-  try {
-    refuse(held);
-    if (lack === undefined) {
-      cut = await parts.askAll('cut', hosts);
-      await tails.settle();
-    }
-  } finally {
-    released = await parts.askAll('release', hosts);
-  }
-  if (lack !== undefined) throw new StartError(lack);
-  refuse(cut);
-  refuse(released);
-  const cuts = new Map([...cut].flatMap(([host, answer]) => (answer?.kind === 'cut' ? [[host, answer] as const] : [])));
-  const silent = hosts.find((host) => !cuts.has(host) || released.get(host)?.kind !== 'released');
-  if (silent !== undefined) throw new StartError(`${silent} stopped answering meanwhile: take the backup again.`);
-  const heldMs = Math.max(...[...released.values()].map((answer) => (answer?.kind === 'released' ? answer.heldMs : 0)));
-  const away = topology.nodes.flatMap(({ name, isGateway }) =>
-    isGateway === true || nodes.includes(name) ? [] : name,
-  );
-  return { cuts, takenAtMs, heldMs: Math.round(heldMs), nodes, away };
-}
-
-function refuse(answers: ReadonlyMap<string, PartAnswer | undefined>): void {
-  for (const [host, answer] of answers) {
-    if (answer?.kind !== 'refused') continue;
-    const sentence = `No backup was made, because at ${host} ${answer.sentence}.`;
-    throw answer.isBusy === true ? new OtherBackup(sentence) : new StartError(sentence);
-  }
-}
-
-async function fetchAll(
+/** `work` gets a folder with the code, and with the files of the nodes that give a log. */
+async function withFiles(
   parts: Parts,
-  { cuts }: Moment,
-  draft: string,
-  { clock, stopped }: StoppablePorts,
-): Promise<readonly ChecksummedFile[]> {
-  const fetched = new Map<string, ChecksummedFile>();
-  const read = async (file: FetchedFile, from: number): Promise<Uint8Array> => {
-    // Local files are copied without a turn of the event loop, which signals and timers need.
-    await waitFor(clock, 0).over;
-    stopped.throwIfAborted();
-    return parts.read(file, from);
-  };
-  const keeping = repeat(clock, KEEP_EVERY_MS, () => parts.askAll('keep', [...cuts.keys()]));
-  try {
+  { cuts, sources }: TakenMoment,
+  ports: StoppablePorts,
+  work: (folder: string) => Promise<void>,
+): Promise<void> {
+  const [local] = cuts.values();
+  if (!parts.isApart && local !== undefined) return work(local.folder);
+  const wanted = new Set([CODE, ...sources.flatMap(({ nodes }) => nodes.map(({ name }) => name))]);
+  // These files aren't encrypted, so they never touch the backup's disk.
+  return withWorkFolder(parts.world.folder, async (folder) => {
+    keepFolderOutOfGit(makeFolder(folder));
     for (const [host, cut] of cuts) {
       for (const file of cut.files) {
-        // The code of a studio's features is the same on all machines.
-        if (fetched.has(file.path)) continue;
-        const copy = await writeWithChecksum(draft, file, (from) => read({ host, cut, file }, from));
-        fetched.set(file.path, copy);
+        // All machines have the same code.
+        if (!wanted.has(nodeOfPath(file.path)) || hasFile(`${folder}/${file.path}`)) continue;
+        await writeWithChecksum(folder, file, (from) => rest(ports).then(() => parts.read(host, file, from)));
       }
     }
-  } finally {
-    await keeping.stop();
-  }
-  return withRenamedCode(draft, [...fetched.values()]);
+    await work(folder);
+  });
 }
 
-/** A world from before 0.3.0 keeps its code under names that a project's compiler would check. */
-function withRenamedCode(draft: string, files: readonly ChecksummedFile[]): readonly ChecksummedFile[] {
-  renameKeptSources(`${draft}/${CODE}`);
-  const hashOf = fileHasher();
-  const code = filesBelow(draft, CODE).map((file) => ({ ...file, sha256: hashOf(`${draft}/${file.path}`) }));
-  return [...files.filter((file) => !isCode(file)), ...code];
-}
-
-/** Returns the latest topology that a copied node has. In `filled`, the nodes without data have new identities. */
-function topologyOf(
-  { world, isRunning }: Parts,
-  { nodes }: Moment,
-  draft: string,
-): { readonly latest: Topology; readonly filled: Topology } {
-  const { topology: latest } = withKeptTopologies({ folder: draft, topology: world.topology });
-  const change = isRunning ? firstChange(unfinishedChanges(latest), latest) : undefined;
-  if (change !== undefined || latest.nodes.some(({ id }) => world.topology.nodes.every((node) => node.id !== id)))
+/** Throws `StartError` if the topology has begun to change since the command has looked. */
+async function worldIn(folder: string, parts: Parts, taken: TakenMoment, takenAtMs: number): Promise<WorldAtMoment> {
+  const { own, stock, basePort, inForce, regionHistoryBytes } = parts.world;
+  const before = withKeptTopologies(parts.world).topology;
+  const { topology } = withKeptTopologies({ folder, topology: before });
+  const { sources } = taken;
+  const isNew = ({ number }: { readonly number: number }): boolean => sources.every((each) => each.number !== number);
+  const change = parts.isRunning ? firstChange(unfinishedChanges(topology), topology) : undefined;
+  if (change !== undefined || [...topology.groups, ...topology.regions].some(isNew))
     throw new StartError(
-      `No backup was made, because ${change ?? 'a node was added'}. Take it again when that is done.`,
+      `No backup was made, because ${change ?? 'a log was added'}. Take it again when that is done.`,
     );
-  const blank = latest.nodes.map(({ name }) => name).filter((name) => !nodes.includes(name));
-  return { latest, filled: blank.reduce(withAnother, latest) };
-}
-
-/** Writes the world's description into the draft. It also copies the keys if the world has one machine. */
-async function describe(
-  { world, isApart }: Parts,
-  topology: Topology,
-  draft: string,
-): Promise<readonly ChecksummedFile[]> {
-  const { own, stock, basePort, inForce, regionHistoryBytes } = world;
-  saveWorld({ folder: draft, basePort, topology, own, stock, inForce, regionHistoryBytes });
-  const described = ['world.json', 'topology.json'].map((path) => withChecksum(draft, path));
-  if (isApart) return described;
-  const keys = KEYS.flatMap((name) => filesBelow(world.folder, name));
-  return [...described, ...(await Promise.all(keys.map((file) => copyWithChecksum(world.folder, draft, file))))];
-}
-
-/** A node without data begins anew: under its old identity it would have forgotten what it promised. */
-function withAnother(topology: Topology, name: string): Topology {
-  const node = topology.nodes.find((each) => each.name === name);
-  return node === undefined ? topology : replaceNode(topology, node.id).topology;
+  const world = { folder, basePort, topology, own, stock, inForce, regionHistoryBytes };
+  const key = parts.isApart ? undefined : loadWholeKey(`${parts.world.folder}/${KEY_FILE}`);
+  if (parts.isRunning)
+    return { ...taken, world, key, read: (source: LogSource) => readRunning(world, source, taken.moment) };
+  let moment = momentAt(takenAtMs);
+  for (const source of sources) moment = Math.max(moment, highestMarker((await readStopped(world, source)).stored) + 1);
+  return { world, key, moment, sources, read: (source) => readStopped(world, source) };
 }
 
 function notify(
-  into: string,
-  contents: BackupContents,
-  {
-    isJson,
-    isRunning,
-    terminal,
-  }: { readonly isJson: boolean; readonly isRunning: boolean; readonly terminal: Terminal },
+  { files, ...rest }: BackupContents,
+  key: KeyReport,
+  { into, isJson }: TakeBackupOptions,
+  { terminal }: CommandPorts,
 ): void {
-  const { files, ...rest } = contents;
   const bytes = files.reduce((sum, file) => sum + file.bytes, 0);
-  const { away, heldMs, nodes } = contents;
-  const waited = isRunning ? `; players waited ${heldMs} ms` : '';
-  const silent = `${away.join(', ')} did not answer. Other nodes have copies of all their data. In a world from this backup, the others fill them`;
-  printResult(terminal, isJson, { folder: into, ...rest, bytes, files: files.length }, [
-    `${into} has the whole world: ${nodes.length} nodes, ${(bytes / 1e6).toFixed(1)} MB${waited}`,
-    ...(away.length === 0 ? [] : [silent]),
+  const { away, nodes } = rest;
+  printResult(terminal, isJson, { folder: into, ...rest, bytes, files: files.length, ...key }, [
+    `${into} has the whole world: ${nodes.length} nodes, ${(bytes / 1e6).toFixed(1)} MB`,
+    ...(away.length === 0 ? [] : [`${away.join(', ')} didn't answer. Other nodes have copies of their data.`]),
+    key.isEncrypted ? keyText(key) : "It isn't encrypted, so keep it on an encrypted disk.",
   ]);
 }

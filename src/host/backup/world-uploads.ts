@@ -19,7 +19,7 @@ const FILES_AT_ONCE = 8;
 export interface WorldUploadsOptions {
   readonly bucket: Bucket;
   readonly timeline: string;
-  readonly key: Uint8Array;
+  readonly key: Uint8Array | undefined;
   readonly facts: NodeFacts;
   topology(): Topology;
   /** Nodes connect only if they have the same skips. A node that is cut off may have one that the world never took. */
@@ -59,7 +59,7 @@ export class WorldUploads {
   /** A known key never becomes the newest again, so an old world can't bring a leaked key back. */
   async #uploadKey(): Promise<void> {
     const { bucket, key } = this.#o;
-    if (staffHalfOf(key) === null) return;
+    if (key === undefined || staffHalfOf(key) === null) return;
     const [names, mark] = [await listNames(bucket, KEYS), markOfKey(key)];
     if (names.some((name) => name.endsWith(mark))) return;
     valueOf(await bucket.put(`${KEYS}${sortable(Number.parseInt(names.at(-1) ?? '0') + 1)}-${mark}`, key));

@@ -14,12 +14,12 @@ import { endOfState, type StoredState } from '../../runtime/stored-log.ts';
 import { randomName } from '../../services/backup/timeline.ts';
 import { type LogPlan, logsOf } from '../../services/changes/unfinished-changes.ts';
 import { withMembersNamed } from '../../services/groups/named-members.ts';
-import { LOGS_ARE_EMBEDDED } from '../../services/restore/embedded-log.ts';
 import { repeatAccess } from '../../services/restore/later-access.ts';
 import { type RepeatedErasures, repeatErasures } from '../../services/restore/later-erasures.ts';
 import { openPastLog, type PastLog } from '../../services/restore/past-log.ts';
 import {
   isOnOneMachine,
+  LOGS_ARE_EMBEDDED,
   onOneMachine,
   restoredTopology,
   withoutGateways,

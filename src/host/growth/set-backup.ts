@@ -26,6 +26,7 @@ import { readPlaces } from '../core/topology-file.ts';
 import { waitFor } from '../core/waits.ts';
 import { KEY_FILE, TOPOLOGY_FILE } from '../core/world-folder.ts';
 import { type OrderKey, sendOrder } from '../backup/backup-orders.ts';
+import { CONTENTS_FILE } from '../backup/contents.ts';
 import { type KeyReport, keyText, saveOperatorsKey } from '../backup/operators-key.ts';
 import { VERSIONED } from '../backup/versioned-bucket.ts';
 
@@ -137,6 +138,7 @@ function changeFor(request: BackupRequest, { backup, backupId = newId() }: Topol
   if (to === undefined) throw new StartError('This world has no continuous backup yet. Name its address with --to.');
   if (isInside(to, request.folder))
     throw new StartError(`${to} is inside the world's folder, and would be lost with it. Name another disk, or S3.`);
+  if (hasFile(`${to}/${CONTENTS_FILE}`)) throw new StartError(`${to} has a one-time backup. Name a new folder.`);
   return { kind: 'set-backup', backup: planOf({ to, keepMs, lossMs }), id: backupId };
 }
 

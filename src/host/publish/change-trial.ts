@@ -2,20 +2,17 @@
 //
 // `up` tries each change this way, and refuses one that would leave a log with its old rules. `--dry-run` prints the
 // findings and exits. If a studio's migration never finishes, the thread is terminated.
-import { Etcd } from '../../adapters/log/etcd.ts';
 import { lookInto } from '../../adapters/node/files/disk.ts';
 import { startThread, workInThread } from '../../adapters/node/processes/thread.ts';
 import { systemClock } from '../../adapters/node/clock.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { CorruptionError, ForeignDataError } from '../../base/errors.ts';
-import { newestCheckpoint } from '../../runtime/checkpoints.ts';
-import { restOfLog } from '../../runtime/external-log-reader.ts';
 import { endOfState, newestStates, type StoredState } from '../../runtime/stored-log.ts';
-import type { Clock, ReadDisk } from '../../runtime/ports.ts';
+import type { Clock } from '../../runtime/ports.ts';
 import { logRules, type WorldCode } from '../../services/topology/log-rules.ts';
 import { shardsOf } from '../../services/topology/shards.ts';
 import { surroundingsOf } from '../../services/topology/surroundings.ts';
-import { type GroupPlan, type Topology } from '../../services/topology/topology.ts';
+import type { Topology } from '../../services/topology/topology.ts';
 import type { NamedFeatures } from '../../presets/changes/former-world.ts';
 import { hiddenInStore } from '../../presets/changes/unnamed-losses.ts';
 import { stockFeatures, worldFeatures } from '../../presets/registry.ts';
@@ -37,6 +34,7 @@ import {
 } from '../code/log-trial.ts';
 import { heldLines } from '../status/removed-goods.ts';
 import { retryIfFileVanishes } from '../checkpoints/restoring.ts';
+import { storedInEtcd } from '../machines/etcd-log.ts';
 import { logFolders } from '../machines/log-files.ts';
 import { readHang, removeHang, startWatchdog } from '../../adapters/node/processes/watchdog.ts';
 import { HANG_MS } from '../hangs/hang-watch.ts';
@@ -290,7 +288,7 @@ export function changedLogs({
     ...groups.map((plan) => {
       const { name, number } = plan;
       const isOutside = plan.log === 'etcd' && topology.engines?.log !== undefined;
-      const outside = (): Promise<StoredState | undefined> => storedOutside(plan, disks, topology);
+      const outside = (): Promise<StoredState | undefined> => storedInEtcd(plan, disks, topology);
       return { name, number, isRegion: false, plan, stored: isOutside ? outside : () => states.get(number) };
     }),
     ...topology.regions
@@ -307,32 +305,6 @@ export function changedLogs({
         };
       }),
   ];
-}
-
-/**
- * Returns the newest snapshot of any member, and the later entries from etcd. Throws `StartError` if etcd doesn't
- * answer.
- */
-async function storedOutside(
-  { name, logSuffix }: GroupPlan,
-  disks: readonly ReadDisk[],
-  { engines, world }: Topology,
-): Promise<StoredState | undefined> {
-  const saved = disks.flatMap((disk) => newestCheckpoint(disk, name, { from: { term: 0, index: 0 }, world }) ?? []);
-  const snapshot = saved.toSorted((a, b) => b.index - a.index)[0];
-  const etcd = new Etcd(engines?.log ?? '');
-  try {
-    const { entries } = await restOfLog(snapshot?.index ?? 0, async (after) => {
-      const page = await etcd.log(world, name, logSuffix).read(after);
-      if (page.kind === 'done') return page.value;
-      throw new StartError(
-        `the log of ${name} can't be read where it is kept (${page.why}), and so the change not be tried`,
-      );
-    });
-    return { snapshot, entries };
-  } finally {
-    etcd.close();
-  }
 }
 
 /** Returns the error message for a refused change. */

@@ -17,7 +17,7 @@ import { saveWorld } from '../core/world-folder.ts';
 import type { Answer, Question } from '../supervisor/questions.ts';
 import { isOperatorsFolder, relay } from '../machines/operators-folder.ts';
 import { sendCode } from './send-code.ts';
-import { withWorkFolder } from './work-folder.ts';
+import { withWorkFolder } from '../machines/work-folder.ts';
 
 /** A slow line needs this long for one request. */
 const SEND_MS_MAX = 30_000;

@@ -11,7 +11,7 @@ import { openOthers, type Others } from '../machines/far-world.ts';
 import { LOG_PIECE_BYTES, type LogFilesAnswer, type LogFilesQuestion, logFolders } from '../machines/log-files.ts';
 import type { WorldView } from '../status/view.ts';
 import { isHere, type World } from '../core/world-folder.ts';
-import { withWorkFolder } from './work-folder.ts';
+import { withWorkFolder } from '../machines/work-folder.ts';
 
 /** A healthy copy of a busy log is always a few entries behind. */
 const LAG_MAX = 100;

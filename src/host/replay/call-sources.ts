@@ -14,7 +14,7 @@ import { retryIfFileVanishes } from '../checkpoints/restoring.ts';
 import { type LogFilesAnswer, type LogFilesQuestion, logFolders } from '../machines/log-files.ts';
 import { changedLogs } from '../publish/change-trial.ts';
 import { copyFiles } from '../publish/fetched-logs.ts';
-import { withWorkFolder } from '../publish/work-folder.ts';
+import { withWorkFolder } from '../machines/work-folder.ts';
 import { isHere, type World } from '../core/world-folder.ts';
 import { cutTo, type DiskHistory, historyOnDisks, type WantedSpan } from './stored-history.ts';
 

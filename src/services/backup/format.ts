@@ -42,7 +42,7 @@ export type Layout = Infer<typeof layout>;
 const chunk = object({ after: position, last: position, entries: bytes, layout: nullable(layout) });
 export type Chunk = Infer<typeof chunk>;
 
-/** A base is a whole state. The entries after it are in `bundle` and later ones. */
+/** A base is a whole state. The entries after it are in `bundle` and later ones. An empty log's has no parts. */
 const base = object({ index: count, moment: count, bundle: count, serial: count, parts: count });
 export type Base = Infer<typeof base>;
 

@@ -148,7 +148,8 @@ export function topologyOf({ topology }: Layout): Topology {
   return decoded('with the topology', () => parseTopology(JSON.parse(topology)));
 }
 
-async function readBase(shelf: Shelf, base: Base): Promise<Snapshot> {
+async function readBase(shelf: Shelf, base: Base): Promise<Snapshot | undefined> {
+  if (base.parts === 0) return undefined;
   const parts: Uint8Array[] = [];
   const fetch = (part: number): Promise<Uint8Array> => readObject(shelf.bucket, baseKey(shelf, base, part), bytes);
   for await (const part of fetchRange(0, base.parts, fetch)) parts.push(part);

@@ -20,6 +20,7 @@ import { FENCED } from './backup-id.ts';
 import { BucketJob } from './bucket-job.ts';
 import { Layouts, type LayoutSource } from './layouts.ts';
 import { LogTail } from './log-tail.ts';
+import { type MarkedLogs, markLogs } from './marked-logs.ts';
 import { MomentRelay } from './moment-relay.ts';
 import { paceOf } from './pace.ts';
 import { RestKeeper } from './rest-keeper.ts';
@@ -178,6 +179,10 @@ export class NodeBackup implements LogBackup {
     const { moment, clock, isClockChecked } = this.#o;
     moment.reach((isClockChecked?.() === false ? moment.now : momentAt(clock.wallMs())) + 1);
     for (const log of this.#logs.values()) if (log.leads()) log.appendMarker();
+  }
+
+  markMoment(moment: number): Promise<MarkedLogs> {
+    return markLogs(this.#o, [...this.#logs.values()], moment);
   }
 
   /** Ships the rest within two seconds. It calls `stopLogs` as soon as it needs the logs no more. */

@@ -29,8 +29,11 @@ export function isClosed(node: { readonly topology: Topology; readonly backup?: 
 /** Gives the topology a timeline that begins after `moment`, if it needs one. */
 export function withTimeline(topology: Topology, moment: number, entropy: Entropy): Topology {
   if (topology.backup === undefined || timelineOf(topology) !== undefined) return topology;
-  const id = `${String(moment + 1).padStart(10, '0')}-${randomName(entropy)}`;
-  return { ...topology, timeline: { id, rewind: topology.rewind?.id ?? null } };
+  return { ...topology, timeline: { id: newTimeline(moment + 1, entropy), rewind: topology.rewind?.id ?? null } };
+}
+
+export function newTimeline(firstMoment: number, entropy: Entropy): string {
+  return `${String(firstMoment).padStart(10, '0')}-${randomName(entropy)}`;
 }
 
 /** Returns two hexadecimal digits for each byte. */

@@ -9,6 +9,11 @@ import { replaceNode } from '../topology/replacement.ts';
 import { type MomentRestore, rewindToMoment } from '../topology/rewind.ts';
 import { lostIn, parseTopology, type Topology } from '../topology/topology.ts';
 
+/** Tells an operator where the logs of a restored world are, if that world knows an etcd. */
+export const LOGS_ARE_EMBEDDED: string =
+  "All logs of this world are embedded, so it doesn't touch the old world's keys in etcd. " +
+  'To move one there, run `bluemarble world move-log GROUP etcd`.';
+
 const LOOPBACK = '127.0.0.1';
 /** A node of the default topology listens for other nodes this far above its port for players. */
 const PEER_PORTS_ABOVE = 50;
@@ -20,14 +25,18 @@ const GLOBAL_PORTS = 5;
  * All its logs are embedded, because the old world may still use those in etcd.
  */
 export function restoredTopology(atCut: Topology, restore: MomentRestore): Topology {
-  const embedded = withEmbeddedLogs(atCut);
-  const whole = lostIn(atCut).reduce((topology, { id }) => replaceNode(topology, id).topology, embedded);
+  const whole = withAllNodesWhole(atCut);
   return parseTopology({
     ...(restore.isSealed ? { ...withBackup(whole, undefined), engines: {} } : whole),
     revision: (atCut.revision ?? 0) + 1,
     highest: highestOf(whole),
     rewind: rewindToMoment(restore, atCut.rewind),
   });
+}
+
+/** Embeds all logs, and gives each lost node a successor. */
+export function withAllNodesWhole(atCut: Topology): Topology {
+  return lostIn(atCut).reduce((topology, { id }) => replaceNode(topology, id).topology, withEmbeddedLogs(atCut));
 }
 
 export function isOnOneMachine({ nodes }: Pick<Topology, 'nodes'>): boolean {

@@ -52,6 +52,7 @@ test("a key that a gateway's machine may have too can't redirect the backup", as
       {
         topology: () => topology,
         status: () => ({}) as NodeStatus,
+        markMoment: () => undefined,
         changeTopology: async () => ({ kind: 'done', topology, isChanged: true }),
       },
       { key: new Uint8Array(keyBytes).fill(1), isSupervised: false },

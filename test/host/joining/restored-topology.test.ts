@@ -7,6 +7,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
 
+import { systemClock } from '../../../src/adapters/node/clock.ts';
+import { systemEntropy } from '../../../src/adapters/node/keys/secrets.ts';
+import { openTerminal } from '../../../src/adapters/node/terminal.ts';
 import { nodeId } from '../../../src/base/id.ts';
 import { TopologyAdopter } from '../../../src/host/joining/catching-up.ts';
 import { knownWorld } from '../../../src/host/joining/joining.ts';
@@ -19,6 +22,7 @@ import { noteRewind } from '../../../src/host/backup/backup-rewind.ts';
 import { beginFromBackup } from '../../../src/host/backup/contents.ts';
 import { findWorld, saveWorld } from '../../../src/host/core/world-folder.ts';
 
+const PORTS = { terminal: openTerminal(), clock: systemClock, entropy: systemEntropy };
 const FOUNDED = parseTopology(smallTopology({ basePort: 7_400, gateways: 0 }));
 const OLD: Topology = { ...FOUNDED, revision: 9 };
 /** The backups are from before the first change, and from after it. The last world was restored on other machines. */
@@ -101,7 +105,7 @@ test('two restores of one backup refuse each other, unless several machines rest
   writeFileSync(join(backup, 'backup.json'), JSON.stringify(contents));
   const restore = async (only?: readonly string[], again?: string) => {
     const folder = mkdtempSync(join(root, 'world-'));
-    const warnings = await beginFromBackup({ backup, folder, only, again });
+    const warnings = await beginFromBackup({ backup, folder, only, again }, PORTS);
     const { topology } = findWorld(folder) ?? assert.fail();
     return { warnings, topology, identity: readFileSync(join(folder, known), 'utf8') };
   };

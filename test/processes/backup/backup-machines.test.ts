@@ -1,6 +1,6 @@
 // A backup of a world on three machines, one of which is away, and a new world on the same machines that begins from it.
 import assert from 'node:assert/strict';
-import { readFileSync, renameSync } from 'node:fs';
+import { renameSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { furnish, whyNoMachines } from '../../support/machines.ts';
@@ -38,7 +38,7 @@ test(
     const backup = join(machines.folder, 'monday');
     const taken = await asked('backup', backup, '--json');
     assert.equal(taken.code, 0, taken.err);
-    const { away, heldMs, nodes } = JSON.parse(taken.out);
+    const { away, nodes } = JSON.parse(taken.out);
     assert.deepEqual(
       [nodes.toSorted(), away],
       [
@@ -46,7 +46,6 @@ test(
         ['global-3', 'spare'],
       ],
     );
-    t.diagnostic(`all nodes stood still for ${heldMs} ms`);
     assert.match((await asked('backup', backup, '--check')).out, /is whole: small/);
     await played;
     const before = (await asked('world', 'audit', 'player', '1')).out;
@@ -75,7 +74,5 @@ test(
       'what happened before the backup is known',
     );
     await play(join(machines.folder, 'machine-1'), '5s');
-    const { retired } = JSON.parse(readFileSync(join(machines.folder, 'machine-3', 'topology.json'), 'utf8'));
-    assert.deepEqual(retired, [3, 6], 'the nodes that were away have new identities');
   },
 );

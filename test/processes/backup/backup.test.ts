@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { appendFileSync, cpSync, existsSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import test from 'node:test';
 import { untilNight } from '../../support/nightly.ts';
 import { player, valueOf } from '../../support/players.ts';
-import { PROGRAM } from '../../support/program.ts';
+import { PROGRAM, runCommand } from '../../support/program.ts';
 import { allUp, end, order, reportOf, traded, until, up, upSixNodes } from '../../support/real-world.ts';
 
 async function bluemarble(...words: string[]): Promise<{ readonly code: number | null; readonly said: string }> {
@@ -27,6 +27,8 @@ test('a backup is the world of one moment, and a new world goes on from there', 
   const taken = await bluemarble('backup', backup, '--data', world.folder);
   assert.equal(taken.code, 0, taken.said);
   assert.match(taken.said, /has the whole world: 6 nodes/);
+  assert.match(taken.said, /It's encrypted, and its key is in /);
+  assert.equal(readFileSync(join(backup, 'files/owner')).indexOf('BME1'), 0);
   valueOf(await ada.call('names.release', null));
   ada.close();
   await end(world, 'SIGINT');
@@ -36,6 +38,9 @@ test('a backup is the world of one moment, and a new world goes on from there', 
   );
 
   const next = `${world.folder}-next`;
+  const keyless = await runCommand(['up', '--replace', '--backup', backup, '--data', next], { XDG_CONFIG_HOME: next });
+  assert.match(keyless.err, /the backup is encrypted/);
+  assert.equal(existsSync(next), false);
   const former = up(t, next, '--json', '--players', '4', '--replace', '--backup', backup);
   await until(former, (now) => allUp(now) && traded(5)(now));
   const again = await player(t, { name: 'ada', ports });
@@ -55,6 +60,8 @@ test('a backup is the world of one moment, and a new world goes on from there', 
   const broken = (await reportOf(former)).invariants.filter(({ held }) => !held).map(({ name }) => name);
   assert.deepEqual(broken, ['no node ended by itself'], 'a folder of the old world is turned away');
   assert.match((await bluemarble('up', '--replace', '--backup', backup, '--data', next)).said, /has a world already/);
+  assert.deepEqual(readFileSync(join(next, 'world.key')), readFileSync(join(world.folder, 'world.key')));
+  assert.equal((await bluemarble('backup', backup, '--check')).code, 0, 'a restored world leaves its backup alone');
   await notWhole(next);
 });
 
@@ -73,15 +80,13 @@ async function notWhole(folder: string): Promise<void> {
   assert.deepEqual([existsSync(`${backup}.partial`), existsSync(join(backup, 'global-9'))], [false, false]);
   assert.match((await bluemarble('backup', backup, '--data', folder)).said, /is not empty/);
   assert.match((await bluemarble('backup', backup, '--check')).said, /is whole: small as it was at/);
-  const journal = readdirSync(join(backup, 'global-1')).find((name) => name.startsWith('journal')) ?? '';
-  appendFileSync(join(backup, 'global-1', journal), 'more');
+  assert.match((await bluemarble('backup', '--rehearse', backup)).said, /all checks passed/);
+  appendFileSync(join(backup, 'files/owner'), 'more');
   const damaged = await bluemarble('backup', backup, '--check');
-  assert.deepEqual([damaged.code, /global-1.journal-.* has \d+ bytes instead of/.test(damaged.said)], [1, true]);
+  assert.deepEqual([damaged.code, /files.owner has \d+ bytes instead of/.test(damaged.said)], [1, true]);
   assert.match(
     (await bluemarble('up', '--replace', '--backup', backup, '--data', next)).said,
     /is damaged, so no world was started/,
   );
-  rmSync(join(backup, 'backup.json'));
-  const half = await bluemarble('up', '--replace', '--backup', backup, '--data', next);
-  assert.deepEqual([half.code, /is not a complete backup/.test(half.said), existsSync(next)], [2, true, false]);
+  assert.equal(existsSync(next), false);
 }

@@ -22,6 +22,7 @@ import { allUp, end, folderOf, order, reportOf, traded, until, up, type Up } fro
 import type settled from '../../support/settled-realms.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 import { PATIENCE_MS, waitUntil } from '../../support/wait-until.ts';
+import { unpacked } from '../../support/unpacked-backup.ts';
 
 const skip = untilNight || (etcd.find() === undefined && `etcd is not installed: ${etcd.install}`);
 const WHY = ['--why', 'a ticket'];
@@ -179,7 +180,7 @@ test('a world in etcd gains shards and backups, and comes back without its disks
     const later = folderOf(each);
     await next.pause();
     const refused = await runCommand(['backup', later, '--data', restored.folder]);
-    assert.match(refused.err, /No backup was made, because etcd doesn't answer/);
+    assert.match(refused.err, /etcd doesn't answer this machine/);
     await next.resume();
     await run(restored.folder, 'backup', later);
     const twin = await started(each, '--replace', '--backup', later, ...players);
@@ -256,8 +257,9 @@ test(
     });
     assert.deepEqual(JSON.parse(await world.run(2, 'backup', copy, '--json')).away, ['node-1']);
     await world.run(2, 'backup', copy, '--check');
-    const copied = findWorld(copy)?.topology ?? assert.fail();
-    const disks = ['node-4', 'node-5'].map((name) => lookInto(join(copy, name)));
+    const restored = await unpacked(t, copy);
+    const copied = findWorld(restored)?.topology ?? assert.fail();
+    const disks = ['node-4', 'node-5'].map((name) => lookInto(join(restored, name)));
     for (const disk of disks)
       assert.equal(newestStates([disk], copied.groups, copied.world).size, copied.groups.length);
     assert.deepEqual(groupsInEtcd(copied), []);

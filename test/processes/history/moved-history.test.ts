@@ -10,6 +10,7 @@ import { type Computer, loopbackWorld, whyNoLoopbackMachines as skip } from '../
 import { untilNight } from '../../support/nightly.ts';
 import { valueOf } from '../../support/players.ts';
 import { until } from '../../support/real-world.ts';
+import { unpacked } from '../../support/unpacked-backup.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { isWhole } from '../../support/world-on-machines.ts';
 
@@ -61,7 +62,7 @@ test(
     assert.ok(hasGreeting(join(fifth.data, 'more')));
     assert.match(await done('player export ann'), /good morning/);
     await done('backup saved');
-    assert.ok(hasGreeting(join(operator.project, 'saved/more')));
+    assert.ok(hasGreeting(join(await unpacked(t, join(operator.project, 'saved')), 'more')));
 
     // Without its files, a copy's history begins at its checkpoint.
     await done('region checkpoint');

@@ -10,6 +10,7 @@ import { untilNight } from '../../support/nightly.ts';
 import { runCommand } from '../../support/program.ts';
 import { allUp, end, order, until, upSixNodes } from '../../support/real-world.ts';
 import { waitUntil } from '../../support/wait-until.ts';
+import { unpacked } from '../../support/unpacked-backup.ts';
 
 test(
   'a node trims to the limit of `up`, and a backup keeps the limit and the mark',
@@ -31,6 +32,7 @@ test(
     const backup = join(world.folder, '..', 'backup');
     const { code, err } = await runCommand(['backup', backup, '--data', world.folder]);
     assert.equal(code, 0, err);
-    assert.deepEqual([findWorld(backup)?.regionHistoryBytes, trimmedLogsIn(join(backup, 'east'))], [0, ['east-99']]);
+    const copy = await unpacked(t, backup);
+    assert.deepEqual([findWorld(copy)?.regionHistoryBytes, trimmedLogsIn(join(copy, 'east'))], [0, ['east-99']]);
   },
 );

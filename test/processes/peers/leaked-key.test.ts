@@ -1,14 +1,12 @@
 // The steps for a leaked `world.key` have the effects that the manual's page on security names.
 import assert from 'node:assert/strict';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { feature, t as column, table, world as studioWorld } from 'bluemarble';
-import { systemClock } from '../../../src/adapters/node/clock.ts';
 import { openSecrets } from '../../../src/adapters/node/keys/secrets.ts';
 import { openTerminal } from '../../../src/adapters/node/terminal.ts';
 import { loadOrCreateWorldKey, loadWorldKey } from '../../../src/adapters/node/keys/world-key.ts';
-import { takeBackup } from '../../../src/host/backup/take.ts';
 import { replaceKey } from '../../../src/host/staff/replace-key.ts';
 import { KEY_FILE, saveWorld } from '../../../src/host/core/world-folder.ts';
 import { issueKey } from '../../../src/services/outside/service-key.ts';
@@ -38,12 +36,6 @@ function stoppedWorld(t: TestContext): string {
   loadOrCreateWorldKey(join(folder, KEY_FILE));
   return folder;
 }
-
-test('a backup of a world on one machine contains its key', async (t) => {
-  const [folder, into] = [stoppedWorld(t), folderOf(t)];
-  assert.equal(await takeBackup({ folder, into, isJson: true }, { terminal, clock: systemClock }), 0);
-  assert.deepEqual(readFileSync(join(into, KEY_FILE)), readFileSync(join(folder, KEY_FILE)));
-});
 
 test("a service's Idempotency-Keys outlast a restart, but not `replace-key`", { skip: untilNight }, async (t) => {
   const folder = stoppedWorld(t);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import test from 'node:test';
+import test, { type TestContext } from 'node:test';
 import type { Client } from '../../../src/client/index.ts';
 import { findWorld, livingNodes } from '../../../src/host/core/world-folder.ts';
 import {
@@ -18,6 +18,7 @@ import { RunbookCommands } from '../../support/runbook-commands.ts';
 import { TIPS_CALLS, TIPS_WORLD } from '../../support/tips-world.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { isWhole } from '../../support/world-on-machines.ts';
+import { unpacked } from '../../support/unpacked-backup.ts';
 
 const skip = whyNoLoopbackMachines || untilNight;
 const NEW_HOST = '127.0.0.4';
@@ -92,10 +93,10 @@ async function lookAfterPlayers(operator: Operator, bob: Client): Promise<void> 
   assert.match(await operator.run(skipUndo, 2), /There is no saga shop\/74/);
 }
 
-async function backUp(operator: Operator, first: Computer): Promise<void> {
+async function backUp(t: TestContext, operator: Operator, first: Computer): Promise<void> {
   await operator.repeat(['backup', 'monday']);
   const logsIn = (folder: string): unknown => JSON.parse(readFileSync(join(folder, 'topology.json'), 'utf8')).groups;
-  assert.deepEqual(logsIn(join(operator.computer.project, 'monday')), logsIn(first.data));
+  assert.deepEqual(logsIn(await unpacked(t, join(operator.computer.project, 'monday'))), logsIn(first.data));
 }
 
 async function publish(operator: Operator, ann: Client): Promise<void> {
@@ -165,7 +166,7 @@ test('every command of the runbook works on three machines with features of thei
   assert.match(await operator.run(runbook.words('region zone split NAME', { NAME: 'west' }), 1), /with --at/);
   await lookAfterPlayers(operator, bob);
   await publish(operator, ann);
-  await backUp(operator, first);
+  await backUp(t, operator, first);
   const fourth = await replaceMachine(operator, world);
   assert.equal(valueOf(await bob.ask('tips.give', { to: ann.player })), 2);
   await until(first.world, ({ groups }) => groups.every(({ members }) => members.every(({ lag }) => lag === 0)));

@@ -6,7 +6,6 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { systemClock } from '../../../src/adapters/node/clock.ts';
-import { askControl } from '../../../src/adapters/node/processes/control.ts';
 import { openTerminal } from '../../../src/adapters/node/terminal.ts';
 import { readContents } from '../../../src/host/backup/contents.ts';
 import { takeBackup } from '../../../src/host/backup/take.ts';
@@ -17,7 +16,7 @@ import { waitUntil } from '../../support/wait-until.ts';
 
 const skip = process.platform !== 'linux' || untilNight;
 
-/** Takes a backup. `whileCopying` runs once, after the pause, and gets the function that Ctrl-C would call. */
+/** Takes a backup. `whileCopying` runs once, after the cut, and gets the function that Ctrl-C would call. */
 function backUp({ folder }: Up, into: string, whileCopying: (pressCtrlC: () => void) => void): Promise<number> {
   let pressCtrlC = (): void => {};
   const onStop = (stop: () => void): (() => void) => {
@@ -46,11 +45,12 @@ function stateOf(pid: number): string | undefined {
 }
 
 test(
-  'a cancelled backup blocks no other, a backup has the date of its pause, and no node stays frozen',
+  'a cancelled backup blocks no other, a backup has the date of its cut, and no paused node stays frozen',
   { skip },
   async (t) => {
     const { world } = await upSixNodes(t);
-    const pids = pidsOf(await until(world, allUp));
+    const view = await until(world, allUp);
+    const [pids, names] = [pidsOf(view), view.nodes.map(({ name }) => name)];
     const into = `${world.folder}-backup`;
     assert.equal(await backUp(world, into, (pressCtrlC) => pressCtrlC()), 130);
     assert.deepEqual([into, `${into}.partial`, join(world.folder, '.backup')].filter(existsSync), []);
@@ -61,7 +61,7 @@ test(
     const { takenAtMs } = readContents(into);
     assert.ok(begunAtMs <= takenAtMs && takenAtMs <= copyingAtMs, 'the date is from before the files were copied');
 
-    await askControl(world.folder, { kind: 'backup', step: 'hold', id: 'last' });
+    await order(world, { kind: 'pause', nodes: names });
     await waitUntil('all nodes are paused', () => pids.every((pid) => stateOf(pid) === 'T'));
     world.process.kill('SIGKILL');
     await waitUntil('all nodes have ended with their supervisor', () =>

@@ -8,17 +8,19 @@ import { stockFeatures } from '../../../src/presets/registry.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { Checkpoints } from '../../../src/runtime/checkpoints.ts';
 import { Journal } from '../../../src/runtime/journal.ts';
-import { endOfState } from '../../../src/runtime/stored-log.ts';
+import { endOfState, newestStates } from '../../../src/runtime/stored-log.ts';
+import { cutBefore, diskBefore } from '../../../src/services/backup/marked-logs.ts';
+import { MomentWriter } from '../../../src/services/backup/moment-writer.ts';
 import { findCut, listBackup, type WorldCut } from '../../../src/services/backup/reader.ts';
-import type { LogPlan } from '../../../src/services/changes/unfinished-changes.ts';
+import { type LogPlan, logsOf } from '../../../src/services/changes/unfinished-changes.ts';
 import { withMembersNamed } from '../../../src/services/groups/named-members.ts';
-import { embedLogs, ExternalTail } from '../../../src/services/restore/embedded-log.ts';
 import { restoredTopology } from '../../../src/services/restore/restored-topology.ts';
 import { writeDisks } from '../../../src/services/restore/write-disks.ts';
 import { withBackup } from '../../../src/services/topology/backup-plan.ts';
-import { groupsInEtcd, withEmbeddedLogs, withLogsInEtcd } from '../../../src/services/topology/etcd-logs.ts';
+import { withEmbeddedLogs, withLogsInEtcd } from '../../../src/services/topology/etcd-logs.ts';
 import { shardsOf, withShardAdded, withShards } from '../../../src/services/topology/shards.ts';
 import { seedTopology, type Topology } from '../../../src/services/topology/topology.ts';
+import { MemoryBucket } from '../../../src/sim/machine/bucket.ts';
 import { VirtualDisk } from '../../../src/sim/machine/disk.ts';
 import { FIRST_GOLD } from '../../../src/system/holdings.ts';
 import { openCopyStorage } from '../../support/copy-storage.ts';
@@ -182,6 +184,34 @@ function assertGifts(gold: readonly number[], gifts: readonly Gift[], atMs: numb
   }
 }
 
+/** Does what `bluemarble backup FOLDER` does. Play goes on between the marker and the copy. */
+async function copyOnce(world: EtcdWorld): Promise<MemoryBucket> {
+  const mark = (moment: number) =>
+    world.resolved(
+      Promise.all(
+        [...world.nodes].map(async ([id, node]) => ({ id, ...(await (node.markMoment(moment) ?? assert.fail())) })),
+      ),
+    );
+  const moment = Math.max(...(await mark(0)).map(({ next }) => next));
+  const marked = await mark(moment);
+  const [bucket, topology] = [new MemoryBucket(), world.latestTopology];
+  await world.clock.live(200);
+  const layout = { topology: JSON.stringify(topology), logs: logsOf(topology).map(({ number }) => number), store: [] };
+  const writer = new MomentWriter({ bucket, timeline: `${moment}-ab`, moment, world: topology.world, layout });
+  for (const plan of logsOf(topology)) {
+    const led = marked.flatMap(({ id, logs }) =>
+      logs.flatMap((each) => (each.log === plan.number ? { id, ...each } : [])),
+    );
+    const { id, committed } = led[0] ?? assert.fail(`nobody leads ${plan.name}`);
+    const own = 'members' in plan ? world.disks.get(id) : world.copyDisks.get(`${id}/${plan.name}`);
+    const disk = diskBefore(own?.killed() ?? assert.fail(), { name: plan.name, world: '' }, moment);
+    const stored = newestStates([disk], [plan], '').get(plan.number) ?? assert.fail();
+    await writer.add(id, plan, cutBefore(stored, moment, committed) ?? assert.fail(`${plan.name} lacks its marker`));
+  }
+  await writer.finish();
+  return bucket;
+}
+
 const range = process.env['ETCD_SEEDS'];
 const [first = 1, last = first] = (range ?? '1-4').split('-').map(Number);
 
@@ -208,38 +238,23 @@ for (let seed = first; seed <= last; seed++) {
     assert.deepEqual([...next.servers.logs.keys()], ['economy abc']);
   });
 
-  test(
-    `a copy of the disks and of etcd starts with embedded logs: ${seed}`,
-    { skip: skip || (!range && untilNight) },
-    async () => {
-      const play = await played(seed, 2);
-      const { world } = play;
-      const topology = world.latestTopology;
-      const logs = groupsInEtcd(topology).map((plan) => {
-        const log = world.servers.logOf(plan.name).seen();
-        const read = (after: number) =>
-          log.read(after).then((page) => (page.kind === 'done' ? page.value : assert.fail()));
-        return { plan, tail: new ExternalTail(read) };
-      });
-      for (const { tail } of logs) await tail.follow();
-      // etcd forgets entries between the two reads.
-      for (let count = 0; count < 2; count++)
-        await play.give(() => world.step(logs[0]?.plan.name ?? '', { step: 'save' }));
-      let [copy, atMs] = [new Map<string, VirtualDisk>(), 0];
+  test(`a one-time backup cuts all logs at one moment, while gifts are under way: ${seed}`, { skip }, async () => {
+    const random = new Random(`one-time ${seed}`);
+    const world = new EtcdWorld(withEmbeddedLogs(SEED), new Servers(random.split('etcd')));
+    await world.until('all nodes are ready', () => [...world.nodes.values()].every((node) => node.isReady()));
+    for (let count = 0; count < 2 * PAIRS; count++) await world.addTrader();
+    const play = new Play(world, random);
+    await play.give(() => world.step('economy', { step: 'save' }));
+    for (let round = 0; round < 2; round++) {
+      let [bucket, atMs] = [new MemoryBucket(), 0];
       await play.give(async () => {
-        const disks = new Map([...world.disks].map(([node, disk]) => [node, disk.killed()]));
-        const copies = [...world.copyDisks].map(([key, disk]) => [key, disk.killed()] as const);
-        for (const { tail } of logs) await tail.follow();
         atMs = world.clock.wallMs();
-        await world.resolved(embedLogs(logs, disks, { world: '', clock: world.clock }));
-        copy = new Map([...copies, ...[...disks].map(([node, disk]) => [`${node}`, disk] as const)]);
+        bucket = await copyOnce(world);
       });
-      const embedded = { ...withBackup(withEmbeddedLogs(topology), undefined), revision: (topology.revision ?? 0) + 1 };
-      const next = await started(embedded, copy, world);
+      const next = await restored(await findCut(bucket), world);
       assertGifts(await goldIn(next), play.gifts, atMs);
       await next.trade();
       await next.assertGold();
-      assert.deepEqual([...next.servers.logs.keys()], []);
-    },
-  );
+    }
+  });
 }

@@ -154,7 +154,7 @@ function asStartError(path: string, cause: unknown): unknown {
   });
 }
 
-// The files of a world's nodes as they are at one moment, set apart while the nodes of a machine stand still. Most files
+// The files of a world's nodes as they are now or a little later, set apart while those nodes run. Most files
 // never change once they are there, or only grow: a hard link keeps their bytes even if the node removes its own. The
 // last two segments of a journal are written in place, so these are copied, without most of the zeros behind their last
 // record.
@@ -185,13 +185,18 @@ async function cutFolder(folder: string, path: string, into: string): Promise<re
   fs.mkdirSync(join(into, path), { recursive: true });
   const cut = files.map(async (name): Promise<CutFile | undefined> => {
     const file = join(path, name);
-    if (written.includes(name)) return copyUsed(folder, file, into);
-    return keep(folder, file, into);
+    return (written.includes(name) ? copyUsed : keep)(folder, file, into).catch(ignoreRemoved);
   });
   const below = entries
     .filter((entry) => entry.isDirectory())
-    .map(({ name }) => cutFolder(folder, join(path, name), into));
-  return [...(await Promise.all(cut)).filter((each) => each !== undefined), ...(await Promise.all(below)).flat()];
+    .map(({ name }) => cutFolder(folder, join(path, name), into).catch(ignoreRemoved));
+  return (await Promise.all([...cut, ...below])).flatMap((each) => each ?? []);
+}
+
+/** A node removes files that it no longer needs. The reader notices if the moment did. */
+function ignoreRemoved(cause: unknown): undefined {
+  if (!(cause instanceof Error && 'code' in cause && cause.code === 'ENOENT')) throw cause;
+  return undefined;
 }
 
 async function keep(folder: string, path: string, into: string): Promise<CutFile> {

@@ -1,6 +1,6 @@
 // Wakes paused processes if the process that paused them dies.
 //
-// `children.ts` and `host/backup/part.ts` start a guard before they send SIGSTOP. A paused node can't notice that its
+// `children.ts` starts a guard before it sends SIGSTOP. A paused node can't notice that its
 // supervisor is gone, so it would keep its ports and its folder forever.
 import { spawn } from 'node:child_process';
 

@@ -1,6 +1,6 @@
-// Lends `publish` a hidden folder for copies of the world's state.
+// Lends `publish` and `backup` a hidden folder for copies of the world's state.
 //
-// `far-publish.ts` and `fetched-logs.ts` call it. The copies have players' data, so they go when the work ends.
+// `far-publish.ts`, `fetched-logs.ts` and `take.ts` call it. The copies have players' data, so they go when the work ends.
 import { serveControl } from '../../adapters/node/processes/control.ts';
 import { makeFolder, removeFolder } from '../../adapters/node/files/process-files.ts';
 
@@ -17,7 +17,7 @@ export async function withWorkFolder<Result>(
   work: (state: string) => Promise<Result>,
 ): Promise<Result> {
   const hidden = makeFolder(`${folder}/${WORK_FOLDER}`);
-  const inUse = `Another \`bluemarble publish\` runs in ${folder}. Wait until it has ended.`;
+  const inUse = `Another \`bluemarble publish\` or \`backup\` runs in ${folder}. Wait until it has ended.`;
   const claim = await serveControl({ folder: hidden, inUse }, async () => null);
   const state = `${hidden}/state`;
   try {
