@@ -39,7 +39,7 @@ test('a backup is the world of one moment, and a new world goes on from there', 
 
   const next = `${world.folder}-next`;
   const keyless = await runCommand(['up', '--replace', '--backup', backup, '--data', next], { XDG_CONFIG_HOME: next });
-  assert.match(keyless.err, /the backup is encrypted/);
+  assert.match(keyless.err, /backup is encrypted/);
   assert.equal(existsSync(next), false);
   const former = up(t, next, '--json', '--players', '4', '--replace', '--backup', backup);
   await until(former, (now) => allUp(now) && traded(5)(now));
