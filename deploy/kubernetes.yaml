@@ -13,6 +13,10 @@
 #   kubectl apply -f kubernetes.yaml
 #   kubectl exec global-0 -c node -- bluemarble status --data /data
 #
+# - Pods never found a world by themselves. To found one, run this once while they wait:
+#
+#   kubectl exec global-0 -c node -- touch /data/.found
+#
 # - bluemarble-players has the certificate for the name that players call: wss://NAME/v1/ws.
 # - To renew the nodes' certificates, repeat `world certs` and the command after it. Running pods follow both secrets.
 # - Put your own secrets, such as AWS_SECRET_ACCESS_KEY, into the secret bluemarble-env.
@@ -89,7 +93,7 @@ spec:
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           env: [{ name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }]
           envFrom: [{ secretRef: { name: bluemarble-env, optional: true } }]
-          args: ["up", "--data", "/data", "--topology", "/topology/topology.json", "--only", "$(POD)"]
+          args: ["up", "--data", "/data", "--topology", "/topology/topology.json", "--only", "$(POD)", "--service"]
           ports:
             - { name: http, containerPort: 7400 }
             - { name: nodes, containerPort: 7450 }
@@ -184,7 +188,7 @@ spec:
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           env: [{ name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }]
           envFrom: [{ secretRef: { name: bluemarble-env, optional: true } }]
-          args: ["up", "--data", "/data", "--topology", "/topology/topology.json", "--only", "$(POD)", "--players-port", "7480"]
+          args: ["up", "--data", "/data", "--topology", "/topology/topology.json", "--only", "$(POD)", "--service", "--players-port", "7480"]
           ports:
             - { name: http, containerPort: 7400 }
             - { name: players, containerPort: 7480 }

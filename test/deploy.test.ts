@@ -48,7 +48,7 @@ test('compose starts each node under the name that the others call it by, with t
   for (const { name, host, kind } of topology.nodes) {
     const service = services[name];
     const players = kind === 'region' ? ` --players-port ${PLAYERS_PORT}` : '';
-    assert.equal(service.command, `up --data /data --topology /topology.json --only ${name}${players}`);
+    assert.equal(service.command, `up --data /data --topology /topology.json --only ${name} --service${players}`);
     assert.deepEqual(service.networks.default.aliases, [host]);
     assert.deepEqual(service.volumes, ['./topology.json:/topology.json:ro', `./keys/${host}:/data`]);
     assert.equal(service.image, IMAGE);
@@ -94,6 +94,7 @@ test('Kubernetes has a pod for each node, one of which at most is away at a time
       '/topology/topology.json',
       '--only',
       '$(POD)',
+      '--service',
       ...(isRegion ? ['--players-port', `${PLAYERS_PORT}`] : []),
     ]);
     const budget = ofKind('PodDisruptionBudget').find((each) => each.metadata.name === metadata.name);
@@ -189,6 +190,7 @@ test("no pod runs as root, and no node's container sees the keys of other nodes"
 
 test('systemd starts a machine again after every failure, also one that only a change or the next seconds mend', () => {
   const unit = read('bluemarble.service');
+  assert.match(unit, /^ExecStart=.* --service /m);
   assert.match(unit, /^Restart=on-failure$/m);
   assert.match(unit, /^StartLimitIntervalSec=0$/m);
   assert.match(unit, /^OOMPolicy=continue$/m);

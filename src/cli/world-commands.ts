@@ -238,7 +238,7 @@ function withBackupOptions(up: Command): Command {
     .option('--replace', 'with --backup: take the place of the old world, which then lets nobody play', false)
     .option('--revert-access', 'with --at: leave out later sanctions, passwords and ways to log in', false)
     .option('--service', 'run only published code, and use --world or --backup only if the folder has no world', false)
-    .option('--existing', 'with --service: never create an empty world', false)
+    .option('--existing', 'with --service: never found a world, even if the folder has the file .found', false)
     .option(
       '--together',
       'with --service, --backup and --only: restore the world together with its other machines',

@@ -18,6 +18,7 @@ import { onceBooted, requireHosts } from './machines/booting.ts';
 import { type ChangeTrial, logLines, lossLines } from './publish/change-trial.ts';
 import { planTrial, type StartTrial, type TriedStart, tryStart } from './publish/start-trial.ts';
 import { sweepPreviews } from './staff/rows/saved-preview.ts';
+import { awaitFounding, endFounding, mayFound } from './founding.ts';
 import { claimWorld } from './claim.ts';
 import {
   checkUnseenMachines,
@@ -114,6 +115,8 @@ async function runPlanned(options: UpOptions, ports: RunPorts): Promise<number> 
     return plan;
   }, booting);
   if (planned.here?.length === 0) return endDrained(planned, ports);
+  if (former === undefined && options.isService === true && !mayFound(planned.folder))
+    return awaitFounding(planned, askOnce, ports).then(() => runPlanned(options, ports));
   refuseLoss(planned, options.acceptsLossOf);
   const gameAddress = await options.servePage?.(
     planned.here === undefined || networkOf(planned.topology) ? planned.basePort : undefined,
@@ -139,6 +142,7 @@ async function runPlanned(options: UpOptions, ports: RunPorts): Promise<number> 
     for (const line of [...trial.upgradeLines, ...lossLines(trial.logs)]) terminal.note(`${line}\n`);
   };
   const claim = await claimWorld(world, { clock, answer: (question) => run.answer(question), prepare: tryIt });
+  endFounding(world.folder);
   const sweeps = sweepPreviews(world.folder, ports);
   try {
     return await run.toItsEnd();

@@ -2,7 +2,8 @@
 //
 // `restore-options.ts` asks before anything starts. It reads only the folder, so a world with a sound disk starts while
 // its bucket is away.
-// Invariant: if anything shows that the world has existed, the service never creates an empty one.
+// Invariant: if anything shows that the world has existed, the service never creates an empty one. Otherwise
+// `host/founding.ts` still needs the operator's word.
 import { hasFile, namesIn } from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { isSealed } from '../../services/topology/rewind.ts';
@@ -54,7 +55,7 @@ export function serviceStart(line: ServiceLine): ServiceStart {
   if (!isExisting) return { kind: 'create' };
   throw new StartError(
     `${folder} has no world, so nothing was started. Mount its disk, or add --backup ADDRESS to restore it. ` +
-      'To create an empty world, leave --existing out.',
+      'To found a new world, first leave --existing out.',
   );
 }
 
@@ -101,6 +102,6 @@ function restoring(address: string, { folder, goesBack, isTogether }: ServiceLin
   if (isTogether === true || isContinuous(address, folder)) return { kind: 'restore', address };
   throw new StartError(
     `${folder} has no world, and ${address} has no continuous backup, so nothing was started. ` +
-      'Mount the disk or the backup. To create an empty world, leave --backup out.',
+      'Mount the disk or the backup. To found a new world, first leave --backup out.',
   );
 }

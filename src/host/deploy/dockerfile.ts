@@ -1,4 +1,5 @@
 // Writes the Dockerfile of a game, and the list of files that stay out of its image.
+import { FOUND_FILE } from '../backup/empty-machine.ts';
 import { OUT, PLAYERS_PORT, type Project, upWords } from './project.ts';
 
 /** Node's images give this number to the user `node`. Kubernetes can check only a number. */
@@ -9,6 +10,7 @@ export function dockerfile(project: Project): string {
   return `# Builds the servers of ${name}. In the project's folder:
 #
 #   docker build -t ${name} -f ${OUT}/Dockerfile .
+#   docker run --rm --volume ${name}:/data --entrypoint touch ${name} /data/${FOUND_FILE}    # only for a new world
 #   docker run --detach --name ${name} --init --restart unless-stopped --stop-timeout 30 \\
 #     --network host --volume ${name}:/data ${name}
 #   docker exec ${name} bluemarble status --data /data

@@ -6,6 +6,7 @@
 // 3. Only `--replace` restores a world.
 // 4. A failed restart puts the former program, unit and secrets back.
 import { BACKUP_KEY } from '../../adapters/buckets/backup-key.ts';
+import { FOUND_FILE } from '../backup/empty-machine.ts';
 import { shellWord } from '../../base/shell-word.ts';
 import { SERVER_PACKAGES } from './packages.ts';
 import { pageFolder, type Project } from './project.ts';
@@ -219,6 +220,8 @@ open_world() {
       refuse "Neither this server nor $backup has a world. Check that address. To found a new world, add --new."
     say "Founding a new world ..."
     set_up_options ''
+    install -d -m 700 -o "$name" -g "$name" "$data"
+    touch "$data/${FOUND_FILE}"
   fi
   start_service "$release/project" "$release/deploy/$name.service" "$next/env"
   is_up=yes

@@ -41,8 +41,8 @@ export function kubernetesManifest(facts: ManifestFacts): string {
 /** Returns the options of `up` for a pod that stores data. */
 export function nodeWords({ worldFile, backup }: ManifestFacts): readonly string[] {
   const code = worldFile === undefined ? [] : ['--world', worldFile];
-  const restores = backup === undefined ? [] : ['--service', '--together', '--backup', backup];
-  return [...code, '--topology', '/topology/topology.json', '--only', '$(POD)', ...restores];
+  const restores = backup === undefined ? [] : ['--together', '--backup', backup];
+  return [...code, '--topology', '/topology/topology.json', '--only', '$(POD)', '--service', ...restores];
 }
 
 export function joinWords({ nodes }: Topology): readonly string[] {
@@ -71,11 +71,12 @@ function setOf({ kind, isCombined }: NodePlan): string {
 function head({ topology, image, backup }: ManifestFacts, machines: number): string {
   const first = topology.nodes[0]?.name;
   const bucketKey = `#   kubectl create secret generic bluemarble-env --from-env-file=keys/secrets.env\n`;
-  const founding = `# - Write AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and your other variables into keys/secrets.env. Git ignores that folder.
-# - To encrypt the backup, add ${BACKUP_KEY} before you found the world. \`npx bluemarble backup --new-key\`
-#   makes a key. Save it in your password manager, because nobody can restore without it.
-# - Pods with empty volumes restore the world from its backup. They never found a world by themselves.
-#   To found one, run this once while they wait:
+  const restoring = `# - Write AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and your other variables into keys/secrets.env. Git ignores that folder.
+# - The backup is encrypted with a key that derives from keys/world.key, unless you add ${BACKUP_KEY}.
+#   Save that file or key in your password manager, because nobody can restore without it.
+# - Pods with empty volumes restore the world from its backup.
+`;
+  const founding = `# - Pods never found a world by themselves. To found one, run this once while they wait:
 #
 #   kubectl exec ${first} -c node -- touch /data/${FOUND_FILE}
 #
@@ -95,7 +96,7 @@ function head({ topology, image, backup }: ManifestFacts, machines: number): str
 ${backup === undefined ? '' : bucketKey}#   kubectl apply -f kubernetes.yaml
 #   kubectl exec ${first} -c node -- bluemarble status --data /data
 #
-${backup === undefined ? '' : founding}# - bluemarble-players has the certificate for the name that players call: wss://NAME/v1/ws.
+${backup === undefined ? '' : restoring}${founding}# - bluemarble-players has the certificate for the name that players call: wss://NAME/v1/ws.
 # - To renew the nodes' certificates, repeat \`world certs\` and the command after it. Running pods follow both secrets.
 # - Put your own secrets, such as AWS_SECRET_ACCESS_KEY, into the secret bluemarble-env.
 # - Give each build its own tag, so that a pod that restarts keeps its version.

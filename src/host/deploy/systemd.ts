@@ -1,4 +1,5 @@
 // Writes the systemd unit that runs a game on a machine.
+import { FOUND_FILE } from '../backup/empty-machine.ts';
 import { OUT, PLAYERS_PORT, type Project, upWords } from './project.ts';
 import { WRAPPER } from './wrapper.ts';
 
@@ -9,6 +10,7 @@ export function systemdUnit(project: Project): string {
 #
 #   ${install}
 #   useradd --system --home-dir /var/cache/${name} ${name}
+#   install -d -m 700 -o ${name} /var/lib/${name} && touch /var/lib/${name}/${FOUND_FILE}    # only for a new world
 #   cp ${OUT}/${name}.service /etc/systemd/system/ && systemctl enable --now ${name}
 #   install ${OUT}/${WRAPPER} /usr/local/bin/${name}
 #   ${name} status
@@ -37,7 +39,7 @@ StateDirectoryMode=0700
 CacheDirectory=${name}
 # Put secrets into this file, such as AWS_SECRET_ACCESS_KEY, and let only root read it.
 # Further options of \`up\` go into its UP_OPTIONS. With \`--backup ADDRESS\` there, an empty disk restores
-# the world. With \`--existing\`, it refuses to start. With neither, it founds a new world.
+# the world. Otherwise it refuses to start.
 EnvironmentFile=-/etc/${name}.env
 ExecStart=/usr/bin/env node_modules/.bin/bluemarble ${upWords(project, `/var/lib/${name}`).join(' ')} --service $UP_OPTIONS
 # The supervisor hands its logs over, and then ends its nodes.

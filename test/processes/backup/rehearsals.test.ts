@@ -4,6 +4,7 @@ import { mkdirSync, readdirSync, renameSync, rmSync, symlinkSync, writeFileSync 
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { troublesOf } from '../../../src/wire/status/troubles.ts';
+import { allowFounding } from '../../support/new-service.ts';
 import { gatewaysOf, run, untilBackedUp, worldFile } from '../../support/backed-world.ts';
 import { freeBasePort } from '../../support/free-base-port.ts';
 import { CORRECTED, hangingWorld, speaker } from '../../support/hanging-world.ts';
@@ -27,7 +28,7 @@ test('a world that is replaced while it plays closes once its bucket is back', {
   mkdirSync(bucket);
   symlinkSync(bucket, mount);
   const line = ['--service', '--topology', 'small', '--world', worldFile(t), ...(await newPort())];
-  const world = up(t, folder, ...line);
+  const world = up(t, allowFounding(folder), ...line);
   assert.equal(await say(t, world), 1);
   await run(folder, 'backup', '--to', mount);
   rmSync(mount);
@@ -49,7 +50,7 @@ test('a world that is replaced while it plays closes once its bucket is back', {
 test('a service restores its world, and neither staging nor the old disk harms it', { skip: untilNight }, async (t) => {
   const [old, bucket, file, port] = [folderOf(t), folderOf(t), worldFile(t), await freeBasePort()];
   const line = ['--service', '--topology', 'small', '--world', file, '--port', String(port)];
-  const first = up(t, folderOf(t), ...line, '--players-port', String(port + 80));
+  const first = up(t, allowFounding(folderOf(t)), ...line, '--players-port', String(port + 80));
   await gatewaysOf(first);
   assert.match(await statusOf(first.folder), /BACKUP +this public world has no continuous backup/);
   await run(first.folder, 'backup', '--to', bucket);

@@ -8,6 +8,7 @@ import { parse } from 'yaml';
 
 import { parseTopology } from '../../../src/services/topology/topology.ts';
 import type { WorldView } from '../../../src/wire/status/world-view.ts';
+import { allowFounding } from '../../support/new-service.ts';
 import { deploy, linkedProject } from '../../support/deployed-project.ts';
 import { openMachines, whyNoMachines } from '../../support/machines.ts';
 import { untilNight } from '../../support/nightly.ts';
@@ -32,6 +33,7 @@ test(
     const keys = join(machines.folder, 'keys');
     const made = await machines.run(1, 'world', 'certs', '--topology', topology, '--out', keys);
     assert.equal(made.code, 0, made.err);
+    allowFounding(join(keys, nodes[0]?.host ?? ''));
     const worlds = nodes.map(({ name, host }, place) => {
       const [up, data, , ...words] = services[name].command.split(' ') as readonly string[];
       assert.deepEqual([up, data], ['up', '--data']);
@@ -69,6 +71,7 @@ test(
     const { nodes } = parseTopology(JSON.parse(readFileSync(join(DEPLOY, 'topology.json'), 'utf8')));
     const pods = new Pods(t, [...nodes.map(({ name }) => name), 'gateway-0', 'gateway-1']);
     await pods.makeSecrets();
+    allowFounding(pods.volumeOf(nodes[0]?.name ?? ''));
     const [world] = nodes.map(({ name }) => pods.start(name));
     assert.ok(world !== undefined);
     const gatewaysAre = (...names: readonly string[]): Promise<WorldView> =>

@@ -5,6 +5,7 @@ import test from 'node:test';
 import { findWorld } from '../../../src/host/core/world-folder.ts';
 import { deploy, linkedProject } from '../../support/deployed-project.ts';
 import { freeBasePort } from '../../support/free-base-port.ts';
+import { allowFounding } from '../../support/new-service.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { runCommand } from '../../support/program.ts';
 import { allUp, end, folderOf, until, up } from '../../support/real-world.ts';
@@ -16,7 +17,7 @@ test('a container that restarts with its old image keeps the published features'
   const port = await freeBasePort();
   const own = ['--world', `${old}/world.ts`, '--data', folder, '--port', `${port}`, '--players-port', `${port + 80}`];
   const words = [...JSON.parse(json).slice(1), ...own];
-  const first = up(t, folder, ...words);
+  const first = up(t, allowFounding(folder), ...words);
   await until(first, allUp);
   const source = readFileSync(`${old}/waves.ts`, 'utf8');
   writeFileSync(`${next}/waves.ts`, source.replace('best:', 'season: () => 2, best:'));

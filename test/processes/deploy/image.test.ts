@@ -9,6 +9,7 @@ import type waving from '../../../examples/world.ts';
 import { connect } from '../../../src/client/index.ts';
 import { letServersIn } from '../../support/engines.ts';
 import { freeBasePort } from '../../support/free-base-port.ts';
+import { allowFounding } from '../../support/new-service.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { runCommand } from '../../support/program.ts';
 import { allUp, end, folderOf, until } from '../../support/real-world.ts';
@@ -51,6 +52,7 @@ test("an image has the game's packages and no secret, and plays and publishes wi
   const [uid = 0, gid = 0] = after('USER').join().split(':').map(Number);
   const [program, ...words] = [...after('ENTRYPOINT'), ...after('CMD')].flatMap((json) => JSON.parse(json));
   const ports = ['--port', `${port}`, '--players-port', `${port + 80}`];
+  allowFounding(data);
   const child = spawn(program, [...words, ...ports], { cwd: game, env, uid, gid, stdio: ['ignore', 'pipe', 'pipe'] });
   t.after(() => child.kill('SIGKILL'));
   const world = { process: child, folder: data, out: text(child.stdout), err: text(child.stderr) };

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { appendFileSync, cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { test, type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { allowFounding } from '../../support/new-service.ts';
 import { InvitedWorld, isSound, OUTSIDE, talliesOf, WORLD } from '../../support/invited-world.ts';
 import { isOfRules } from '../../../src/services/core/open-rules.ts';
 import { S3_ENV, withS3 } from '../../support/s3-server.ts';
@@ -138,6 +139,7 @@ test("the unit's command runs three machines behind nginx, and survives a new ke
     .replace('world.ts', `${project}/world.ts`)
     .split(' ');
   const first = [...words, '--trust-proxy', hostOf(OUTSIDE)];
+  allowFounding(world.folderOf(1));
   world.up(1, ...first);
   await world.until(1, isSound);
 
