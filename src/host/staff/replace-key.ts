@@ -63,7 +63,7 @@ function saveBackupKey(folder: string): readonly string[] {
   if (topology !== undefined && topology.backupId === undefined) return [];
   const file = saveKey(topology?.world ?? 'world', derivedKey(loadWorldKey(`${folder}/${KEY_FILE}`)));
   return [
-    `Unless you set ${BACKUP_KEY}, the old key also opens your backup. Run \`bluemarble backup --to\` with a new prefix.`,
+    `Unless you set ${BACKUP_KEY}, the old key also opens your backup. Run \`bluemarble backup --to ADDRESS\` with a new prefix.`,
     `The former backup's key stays in ${file}`,
   ];
 }
