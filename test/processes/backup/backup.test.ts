@@ -54,9 +54,9 @@ test('a backup is the world of one moment, and a new world goes on from there', 
     await order(former, { kind: 'restart', nodes: [name] });
   };
   await swap('global-3', join(world.folder, 'global-3'), 'new');
-  await waitUntil('a member turns the old folder away', () =>
-    readFileSync(join(next, 'global-1/log.jsonl'), 'utf8').includes('"other-folder","from":3'),
-  );
+  const hasRefused = (name: string): boolean =>
+    readFileSync(join(next, name, 'log.jsonl'), 'utf8').includes('"other-folder","from":3');
+  await waitUntil('a member turns the old folder away', () => ['global-1', 'global-2'].some(hasRefused));
   await swap('global-3', join(next, 'global-3.new'), 'old');
   await until(former, allUp);
   await swap('spare', join(world.folder, 'spare'), 'new');
