@@ -28,7 +28,7 @@ import { worldGroupOf } from './sites.ts';
 import type { GroupPlan, Topology } from './topology.ts';
 import { canHoldGroups } from '../../wire/topology/node-kinds.ts';
 
-/** As whom a node without a group is known that comes with a folder of the time before: nobody is born so. */
+/** As whom a node is known that was never met, and comes with a folder of the time before: nobody is born so. */
 const NOBODY = '0'.repeat(2 * INCARNATION_BYTES);
 
 /** The durable storage in which `Incarnations` keeps the folder IDs of this node and of the others. */
@@ -130,7 +130,7 @@ export class Incarnations {
 
   /** Returns whether an authenticated node may connect. It may not if it was known with another data folder. */
   admits(node: NodeId, claim: Claim): boolean {
-    if (!this.#members.has(node) && this.#former.has(claim.incarnation)) return false;
+    if (this.#former.has(claim.incarnation)) return false;
     if (!this.#remembered.has(node)) return true;
     return this.#learn({ node, incarnation: claim.incarnation, isSettled: claim.isSettled });
   }
@@ -146,7 +146,7 @@ export class Incarnations {
    */
   refusal(node?: NodeId): Uint8Array {
     const known =
-      node === undefined || this.#remembered.has(node)
+      node === undefined || (this.#remembered.has(node) && this.#known.has(node))
         ? this.describe()
         : [{ node, incarnation: NOBODY, isSettled: true }];
     return encodePeerMessage({ kind: 'incarnations', asks: false, known });
