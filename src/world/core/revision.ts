@@ -56,7 +56,7 @@ export const FIRST_REVISIONS = {
   pledges: 3,
   /** A state of the CRDT store takes more than 1,024 replica numbers. */
   'many-replicas': 3,
-  /** After a restore or a loss, sagas skip the lost numbers, and effects have that rewind in their keys. */
+  /** After a restore or a loss, sagas skip the lost numbers. */
   'unused-keys': 3,
 } as const;
 

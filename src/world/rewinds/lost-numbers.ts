@@ -64,10 +64,9 @@ export function lostNumbers(here: (Surroundings & Served<RewindService>) | undef
 
 /** Returns whether a log needs to record rewinds. */
 export function givesNumbers(parts: readonly RunningFeature[], { shard = 0 }: Surroundings): boolean {
-  // A feature draws the keys of its effects.
-  const makesKeys = ({ feature }: RunningFeature): boolean => 'sagas' in feature || feature.drawsChance === true;
-  const skips = ({ feature, state }: RunningFeature) => state instanceof Ledger || traitsOf(feature).skipsLostNumbers;
-  return shard === 0 && parts.some((part) => skips(part) || makesKeys(part));
+  const skips = ({ feature, state }: RunningFeature): boolean =>
+    state instanceof Ledger || 'sagas' in feature || traitsOf(feature).skipsLostNumbers === true;
+  return shard === 0 && parts.some(skips);
 }
 
 /** Returns the command that records a rewind. */

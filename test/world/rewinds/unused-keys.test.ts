@@ -1,7 +1,7 @@
-// A log whose time stands still repeats its positions and its times after a rewind. Its sagas and effects still differ.
+// A log whose time stands still repeats its positions and its times after a rewind. Its sagas still differ.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { effect, feature, world } from 'bluemarble';
+import { world } from 'bluemarble';
 import { done } from '../../../src/base/errors.ts';
 import { worldFeatures } from '../../../src/presets/registry.ts';
 import { firstTopology, withAllFeatures } from '../../../src/presets/world-topology.ts';
@@ -18,9 +18,7 @@ import { valueIn } from '../../support/idle-world.ts';
 const charge = { name: 'charge', args: nothing, value: nothing, isOutside: true };
 const sagas = [saga('buy', 1, nothing).step('payment', charge, () => null)];
 const shop = sagaFeature({ name: 'shop', version: 1, sagas, outside: { charge: () => done(null) } });
-const poster = (guarantee: 'regional') =>
-  feature(guarantee, { mail: effect({ takes: {} }, () => {}) }).commands({ send: ({ mail }) => mail.start({}) });
-const own = world({ post: poster('linearizable' as 'regional'), bell: poster('regional') }, { stock: [] }, shop);
+const own = world({}, { stock: [] }, shop);
 const topology = withAllFeatures(firstTopology({ world: 'keys' }, own), own);
 
 const REWINDS: readonly KnownRewind[] = [
@@ -32,7 +30,7 @@ const REWINDS: readonly KnownRewind[] = [
 /** Plays the same entry, at the same position and time, in a lost history and after each rewind. */
 function inEachHistory(name: string, play: (log: AskedGroup) => unknown): ReadonlySet<unknown> {
   const features = worldFeatures(own).filter((each) => each.name === name);
-  const here = surroundingsOf(topology, homeIn(topology, name) ?? topology.regions[0]?.number ?? 0);
+  const here = surroundingsOf(topology, homeIn(topology, name) ?? assert.fail());
   const results = [undefined, ...REWINDS].map((rewind) => {
     const rules = { ...onlyThese(features), rewind: () => rewind };
     const log = new AskedGroup(features, here, () => createVersionedMachine(rules, here).machine);
@@ -50,14 +48,3 @@ test("a saga never gets a lost saga's number, which its key and its steps' sessi
   assert.equal(numbers.size, 1 + REWINDS.length);
   assert.ok(numbers.values().every((number) => Number(number) < 2 ** 31));
 });
-
-for (const name of ['post', 'bell']) {
-  test(`an effect of ${name === 'post' ? 'a group' : 'a region'} never gets a lost effect's key`, () => {
-    const keys = inEachHistory(name, (log) => {
-      valueIn(log.ask(1, `${name}.send`));
-      const saved = Buffer.from(log.machine.snapshot()).toString('latin1');
-      return /[0-9a-z]{8}-[0-9a-z]{6,}-/.exec(saved)?.[0] ?? assert.fail('the outbox has no key');
-    });
-    assert.equal(keys.size, 1 + REWINDS.length);
-  });
-}
