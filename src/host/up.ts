@@ -116,7 +116,9 @@ async function runPlanned(options: UpOptions, ports: RunPorts): Promise<number> 
   }, booting);
   if (planned.here?.length === 0) return endDrained(planned, ports);
   if (former === undefined && options.isService === true && !mayFound(planned.folder))
-    return awaitFounding(planned, askOnce, ports).then(() => runPlanned(options, ports));
+    return awaitFounding(planned, askOthers(options.folder, terminal.note), ports).then(() =>
+      runPlanned(options, ports),
+    );
   refuseLoss(planned, options.acceptsLossOf);
   const gameAddress = await options.servePage?.(
     planned.here === undefined || networkOf(planned.topology) ? planned.basePort : undefined,

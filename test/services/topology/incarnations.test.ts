@@ -137,3 +137,13 @@ test('a region node with a folder of the time before a backup is refused, and en
   assert.ok(isMajority.at(-1));
   assert.equal(bornIn(FIVE, FOUR, 4).admits(region, old.own), true, 'a world that never began again refuses nobody');
 });
+
+test("a restored world refuses an old member's folder before it has met that member, and admits the new one", () => {
+  const [old, fresh] = [bornIn(FIVE, ONE, 1), bornIn(FIVE, ONE, 11)];
+  const other = bornIn(FIVE, TWO, 2, { ...memoryStore(), former: [old.own.incarnation] });
+  assert.equal(other.admits(ONE, old.own), false);
+  const message = decodePeerMessage(other.refusal(ONE));
+  assert.ok(message.kind === 'incarnations');
+  assert.equal(old.hear(TWO, message.known), 'stranger');
+  assert.equal(other.admits(ONE, fresh.own), true);
+});
