@@ -38,7 +38,7 @@ export interface FilledFolder {
   /** How long the start may take, if that differs from the default. */
   readonly startMs?: number | undefined;
   /** These options replace those of the line. */
-  readonly instead?: Partial<Pick<UpOptions, 'join' | 'only' | 'topologyFile' | 'mayFound'>>;
+  readonly instead?: Partial<Pick<UpOptions, 'join' | 'only' | 'topologyFile'>>;
   /** The world gets its first backup at this address. */
   readonly firstBackup?: string;
 }
@@ -80,7 +80,7 @@ async function fillTogether(
 ): Promise<FilledFolder> {
   const start = hasWorld ? undefined : await startTogether({ address, folder, name, topologyFile, replaces }, ports);
   await confirmPart(folder, ports);
-  if (start?.kind === 'found') return { firstBackup: address, instead: { mayFound: true } };
+  if (start?.kind === 'found') return { firstBackup: address };
   // Without the file, a machine that loses sight of the others can't found a second world.
   const joining = start?.kind === 'join' && { join: start.machines, only: undefined };
   return { firstBackup: address, instead: { topologyFile: undefined, ...joining } };

@@ -65,8 +65,6 @@ export type ServePage = (basePort: number | undefined) => Promise<string>;
 
 export interface UpOptions extends Omit<RunOptions, 'gameAddress'>, UpPlanOptions, JoinOptions {
   readonly servePage?: ServePage | undefined;
-  /** An operator has let this machine found the world, so it needn't hear from the others. */
-  readonly mayFound?: boolean;
   /** How long a change of the world may make no headway while it is tried. */
   readonly trialMs: number | undefined;
 }
@@ -116,9 +114,7 @@ async function runPlanned(options: UpOptions, ports: RunPorts): Promise<number> 
   }, booting);
   if (planned.here?.length === 0) return endDrained(planned, ports);
   if (former === undefined && options.isService === true && !mayFound(planned.folder))
-    return awaitFounding(planned, askOthers(options.folder, terminal.note), ports).then(() =>
-      runPlanned(options, ports),
-    );
+    return awaitFounding(planned, ask, ports).then(() => runPlanned(options, ports));
   refuseLoss(planned, options.acceptsLossOf);
   const gameAddress = await options.servePage?.(
     planned.here === undefined || networkOf(planned.topology) ? planned.basePort : undefined,
@@ -154,10 +150,11 @@ async function runPlanned(options: UpOptions, ports: RunPorts): Promise<number> 
   }
 }
 
-function askFor({ folder, joined, mayFound }: UpOptions, ports: RunPorts): AskOthers {
+function askFor({ folder, joined, isService }: UpOptions, ports: RunPorts): AskOthers {
   const askOnce = askOthers(folder, ports.terminal.note);
   if (joined !== undefined) return askPatiently(askOnce, ports);
-  return mayFound === true ? askOnce : askUntilKnown(askOnce, folder, ports);
+  // Services need no vote, because the operator names the machine that founds the world.
+  return isService === true ? askOnce : askUntilKnown(askOnce, folder, ports);
 }
 
 function whyPassedOver({ here, topology }: World): string {
