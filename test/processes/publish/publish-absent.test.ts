@@ -1,11 +1,16 @@
 // A studio publishes while one of three machines is dead or frozen.
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import test from 'node:test';
+import test, { type TestContext } from 'node:test';
+import { etcd, startEtcd } from '../../../src/adapters/servers/etcd.ts';
 import type { WorldView } from '../../../src/host/status/view.ts';
 import { isOfRules } from '../../../src/services/core/open-rules.ts';
-import { type Computer, loopbackWorld, NODES, whyNoLoopbackMachines } from '../../support/loopback-machines.ts';
+import { withLogsInEtcd } from '../../../src/services/topology/etcd-logs.ts';
+import type { Topology } from '../../../src/services/topology/topology.ts';
+import { type Computer, loopbackWorld, NODES, TODAY, whyNoLoopbackMachines } from '../../support/loopback-machines.ts';
+import { untilNight } from '../../support/nightly.ts';
 import { until } from '../../support/real-world.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { isWhole } from '../../support/world-on-machines.ts';
@@ -34,8 +39,8 @@ async function write(machine: Computer): Promise<unknown> {
   return JSON.parse(out);
 }
 
-test('a publish goes on without a machine, which catches up later', { skip: whyNoLoopbackMachines }, async (t) => {
-  const { machines, start } = await loopbackWorld(t, rules('a'));
+async function publishWithoutThird(t: TestContext, reshape?: (topology: Topology) => Topology): Promise<void> {
+  const { machines, start } = await loopbackWorld(t, rules('a'), TODAY, reshape);
   const [first, , third] = machines;
   const isOnThird = ({ name }: { readonly name: string }): boolean => NODES[2]?.includes(name) === true;
   const pidsOfThird = async (): Promise<readonly number[]> => {
@@ -71,4 +76,21 @@ test('a publish goes on without a machine, which catches up later', { skip: whyN
   await first.stop();
   await until(third.world, ({ groups }) => groups.every(({ leader = 'global-1' }) => leader !== 'global-1'));
   assert.deepEqual(await write(third), { id: 3, version: 'c' });
+}
+
+test('a publish goes on without a machine, which catches up later', { skip: whyNoLoopbackMachines }, (t) =>
+  publishWithoutThird(t),
+);
+
+const whyNoEtcd =
+  whyNoLoopbackMachines || untilNight || (etcd.find() === undefined && `etcd is not installed: ${etcd.install}`);
+
+test('so does a publish in a world whose logs are in etcd', { skip: whyNoEtcd }, async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'bm-etcd-'));
+  const server = await startEtcd(folder, 1);
+  t.after(async () => {
+    await server.stop();
+    rmSync(folder, { recursive: true, force: true });
+  });
+  await publishWithoutThird(t, (topology) => withLogsInEtcd({ ...topology, engines: { log: server.address } }));
 });
