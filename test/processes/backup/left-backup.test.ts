@@ -25,7 +25,7 @@ test('a service refuses a backup that was moved or stopped, unless it has later 
   assert.equal(moved.code, 0, moved.err);
   assert.match(moved.err, /couldn't be marked as outdated/);
   await run(world.folder, 'backup', '--stop');
-  await end(world, 'SIGKILL');
+  await end(world, 'SIGTERM');
   renameSync(aside, away);
   rmSync(world.folder, { recursive: true });
 

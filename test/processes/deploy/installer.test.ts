@@ -106,7 +106,7 @@ test('an empty disk restores the bucket only once the world backs up to it', (t)
 test('a server without a world restores one only with --replace, which its service never keeps', (t) => {
   const { root, upload, ship, read } = runningServerIn(t);
   rmSync(`${root}/var/lib/farm/world.json`);
-  const calls = `case $* in *SubState*) echo $STATE ;; show*) echo 0 ;; enable*) cp ${root}/etc/farm.env ${root}/at-start ;; esac`;
+  const calls = `case $* in *SubState*) echo $STATE ;; show*) echo 0 ;; enable*farm) cp ${root}/etc/farm.env ${root}/at-start ;; esac`;
   write(`${root}/bin/journalctl`, '#!/bin/sh\necho ready in 1 s');
   const codeOf = (state: string, ...options: string[]): number | null => {
     write(`${root}/bin/systemctl`, `#!/bin/sh\nSTATE=${state}\n${calls}`);
