@@ -152,6 +152,7 @@ const HOST_FOLDERS = [
   'joining',
   'growth',
   'invites',
+  'lost-sites',
   'staff',
   'staff/gift',
   'staff/undo',

@@ -11,7 +11,7 @@ import { type AskOptions, duration, host, names, wholeNumber, withData, withJson
 import { PORT_MAX } from './world-commands.ts';
 import { ADDED_KINDS } from '../wire/topology/node-kinds.ts';
 
-const WAIT_MS = 600_000;
+export const WAIT_MS = 600_000;
 /** One change of the topology must fit into one entry of its log. */
 const COUNT_MAX = 200;
 export const PLAYERS_MAX = 1_000_000;

@@ -4,7 +4,7 @@ import { systemClock as clock } from '../adapters/node/clock.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import { type AskOptions, duration, EXIT_HELP, host, withData, withJson } from './options.ts';
 
-const VALID_MS = 3_600_000;
+export const VALID_MS = 3_600_000;
 
 interface InviteOptions extends AskOptions {
   readonly host?: string;

@@ -1,15 +1,19 @@
-// `bluemarble realm`: a running world gains a realm, or merges one into another.
+// `bluemarble realm`: a running world gains a realm, merges one into another, or restores a lost one.
 import type { Command } from 'commander';
+import { systemClock as clock } from '../adapters/node/clock.ts';
+import { openTerminal } from '../adapters/node/terminal.ts';
 import {
   CHANGE_HELP,
   type ChangeCommandOptions,
   plainName,
   PLAYERS_MAX,
   sendChange,
+  WAIT_MS,
   withChangeOptions,
   withTwinOptions,
 } from './growth-commands.ts';
-import { type AskOptions, askWorld, EXIT_HELP, names, wholeNumber, withData, withJson } from './options.ts';
+import { VALID_MS } from './invite-command.ts';
+import { type AskOptions, askWorld, EXIT_HELP, host, names, wholeNumber, withData, withJson } from './options.ts';
 
 const FULL = 'with so many players online, the realm is full';
 
@@ -30,6 +34,7 @@ export function realmCommands(realm: Command): void {
       return sendChange({ kind: 'set-realm', name, playersMax }, options, `${name} is full at ${playersMax} players.`);
     });
   mergeCommand(realm);
+  restoreCommand(realm);
 }
 
 interface AddOptions extends ChangeCommandOptions {
@@ -91,4 +96,50 @@ ${CHANGE_HELP}`,
       const finished = `All players of ${from} live in ${into} now. \`bluemarble realm list\` names the nodes that you can drain.`;
       return sendChange({ kind: 'merge-realm', from, into, acceptsLoss: options.acceptLoss }, options, finished);
     });
+}
+
+interface RestoreOptions extends ChangeCommandOptions {
+  readonly hosts?: readonly string[];
+  readonly acceptLoss: boolean;
+  readonly behindFirewall: boolean;
+}
+
+function restoreCommand(realm: Command): void {
+  const restore = realm
+    .command('restore')
+    .option('--accept-loss', 'give the old machines up for good. Without it, the command only checks', false)
+    .option('--hosts <addresses>', 'a new machine for each lost one (default: the old addresses)', hostList)
+    .option('--behind-firewall', "accept public addresses, because a firewall closes the world's ports", false);
+  withChangeOptions(restore)
+    .summary('bring a lost realm back from the backup')
+    .description(
+      'Starts a realm on new machines from its last moment in the continuous backup. The other realms play on.',
+    )
+    .argument('<name>', 'the realm whose site is lost', plainName)
+    .addHelpText(
+      'after',
+      `
+Run it on a machine of another realm. It refuses if the site is only cut off.
+In a world with invited machines, it prints the line that starts each new one. A second run prints new tokens.
+
+Examples:
+  bluemarble realm restore asia
+  bluemarble realm restore asia --accept-loss --hosts 10.1.0.4,10.1.0.5,10.1.0.6
+${CHANGE_HELP}`,
+    )
+    .action(async (name: string, options: RestoreOptions, command: Command) => {
+      const { restoreRealm } = await import('../host/lost-sites/restore-command.ts');
+      const { data: folder, json: isJson, hosts = null, wait, timeout = WAIT_MS } = options;
+      const wanted = { realm: name, hosts, acceptsLoss: options.acceptLoss, waitMs: wait ? timeout : 0 };
+      const isFolderNamed = command.getOptionValueSource('data') === 'cli';
+      const terms = { isFolderNamed, hasFirewall: options.behindFirewall, validMs: VALID_MS };
+      process.exitCode = await restoreRealm(
+        { folder, isJson, ...wanted, ...terms },
+        { terminal: openTerminal(), clock },
+      );
+    });
+}
+
+function hostList(text: string): readonly string[] {
+  return text.split(',').map((each) => host(each.trim()));
 }

@@ -71,6 +71,8 @@ interface Tally {
   notChecked: readonly string[];
   /** Adds up what happened in a world with a catalogue or with requests. */
   economy?: EconomyActivity;
+  /** Has the most play that a lost site has cost in any run. */
+  lostPlayMs?: Verdict['lostPlayMs'];
   readonly failures: Failure[];
   /** Of each run, by seed. */
   readonly digests: Map<number, string>;
@@ -128,8 +130,8 @@ async function runAll(options: SeedsOptions, terminal: Terminal, tally: Tally): 
     if (seed >= options.from + options.count) return undefined;
     tally.isStopped = isStopping;
     if (isStopping || performance.now() - beganMs > options.endsAfterMs) return undefined;
-    const { worldFile, beforeFile, shards, topologyName, hasRealms, chaosMs } = options;
-    return { seed: seed++, worldFile, beforeFile, shards, topologyName, hasRealms, chaosMs };
+    const { worldFile, beforeFile, shards, topologyName, hasRealms, losesSite, chaosMs } = options;
+    return { seed: seed++, worldFile, beforeFile, shards, topologyName, hasRealms, losesSite, chaosMs };
   }, take);
   unlisten();
   progress.finish();
@@ -146,8 +148,16 @@ function count(tally: Tally, { seed, verdict }: Failure): void {
   for (const [kind, times] of Object.entries(verdict.changes)) tally.changes[kind] = (tally.changes[kind] ?? 0) + times;
   for (const subject of verdict.exercised) tally.exercised.add(subject);
   if (verdict.economy !== undefined) tally.economy = addActivity(tally.economy, verdict.economy);
+  if (verdict.lostPlayMs !== undefined) {
+    const [{ there, elsewhere }, most = verdict.lostPlayMs] = [verdict.lostPlayMs, tally.lostPlayMs];
+    tally.lostPlayMs = { there: Math.max(there, most.there), elsewhere: Math.max(elsewhere, most.elsewhere) };
+  }
   tally.digests.set(seed, verdict.digest);
   if (verdict.result !== 'ok') tally.failures.push({ seed, verdict });
+}
+
+function lostPlayLine({ there, elsewhere }: NonNullable<Verdict['lostPlayMs']>): string {
+  return `most play lost: ${(there / 1_000).toFixed(1)} s in the lost realm, ${(elsewhere / 1_000).toFixed(1)} s elsewhere`;
 }
 
 function summary(tally: Tally, options: SeedsOptions, seconds: number): string {
@@ -165,6 +175,7 @@ function summary(tally: Tally, options: SeedsOptions, seconds: number): string {
   return [
     ...tally.notChecked.map((what) => `not checked: ${what}`),
     ...(changes.length === 0 ? [] : [`finished changes: ${changes.toSorted().join(', ')}`]),
+    ...(tally.lostPlayMs === undefined ? [] : [lostPlayLine(tally.lostPlayMs)]),
     ...(tally.isStopped ? [`STOPPED before all ${options.count} seeds were run`] : []),
     `${tally.seeds} seeds in ${seconds.toFixed(1)} s: ${simulated.toFixed(0)} simulated seconds, ` +
       `${tally.steps} steps, ${tally.decided} decided calls; ` +
@@ -250,9 +261,10 @@ async function notify(
 /** The command that repeats the run, for a shell; `npm run` is there in a clone only. */
 function again(
   seed: number,
-  { worldFile, beforeFile, shards, topologyName, hasRealms, chaosMs }: SeedsOptions,
+  { worldFile, beforeFile, shards, topologyName, hasRealms, losesSite, chaosMs }: SeedsOptions,
 ): string {
-  const own = worldFile === undefined ? (hasRealms === true ? ' --realms' : '') : ` --world ${shellWord(worldFile)}`;
+  const realms = losesSite === true ? ' --lose-sites' : ' --realms';
+  const own = worldFile === undefined ? (hasRealms === true ? realms : '') : ` --world ${shellWord(worldFile)}`;
   const before = beforeFile === undefined ? '' : ` --before ${shellWord(beforeFile)}`;
   const split = shards === undefined ? '' : ` --shards ${shards}`;
   const nodes = topologyName === undefined ? '' : ` --topology ${topologyName}`;

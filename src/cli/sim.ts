@@ -32,6 +32,7 @@ interface SimOptions {
   readonly shards?: number;
   readonly topology?: TopologyName;
   readonly realms: boolean;
+  readonly loseSites: boolean;
   readonly minutes?: number;
   readonly chaos?: number;
   /** The names of some, or all. */
@@ -68,6 +69,11 @@ export function simCommand(program: Command): void {
       new Option('--realms', 'simulate our own world with realms, travel, auctions and merges')
         .default(false)
         .conflicts(['world', 'topology', 'planted']),
+    )
+    .addOption(
+      new Option('--lose-sites', "like --realms, but each run loses one realm's site, and restores it")
+        .default(false)
+        .conflicts(['world', 'topology', 'planted', 'chaos']),
     )
     .option('--minutes <n>', 'start no new seed after this many minutes', wholeNumber(1, 100_000))
     .option('--chaos <span>', 'how long to inject faults in each run (default: chosen by the seed)', chaosSpan)
@@ -136,7 +142,8 @@ async function act(options: SimOptions, command: Command): Promise<void> {
       beforeFile: options.before,
       shards: options.shards,
       topologyName: options.topology,
-      hasRealms: options.realms,
+      hasRealms: options.realms || options.loseSites,
+      losesSite: options.loseSites,
       endsAfterMs: options.minutes === undefined ? Infinity : options.minutes * 60_000,
       chaosMs: options.chaos,
       out: options.out,

@@ -15,7 +15,7 @@ import type { Plan } from '../sim/plan/plan.ts';
 import { stockDeedsIn } from '../sim/play/deeds.ts';
 import { asSmall, changingWorld, simulatedWith, stockWorld, worldOf, type WorldUnderTest } from '../sim/play/worlds.ts';
 import type { TopologyName } from '../wire/topology/topology-names.ts';
-import { drawRealmPlan } from '../sim/realms/realm-plan.ts';
+import { drawLossPlan, drawRealmPlan } from '../sim/realms/realm-plan.ts';
 
 export interface WorldFiles {
   /** `undefined`: the stock world. */
@@ -28,6 +28,8 @@ export interface WorldFiles {
   readonly topologyName?: TopologyName | undefined;
   /** Chooses the simulator's own world with realms. */
   readonly hasRealms?: boolean | undefined;
+  /** With realms, each run loses one realm's site. */
+  readonly losesSite?: boolean | undefined;
 }
 
 /** Throws `StartError` with what to change in the files. */
@@ -57,10 +59,15 @@ export async function loadWorld(files: WorldFiles): Promise<WorldUnderTest> {
 
 /** What happens in a run of the seed in this world. */
 export function planOf(
-  { seed, chaosMs, hasRealms }: { readonly seed: number; readonly chaosMs: number | undefined } & Partial<WorldFiles>,
+  {
+    seed,
+    chaosMs,
+    hasRealms,
+    losesSite,
+  }: { readonly seed: number; readonly chaosMs: number | undefined } & Partial<WorldFiles>,
   { topology, codeChanges, stores, hasMarkets, isPublishable }: WorldUnderTest,
 ): Plan {
-  if (hasRealms === true) return drawRealmPlan(seed, chaosMs);
+  if (hasRealms === true) return losesSite === true ? drawLossPlan(seed) : drawRealmPlan(seed, chaosMs);
   const plan = drawPlan({
     seed,
     topology,

@@ -44,6 +44,7 @@ import { ReplayWatch } from './audit/line-positions.ts';
 import { noteBackupHere } from './backup/own-machine.ts';
 import { backupPorts } from './backup/node-uploads.ts';
 import { awaitOwedErasures } from './backup/owed-erasures.ts';
+import { fetchRestoredLogs } from './backup/restored-node.ts';
 import { keepForgetting } from './audit/forgetting.ts';
 import { NodeSkips } from './hangs/node-skips.ts';
 import type { NodeAddresses } from './invites/node-addresses.ts';
@@ -66,7 +67,7 @@ const REPLAY_MS_MAX = 5_000;
 /** Resolves once the node is ready. `release` is the version of this program. */
 export async function startNode(options: NodeOptions, parent: ParentLink | undefined, release: string): Promise<void> {
   const { topology: written, live, file, passedOver, ...code } = await readWorld(options);
-  const { topology, plan, folder, replay, logger, openLastFile } = claimFolder(written, options, parent);
+  const { topology, plan, folder, replay, logger, openLastFile } = await claimFolder(written, options, parent);
   keepNodeCode(options, { file, passedOver }, logger);
   const fail = endOnFaults(logger, parent);
   const proofs = await proofsOf(topology, plan, { ...options, isSupervised: parent !== undefined });
@@ -151,7 +152,12 @@ interface ClaimedFolder extends Omit<NodeStart, 'notes'> {
   readonly logger: OwnedLogger;
 }
 
-function claimFolder(written: Topology, options: NodeOptions, parent: ParentLink | undefined): ClaimedFolder {
+async function claimFolder(
+  written: Topology,
+  options: NodeOptions,
+  parent: ParentLink | undefined,
+): Promise<ClaimedFolder> {
+  await fetchRestoredLogs(written, { ...options, clock: systemClock, report: (why) => reportWait(why, parent) });
   const { topology, notes, openLastFile } = planNodeStart(written, { ...options, isSupervised: parent !== undefined });
   for (const line of notes) writeError(`${line}\n`);
   const plan = planOf(topology, options);

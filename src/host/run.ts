@@ -33,6 +33,7 @@ import { openCopies, type OpenedPage, openPage, statusAuthorization } from './pa
 import { type Findings, type Report, reportOf } from './status/report.ts';
 import { MachineKeeper } from './invites/machine-keeper.ts';
 import { withLost } from './repair/promoting.ts';
+import { RealmRestoreDesk } from './lost-sites/restore-desk.ts';
 import { answerRelayed } from './staff/relay.ts';
 import { PollPace } from './status/poll-pace.ts';
 import { Show, type ShowOptions } from './status/show.ts';
@@ -117,6 +118,7 @@ export class Run {
   /** Where the world runs on several machines. */
   #apart: MultiMachineSupervisor | undefined;
   readonly #keeper: MachineKeeper;
+  readonly #realmRestores = new RealmRestoreDesk();
   readonly #pace = new PollPace();
   #watch: Watch | undefined;
   #looks: { stop(): Promise<void> } | undefined;
@@ -245,6 +247,8 @@ export class Run {
     if (relayed !== undefined) return relayed;
     const invited = await this.#keeper.answer(question);
     if (invited !== undefined) return invited;
+    const restored = await this.#realmRestores.answer(this.#watch && this.#changeable(this.#watch), question);
+    if (restored !== undefined) return restored;
     const skipped = await this.#skipDesk?.answer(question);
     if (skipped !== undefined) return skipped;
     const watch = this.#watch;

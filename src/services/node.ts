@@ -41,6 +41,7 @@ import { NodeLinks, type NodeLinksOptions, type LinkedSetting } from './links/no
 import { watchUse } from './links/node-use.ts';
 import { RecentMax } from '../base/recent-max.ts';
 import { nextTickMs } from '../base/ticks.ts';
+import { RealmReturns } from './realms/realm-returns.ts';
 import { openRegionNode } from './region-node.ts';
 import { logsWithoutSanctions } from './restore/later-access.ts';
 import { unerasedLogs } from './restore/later-erasures.ts';
@@ -176,7 +177,7 @@ export function startWorldNode(given: WorldNodeOptions, version: string, probe: 
   for (const part of [parts.moment, parts.backup]) part?.adopt();
   role.start();
   topologyLog.start();
-  reconciler.add(new DrainFinisher(setting, role));
+  for (const source of [new DrainFinisher(setting, role), new RealmReturns(setting, role)]) reconciler.add(source);
   reconciler.wake();
   const history = ports.history && new HistoryKeeper(setting, role, ports.history, links.requests);
   outcomeChecks.start();

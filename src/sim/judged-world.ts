@@ -2,6 +2,7 @@
 //
 // `run.ts` makes one out of a seed and disturbs it; `simulate/game.ts` makes one for a studio's own test.
 import { recoverJournal } from '../runtime/journal-recovery.ts';
+import type { RealmRestore } from '../services/topology/restore-record.ts';
 import { shardsOf } from '../services/topology/surroundings.ts';
 import type { Topology } from '../services/topology/topology.ts';
 import type { Whereabouts } from '../services/zones/open-zones.ts';
@@ -72,6 +73,7 @@ export class JudgedWorld {
   /** Counts the rare items that workshops claimed. `run.ts` sets it when it has checked them. */
   rareClaims = 0;
   readonly #versions: readonly WorldUnderTest[];
+  readonly #restores = new Set<string>();
   #hadGuilds = false;
 
   constructor({ plan, world, topology, smallStateBytes = 0, ...overheard }: JudgedOptions) {
@@ -115,12 +117,12 @@ export class JudgedWorld {
     this.workload = new Workload(this.cluster, { plan, answerChecker: this.answerChecker });
   }
 
-  /** Tells the checkers what a restore has written to the nodes' disks. Call it before any node starts. */
-  noteRestored(): void {
-    for (const [node, { drive }] of this.cluster.globals)
-      this.invariants.restored(node, recoverJournal(drive.disk).recovered);
-    for (const [node, { drives }] of this.cluster.regions) {
-      for (const [number, { disk }] of drives) {
+  /** Tells the checkers what a restore has written to the nodes' disks. Call it before these nodes start. */
+  noteRestored(nodes: readonly number[] = this.cluster.nodes): void {
+    for (const node of nodes) {
+      const drive = this.cluster.globals.get(node)?.drive;
+      if (drive !== undefined) this.invariants.restored(node, recoverJournal(drive.disk).recovered);
+      for (const [number, { disk }] of this.cluster.regions.get(node)?.drives ?? []) {
         const found = recoverJournal(disk).recovered.get(number);
         if (found !== undefined) this.regionInvariants.histories.get(number)?.beginsAt(node, found.snapshot);
       }
@@ -182,9 +184,21 @@ export class JudgedWorld {
     }
   }
 
+  /** A restored realm's logs begin another history, and the shards then repair what differs. */
+  #forgetLogs({ logs, rewind }: RealmRestore): void {
+    if (this.#restores.has(rewind.id)) return;
+    this.#restores.add(rewind.id);
+    this.books.mayRepair = true;
+    for (const log of logs) {
+      this.invariants.forget(log);
+      this.regionInvariants.histories.delete(log);
+    }
+  }
+
   /** Extends all checks to the logs and copies of this topology. */
   #follow(topology: Topology): void {
     const { logClocks, spaceInvariants } = this.cluster.world;
+    for (const restore of topology.realmRestores ?? []) this.#forgetLogs(restore);
     this.invariants.follow(topology);
     this.regionInvariants.follow(topology);
     spaceInvariants.follow(topology);

@@ -24,6 +24,8 @@ export interface Verdict {
   readonly uncertain: number;
   /** Counts what happened in a world with a catalogue or with requests. */
   readonly economy?: EconomyActivity;
+  /** After a lost site, the oldest lost call was made this long before the loss: in that realm, and in the others. */
+  readonly lostPlayMs?: { readonly there: number; readonly elsewhere: number };
 }
 
 /** Told of everything worth a mark in a timeline; lane 0 is the whole world. `look`: what it is like at that moment. */

@@ -193,7 +193,7 @@ test('nothing is given up while a majority answers, or while a silent node can b
   );
   assert.match(
     (await rescue({ acceptLoss: true }, { logs: {} })).text,
-    /^No member of economy answers.*only a backup helps/,
+    /^No member of economy answers.*start from a backup/,
   );
 });
 

@@ -24,13 +24,13 @@ export class InvitedWorld {
   readonly #t: TestContext;
   readonly #running = new Map<number, Up>();
 
-  constructor(t: TestContext) {
+  constructor(t: TestContext, count: number = OUTSIDE) {
     this.#t = t;
     t.after(async () => {
       const outputs = await Promise.all([...this.#running.keys()].map((machine) => this.crash(machine)));
       if (!t.passed) t.diagnostic(outputs.join('\n'));
     });
-    this.machines = openMachines(t, OUTSIDE);
+    this.machines = openMachines(t, count);
   }
 
   folderOf(machine: number): string {
@@ -54,9 +54,13 @@ export class InvitedWorld {
     return out;
   }
 
-  /** Returns the words of each printed line that follow its data folder. */
-  async invite(machine: number, ...words: string[]): Promise<readonly string[][]> {
-    const lines = (await this.run(machine, 'world', 'invite', ...words)).matchAll(/npx bluemarble up --data \S+ (.+)/g);
+  invite(machine: number, ...words: string[]): Promise<readonly string[][]> {
+    return this.printedLines(machine, 'world', 'invite', ...words);
+  }
+
+  /** Returns the words of each printed start of a machine that follow its data folder. */
+  async printedLines(machine: number, ...words: string[]): Promise<readonly string[][]> {
+    const lines = (await this.run(machine, ...words)).matchAll(/npx bluemarble up --data \S+ (.+)/g);
     return [...lines].map(([, rest = '']) => rest.split(' '));
   }
 

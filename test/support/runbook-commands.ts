@@ -4,16 +4,22 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 const RUNBOOK = join(import.meta.dirname, '../../docs/operate/runbook.md');
-/** These sections need a continuous backup, and have a test of their own. */
-const GOING_BACK = /^(?:All machines are lost|A publish did damage)\n/;
+/** These sections need a continuous backup, and have tests of their own. */
+const PARTS = {
+  'All machines are lost': 'going-back',
+  'A publish did damage': 'going-back',
+  'A site is lost': 'lost-site',
+};
 
 export class RunbookCommands {
   readonly #all: readonly string[];
   readonly #used = new Set<string>();
 
-  constructor(part: 'repairs' | 'going-back' = 'repairs') {
+  constructor(part: 'repairs' | 'going-back' | 'lost-site' = 'repairs') {
     const sections = readFileSync(RUNBOOK, 'utf8').split('\n## ');
-    const text = sections.filter((each) => GOING_BACK.test(each) === (part === 'going-back')).join('\n');
+    const text = sections
+      .filter((each) => (Reflect.get(PARTS, each.split('\n', 1)[0] ?? '') ?? 'repairs') === part)
+      .join('\n');
     const found = text.matchAll(/\bbluemarble ([a-z][^`#\n]*)/g);
     this.#all = [...new Set(Array.from(found, ([, command = '']) => command.trim()))];
   }

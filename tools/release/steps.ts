@@ -54,6 +54,7 @@ function seedSteps(seed: number, scale: number): readonly Step[] {
     ...played('sim', 2, 125, 'fault sim'),
     ...played('sim-small', 1, 125, 'fault sim --topology small'),
     ...played('sim-realms', 1, 100, 'fault sim --realms'),
+    ...played('sim-lost-sites', 1, 50, 'fault sim --lose-sites'),
     ...played('sim-loot', 1, 20, `fault sim ${LOOT}`),
     ...played('sim-quest', 1, 20, `fault sim ${QUEST}`),
     ...played('twin-loot', 1, 20, 'test --twin --world examples/loot.ts'),

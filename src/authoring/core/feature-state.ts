@@ -30,6 +30,7 @@ import { Call } from './entry.ts';
 import { aliasesOf, formerColumnNames, type HiddenTables, keptHiding } from './hidden-names.ts';
 import { type FeaturePlan, isFeature, isPerRealm, type SavedTable, type SavedState } from './plan.ts';
 import { type Following, ReadRows, type Row, WrittenRows } from './rows.ts';
+import { homeHooksOf } from '../../world/division/home-hooks.ts';
 import { lostNumbers } from '../../world/rewinds/lost-numbers.ts';
 import type { Described } from './described.ts';
 import { kindOf, type PartRows } from './part-kind.ts';
@@ -226,7 +227,7 @@ function withHiddenTables(
       nextId() {
         const count = (reached.of(part)?.count ?? 0) + 1;
         reached.set(part, { count, key: null });
-        const id = idIn(call.here, count);
+        const id = idIn(call.here, count + (homeHooksOf(call)?.lostIds ?? 0));
         return call.tap?.id(id) ?? id;
       },
       skipIds(count) {

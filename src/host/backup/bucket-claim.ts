@@ -24,12 +24,19 @@ export async function successorId(
   return former && restoredId(former, name, nowMs);
 }
 
+interface Claimant {
+  backupId(): string | undefined;
+  /** Says whether the world has replaced this node's site. */
+  isGivenUp(): Promise<boolean>;
+  /** A restored world or realm has taken this node's place. */
+  superseded(): void;
+}
+
 /** Returns a check that throws `BackupError`. Only a put takes over, so that a full bucket can still be swept. */
 export function ownerCheck(
   bucket: Bucket,
   clock: Pick<Clock, 'monotonicMs'>,
-  backupId: () => string | undefined,
-  superseded: () => void,
+  { backupId, superseded, isGivenUp }: Claimant,
 ): (isPut: boolean) => Promise<void> {
   let last: { readonly owner: BucketOwner; readonly atMs: number } | undefined;
   return async (isPut) => {
@@ -37,8 +44,9 @@ export function ownerCheck(
     if (last?.owner.id === id && atMs < last.atMs + OWNER_CHECK_MS) return;
     const owner = await getJson(bucket, OWNER, bucketOwner);
     if (owner === undefined) throw unusable(NOT_CLAIMED);
-    if (!mayWrite(id, owner.id)) {
-      if (isSuperseded(id, owner.id)) superseded();
+    const isOwn = mayWrite(id, owner.id);
+    if (!isOwn || (await isGivenUp())) {
+      if (isOwn || isSuperseded(id, owner.id)) superseded();
       throw unusable(FENCED);
     }
     if (isPut && owner.id !== id) await putJson(bucket, OWNER, { ...owner, id });

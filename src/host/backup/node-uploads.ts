@@ -21,6 +21,7 @@ import { type Wait, waitFor } from '../core/waits.ts';
 import { uploadAuditLog } from './audit-uploads.ts';
 import { ownerCheck } from './bucket-claim.ts';
 import { auditFolder, whyOf } from './bucket-files.ts';
+import { isMarkedLost } from './lost-nodes.ts';
 import { NodeFacts, type NodeFactsOptions } from './node-facts.ts';
 import { nameMachine } from './own-machine.ts';
 import { WorldUploads } from './world-uploads.ts';
@@ -99,7 +100,9 @@ class NodeUploads {
 
   open(address: string, superseded: () => void): Bucket {
     const bucket = openBucketInThread(address, { worldKey: this.#o.key });
-    const checkClaim = ownerCheck(bucket, this.#o.clock, () => this.#o.node().topology().backupId, superseded);
+    const { clock, node, self } = this.#o;
+    const isGivenUp = (): Promise<boolean> => isMarkedLost(bucket, node().topology(), self);
+    const checkClaim = ownerCheck(bucket, clock, { backupId: () => node().topology().backupId, superseded, isGivenUp });
     const checkOwner = async (isPut: boolean): Promise<void> => {
       await checkClaim(isPut);
       if (this.isEncrypted !== undefined) return;

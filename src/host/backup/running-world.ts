@@ -28,7 +28,7 @@ const STILL_RUNS =
   'A world still writes to this backup, so nothing was restored. For a copy beside it, use --trial. ' +
   'To replace that world, first stop it with `bluemarble down` on each of its machines.';
 
-const RESTORE_REALM = 'To keep the living realms, bring only the lost one back.';
+const RESTORE_REALM = 'To bring only a lost realm back, run `bluemarble realm restore REALM` in a living one.';
 const HUB: KnockedSite = { number: 0 };
 
 /** The old world has given a sign of life. */

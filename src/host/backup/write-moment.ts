@@ -4,12 +4,9 @@
 // read is refused before any node starts.
 import { newestModules } from '../../adapters/node/code/kept-module.ts';
 import { claimDataFolder } from '../../adapters/node/files/data-folder.ts';
-import { openFolder } from '../../adapters/node/files/disk.ts';
 import { loadOrCreateWorldKey } from '../../adapters/node/keys/world-key.ts';
-import { StartError } from '../../adapters/node/start-error.ts';
 import type { NodeId } from '../../base/id.ts';
-import { COPIES_FOLDER } from '../../runtime/copy-journal.ts';
-import type { Bucket, Disk, Entropy } from '../../runtime/ports.ts';
+import type { Bucket, Entropy } from '../../runtime/ports.ts';
 import { endOfState, type StoredState } from '../../runtime/stored-log.ts';
 import { randomName } from '../../services/backup/timeline.ts';
 import { type LogPlan, logsOf } from '../../services/changes/unfinished-changes.ts';
@@ -17,6 +14,7 @@ import { withMembersNamed } from '../../services/groups/named-members.ts';
 import { repeatAccess } from '../../services/restore/later-access.ts';
 import { type RepeatedErasures, repeatErasures } from '../../services/restore/later-erasures.ts';
 import { openPastLog, type PastLog } from '../../services/restore/past-log.ts';
+import { withNewMembers } from '../../services/restore/realm-disks.ts';
 import {
   isOnOneMachine,
   LOGS_ARE_EMBEDDED,
@@ -25,7 +23,7 @@ import {
   withoutGateways,
   withUrlsOf,
 } from '../../services/restore/restored-topology.ts';
-import { type DiskLog, writeDisks } from '../../services/restore/write-disks.ts';
+import { writeDisks } from '../../services/restore/write-disks.ts';
 import { groupsInEtcd } from '../../services/topology/etcd-logs.ts';
 import { holdersOf } from '../../services/topology/growth.ts';
 import { withEnginesOf, withHistory } from '../../services/topology/lineage.ts';
@@ -46,6 +44,7 @@ import { type LatestFacts, latestFacts } from './latest-facts.ts';
 import { atCut, openPastWorld, type PastSource, type PastWorld } from './past-world.ts';
 import { refuseRepeated, refuseYesterday } from './mistaken-times.ts';
 import { repeatedLines } from './repeated-lines.ts';
+import { diskOf } from './restored-disks.ts';
 import { PROGRESS_EVERY_MS } from './resumed-restore.ts';
 import { versionAt } from './world-versions.ts';
 
@@ -193,8 +192,11 @@ export async function writeNodes(
     return { ...stored, entries };
   };
   const inEtcd = new Set(groupsInEtcd(past.cut.topology).map(({ number }) => number));
-  const embedded = async (plan: LogPlan): Promise<StoredState> =>
-    'members' in plan && inEtcd.has(plan.number) ? withMembersNamed(await log(plan), plan) : log(plan);
+  const embedded = async (plan: LogPlan): Promise<StoredState> => {
+    const restore = past.cut.topology.realmRestores?.findLast(({ logs: own }) => own.includes(plan.number));
+    if (restore?.timeline === past.cut.timeline) return withNewMembers(await log(plan), plan, restore);
+    return 'members' in plan && inEtcd.has(plan.number) ? withMembersNamed(await log(plan), plan) : log(plan);
+  };
   const stores = await past.cut.readStore();
   await writeDisks(
     topology,
@@ -241,13 +243,6 @@ function folderOf(
   node: NodeId,
 ): string {
   return `${folder}/${nodeName(topology, node)}`;
-}
-
-function diskOf(nodeFolder: string, { kind, name }: DiskLog): Disk {
-  const below = { group: '', region: `/${COPIES_FOLDER}/${name}`, store: `/${name}` }[kind];
-  return openFolder(nodeFolder + below, (sentence) => {
-    throw new StartError(`Nothing was restored: ${sentence.split('): ')[0]}). Make room on the disk, and try again.`);
-  });
 }
 
 /** The world file on this machine may be the one that did the damage. A start passes over all files in `former`. */

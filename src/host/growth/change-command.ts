@@ -155,7 +155,8 @@ export async function askUntilAnswered<Answer extends { readonly kind: string }>
   }
 }
 
-async function follow(
+/** Prints the progress of a change that has begun, until it ends or the time is up. */
+export async function follow(
   question: ChangeQuestion,
   { folder, waitMs, finished, isChanged }: ChangeOptions & Pick<ChangeReport, 'isChanged'>,
   { clock, terminal }: ChangePorts,

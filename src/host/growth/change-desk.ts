@@ -13,6 +13,7 @@ import {
   type TopologyChange,
   parseChange,
 } from '../../services/changes/changes.ts';
+import { editWithoutLog } from '../../services/changes/without-log.ts';
 import type { EditResult } from '../../services/core/topology-edits.ts';
 import { findRealm } from '../../services/topology/realms.ts';
 import { nodeName, type Topology } from '../../services/topology/topology.ts';
@@ -147,6 +148,8 @@ export async function askOwnNode(
   { by, mayReturn, keepsKeys }: Requester = {},
 ): Promise<EditResult | undefined> {
   const facts = factsOf(view);
+  const edited = world.home && editWithoutLog(world.topology(), change, facts);
+  if (edited !== undefined) return savedHere(world, edited);
   const [node] = world
     .topology()
     .nodes.filter(({ isGateway }) => isGateway !== true)
@@ -161,6 +164,13 @@ export async function askOwnNode(
   limit.cut();
   if (result?.kind === 'done') await world.learn(result.topology);
   return result ?? { kind: 'unavailable' };
+}
+
+function savedHere({ home, topology }: GrowingWorld, edited: Topology | string): EditResult {
+  if (typeof edited === 'string') return { kind: 'refused', sentence: edited };
+  const isChanged = edited !== topology();
+  if (isChanged) home?.publish(edited);
+  return { kind: 'done', topology: topology(), isChanged };
 }
 
 /** Like `askOwnNode`, but falls back on another machine. Returns `undefined` if no supervisor has a running node. */
@@ -223,8 +233,8 @@ function hindranceOf(world: GrowingWorld, change: TopologyChange, { inHand, trou
   // The rules may wait for the very machine that an invitation replaces.
   if (change.kind === 'admit-machine' || (change.kind === 'invite-machines' && change.opening === null))
     return undefined;
-  // Draining a dead node is one way to let the rules change.
-  if (change.kind === 'drain-nodes' || !troubles.some(isOfRules)) return undefined;
+  // Draining a dead node, or restoring its realm, lets the rules change.
+  if (change.kind === 'drain-nodes' || change.kind === 'restore-realm' || !troubles.some(isOfRules)) return undefined;
   if (setsOnlySeats(world.topology(), change)) return undefined;
   return "an upgrade or a publish isn't finished. See `bluemarble status`";
 }

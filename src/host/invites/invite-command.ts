@@ -10,7 +10,7 @@ import { shellWord } from '../../base/shell-word.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE, noWorld } from '../core/commands.ts';
 import { askUntilAnswered } from '../growth/change-command.ts';
 import { printResult } from '../core/lines.ts';
-import { type InviteAnswer, type InviteQuestion, VALID_MS_MAX } from './invite-desk.ts';
+import { type InviteAnswer, type InviteQuestion, type NotDone, VALID_MS_MAX } from './invite-desk.ts';
 import { SECRET_BYTES, tokenText } from './use-token.ts';
 
 const AS_SERVICE =
@@ -23,64 +23,77 @@ export interface InviteOptions extends AskOptions, Pick<InviteQuestion, 'host' |
   readonly hasFirewall: boolean;
 }
 
+export interface Invited {
+  /** The value for `up --join`. */
+  readonly join: string;
+  readonly invited: readonly { readonly host: string; readonly token: string }[];
+  readonly endsAt: string;
+  /** Tell the operator how to start each machine. */
+  readonly lines: readonly string[];
+}
+
 /** Returns the exit code. Throws `StartError` for options that don't go together. */
 export async function invite(
   hosts: readonly string[],
   options: InviteOptions,
   { terminal, clock }: CommandPorts,
 ): Promise<number> {
-  const { folder, isJson, replaces, validMs } = options;
+  const { isJson, replaces, validMs } = options;
   if (validMs > VALID_MS_MAX) throw new StartError('A token lasts 24h at most. Give --valid a shorter span.');
   if (replaces !== null && hosts.length > 1)
     throw new StartError('One machine replaces one. Name only one with --replace.');
   if (validMs > 0 && !options.hasFirewall) await refusePublic([options.host ?? [], hosts].flat());
+  const answer = await makeTokens(hosts, options, clock);
+  if ('sentence' in answer) {
+    const again = answer.kind === 'later' ? " It's safe to run this command again." : '';
+    terminal.note(`${answer.sentence}${again}\n`);
+    return answer.kind === 'refused' && answer.isUsage === true ? EXIT_USAGE : EXIT_NOT_DONE;
+  }
+  const { join, invited, endsAt, lines } = answer;
+  const joined = hosts.filter((host) => invited.every((each) => each.host !== host));
+  const known = joined.map((host) => `${host} has nodes already. If its data folder is empty, add --replace ${host}.`);
+  if (validMs === 0) {
+    const cancelled = invited.map(({ host }) => host);
+    const ended = cancelled.map((host) => `No token for ${host} is valid now.`);
+    printResult(terminal, isJson, { cancelled, joined }, [...known, ...ended]);
+    return joined.length === 0 ? 0 : EXIT_NOT_DONE;
+  }
+  printResult(terminal, isJson, { join, invited, joined, endsAt }, [...known, ...lines]);
+  if (replaces !== null && invited.length > 0) terminal.note(lostKeyWarning(replaces));
+  return 0;
+}
+
+/** Has the world invite these machines. The result leaves out those that have joined before. */
+export async function makeTokens(
+  hosts: readonly string[],
+  options: InviteOptions,
+  clock: CommandPorts['clock'],
+): Promise<Invited | NotDone> {
+  const { folder, host: own, replaces, validMs } = options;
   const secrets = hosts.map((host) => ({
     host,
     secret: Buffer.from(systemEntropy.bytes(SECRET_BYTES)).toString('base64url'),
   }));
-  const digests = secrets.map(({ host, secret }) => ({ host, digest: digestOfSecret(secret) }));
-  const question: InviteQuestion = {
-    kind: 'invite',
-    host: options.host,
-    machines: digests,
-    replaces,
-    validMs,
-    by: userName(),
-  };
+  const machines = secrets.map(({ host, secret }) => ({ host, digest: digestOfSecret(secret) }));
+  const question: InviteQuestion = { kind: 'invite', host: own, machines, replaces, validMs, by: userName() };
   const answer = await askUntilAnswered<InviteAnswer>(folder, question, clock);
-  if (answer.kind !== 'invited') {
-    const again = answer.kind === 'later' ? " It's safe to run this command again." : '';
-    terminal.note(`${answer.kind === 'no-world' ? noWorld(folder) : answer.sentence}${again}\n`);
-    return answer.kind === 'refused' && answer.isUsage === true ? EXIT_USAGE : EXIT_NOT_DONE;
-  }
+  if (answer.kind === 'no-world') return { kind: 'refused', sentence: noWorld(folder) };
+  if (answer.kind !== 'invited') return answer;
   const { join, pin, playersPort, trustProxy = [] } = answer;
-  const joined = hosts.filter((host) => !answer.hosts.includes(host));
-  const known = joined.map((host) => `${host} has nodes already. If its data folder is empty, add --replace ${host}.`);
-  if (validMs === 0) {
-    const ended = answer.hosts.map((host) => `No token for ${host} is valid now.`);
-    printResult(terminal, isJson, { cancelled: answer.hosts, joined }, [...known, ...ended]);
-    return joined.length === 0 ? 0 : EXIT_NOT_DONE;
-  }
   const invited = secrets
-    .filter(({ host }) => !joined.includes(host))
+    .filter(({ host }) => answer.hosts.includes(host))
     .map(({ host, secret }) => ({ host, token: tokenText({ secret, pin, host }) }));
   const endsAt = new Date(answer.endsAtMs).toISOString();
   const data = options.isFolderNamed ? ` --data ${shellWord(folder)}` : '';
   const port = playersPort === undefined ? '' : ` --players-port ${playersPort}`;
   const up = ['npx bluemarble up', data, port].join('');
   const proxies = trustProxy.length === 0 ? '' : ` --trust-proxy ${shellWord(trustProxy.join())}`;
-  const lines = invited.flatMap(({ host, token }) => [
+  const starts = invited.flatMap(({ host, token }) => [
     `On ${host}, in your project and with an empty data folder:`,
     `  ${up} --join ${shellWord(join)}${proxies} --token ${token}`,
   ]);
   const ending = `Keep each line secret until its machine has joined, which it can do until ${endsAt}.`;
-  printResult(terminal, isJson, { join, invited, joined, endsAt }, [
-    ...known,
-    ...lines,
-    ...(invited.length > 0 ? [AS_SERVICE, ending] : []),
-  ]);
-  if (replaces !== null && invited.length > 0) terminal.note(lostKeyWarning(replaces));
-  return 0;
+  return { join, invited, endsAt, lines: invited.length === 0 ? [] : [...starts, AS_SERVICE, ending] };
 }
 
 function lostKeyWarning(host: string): string {
@@ -88,7 +101,7 @@ function lostKeyWarning(host: string): string {
 }
 
 /** Each node serves its status and audit pages at its machine's address, and asks for no key. */
-async function refusePublic(hosts: readonly string[]): Promise<void> {
+export async function refusePublic(hosts: readonly string[]): Promise<void> {
   for (const host of hosts) {
     if (!(await isPublicHost(host))) continue;
     throw new StartError(

@@ -5,12 +5,13 @@
 import type { NodeId } from '../../base/id.ts';
 import { invariant } from '../../base/errors.ts';
 import { majority } from '../../base/quorum.ts';
+import { withLostRevisions } from '../../services/topology/lineage.ts';
 import { rewindByLoss } from '../../services/topology/rewind.ts';
 import { worldGroupOf, placementGroupOf } from '../../services/topology/sites.ts';
 import { lostIn, type NodePlan, type Topology } from '../../services/topology/topology.ts';
 import { isStatusTooOld, TOO_OLD } from '../../wire/peers/oldest-release.ts';
 import { STAFF_CALLS_IN_DOUBT } from '../checkpoints/restore-risks.ts';
-import { type StrandedGroup, groupsWithoutMajority, withoutLostIn } from '../status/awaited-members.ts';
+import { type StrandedGroup, groupsWithoutMajority, restoreAdvice, withoutLostIn } from '../status/awaited-members.ts';
 import { type ChangeableWorld, pollUntil } from './changeable-world.ts';
 import { forgottenMoves } from './forgotten-moves.ts';
 import {
@@ -216,12 +217,6 @@ function lossOf({ region, copies, heard }: RegionView, node: string): string {
  */
 const RESCUE_MS_MAX = 13_000;
 
-/**
- * Members that are given up may have gone on changing the topology, and a node from their side may return. The
- * survivors' topology must outnumber all those revisions.
- */
-const LOST_REVISIONS = 1_000_000;
-
 /** Entries before a log's first command have no real time. Times below this aren't shown. */
 const FIRST_MS = 1_000_000_000_000;
 
@@ -266,7 +261,7 @@ async function rescue(world: ChangeableWorld, { group, node, acceptLoss }: Rescu
   // Such a node answers, but has no links. It must not count as a survivor.
   const [tooOld] = [...statuses].find(([, status]) => isStatusTooOld(status)) ?? [];
   if (tooOld !== undefined) return refused(`${tooOld} ${TOO_OLD}.`);
-  const hindrance = rescueHindrance(wanted, nodes, node);
+  const hindrance = rescueHindrance(topology, wanted, nodes, node);
   if (hindrance !== undefined) return refused(hindrance);
   // A lost node is lost to all its groups.
   const lost = wanted.silent;
@@ -291,7 +286,7 @@ function adviceIfFatal(topology: Topology, concerned: readonly StrandedGroup[]):
   return (
     `Nothing is changed, because nobody could play without ${emptied.group}. ` +
     `Bring ${emptied.silent.map(({ name }) => name).join(' or ')} back. ` +
-    'If all are gone for good, start from a backup with `bluemarble up --backup ADDRESS --replace`.'
+    `If all are gone for good, ${restoreAdvice(topology, emptied.group)}.`
   );
 }
 
@@ -362,10 +357,11 @@ export function withLost(
   const { revision } = topology;
   const keepers = stranded.find(({ group }) => group === worldGroupOf(topology)?.name);
   const losesTopology = revision !== undefined && keepers?.silent.every(({ id }) => next.lost.includes(id)) === true;
-  return losesTopology ? { ...next, revision: revision + LOST_REVISIONS } : next;
+  return losesTopology ? withLostRevisions(next) : next;
 }
 
 function rescueHindrance(
+  topology: Topology,
   { group, silent, survivors, opener }: StrandedGroup,
   nodes: readonly NodeView[],
   named: string | undefined,
@@ -376,10 +372,7 @@ function rescueHindrance(
   if (opener !== undefined) return undefined;
   const [best] = survivors;
   if (best === undefined) {
-    return (
-      `No member of ${group} answers. Bring one back; if all are gone for good, only a backup helps: ` +
-      '`bluemarble up --backup ADDRESS --replace` begins a world from one.'
-    );
+    return `No member of ${group} answers. Bring one back. If all are gone for good, ${restoreAdvice(topology, group)}.`;
   }
   if (named === undefined || named === best.node) return undefined;
   const chosen = survivors.find(({ node }) => node === named);

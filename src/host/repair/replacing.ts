@@ -201,7 +201,7 @@ function underWay(work: string): Hindrance {
 }
 
 /** A node runs if its supervisor says so, if it answers, or if other nodes hear it. */
-function signOfLife(world: ChangeableWorld, { id, name, host }: NodePlan): Hindrance | undefined {
+export function signOfLife(world: ChangeableWorld, { id, name, host }: NodePlan): Hindrance | undefined {
   const condition = world.nodeControl(name)?.facts.condition;
   const statuses = [...(world.latest?.().statuses ?? [])];
   const isAnswering = statuses.some(([, { node }]) => node === id);

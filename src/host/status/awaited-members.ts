@@ -6,6 +6,7 @@
 import type { NodeId } from '../../base/id.ts';
 import { hasQuorum, majority } from '../../base/quorum.ts';
 import { holdersOf } from '../../services/topology/growth.ts';
+import { realmHolding } from '../../services/topology/realms.ts';
 import { isNewGroup } from '../../services/topology/sites.ts';
 import { ageOf, type GroupPlan, lostIn, type NodePlan, type Topology } from '../../services/topology/topology.ts';
 import { isStatusTooOld } from '../../wire/peers/oldest-release.ts';
@@ -225,7 +226,16 @@ export function lostTroubles(topology: Topology): readonly TroubleView[] {
     const text =
       emptied === undefined
         ? `${groups.join(', ')} ${groups.length === 1 ? 'continues' : 'continue'} without it, and can't lose many more nodes: run \`bluemarble node replace ${name}\``
-        : `${emptied.name} has lost all its members, so its calls fail. Only \`bluemarble up --backup ADDRESS --replace\` brings it back`;
+        : `${emptied.name} has lost all its members, so its calls fail. To bring it back, ${restoreAdvice(topology, emptied.name)}`;
     return { node: name, about: 'lost', text, times: 1, lastsMs: 0 };
   });
+}
+
+/** Returns a clause that says how a group without any member comes back. */
+export function restoreAdvice(topology: Topology, group: string): string {
+  const { number = 0 } = topology.groups.find(({ name }) => name === group) ?? {};
+  const realm = realmHolding(topology, number) ?? topology.realms?.[0];
+  return realm === undefined
+    ? 'start from a backup with `bluemarble up --backup ADDRESS --replace`'
+    : `restore its realm from the backup with \`bluemarble realm restore ${realm.name}\``;
 }

@@ -15,6 +15,7 @@ import { STORE } from '../../wire/calls/levels.ts';
 import type { BackupStatus, ShippedLog } from '../../wire/status/backup-status.ts';
 import type { TopologyLog } from '../changes/topology-log.ts';
 import type { BackupPlan } from '../topology/backup-plan.ts';
+import { restoreAwaiting } from '../topology/realm-restores.ts';
 import { worldGroupOf } from '../topology/sites.ts';
 import { FENCED } from './backup-id.ts';
 import { BucketJob } from './bucket-job.ts';
@@ -268,6 +269,8 @@ export class NodeBackup implements LogBackup {
     const { self: node, clock, entropy, logger, keepHistory, prepareUpload, topology } = this.#o;
     const timeline = timelineOf(topology());
     if (timeline === undefined) return this.#nameTimeline();
+    // A restored realm's new history must stay out of the timeline that it was fetched from.
+    if (restoreAwaiting(topology(), node) !== undefined) return;
     const bucket = this.#o.openBucket(address, () => this.#rivals.noteReplaced(timeline));
     const shelf = { bucket, timeline, node };
     const guard = new ShelfGuard({ shelf, clock, name: randomName(entropy), file: this.#o.backupReceipt });

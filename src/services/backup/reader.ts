@@ -143,13 +143,8 @@ async function cutAt(catalog: Catalog, moment: number, reader: LogReader): Promi
   const silent = silentAt(catalog, moment);
   const serving = (key: string): LinkedStretch | undefined =>
     catalog.logs.get(key)?.find((stretch) => hasMoment([spanOf(stretch)], standOf(silent, key, moment)));
-  const read = async (stretch: LinkedStretch | undefined): Promise<ReadLog> => {
-    const stand = stretch ? standOf(silent, logKey(stretch.log, stretch.shelf.node), moment) : moment;
-    const path = stretch && (await reader.pathTo(stretch, (base) => base.moment < stand));
-    const found = path && (await reader.read(path, (entry) => momentOfEntry(entry) >= stand));
-    if (found?.next !== undefined) return found;
-    throw new BackupError('absent', `The backup lacks ${stretch?.name ?? 'that log'} at ${shown(stand)}. ${LIST_HELP}`);
-  };
+  const read = (stretch: LinkedStretch | undefined): Promise<ReadLog> =>
+    readAt(reader, stretch, stretch ? standOf(silent, logKey(stretch.log, stretch.shelf.node), moment) : moment);
   const world = await read([...catalog.logs.keys()].map(serving).find((each) => each?.layouts[0] !== undefined));
   const { layout, next } = world;
   // A cut between two markers would keep play from after its time. So the cut moves to a marker, if possible the earlier.
@@ -182,6 +177,14 @@ async function cutAt(catalog: Catalog, moment: number, reader: LogReader): Promi
       return copies;
     },
   };
+}
+
+/** Reads a log up to the marker of a moment. */
+export async function readAt(reader: LogReader, stretch: LinkedStretch | undefined, moment: number): Promise<ReadLog> {
+  const path = stretch && (await reader.pathTo(stretch, (base) => base.moment < moment));
+  const found = path && (await reader.read(path, (entry) => momentOfEntry(entry) >= moment));
+  if (found?.next !== undefined) return found;
+  throw new BackupError('absent', `The backup lacks ${stretch?.name ?? 'that log'} at ${shown(moment)}. ${LIST_HELP}`);
 }
 
 /** Finds a committed entry, and its log's state just before it. */

@@ -4,11 +4,15 @@
 // Until then no node ships. The name is random, so even two restores of one backup never write to the same keys.
 import type { LogBackup } from '../../runtime/backed-log.ts';
 import type { Entropy } from '../../runtime/ports.ts';
+import { awaitsRealm } from '../topology/realm-restores.ts';
 import type { Topology } from '../topology/topology.ts';
 
 /** Returns the timeline that nodes with this topology write. It's `undefined` while they must write nothing. */
-export function timelineOf({ backup, timeline, rewind }: Topology): string | undefined {
-  return backup !== undefined && timeline?.rewind === (rewind?.id ?? null) ? timeline.id : undefined;
+export function timelineOf(topology: Topology): string | undefined {
+  const { backup, timeline, rewind } = topology;
+  // A new timeline has no moment without a restored realm, and its machines may take hours.
+  const isCurrent = timeline?.rewind === (rewind?.id ?? null) || awaitsRealm(topology);
+  return backup !== undefined && isCurrent ? timeline?.id : undefined;
 }
 
 /** Returns this world's state since a related one took its bucket, or `undefined` if none has. */

@@ -27,6 +27,7 @@ import { type MergeZone, mergeZone, type SplitZone, splitZone, type ZonesByLoad,
 import { type DrainShard, drainShard, type SwitchShards, switchShards } from './shard-changes.ts';
 import { type MergeRealm, mergeRealm } from './merged-realm.ts';
 import { type AddRealmNodes, addRealmNodes } from './realm-nodes.ts';
+import { type RestoreRealm, restoreRealm } from './restored-realm.ts';
 import { findRegion } from '../topology/growth.ts';
 import { hasOlderShards } from '../topology/homes.ts';
 import { findRealm, realmsOf } from '../topology/realms.ts';
@@ -51,6 +52,7 @@ export type TopologyChange =
   | AddRealm
   | SetRealm
   | MergeRealm
+  | RestoreRealm
   | SetBackup
   | ZonesByLoad
   | SplitZone
@@ -75,6 +77,7 @@ const KINDS: { readonly [Kind in TopologyChange['kind']]: ChangeKind<Extract<Top
   'add-realm': addRealm,
   'set-realm': setRealm,
   'merge-realm': mergeRealm,
+  'restore-realm': restoreRealm,
   'set-backup': setBackup,
   'split-zone': splitZone,
   'merge-zone': mergeZone,

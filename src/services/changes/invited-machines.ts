@@ -19,6 +19,7 @@ import {
   trustedMachines,
   unixMs,
 } from '../topology/network.ts';
+import { awaitedHosts } from '../topology/realm-restores.ts';
 import { replaceNode } from '../topology/replacement.ts';
 import { withRevoked } from '../topology/revocations.ts';
 import type { Topology } from '../topology/topology.ts';
@@ -60,7 +61,7 @@ export const inviteMachines: ChangeKind<InviteMachines> = {
     const waiting = now.network.invitations.filter(({ isAccepted }) => !isAccepted).map(({ host }) => host);
     const isCancelled = ({ host, endsAtMs }: Invitation): boolean => endsAtMs === 0 && waiting.includes(host);
     const fresh = wanted.filter(
-      (each) => !hasNodesAt(now, each.host) || each.replaces === each.host || isCancelled(each),
+      (each) => !hasJoined(now, each.host) || each.replaces === each.host || isCancelled(each),
     );
     const fault = wanted.map((each) => invitationFault(now, each)).find(Boolean);
     if (fault !== undefined) return fault;
@@ -92,6 +93,7 @@ export const admitMachine: ChangeKind<AdmitMachine> = {
       ],
       invitations: now.network.invitations.map((each) => (each === invitation ? { ...each, isAccepted: true } : each)),
     };
+    if (awaitedHosts(now).includes(host)) return { ...now, network };
     if (replaces === null) return withShareAt(now, network, host, facts);
     const lost = now.nodes.filter((node) => node.host === replaces);
     const next = lost.reduce((topology, { id }) => replaceNode(topology, id, host).topology, now);
@@ -137,7 +139,7 @@ export function invitationFor(now: Topology, { digest, authority, nowMs }: Admit
 
 function isLive(now: Topology, { host, inviter, replaces, endsAtMs, isAccepted }: Invitation, nowMs: number): boolean {
   if (isAccepted) return hasNodesAt(now, host);
-  const isFree = replaces === host || !hasNodesAt(now, host);
+  const isFree = replaces === host || !hasJoined(now, host);
   return nowMs < endsAtMs && isFree && hasNodesAt(now, inviter) && (replaces === null || hasNodesAt(now, replaces));
 }
 
@@ -168,6 +170,11 @@ function invitationFault(now: Topology, { host, inviter, replaces }: Invitation)
 function addressFault(host: string): string | undefined {
   const fault = isLoopback(host) ? "which other machines can't reach" : hostFault(host);
   return fault && `A machine can't have the address ${JSON.stringify(host)}, ${fault}.`;
+}
+
+/** A restored realm has its nodes at their new machines before these join. */
+function hasJoined(now: Topology, host: string): boolean {
+  return hasNodesAt(now, host) && !awaitedHosts(now).includes(host);
 }
 
 function hasNodesAt({ nodes }: Topology, host: string): boolean {

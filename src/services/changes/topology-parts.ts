@@ -1,13 +1,15 @@
 // Turns a topology into the parts that the log stores, and applies changed parts to a topology.
 //
 // `topology-log.ts` calls it. The log leaves out what differs between machines or must change without a majority:
-// engines, lost members and rewinds. A log's features count only for a log that the reader doesn't know yet.
+// engines, lost members and rewinds. Only the restore of a realm brings its loss along.
+// A log's features count only for a log that the reader doesn't know yet.
 import { tileName } from '../../base/zone-tiles.ts';
 import { type TopologyPart, SALTS_PART } from '../../wire/topology/topology-calls.ts';
 import type { Topology } from '../topology/topology.ts';
 import { crc32c } from '../../base/crc32c.ts';
 import { isFields } from '../topology/growth-fields.ts';
 import { FIRST_MACHINES_MAX } from '../topology/network.ts';
+import { withLossOfRestores } from '../topology/realm-restores.ts';
 import { reparseTopology } from '../topology/reparse.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -55,11 +57,12 @@ export function withParts(now: Topology, changed: readonly TopologyPart[], revis
   const itemsOf = (list: List): readonly Fields[] =>
     byList.has(list) ? [...withChanges(known[list].parts(list), byList.get(list)).values()] : known[list].items;
   const lists = Object.fromEntries(LISTS.map((list) => [list, itemsOf(list)]));
-  // The part lacks these fields once the store has arrived, or the backup has stopped.
-  const { storeWanted: _wanted, storeChange: _change, backup: _backup, timeline: _timeline, ...lasting } = now;
+  // The part lacks these fields once the store has arrived, the backup has stopped, or the realms are back.
+  const { storeWanted: _wanted, storeChange: _change, backup: _backup, timeline: _timeline, ...rest } = now;
+  const { realmRestores: _restores, ...lasting } = rest;
   // A stored topology leaves empty lists out.
   const [revoked, realms] = [itemsOf('revoked'), itemsOf('realms')];
-  return reparseTopology({
+  const next = reparseTopology({
     ...lasting,
     ...singles.get(WORLD),
     ...singles.get(SALTS_PART),
@@ -70,6 +73,7 @@ export function withParts(now: Topology, changed: readonly TopologyPart[], revis
     realms: realms.length > 0 ? realms : null,
     revision,
   });
+  return withLossOfRestores(next);
 }
 
 function withChanges(known: readonly Part[], changed: readonly TopologyPart[] = []): ReadonlyMap<string, Fields> {
@@ -99,7 +103,7 @@ function partsOf(topology: Topology): ReadonlyMap<string, Fields> {
 }
 
 function singlePartsOf(topology: Topology): readonly Part[] {
-  const { retired = [], highest, drained, network, zonesByLoad } = topology;
+  const { retired = [], highest, drained, network, zonesByLoad, realmRestores } = topology;
   const { store, storeWanted, storeChange, salts, besideData, timeline, backup, backupId } = topology;
   const machines = network?.machines.slice(0, FIRST_MACHINES_MAX);
   return [
@@ -117,6 +121,7 @@ function singlePartsOf(topology: Topology): readonly Part[] {
         backup,
         backupId,
         zonesByLoad,
+        realmRestores,
       },
     ],
     ...(salts === undefined ? [] : [[SALTS_PART, { salts }] as const]),

@@ -5,6 +5,7 @@ import type { NodeId } from '../../base/id.ts';
 import { storeHolders } from '../topology/store-plan.ts';
 import { findRegion, holdersOf } from '../topology/growth.ts';
 import { invitationClauses } from '../topology/network.ts';
+import { restoresIn } from '../topology/realm-restores.ts';
 import { type GroupPlan, nodeName, type NodePlan, type RegionPlan, type Topology } from '../topology/topology.ts';
 import { listed } from '../../base/listed.ts';
 import type { RealmPlan } from '../../wire/topology/realms.ts';
@@ -18,6 +19,7 @@ export function unfinishedChanges(topology: Topology): readonly string[] {
   const { nodes, regions } = topology;
   const draining = nodes.filter(({ isDraining }) => isDraining === true);
   return [
+    ...restoreClauses(topology),
     ...invitationClauses(topology),
     ...memberChanges(topology),
     ...drainClauses(topology, draining),
@@ -27,6 +29,13 @@ export function unfinishedChanges(topology: Topology): readonly string[] {
     ...realmClauses(topology.realms ?? []),
     ...closingClauses(topology, topology.realms ?? []),
   ];
+}
+
+/** Returns a clause for each realm that is being restored, or only for the named one. */
+export function restoreClauses(topology: Topology, name?: string): readonly string[] {
+  return restoresIn(topology)
+    .filter(({ realm }) => realm === (name ?? realm))
+    .map(({ realm, awaited }) => `the realm ${realm} is being restored, and waits for ${namesOf(topology, awaited)}`);
 }
 
 export function realmClauses(realms: readonly RealmPlan[]): readonly string[] {

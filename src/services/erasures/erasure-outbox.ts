@@ -51,6 +51,8 @@ export interface ErasureOutboxOptions {
   readonly regions: readonly number[];
   /** Returns the world's current features. */
   readonly features: () => readonly Feature[];
+  /** Names the world's last accepted loss. A group may have lost its latest erasures then. */
+  readonly lossId?: () => string | undefined;
 }
 
 interface Erasing extends Task {
@@ -59,6 +61,7 @@ interface Erasing extends Task {
   /** What follows is to be gone through, up to `last`. */
   readonly from: number;
   readonly last: number;
+  readonly lossId?: string | undefined;
 }
 
 /** A log, by the clock of this node. */
@@ -79,6 +82,8 @@ export class ErasureOutbox implements LogOutbox<Erasing, Through> {
   readonly pace = { everyMs: 1_000, readMs: 250, recordMs: 0 } as const;
   readonly #o: ErasureOutboxOptions;
   readonly #looked = new Map<number, Looked>();
+  /** Each log has had last week's erasures again since this loss. */
+  readonly #repeatedAfter = new Map<number, string | undefined>();
 
   constructor(log: LedLog, options: ErasureOutboxOptions) {
     this.log = log;
@@ -94,7 +99,7 @@ export class ErasureOutbox implements LogOutbox<Erasing, Through> {
     // A world whose nodes are still being upgraded has no such feature.
     const standing = serviceValue(STANDING, this.log.read(serviceQuery(STANDING, {})));
     if (standing === undefined || standing.last === 0) return [];
-    const nowMs = clock.monotonicMs();
+    const [nowMs, lossId] = [clock.monotonicMs(), this.#o.lossId?.()];
     // The player is signed out here. Only then do others begin.
     const { upTo: signedOut = 0 } = standing.logs.find(({ log }) => log === this.log.number) ?? {};
     return [...groups, ...regions, STORE].flatMap((to): Erasing[] => {
@@ -102,8 +107,8 @@ export class ErasureOutbox implements LogOutbox<Erasing, Through> {
       const last = to === this.log.number ? standing.last : signedOut;
       const looked = this.#looked.get(to) ?? { atMs: -Infinity, repeatedAtMs: nowMs, isBusy: false };
       this.#looked.set(to, looked);
-      const isRepeated =
-        standing.recent < upTo && nowMs - looked.repeatedAtMs >= (to === STORE ? STORE_AGAIN_MS : LOG_AGAIN_MS);
+      const isDue = nowMs - looked.repeatedAtMs >= (to === STORE ? STORE_AGAIN_MS : LOG_AGAIN_MS);
+      const isRepeated = standing.recent < upTo && (isDue || this.#repeatedAfter.get(to) !== lossId);
       const isLookedAt = regions.includes(to) && nowMs - looked.atMs >= LOOK_MS;
       if (looked.isBusy || (upTo >= last && !isRepeated && !isLookedAt)) return [];
       this.#looked.set(to, {
@@ -111,7 +116,7 @@ export class ErasureOutbox implements LogOutbox<Erasing, Through> {
         repeatedAtMs: isRepeated || upTo < last ? nowMs : looked.repeatedAtMs,
         isBusy: true,
       });
-      return [{ to, upTo, from: isRepeated || isLookedAt ? Math.min(standing.recent, upTo) : upTo, last }];
+      return [{ to, upTo, from: isRepeated || isLookedAt ? Math.min(standing.recent, upTo) : upTo, last, lossId }];
     });
   }
 
@@ -120,6 +125,7 @@ export class ErasureOutbox implements LogOutbox<Erasing, Through> {
     void this.#bringUp(task).then((upTo) => {
       if (upTo === undefined) return answered(undefined);
       this.#free(log);
+      this.#repeatedAfter.set(log, task.lossId);
       answered({ log, upTo, isNews: upTo !== known });
     });
   }

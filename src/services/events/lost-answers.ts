@@ -24,6 +24,8 @@ export class LostAnswers {
   #placed: PlacedRegion | undefined;
   /** Names the epoch and the losses that this copy has last looked at. */
   #occasion = '';
+  /** A realm was restored, and this copy hasn't settled since. The topology lists that only until the realm is back. */
+  #isOwed = false;
   readonly #steps: PrimarySteps;
 
   constructor(setting: NodeSetting, set: ReplicaSet, machine: VersionedMachine) {
@@ -31,16 +33,19 @@ export class LostAnswers {
     this.#set = set;
     this.#machine = machine;
     this.#steps = new PrimarySteps(setting.ports.clock, set, LOOK_MS);
+    this.#isOwed = setting.topology.realmRestores !== undefined;
   }
 
   /** Call it when placement describes the region, and when the topology changes. */
   review(placed: PlacedRegion | undefined = this.#placed): void {
     const { topology, node } = this.#setting;
     const occasion = `${placed?.epoch} ${topology.lost?.length}`;
+    this.#isOwed ||= topology.realmRestores !== undefined && occasion !== this.#occasion;
     if (placed === undefined || occasion === this.#occasion) return;
     [this.#placed, this.#occasion] = [placed, occasion];
     if (placed.primary !== node) return this.stop();
-    if (!placed.appointments.some(({ cause }) => cause === 'forced') && lostIn(topology).length === 0) return;
+    const isForced = placed.appointments.some(({ cause }) => cause === 'forced');
+    if (!isForced && !this.#isOwed && lostIn(topology).length === 0) return;
     this.#steps.run(this.#settle(), placed);
   }
 
@@ -53,8 +58,10 @@ export class LostAnswers {
       // A full outbox has room again once the economy has taken the first questions.
       while (((yield* this.#steps.commit(call, null))?.unasked ?? 0) > 0) yield;
     }
-    if (!this.#machine.features().some(({ name }) => name === REPLIES)) return;
-    yield* this.#steps.commit(regionRestored, null);
+    const hasRequests = this.#machine.features().some(({ name }) => name === REPLIES);
+    if (hasRequests) yield* this.#steps.commit(regionRestored, null);
+    this.#isOwed = false;
+    if (!hasRequests) return;
     for (let waitedMs = 0; waitedMs < REPLY_MS_MAX; waitedMs += LOOK_MS) yield;
     this.#nameRequests();
   }

@@ -17,6 +17,7 @@ import { EVERYBODY } from '../../world/core/sanctions.ts';
 import { MOVED_PUSH } from '../../world/hooks/shown-rows.ts';
 import type { GatewayStatus, OutcomeCounts } from '../../wire/status/status.ts';
 import type { Subscriptions } from '../links/subscriptions.ts';
+import { type Rewind, tokenRuleOf } from '../topology/rewind.ts';
 import { AnswerTimes } from './answer-times.ts';
 import type { AppointedRegion } from './lost-notices.ts';
 import { type GatewayParts, PlayerSession } from './player-session.ts';
@@ -50,8 +51,8 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
   readonly #appointed = new Map<string, AppointedRegion>();
   readonly #answers = new AnswerTimes();
   readonly #outcomes = { done: 0, rejected: 0, unavailable: 0, uncertain: 0 };
-  /** The rewind under which the players here have logged in. */
-  #rewind: string | undefined;
+  /** The latest rewind that this gateway has acted on. */
+  #rewind: Rewind | undefined;
   #nearCrowd = { listeners: 0, untilMs: -Infinity };
   #bytesIn = 0;
   #bytesOut = 0;
@@ -59,7 +60,7 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
   constructor(parts: GatewayOptions) {
     this.parts = parts;
     this.isDraining = parts.isDraining?.() === true;
-    this.#rewind = parts.accounts.guard.rewind?.id;
+    this.#rewind = parts.accounts.guard.rewind;
     this.motionLimits = motionLimits(parts.presences.tickMsMin);
     if (parts.subscriptions !== undefined) {
       parts.subscriptions.regionOf = (player) => parts.regional.hears(player);
@@ -188,9 +189,11 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
     this.parts.door.adopt();
     this.parts.residence.watch(this.#players);
     const { guard } = this.parts.accounts;
-    if (guard.rewind?.id === this.#rewind) return;
-    this.#rewind = guard.rewind?.id;
+    const before = this.#rewind;
+    if (guard.rewind?.id === before?.id) return;
+    this.#rewind = guard.rewind;
     guard.start();
+    if (tokenRuleOf(guard.rewind).signedFor === tokenRuleOf(before).signedFor) return;
     // After `signed-out`, clients would ask for the password. After this they try their token, then log in again.
     this.reconnectAll();
   }

@@ -136,6 +136,7 @@ export class GroupOutboxes {
         return to().regions;
       },
       features: () => featuresNow(setting),
+      lossId: () => (setting.topology.lost === undefined ? undefined : setting.topology.rewind?.id),
     });
   }
 }

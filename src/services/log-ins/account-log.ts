@@ -13,7 +13,7 @@ import { openSession } from '../../system/accounts.ts';
 import { openByPassword, openInSession } from '../../system/proofs.ts';
 import type { KnownShards } from '../calls/shard-calls.ts';
 import { RewindGuard, type RewindGuardOptions } from './rewind-guard.ts';
-import { issueToken, readTokenSince, signingAfter, type TokenFacts } from './token.ts';
+import { issueToken, readToken, readTokenSince, signingAfter, type TokenFacts } from './token.ts';
 
 const UNKNOWN: GroupRefusal & CommonRefusal = 'unknown-call';
 
@@ -111,7 +111,7 @@ export class AccountLog {
     const expiresAtMs = Math.min(usualEndMs, latestEndMs);
     if (isBoundSession(session)) this.tellEconomy(opened);
     // The world may accept a loss while the shard is looked up.
-    const secrets = signingAfter(this.#o.secrets, this.guard.rewind?.id);
+    const secrets = signingAfter(this.#o.secrets, this.guard.rewind);
     const shards = this.#o.shards?.calls;
     const isUnplaced = this.#o.leavesUnplaced?.() === true;
     const shard = isUnplaced ? 0 : ((await shards?.homeOf(player)) ?? 0);
@@ -160,7 +160,7 @@ export class AccountLog {
   #namesLostHome(token: string, { shard = 0, isHome }: TokenFacts): boolean {
     const [{ rewind }, { secrets, shards }] = [this.guard, this.#o];
     if (isHome !== true || shard === 0 || shards?.calls?.logs.includes(shard) === true) return false;
-    return rewind !== undefined && readTokenSince(secrets, token, { ...rewind, kept: null }) === undefined;
+    return rewind !== undefined && readToken(signingAfter(secrets, rewind), token) === undefined;
   }
 
   /** The world keeps no secret. */

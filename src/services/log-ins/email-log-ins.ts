@@ -275,7 +275,7 @@ export class EmailLogIns {
   #digest(...words: readonly string[]): string {
     const { secrets, log } = this.#o;
     const facts = new ByteWriter().u8(DIGEST).text(JSON.stringify(words)).finish();
-    return secrets.digest(toBase64Url(signingAfter(secrets, log.guard.rewind?.id).sign(facts)));
+    return secrets.digest(toBase64Url(signingAfter(secrets, log.guard.rewind).sign(facts)));
   }
 }
 

@@ -8,7 +8,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import type { Secrets } from '../../runtime/ports.ts';
 import type { OpenedSession } from '../../wire/calls/calls.ts';
 import { SESSION_OPEN_MS } from '../../system/accounts.ts';
-import { firstSessionMs, type KeptSessions, type Rewind } from '../topology/rewind.ts';
+import { type KeptSessions, type Rewind, tokenRuleOf } from '../topology/rewind.ts';
 
 const TOKEN_VERSION = 1;
 /** With the shard of the economy in which the player lived at log-in. */
@@ -67,8 +67,12 @@ export function readToken(secrets: Signer, token: string): TokenFacts | undefine
  * Returns secrets whose tags are valid for one rewind alone, so that a restore can end tokens. A world that was never
  * rewound signs as releases before 0.2.0 did.
  */
-export function signingAfter(secrets: Signer, rewind: string | undefined): Signer {
-  if (rewind === undefined) return secrets;
+export function signingAfter(secrets: Signer, rewind: Rewind | undefined): Signer {
+  return signingFor(secrets, tokenRuleOf(rewind).signedFor);
+}
+
+function signingFor(secrets: Signer, rewind: string | null): Signer {
+  if (rewind === null) return secrets;
   const bound = (facts: Uint8Array): Uint8Array => new ByteWriter().u8(AFTER_REWIND).text(rewind).raw(facts).finish();
   return { sign: (facts) => secrets.sign(bound(facts)), verify: (facts, tag) => secrets.verify(bound(facts), tag) };
 }
@@ -76,12 +80,12 @@ export function signingAfter(secrets: Signer, rewind: string | undefined): Signe
 /** As `readToken`, and `undefined` also for a token whose session the rewind has lost. */
 export function readTokenSince(secrets: Signer, token: string, rewind: Rewind | undefined): TokenFacts | undefined {
   const read = ({ signedFor, fromMs, toMs }: KeptSessions): TokenFacts | undefined => {
-    const facts = readToken(signingAfter(secrets, signedFor ?? undefined), token);
+    const facts = readToken(signingFor(secrets, signedFor), token);
     const openedMs = Math.max(0, (facts?.expiresAtMs ?? 0) + (facts?.shorterByMs ?? 0) - SESSION_OPEN_MS);
     return openedMs >= fromMs && openedMs <= toMs ? facts : undefined;
   };
-  const since = read({ signedFor: rewind?.id ?? null, fromMs: firstSessionMs(rewind), toMs: Infinity });
-  return since ?? (rewind?.kept ? read(rewind.kept) : undefined);
+  const { kept, ...since } = tokenRuleOf(rewind);
+  return read({ ...since, toMs: Infinity }) ?? (kept ? read(kept) : undefined);
 }
 
 /** Text that only this world can have made; the first byte of the facts says what it is. */
@@ -124,7 +128,8 @@ export function withHome(
   shard: number,
 ): string | undefined {
   const facts = readTokenSince(secrets, token, rewind);
-  const signers = [rewind?.id, rewind?.kept?.signedFor].map((id) => signingAfter(secrets, id ?? undefined));
+  const { signedFor, kept } = tokenRuleOf(rewind);
+  const signers = [signedFor, kept?.signedFor ?? null].map((id) => signingFor(secrets, id));
   const signer = signers.find((each) => readToken(each, token) !== undefined);
   return facts && signer && issueToken(signer, { ...facts, shard, isHome: true, isUnplaced: false });
 }

@@ -5,6 +5,7 @@ import { isLoopback } from '../../base/host.ts';
 import { withBackup } from '../topology/backup-plan.ts';
 import { withEmbeddedLogs } from '../topology/etcd-logs.ts';
 import { highestOf } from '../topology/growth.ts';
+import { withRestores } from '../topology/realm-restores.ts';
 import { replaceNode } from '../topology/replacement.ts';
 import { type MomentRestore, rewindToMoment } from '../topology/rewind.ts';
 import { lostIn, parseTopology, type Topology } from '../topology/topology.ts';
@@ -25,7 +26,8 @@ const GLOBAL_PORTS = 5;
  * All its logs are embedded, because the old world may still use those in etcd.
  */
 export function restoredTopology(atCut: Topology, restore: MomentRestore): Topology {
-  const whole = withAllNodesWhole(atCut);
+  // This restore also writes the logs of a realm that was being restored.
+  const whole = withRestores(withAllNodesWhole(atCut), []);
   return parseTopology({
     ...(restore.isSealed ? { ...withBackup(whole, undefined), engines: {} } : whole),
     revision: (atCut.revision ?? 0) + 1,

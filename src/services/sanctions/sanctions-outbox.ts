@@ -136,7 +136,9 @@ export class SanctionsOutbox implements LogOutbox<Delivery, number> {
     const list = reader.known === undefined ? undefined : after(reader.known);
     this.#judge(reader, list?.length === 0, nowMs);
     if (reader.isUnderWay) return undefined;
-    if (list !== undefined && list.length > 0) return { to, reader, list };
+    // A log that was silent may have gone back. After a later page, it would never get the changes that it has lost.
+    const wasSilent = reader.askedAtMs === -Infinity;
+    if (list !== undefined && list.length > 0 && !wasSilent) return { to, reader, list };
     return nowMs - reader.askedAtMs < ASK_AGAIN_MS ? undefined : { to, reader, list: undefined };
   }
 

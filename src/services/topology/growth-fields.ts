@@ -11,6 +11,7 @@ import { REPLACED_IDS_MAX } from '../../wire/topology/placement.ts';
 import { LOG_NUMBER_MAX, LOGS_MAX, NODES_MAX } from '../../wire/topology/topology-calls.ts';
 import { boolean, integer, list, nullable, object, oneOf, type Schema, text } from '../../wire/schema.ts';
 import { backupPlan } from './backup-plan.ts';
+import { realmRestores } from './restore-record.ts';
 import { FORGEABLE } from './salts.ts';
 import { realmPlans, realmPlayersMax } from '../../wire/topology/realms.ts';
 
@@ -64,6 +65,7 @@ const OF_WORLD: Schemas = {
   tiles: list(object({ ...tile, log, generation: count }), TILES_MAX),
   moves: list(object({ ...tile, to: log }), MOVES_MAX),
   realms: realmPlans,
+  realmRestores,
 };
 /** A merged realm's region names this many tables, and counts the rest in one more line. */
 export const LEFT_BEHIND_MAX = 16;

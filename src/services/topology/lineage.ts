@@ -23,6 +23,8 @@ import { withZoneFeatures } from './zone-features.ts';
 import { areWithheld } from './salts.ts';
 import { reparseTopology } from './reparse.ts';
 
+const LOST_REVISIONS = 1_000_000;
+
 export type Lineage =
   | { readonly kind: 'same' | 'earlier' | 'later' }
   /** They have another past, or were made of different files; `at`: the first field that differs. */
@@ -96,6 +98,14 @@ export function withHistory(given: Topology, before: Topology): Topology {
     ...(removed && { removed }),
     ...(revoked && { revoked }),
   };
+}
+
+/**
+ * Makes an edit the latest revision, although the topology's log is lost. Its members may have gone on changing the
+ * topology, and a node from their side may return. The edit must outnumber all those revisions.
+ */
+export function withLostRevisions(edited: Topology): Topology {
+  return reparseTopology({ ...edited, revision: (edited.revision ?? 0) + LOST_REVISIONS, highest: highestOf(edited) });
 }
 
 /**

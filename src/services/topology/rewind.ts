@@ -11,7 +11,7 @@ export interface Rewind {
   readonly id: string;
   /** Unix ms. Each machine has its own after a restore. */
   readonly atMs: number;
-  /** The sessions that the backup has. Their tokens stay valid. `null` after a loss, when nobody knows which are left. */
+  /** The sessions that the backup has. Their tokens stay valid. `null` if nobody knows which are left. */
   readonly kept: KeptSessions | null;
   /** Whether the keys of staff and programs go on. A release before 0.2.0 promised that for its backups. */
   readonly keepsKeys: boolean;
@@ -19,6 +19,17 @@ export interface Rewind {
   readonly branch?: Branch;
   /** This time lies between the world's first restore and its backup's last entry. Later rewinds keep it. */
   readonly restoredMs?: number;
+  /** A lost realm without the accounts ends no session. Tokens then follow this rule, as they did before. */
+  readonly tokens?: TokenRule;
+}
+
+/** Says which tokens are valid. */
+export interface TokenRule {
+  /** The rewind that new tokens are signed for. `null` if no rewind has ended sessions. */
+  readonly signedFor: string | null;
+  /** Those tokens count if their sessions were opened since this time, in Unix ms. */
+  readonly fromMs: number;
+  readonly kept: KeptSessions | null;
 }
 
 /** A restore from a continuous backup starts a branch of the world. Nodes of different branches never link. */
@@ -55,26 +66,29 @@ const AFTER = '-after-';
 const id = text(1, 64);
 const time = integer(0, Number.MAX_SAFE_INTEGER);
 
+const keptSessions = nullable(object({ signedFor: nullable(id), fromMs: time, toMs: time }));
+
 const withBranch = object({
   cause: oneOf(['backup', 'loss']),
   id,
   atMs: time,
-  kept: nullable(object({ signedFor: nullable(id), fromMs: time, toMs: time })),
+  kept: keptSessions,
   keepsKeys: boolean(),
   restoredMs: nullable(time),
+  tokens: nullable(object({ signedFor: nullable(id), fromMs: time, kept: keptSessions })),
   branch: nullable(object({ id: text(1, 16, /^[0-9a-z]+$/), isSealed: boolean(), at: nullable(text(1, 256)) })),
 });
 
-/** It leaves out a missing `branch` or `restoredMs`. */
+/** It leaves out a missing `branch`, `restoredMs` or `tokens`. */
 export const rewind: Schema<Rewind> = {
   ...withBranch,
   parse: (input, path) => withoutNull(withBranch.parse(input, path)),
-  encode: (writer, value) => withBranch.encode(writer, { branch: null, restoredMs: null, ...value }),
+  encode: (writer, value) => withBranch.encode(writer, { branch: null, restoredMs: null, tokens: null, ...value }),
   decode: (reader) => withoutNull(withBranch.decode(reader)),
 };
 
-function withoutNull({ branch, restoredMs, ...rest }: ReturnType<typeof withBranch.parse>): Rewind {
-  return { ...rest, ...(branch && { branch }), ...(restoredMs !== null && { restoredMs }) };
+function withoutNull({ branch, restoredMs, tokens, ...rest }: ReturnType<typeof withBranch.parse>): Rewind {
+  return { ...rest, ...(branch && { branch }), ...(restoredMs !== null && { restoredMs }), ...(tokens && { tokens }) };
 }
 
 /** Returns whether the world is a copy of another one's past. */
@@ -107,14 +121,20 @@ function inheritedFrom({ branch, restoredMs }: Partial<Rewind> = {}): Pick<Rewin
 
 /** `before` is the rewind that the backup itself has. */
 export function rewindToBackup(takenAtMs: number, nowMs: number, before?: Rewind): Rewind {
-  const kept = { signedFor: before?.id ?? null, fromMs: firstSessionMs(before), toMs: takenAtMs };
+  const kept = sessionsUntil(takenAtMs, before);
   const lasting = { restoredMs: takenAtMs + SKEW_MS_MAX, ...inheritedFrom(before) };
   return { cause: 'backup', id: `backup-${takenAtMs}`, atMs: nowMs, kept, keepsKeys: false, ...lasting };
 }
 
-/** An earlier restore of the same backup has signed alike, so only the time tells its tokens apart. */
-export function firstSessionMs(rewind: Rewind | undefined): number {
-  return rewind?.cause === 'backup' ? rewind.atMs : 0;
+function sessionsUntil(toMs: number, before: Rewind | undefined): KeptSessions {
+  const { signedFor, fromMs } = tokenRuleOf(before);
+  return { signedFor, fromMs, toMs };
+}
+
+export function tokenRuleOf(rewind: Rewind | undefined): TokenRule {
+  // An earlier restore of the same backup has signed alike, so only the time tells its tokens apart.
+  const fromMs = rewind?.cause === 'backup' ? rewind.atMs : 0;
+  return rewind?.tokens ?? { signedFor: rewind?.id ?? null, fromMs, kept: rewind?.kept ?? null };
 }
 
 /** It's later than `before`, whatever the clock says. */
@@ -123,6 +143,14 @@ export function rewindByLoss(before: Rewind | undefined, nowMs: number): Rewind 
   const origin = originOf(before);
   const named = `${LOSS_PREFIX}${atMs}${origin === undefined ? '' : AFTER + origin}`;
   return { cause: 'loss', id: named, atMs, kept: null, keepsKeys: false, ...inheritedFrom(before) };
+}
+
+/** Returns the loss of a realm's site. `accountsMs` is the time that the accounts go back to, if the site had them. */
+export function rewindOfRealm(before: Rewind | undefined, nowMs: number, accountsMs: number | undefined): Rewind {
+  const loss = rewindByLoss(before, nowMs);
+  return accountsMs === undefined
+    ? { ...loss, keepsKeys: true, tokens: tokenRuleOf(before) }
+    : { ...loss, kept: sessionsUntil(accountsMs, before) };
 }
 
 interface Rewound {

@@ -16,6 +16,7 @@ import { type Engines, engines } from './engines.ts';
 import type { Network } from './network.ts';
 import { withGrowthFields } from './growth-fields.ts';
 import type { PlannedTile, TakenArea, WantedMove } from './tile-plans.ts';
+import type { RealmRestore } from './restore-record.ts';
 import { type Rewind, rewind } from './rewind.ts';
 import { SIGHT_METRES_MAX, SIGHT_METRES_MIN } from '../../world/space/cells.ts';
 import { DEFAULT_SIGHT_METRES, DEFAULT_TICK_MS } from '../../world/space/region.ts';
@@ -269,6 +270,8 @@ export interface Topology {
   readonly moves?: readonly WantedMove[];
   /** The realms, the first one first. It's absent in a world that is one realm. Only commands write it. */
   readonly realms?: readonly RealmPlan[];
+  /** The realms that are coming back from the backup. Only `realm restore` and nodes write it. */
+  readonly realmRestores?: readonly RealmRestore[];
 }
 
 /** The options of `seedTopology`. */

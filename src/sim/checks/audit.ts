@@ -53,6 +53,8 @@ export interface BooksOptions {
 }
 
 export class Books {
+  /** A log has gone back, so shards may find slots that are lost or doubled. */
+  mayRepair = false;
   readonly #verdicts: Verdicts;
   readonly #hasOwnMint: boolean;
   #hasShards: boolean;
@@ -100,7 +102,7 @@ export class Books {
         openVisits + leaving + (homes?.standing.waiting ?? 0) + (homes?.standing.loans ?? 0) === 0,
     );
     const areStacksHome = stacksInAllShards([...this.#logs.values()]).every(({ underWay }) => underWay === 0);
-    return isQuiet && areStacksHome && goldOnItsWay === 0 && itemsOnTheirWay === 0;
+    return isQuiet && (this.mayRepair || (areStacksHome && goldOnItsWay === 0 && itemsOnTheirWay === 0));
   }
 
   /** Checks the state right after entry `index` of a log. */
@@ -116,7 +118,7 @@ export class Books {
     const all = this.all ?? books;
     this.#countNewPlayers(before, all);
     this.#haveMoved ||= this.#haveTotalsMoved(all) || this.#hasAnyPlayerMoved(all.players, index, machine);
-    const isWhole = own.miscounts === 0 && (homes?.repaired.length ?? 0) === 0;
+    const isWhole = this.mayRepair || (own.miscounts === 0 && (homes?.repaired.length ?? 0) === 0);
     const isRight = isBalanced(own) && isWhole && (this.#hasOwnMint || this.#isByStockRules(all, ask));
     if (isRight) return;
     const story = this.#hasShards

@@ -102,6 +102,11 @@ export class Invariants {
     }
   }
 
+  /** The group has lost all its members. `follow` then watches its restored log. */
+  forget(number: number): void {
+    this.#histories.delete(number);
+  }
+
   /** The node has learnt this topology, so it may delete the groups that it doesn't hold there. */
   adopted(node: number, topology: Topology): void {
     for (const plan of topology.groups) {

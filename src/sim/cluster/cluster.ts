@@ -2,14 +2,17 @@
 //
 // `run.ts` makes one per seed, `nemesis.ts` disturbs it. Each process is the shipped node. A node outlives its
 // processes: its disk and its machine's clock stay.
-import { CorruptionError } from '../../base/errors.ts';
+import { CorruptionError, invariant } from '../../base/errors.ts';
 import { type NodeId, nodeId } from '../../base/id.ts';
 import type { Voters } from '../../base/quorum.ts';
 import { Random } from '../../base/random.ts';
+import type { Disk } from '../../runtime/ports.ts';
 import { isDrained, unfinishedChanges } from '../../services/changes/unfinished-changes.ts';
 import type { WorldNode } from '../../services/node.ts';
+import type { DiskLog } from '../../services/restore/write-disks.ts';
 import { findRegion } from '../../services/topology/growth.ts';
 import { withHistory } from '../../services/topology/lineage.ts';
+import { restoreAwaiting } from '../../services/topology/realm-restores.ts';
 import type { NodePlan, RegionPlan, Topology } from '../../services/topology/topology.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { withoutMoment } from '../../wire/peers/frame-moment.ts';
@@ -64,6 +67,8 @@ export class Cluster {
   readonly #random: Random;
   /** The new identity of each node that was replaced. */
   readonly #successors = new Map<number, number>();
+  /** These new nodes of a restored realm have yet to fetch their logs. */
+  readonly #unfilled = new Set<number>();
   /** Who is to start when the world is up again; `undefined` while it is. */
   #held: Set<number> | undefined;
   #wallStartMs = WALL_START_MS;
@@ -117,7 +122,7 @@ export class Cluster {
   /** Starts the node's process, unless one lives or its disk is beyond use. */
   start(node: number): void {
     const host = this.#host(node);
-    if (host === undefined || host.life !== undefined || host.isRefused) return;
+    if (host === undefined || host.life !== undefined || host.isRefused || this.#unfilled.has(node)) return;
     if (this.#held !== undefined) {
       this.#held.add(node);
       return;
@@ -131,6 +136,25 @@ export class Cluster {
       const running = startShippedNode(this.world, life, parts);
       if (life.alive) for (const each of hosts) each.running = running;
     });
+  }
+
+  /** Starts a node of a restored realm, whose disks have their logs now. */
+  startFilled(node: number): void {
+    this.#unfilled.delete(node);
+    this.start(node);
+  }
+
+  /** Returns the disk on which a node keeps a log. */
+  diskOf(node: number, { kind, number, name }: DiskLog): Disk {
+    const host = this.regions.get(node);
+    const drives = {
+      group: this.globals.get(node)?.drive,
+      region: host?.drives.get(number),
+      store: host?.store?.drive,
+    };
+    const drive = drives[kind];
+    invariant(drive !== undefined, `node ${node} has a disk for ${name}`);
+    return drive.disk;
   }
 
   get isHeld(): boolean {
@@ -275,6 +299,7 @@ export class Cluster {
       if (replaced !== undefined) this.#successors.set(replaced.id, plan.id);
       folders.keep(plan.id, topology);
       this.#addHost(plan);
+      if (restoreAwaiting(topology, plan.id) !== undefined) this.#unfilled.add(plan.id);
       soon(() => this.start(plan.id));
     }
     const staying = new Set(topology.nodes.filter((plan) => !isDrained(topology, plan)).map(({ id }) => id));

@@ -146,6 +146,16 @@ export interface RealmStep {
   readonly into?: string;
 }
 
+/** A realm's machines are destroyed, and the operator restores the realm from the backup. */
+export interface SiteLossPlan {
+  readonly realm: string;
+  readonly atMs: number;
+  /** The operator acts so much later. */
+  readonly forMs: number;
+  /** Each new node starts so long after that. */
+  readonly bootMs: readonly number[];
+}
+
 /** The times of such a plan count from the moment at which all its players have entered. */
 export interface RealmsPlan {
   /** The world begins with these realms, and each with so many zones. */
@@ -155,6 +165,7 @@ export interface RealmsPlan {
   /** Players use the whole shipped client, and the nodes' own spaces. */
   readonly isWalking: boolean;
   readonly pingMs: number;
+  readonly loss?: SiteLossPlan;
 }
 
 export interface NetworkPlan {

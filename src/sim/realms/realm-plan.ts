@@ -49,6 +49,20 @@ export function drawRealmPlan(seed: number, givenMs?: number): Plan {
   };
 }
 
+/** One of three realms loses its site under play, and comes back while the plan's other faults go on. */
+export function drawLossPlan(seed: number): Plan {
+  const random = new Random(`lost site ${seed}`);
+  const first = ['eu', 'asia', 'us'];
+  const bootMs = first.map(() => pick(random, [1, 1, 500, 4_000]));
+  const loss = { realm: pick(random, first), atMs: random.integer(1_500, 5_000), bootMs };
+  // After ten seconds, the other shards count the lost one as away.
+  const forMs = pick(random, [1_000, 3_000, 3_000, 12_000]);
+  const plan = drawRealmPlan(seed, loss.atMs + forMs + 4_000);
+  const { zones = 0, isWalking = false, pingMs = 0 } = plan.realms ?? {};
+  const faults = plan.faults.filter(({ kind }) => kind !== 'kill-all' || random.chance(1, 2));
+  return { ...plan, faults, realms: { first, steps: [], zones, isWalking, pingMs, loss: { ...loss, forMs } } };
+}
+
 function drawSteps(random: Random, names: readonly string[], founded: number, chaosMs: number): readonly RealmStep[] {
   const steps = names.slice(founded).map((realm): RealmStep => ({ atMs: pick(random, [0, 0, 100]), realm }));
   if (random.chance(1, 2)) return steps;

@@ -4,7 +4,9 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import { pingOf } from '../../base/ping.ts';
 import { Random } from '../../base/random.ts';
+import { RuleError } from '../../base/rule-guard.ts';
 import { realmsOf } from '../../services/topology/realms.ts';
+import type { Sanction } from '../../wire/staff/sanction-calls.ts';
 import { type Invariant, isLiveness } from '../checks/violation.ts';
 import { lookAt } from '../cluster/levels.ts';
 import { areOutboxesEmpty } from '../drills/region-events.ts';
@@ -13,6 +15,8 @@ import { worldOf, type WorldUnderTest } from '../play/worlds.ts';
 import { ChangeError } from '../simulate/change-error.ts';
 import { SimulatedGame } from '../simulate/game.ts';
 import type { Note, Verdict } from '../verdict.ts';
+import { lossFault, lostPlayMs, type Survivor } from './loss-checks.ts';
+import { SiteLoss } from './site-loss.ts';
 import { deedFault, goodsFault, tripFault } from './travel-checks.ts';
 import { travelWorld } from './travel-world.ts';
 import { DEED_KINDS, type Hero, Traveller } from './traveller.ts';
@@ -21,6 +25,8 @@ const LOOK_MS = 100;
 const AGAIN_MS = 1_000;
 /** A timer whose shard was away rests for 25 s, and a mirror is renewed after a minute. This is between them. */
 const REST_MS_MAX = 45_000;
+/** Shards look for lost slots every 30 s, and the hub checks a moved one after a minute. */
+const REPAIR_MS_MAX = 100_000;
 
 /** Describes the world for the command line. Its plans name their own realms. */
 export function realmsUnderTest(): WorldUnderTest {
@@ -36,7 +42,11 @@ export class RealmRun {
   readonly #game: SimulatedGame;
   readonly #note: (what: string, lane?: number) => void;
   readonly #travellers: Traveller[] = [];
-  readonly #changes: Partial<Record<'add-realm' | 'merge-realm', number>> = {};
+  readonly #changes: Partial<Record<'add-realm' | 'merge-realm' | 'restore-realm', number>> = {};
+  readonly #loss: SiteLoss | undefined;
+  #lostPlayMs: Verdict['lostPlayMs'];
+  /** A trade that the loss has cut in half may make a rule throw. Staff must then find a held player. */
+  #thrown: string | undefined;
   #endMs = 0;
 
   constructor(plan: Plan, realms: RealmsPlan, note?: Note) {
@@ -49,7 +59,8 @@ export class RealmRun {
       realms: realms.first.length > 1 ? realms.first : undefined,
       note: (lane, what) => this.#note(what, lane),
     });
-    this.#game.onUnasked = ({ at, cause }) => this.#broken('TRAVEL', `${at} threw ${String(cause)}`);
+    this.#loss = realms.loss && new SiteLoss(this.#game, realms.loss, this.#note);
+    this.#game.onUnasked = ({ at, cause }) => this.#threw(`${at} threw ${String(cause)}`);
   }
 
   async verdict(): Promise<Verdict> {
@@ -78,6 +89,7 @@ export class RealmRun {
       changes: this.#changes,
       unavailable: unavailable.length,
       uncertain: uncertain.length,
+      ...(this.#lostPlayMs && { lostPlayMs: this.#lostPlayMs }),
     };
   }
 
@@ -88,28 +100,32 @@ export class RealmRun {
     await this.#enter(random);
     const { steps } = this.#realms;
     await this.#operate(steps.filter(({ atMs }) => atMs === 0));
+    await this.#loss?.startBackup();
     this.#note('faults begin');
     this.#endMs = this.#nowMs + this.#plan.chaosMs;
     game.judged.nemesis.schedule(this.#nowMs);
     const underWay = [this.#orBroken(this.#operate(steps.filter(({ atMs }) => atMs > 0)))];
+    const restored = this.#loss && this.#orBroken(this.#loss.happen());
     while (this.#nowMs < this.#endMs) {
       for (const traveller of this.#travellers)
-        if (random.chance(2 * LOOK_MS, this.#plan.thinkMsMax)) underWay.push(this.#orBroken(traveller.act()));
+        if (random.chance(2 * LOOK_MS, this.#plan.thinkMsMax)) underWay.push(this.#act(traveller));
       await game.wait(LOOK_MS);
       game.relink();
     }
     this.#note('all faults end');
+    game.judged.nemesis.heal();
+    await restored;
     await game.heal();
     game.relink();
     await Promise.all(underWay);
-    await this.#judge();
+    await (this.#loss === undefined ? this.#judge() : this.#judgeLoss(this.#loss));
     game.check();
   }
 
   async #enter(random: Random): Promise<void> {
     const { first, steps } = this.#realms;
     const realms = [...new Set([...first, ...steps.map(({ realm }) => realm)])];
-    const company = { random, realms, all: this.#travellers, note: this.#note };
+    const company = { random, realms, all: this.#travellers, note: this.#note, nowMs: () => this.#nowMs };
     const entering = Array.from({ length: this.#plan.clients }, async (_, place) => {
       const hero = (await this.#game.player(`hero-${place}`, this.#startOf(place))) as Hero;
       await hero.position.enter();
@@ -148,15 +164,42 @@ export class RealmRun {
     return true;
   }
 
+  #judge(): Promise<void> {
+    const asked = () => Promise.all(this.#travellers.map((each, place) => this.#faultOf(each, place)));
+    return this.#untilSound(REST_MS_MAX, async () => this.#strayRow() ?? (await asked()).find(Boolean));
+  }
+
+  async #judgeLoss(loss: SiteLoss): Promise<void> {
+    await this.#untilSound(REPAIR_MS_MAX, async () => {
+      const all = await Promise.all(this.#travellers.map((each) => this.#survivorOf(each)));
+      const survivors = all.filter((each) => typeof each !== 'string');
+      this.#lostPlayMs = lostPlayMs(survivors, loss);
+      const thrown = survivors.some(({ isHeld }) => isHeld) ? undefined : this.#thrown;
+      return all.find((each) => typeof each === 'string') ?? lossFault(survivors, loss) ?? thrown;
+    });
+    this.#changes['restore-realm'] = 1;
+  }
+
+  async #survivorOf({ hero, deeds }: Traveller): Promise<Survivor | string> {
+    const { player, realm } = hero.session;
+    const asked = [hero.market.books(), hero.field.seen(), this.#game.call('moderation.list', { player })] as const;
+    const [read, seen, listed] = await Promise.all(asked);
+    if (read.kind !== 'done' || seen.kind !== 'done' || listed.kind !== 'done')
+      return `player ${player} can't play: ${JSON.stringify([read, seen, listed].find(({ kind }) => kind !== 'done'))}`;
+    if (read.value.realm !== realm || seen.value.realm !== realm)
+      return `player ${player} lives in ${read.value.realm}, and plays in ${realm}`;
+    const isHeld = (listed.value as readonly Sanction[]).some(({ kind }) => kind === 'hold');
+    return { player, deeds, books: read.value, isHeld };
+  }
+
   /** Lots end, loot drops and players leave regions late. So a difference counts only if it stays. */
-  async #judge(): Promise<void> {
-    const endMs = this.#nowMs + REST_MS_MAX;
+  async #untilSound(waitMs: number, findFault: () => Promise<string | undefined>): Promise<void> {
+    const endMs = this.#nowMs + waitMs;
     const { books, cluster } = this.#game.judged;
     let fault: string | undefined;
     while (this.#nowMs < endMs) {
       if (books.areAtRest && areOutboxesEmpty(cluster)) {
-        const asked = () => Promise.all(this.#travellers.map((each, place) => this.#faultOf(each, place)));
-        fault = this.#strayRow() ?? (await asked()).find(Boolean);
+        fault = await findFault();
         if (fault === undefined) return;
       }
       await this.#game.wait(AGAIN_MS / 2);
@@ -216,6 +259,20 @@ export class RealmRun {
   }
 
   /** After a broken guarantee, everything that waits for the game throws. Only the first verdict counts. */
+  #act(traveller: Traveller): Promise<void> {
+    return this.#orBroken(
+      traveller.act().catch((cause: unknown) => {
+        if (!(cause instanceof RuleError)) throw cause;
+        this.#threw(String(cause));
+      }),
+    );
+  }
+
+  #threw(what: string): void {
+    if (this.#nowMs < (this.#loss?.lostMs ?? Infinity)) this.#broken('TRAVEL', what);
+    else this.#thrown ??= what;
+  }
+
   #orBroken(work: Promise<void>): Promise<void> {
     return work.catch((cause: unknown) => this.#broken('SERVE', String(cause)));
   }

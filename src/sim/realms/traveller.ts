@@ -17,6 +17,10 @@ export interface Deed {
   readonly kind: (typeof DEED_KINDS)[number];
   /** A travel has its goal. */
   readonly to?: string;
+  /** The player made the call in this realm, at this virtual time. */
+  readonly realm: string | undefined;
+  readonly askedMs: number;
+  answeredMs?: number;
   outcome?: Outcome<unknown>;
 }
 
@@ -26,6 +30,7 @@ export interface Company {
   /** Some may not be open yet, or merged by now. */
   readonly realms: readonly string[];
   note(what: string): void;
+  nowMs(): number;
 }
 
 /** A hero's tables have room for the rows of this many deeds. */
@@ -47,15 +52,16 @@ export class Traveller {
     const { player, realm } = this.hero.session;
     const number = player * 1_000 + this.deeds.length;
     const [drawn, answer] = this.#draw(number);
-    const deed: Deed = { ...drawn, number };
+    const deed: Deed = { ...drawn, number, realm, askedMs: this.#company.nowMs() };
     this.deeds.push(deed);
     const what = `player ${player} in ${realm}: ${deed.kind} ${deed.to ?? number}`;
     this.#company.note(what);
     deed.outcome = await answer;
+    deed.answeredMs = this.#company.nowMs();
     this.#company.note(`${what} is ${deed.outcome.kind === 'rejected' ? deed.outcome.reason : deed.outcome.kind}`);
   }
 
-  #draw(deed: number): readonly [Omit<Deed, 'number'>, PromiseLike<Outcome<unknown>>] {
+  #draw(deed: number): readonly [Pick<Deed, 'kind' | 'to'>, PromiseLike<Outcome<unknown>>] {
     const { session, market, field } = this.hero;
     const { random, realms, all } = this.#company;
     const kind = pick(random, ['travel', 'travel', 'sale', 'sale', 'bid', 'bid', 'bid', 'loot', 'request'] as const);

@@ -5,7 +5,7 @@ import type { HoldingsTotals, NodeCondition, WorldView } from './world-view.ts';
 import { listed } from '../../base/listed.ts';
 
 type TroubleSources = Pick<WorldView, 'nodes' | 'troubles'> &
-  Partial<Pick<WorldView, 'groups' | 'holdings' | 'regions' | 'upMs'>>;
+  Partial<Pick<WorldView, 'groups' | 'holdings' | 'realms' | 'regions' | 'upMs'>>;
 
 /** A slow machine needs so long to start a whole world. */
 const START_MS_MAX = 60_000;
@@ -20,6 +20,7 @@ const NOT_RUNNING = "A node doesn't run";
 const DATA_ERROR = "DATA ERROR: gold or items don't add up";
 const NO_LEADER = 'A group has no leader';
 const SLOW = 'The world is slow';
+const SITE_LOST = 'A site is lost';
 const NO_PRIMARY = 'A region has no primary';
 /** By what a node reports a trouble about; the first that fits counts. */
 const ENTRIES: readonly (readonly [about: RegExp, entry: string])[] = [
@@ -60,6 +61,7 @@ export const runbookEntries: readonly string[] = [
   DATA_ERROR,
   NO_LEADER,
   NO_PRIMARY,
+  SITE_LOST,
   ...[...ENTRIES, ...CAUSES].map(([, entry]) => entry),
 ];
 
@@ -73,12 +75,15 @@ const CONDITIONS: Partial<Record<NodeCondition, (name: string) => string>> = {
   away: () => "unreachable, because its machine doesn't answer",
 };
 
+const GONE: readonly NodeCondition[] = ['down', 'failed', 'away'];
+
 /** Causes before what follows from them. Each text begins with what it is about; what several of them share stands once. */
 export function problemsOf({
   nodes,
   troubles,
   holdings,
   groups = [],
+  realms = [],
   regions = [],
   upMs = 0,
 }: TroubleSources): readonly Problem[] {
@@ -88,6 +93,12 @@ export function problemsOf({
     found.set(text, known);
     known.names.add(name);
   };
+  const gone = new Set(nodes.flatMap(({ name, condition }) => (GONE.includes(condition) ? name : [])));
+  for (const { realm, state, nodes: own } of realms) {
+    const advice = `If they are gone for good, run \`bluemarble realm restore ${realm}\``;
+    if (state !== 'merged' && own.every((name) => gone.has(name)))
+      add(realm, `none of its nodes runs. ${advice}`, SITE_LOST);
+  }
   for (const { name, cause, condition, hang } of nodes) {
     // Its trouble says why it's silent.
     if (hang !== undefined && condition === 'silent') continue;

@@ -40,6 +40,8 @@ export interface HomeHooks {
   readonly isLacking: boolean;
   /** It's true while work that waits for an absent shard has left its line. Later events may then overtake it. */
   readonly hasLateWork: boolean;
+  /** Row numbers skip this many. Rows from lost entries may live on in other shards, and return with their owners. */
+  readonly lostIds: number;
   /** Returns whether this log has exchanged letters with another shard of that number. */
   isShard(log: number): boolean;
   /** Returns whether the guard watches this feature's rules. */

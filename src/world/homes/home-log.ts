@@ -14,6 +14,7 @@ import type { Command, Feature } from '../core/feature.ts';
 import type { NestedCommand } from '../core/nested-context.ts';
 import { isRevised } from '../core/revision.ts';
 import type { LocatedCall, Step } from '../core/rollback-scope.ts';
+import { numbersLostAt } from '../rewinds/lost-numbers.ts';
 import { finish } from './answers.ts';
 import { runsAtHome } from './home-features.ts';
 import type { DueTimer, HomeHooks, HomeTraffic, TakenEvent } from '../division/home-hooks.ts';
@@ -69,6 +70,11 @@ export class HomeLog implements HomeHooks {
   get isLacking(): boolean {
     const { needs } = this.guard;
     return needs !== undefined && isDoomed(this.shard, needs);
+  }
+
+  get lostIds(): number {
+    const { atMs } = this.shard.state.loss.get();
+    return atMs > 0 && isRevised(this.shard.here, 'skipped-ids') ? numbersLostAt(atMs) : 0;
   }
 
   get placesOfSlots(): HomeHooks['placesOfSlots'] {

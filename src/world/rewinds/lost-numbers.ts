@@ -58,7 +58,11 @@ export interface RewindService {
 
 /** Returns how many numbers a feature must leave out. It's 0 in a world that has never gone back. */
 export function lostNumbers(here: (Surroundings & Served<RewindService>) | undefined): number {
-  const atMs = here?.[SERVICES]?.rewoundMs?.() ?? 0;
+  return numbersLostAt(here?.[SERVICES]?.rewoundMs?.() ?? 0);
+}
+
+/** Returns the same for the time of a rewind, or for 0. */
+export function numbersLostAt(atMs: number): number {
   return atMs === 0 ? 0 : MARGIN + Math.floor(Math.max(0, atMs - FIRST_MS) / MS_A_NUMBER);
 }
 

@@ -5,6 +5,8 @@ import { type BackupOrder, withBackupOrders } from '../../../src/host/backup/bac
 import { ownerCheck, successorId } from '../../../src/host/backup/bucket-claim.ts';
 import { KEYS } from '../../../src/host/backup/bucket-files.ts';
 import { claimBucket } from '../../../src/host/backup/bucket-probe.ts';
+import { isMarkedLost, markLostSites } from '../../../src/host/backup/lost-nodes.ts';
+import { nodeId } from '../../../src/base/id.ts';
 import { copiedId } from '../../../src/services/backup/backup-id.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { MemoryBucket } from '../../../src/sim/machine/bucket.ts';
@@ -17,12 +19,11 @@ test('each restored world takes the bucket over, and no earlier one gets it back
   const [bucket, clock] = [new MemoryBucket(), new VirtualClock()];
   const superseded: unknown[] = [];
   const worldWith = (id: string | undefined) =>
-    ownerCheck(
-      bucket,
-      clock,
-      () => id,
-      () => superseded.push(id),
-    );
+    ownerCheck(bucket, clock, {
+      backupId: () => id,
+      superseded: () => superseded.push(id),
+      isGivenUp: async () => false,
+    });
   await claimBucket(bucket, claim, false);
   await bucket.put(`${KEYS}1`, new Uint8Array(1));
   await assert.rejects(worldWith(copiedId('first', 'a'))(true), /belongs to another world/);
@@ -39,6 +40,25 @@ test('each restored world takes the bucket over, and no earlier one gets it back
     await assert.rejects(claimBucket(bucket, claim, true), /another world/);
     old = restored;
   }
+});
+
+test('the nodes of a restored site close, unless a restore of the whole world has them again', async () => {
+  const [bucket, clock] = [new MemoryBucket(), new VirtualClock()];
+  const [old, living] = [nodeId(4), nodeId(1)];
+  const topology = { ...seedTopology({ world: 'test' }), realms: [], backupId: 'first' };
+  await claimBucket(bucket, claim, false);
+  await markLostSites(bucket, { ...topology, lost: [old], retired: [old] });
+  const closed: number[] = [];
+  const check = (node: typeof old, backupId: string | undefined) =>
+    ownerCheck(bucket, clock, {
+      backupId: () => backupId,
+      superseded: () => closed.push(node),
+      isGivenUp: () => isMarkedLost(bucket, { ...topology, backupId: backupId ?? '' }, node),
+    })(false);
+  await check(living, 'first');
+  await check(old, await successorId(bucket, 'first', 'a', 0));
+  await assert.rejects(check(old, 'first'));
+  assert.deepEqual(closed, [old]);
 });
 
 test("a key that a gateway's machine may have too can't redirect the backup", async () => {

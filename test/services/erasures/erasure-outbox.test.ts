@@ -29,6 +29,7 @@ class ErasingWorld {
   away: readonly number[] = [];
   asked = 0;
   nowMs = 1_000;
+  lossId: string | undefined;
   outbox: ErasureOutbox = this.open();
 
   /** As another leader, that knows nothing of the one before. */
@@ -51,6 +52,7 @@ class ErasingWorld {
       groups: [AUTH, GUILD],
       regions: [EU],
       features: () => stockFeatures,
+      lossId: () => this.lossId,
     });
   }
 
@@ -205,4 +207,20 @@ test('erasures of the last week are repeated, for nodes and copies that have not
   world.asked = 0;
   assert.deepEqual(await world.round(), [EU]);
   assert.deepEqual([await world.round(), world.asked], [[], 1], 'the region is only asked how far it is');
+});
+
+test('a group that was restored gets its lost erasure again, as soon as it answers', async () => {
+  const world = played();
+  const older = world.guild.machine.snapshot();
+  const claim = () => reasonOf(world.guild.ask(2, 'names.claim', { name: 'Ada' }));
+  world.auth.serve('erasures.erase', { player: 1, by: 'mara', days: 0 });
+  world.auth.apply(new Uint8Array(1));
+  for (let rounds = 0; rounds < 3; rounds++) await world.round();
+  [world.lossId, world.away] = ['loss-1', [GUILD]];
+  await world.round();
+  world.guild.machine.restore(older);
+  assert.notEqual(claim(), 'done');
+  world.away = [];
+  assert.deepEqual(await world.round(), [GUILD]);
+  assert.deepEqual([claim(), await world.round()], ['done', []]);
 });

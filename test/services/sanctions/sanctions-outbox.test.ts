@@ -106,6 +106,20 @@ test('a log that was put back to an older checkpoint is told again', () => {
   assert.equal(known(), 1);
 });
 
+test('a log that went back while it was away gets the lost ban before a new one', () => {
+  const { clock, eu, link, known, ban } = open();
+  const older = eu.machine.snapshot();
+  ban(1);
+  clock.advance(2_000);
+  link.isUp = false;
+  ban(2);
+  clock.advance(2_000);
+  eu.restore(older);
+  link.isUp = true;
+  clock.advance(12_000);
+  assert.equal(known(), 2);
+});
+
 test('a new ban waits behind one page of tombstones at most', () => {
   const { clock, eu, link, known, ban } = open(4_000);
   link.ms = 200;

@@ -6,7 +6,7 @@ import { firstTopology, withAllFeatures } from '../../../src/presets/world-topol
 import { COPY_LIMITS } from '../../../src/runtime/applied-state.ts';
 import type { Bucket } from '../../../src/runtime/ports.ts';
 import { listBackup, type WorldCut } from '../../../src/services/backup/reader.ts';
-import { type EmptyDisks, writeDisks } from '../../../src/services/restore/write-disks.ts';
+import { writeDisks } from '../../../src/services/restore/write-disks.ts';
 import { withShards } from '../../../src/services/topology/shards.ts';
 import type { Topology } from '../../../src/services/topology/topology.ts';
 import type { Plan } from '../../../src/sim/plan/plan.ts';
@@ -87,17 +87,12 @@ export async function untilShipped(game: SimulatedGame, bucket: Bucket, moment: 
 
 /** Fills the disks of a game that hasn't started. */
 export async function writeCut(game: SimulatedGame, cut: Pick<WorldCut, 'read' | 'readStore'>): Promise<void> {
-  const { globals, regions, world } = game.judged.cluster;
-  const diskOf: EmptyDisks['diskOf'] = (node, { kind, number, name }) => {
-    const host = regions.get(node);
-    const drives = { group: globals.get(node)?.drive, region: host?.drives.get(number), store: host?.store?.drive };
-    return drives[kind]?.disk ?? assert.fail(`node ${node} has no disk for ${name}`);
-  };
+  const { cluster } = game.judged;
   const stores = await cut.readStore();
   await writeDisks(
-    world.topology,
+    cluster.world.topology,
     { log: ({ number }) => cut.read(number), store: async (node) => stores.get(node) },
-    { world: '', diskOf },
+    { world: '', diskOf: (node, log) => cluster.diskOf(node, log) },
   );
   game.judged.noteRestored();
 }

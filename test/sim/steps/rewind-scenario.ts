@@ -110,7 +110,7 @@ class Rewinding {
     const registration = { name: step, credential: new Uint8Array(0), nonce: step };
     guard.serve('accounts.register', registerAccount, registration, (outcome) => {
       if (outcome.kind !== 'done') return after(AGAIN_MS, () => this.#goOn(life, guard));
-      const token = issueToken(signingAfter(SIGNER, guard.rewind?.id), outcome.value);
+      const token = issueToken(signingAfter(SIGNER, guard.rewind), outcome.value);
       this.#entered.push({ ...outcome.value, name: step, token, history: this.#history });
       next();
     });

@@ -26,6 +26,8 @@ const LOCK = /^lock-(\d+)-(\w+)$/;
 const START_UNKNOWN = 'unknown';
 /** While this empty file exists, the audit files may lack their newest lines. Backups keep it, unlike a lock. */
 const UNFINISHED_AUDIT = 'books.unfinished';
+/** While this empty file exists, a restore hasn't written all of the node's logs. */
+const UNFILLED = 'restoring';
 
 export interface DataFolderClaim {
   readonly folder: string;
@@ -58,6 +60,28 @@ export function claimDataFolder(claim: DataFolderClaim): { release(): void } {
   }
   const held = lock;
   return { release: () => fs.rmSync(held, { force: true }) };
+}
+
+/** Lets `fill` write a new node's first data. After a crash it starts again, and a folder that has run stays as it is. */
+export async function fillDataFolder(claim: DataFolderClaim, fill: () => Promise<void>): Promise<void> {
+  const { folder } = claim;
+  const unfilled = join(folder, UNFILLED);
+  if (!fs.existsSync(join(folder, MARKER))) {
+    makeWithParents(resolve(folder));
+    refuseForeign(folder);
+    publishFile(unfilled, []);
+  }
+  const held = claimDataFolder(claim);
+  try {
+    if (!fs.existsSync(unfilled)) return;
+    for (const name of fs.readdirSync(folder).filter((each) => each !== MARKER && !isBookkeeping(each)))
+      fs.rmSync(join(folder, name), { recursive: true });
+    await fill();
+    fs.rmSync(unfilled);
+    syncFolder(folder);
+  } finally {
+    held.release();
+  }
 }
 
 /** The living process whose data folder this is; `undefined` when there is none, or no such folder. */
@@ -97,12 +121,14 @@ export function ownerOf(folder: string): NodeId | undefined {
   return typeof node === 'number' && node > 0 ? nodeId(node) : undefined;
 }
 
+function isBookkeeping(name: string): boolean {
+  return LOCK.test(name) || name === UNFINISHED_AUDIT || name === UNFILLED || isVolumeMetadata(name);
+}
+
 function refuseForeign(folder: string): void {
   const names = fs.readdirSync(folder);
   if (names.includes(MARKER)) return;
-  const foreign = names.find(
-    (name) => !LOCK.test(name) && name !== UNFINISHED_AUDIT && !name.endsWith(DRAFT) && !isVolumeMetadata(name),
-  );
+  const foreign = names.find((name) => !isBookkeeping(name) && !name.endsWith(DRAFT));
   if (foreign === undefined) return;
   throw new StartError(
     `The data folder ${folder} holds ${foreign} and is not a BlueMarble node's: ` +
