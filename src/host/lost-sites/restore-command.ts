@@ -79,7 +79,7 @@ async function awaitNodes(
       return { state: 'unfinished', text, isDone: false };
     }
     // The operator needs these lines before anything else can happen.
-    const text = [...tokens.lines, `The players of ${change.realm} return as soon as most of these machines run.`];
+    const text = [...tokens.lines, `The players of ${change.realm} return once all these machines run.`];
     return { state: 'unfinished', join: tokens.join, invited: tokens.invited, text: text.join('\n'), isDone: true };
   }
   if (uninvited === undefined && nodes.some(({ host }) => !isLoopback(host)))

@@ -118,7 +118,7 @@ export class Books {
     const all = this.all ?? books;
     this.#countNewPlayers(before, all);
     this.#haveMoved ||= this.#haveTotalsMoved(all) || this.#hasAnyPlayerMoved(all.players, index, machine);
-    const isWhole = this.mayRepair || (own.miscounts === 0 && (homes?.repaired.length ?? 0) === 0);
+    const isWhole = own.miscounts === 0 && (this.mayRepair || (homes?.repaired.length ?? 0) === 0);
     const isRight = isBalanced(own) && isWhole && (this.#hasOwnMint || this.#isByStockRules(all, ask));
     if (isRight) return;
     const story = this.#hasShards

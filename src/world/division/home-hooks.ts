@@ -30,7 +30,8 @@ export interface TakenEvent {
   readonly body: Uint8Array;
 }
 
-export type HomeTraffic = Pick<ShardsAudit, 'residents' | 'openVisits' | 'oldestVisitMs'>;
+export type HomeTraffic = Pick<ShardsAudit, 'residents' | 'openVisits' | 'oldestVisitMs'> &
+  Partial<Pick<ShardsAudit, 'miscounts'>>;
 
 export interface HomeHooks {
   readonly guard: SlotGuard;

@@ -43,13 +43,15 @@ function raiseTime({ state: { head, facts }, number, hub }: Shard, toMs: number)
 }
 
 /** A player stays a resident while their slot is away. */
-export function trafficOf({ state, shards }: Shard, nowMs: number): HomeTraffic {
+export function trafficOf({ state, shards, knowsOfLoss }: Shard, nowMs: number): HomeTraffic {
   const calls = [...state.jobs].filter(({ sender, work }) => sender === 0 && work.session > 0);
   return {
     residents:
       shards.residents + [...state.away].filter(({ player, copy }) => copy.goods.isOpen && !isBagNumber(player)).length,
     openVisits: calls.length,
     oldestVisitMs: calls.reduce((oldest, { sinceMs }) => Math.max(oldest, nowMs - sinceMs), 0),
+    // A loss makes the counts of two shards differ. Their deals then name the players.
+    ...(knowsOfLoss && { miscounts: 0 }),
   };
 }
 

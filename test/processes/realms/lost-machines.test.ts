@@ -20,6 +20,13 @@ const SITES = { eu: [1, 2, 3], asia: [4, 5, 6], us: [7, 8, 9] };
 const SUCCESSORS = { asia: [10, 11, 12], us: [13, 14, 15], eu: [1, 2, 3] };
 const isSettled = (view: WorldView) => allUp(view) && view.unfinished?.length === 0;
 
+/** Other realms send players to these addresses. */
+async function publishAddresses(world: InvitedWorld, at: number, site: readonly number[]): Promise<void> {
+  const { machines = [] } = await world.until(at, () => true);
+  for (const { host, nodes } of machines.filter((each) => site.map(world.machines.hostOf).includes(each.host)))
+    await world.run(at, 'node', 'set', nodes.join(), '--url', `ws://${host}:7480`, '--no-wait');
+}
+
 async function openRealms(world: InvitedWorld, file: string): Promise<void> {
   const { hostOf } = world.machines;
   world.up(1, '--world', file, '--players-port', '7480', '--start-limit', '5m');
@@ -33,6 +40,7 @@ async function openRealms(world: InvitedWorld, file: string): Promise<void> {
       (view) => isSettled(view) && view.machines?.length === machines[2],
     );
     const nodes = all.filter(({ host }) => machines.map(hostOf).includes(host)).flatMap((machine) => machine.nodes);
+    await publishAddresses(world, 1, machines);
     if (realm !== 'eu') await world.run(1, 'realm', 'add', realm, nodes.join(), '--no-simulation');
   }
 }
@@ -71,6 +79,7 @@ test(
       await restore();
       const lines = await restore();
       for (const [place, machine] of successors.entries()) world.up(machine, ...(lines[place] ?? []));
+      if (realm !== 'eu') await publishAddresses(world, at, successors);
       await world.until(at, isSettled);
     }
     await untilBackedUp(1);
