@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
+import { isBalanced } from '../../../src/wire/status/troubles.ts';
 import type { WorldView } from '../../../src/wire/status/world-view.ts';
 import { InvitedWorld } from '../../support/invited-world.ts';
 import { assertAgrees, costOf, type Fire } from '../../support/ledger.ts';
@@ -82,7 +83,8 @@ test(
       if (realm !== 'eu') await publishAddresses(world, at, successors);
       await world.until(at, isSettled);
     }
-    await untilBackedUp(1);
+    const { holdings } = await untilBackedUp(1);
+    assert.ok(holdings !== undefined && isBalanced(holdings));
     const accounts = JSON.parse(await players.finish());
     const { list } = JSON.parse(await world.run(1, 'player', 'sanctions', '--json'));
     for (const fire of fires) t.diagnostic(`${fire.realm}: ${JSON.stringify(costOf(accounts, fire))}`);
