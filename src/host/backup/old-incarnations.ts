@@ -9,7 +9,7 @@ import { FORMER_MAX, INCARNATION_BYTES, type KnownNode, knownNodes } from '../..
 import { list, text } from '../../wire/schema.ts';
 import { getJson, putJson } from './bucket-files.ts';
 
-const INCARNATIONS_FILE = 'incarnations.json';
+export const INCARNATIONS_FILE = 'incarnations.json';
 const INCARNATIONS = 'files/incarnations';
 const incarnations = list(text(2 * INCARNATION_BYTES, 2 * INCARNATION_BYTES, /^[\da-f]+$/), FORMER_MAX);
 

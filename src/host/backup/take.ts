@@ -33,6 +33,7 @@ import { withWorkFolder } from '../machines/work-folder.ts';
 import type { WorldView } from '../status/view.ts';
 import { type BackupContents, CONTENTS_FILE, FORMAT, readContents, UNFINISHED_FILE } from './contents.ts';
 import { highestMarker, type LogSource, MissedMoment, readRunning, readStopped } from './cut-logs.ts';
+import { INCARNATIONS_FILE } from './old-incarnations.ts';
 import { type KeyReport, keyText, refuseKeysInside, saveOperatorsKey } from './operators-key.ts';
 import { CODE, SILENT_MS_MAX } from './part.ts';
 import { openParts, type Parts } from './parts.ts';
@@ -241,8 +242,10 @@ async function withFiles(
     keepFolderOutOfGit(makeFolder(folder));
     for (const [host, cut] of cuts) {
       for (const file of cut.files) {
+        // A restored world must also turn away the old folders of nodes that give no log.
+        const isWanted = wanted.has(nodeOfPath(file.path)) || file.path.endsWith(INCARNATIONS_FILE);
         // All machines have the same code.
-        if (!wanted.has(nodeOfPath(file.path)) || hasFile(`${folder}/${file.path}`)) continue;
+        if (!isWanted || hasFile(`${folder}/${file.path}`)) continue;
         await writeWithChecksum(folder, file, (from) => rest(ports).then(() => parts.read(host, file, from)));
       }
     }

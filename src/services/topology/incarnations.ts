@@ -28,7 +28,7 @@ import { worldGroupOf } from './sites.ts';
 import type { GroupPlan, Topology } from './topology.ts';
 import { canHoldGroups } from '../../wire/topology/node-kinds.ts';
 
-/** As whom a node is known that was never met, and comes with a folder of the time before: nobody is born so. */
+/** As whom a node is known that comes with a folder of the time before: nobody is born so. */
 const NOBODY = '0'.repeat(2 * INCARNATION_BYTES);
 
 /** The durable storage in which `Incarnations` keeps the folder IDs of this node and of the others. */
@@ -143,12 +143,10 @@ export class Incarnations {
 
   /**
    * Returns the message for a node that isn't admitted. The message has the folder ID under which that node is known.
+   * A folder from before a restore gets a settled one, since it would ignore a successor that was met as a newborn.
    */
-  refusal(node?: NodeId): Uint8Array {
-    const known =
-      node === undefined || (this.#remembered.has(node) && this.#known.has(node))
-        ? this.describe()
-        : [{ node, incarnation: NOBODY, isSettled: true }];
+  refusal(node: NodeId, { incarnation }: Claim): Uint8Array {
+    const known = this.#former.has(incarnation) ? [{ node, incarnation: NOBODY, isSettled: true }] : this.describe();
     return encodePeerMessage({ kind: 'incarnations', asks: false, known });
   }
 

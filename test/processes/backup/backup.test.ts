@@ -10,7 +10,6 @@ import { untilNight } from '../../support/nightly.ts';
 import { player, valueOf } from '../../support/players.ts';
 import { PROGRAM, runCommand } from '../../support/program.ts';
 import { allUp, end, order, reportOf, traded, until, up, upSixNodes } from '../../support/real-world.ts';
-import { waitUntil } from '../../support/wait-until.ts';
 
 async function bluemarble(...words: string[]): Promise<{ readonly code: number | null; readonly said: string }> {
   const child = spawn(process.execPath, [...PROGRAM, ...words], { stdio: ['ignore', 'pipe', 'pipe'] });
@@ -47,20 +46,16 @@ test('a backup is the world of one moment, and a new world goes on from there', 
   const again = await player(t, { name: 'ada', ports });
   assert.deepEqual(valueOf(await again.call('names.of', { player: again.player })), { name: 'Before' });
   again.close();
-  const swap = async (name: string, from: string, aside: string): Promise<void> => {
+  for (const [name, why] of [
+    ['global-3', /has lost the data of its folder/],
+    ['spare', /began again from a backup/],
+  ] as const) {
     await order(former, { kind: 'kill', nodes: [name] });
-    renameSync(join(next, name), join(next, `${name}.${aside}`));
-    cpSync(from, join(next, name), { recursive: true });
+    renameSync(join(next, name), join(next, `${name}.new`));
+    cpSync(join(world.folder, name), join(next, name), { recursive: true });
     await order(former, { kind: 'restart', nodes: [name] });
-  };
-  await swap('global-3', join(world.folder, 'global-3'), 'new');
-  const hasRefused = (name: string): boolean =>
-    readFileSync(join(next, name, 'log.jsonl'), 'utf8').includes('"other-folder","from":3');
-  await waitUntil('a member turns the old folder away', () => ['global-1', 'global-2'].some(hasRefused));
-  await swap('global-3', join(next, 'global-3.new'), 'old');
-  await until(former, allUp);
-  await swap('spare', join(world.folder, 'spare'), 'new');
-  await until(former, ({ nodes }) => nodes.some(({ cause = '' }) => /began again from a backup/.test(cause)));
+    await until(former, ({ nodes }) => nodes.some(({ cause = '' }) => why.test(cause)));
+  }
   await end(former, 'SIGINT');
   const broken = (await reportOf(former)).invariants.filter(({ held }) => !held).map(({ name }) => name);
   assert.deepEqual(broken, ['no node ended by itself'], 'a folder of the old world is turned away');

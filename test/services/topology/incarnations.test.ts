@@ -122,7 +122,7 @@ test('a region node with a folder of the time before a backup is refused, and en
   });
   const hears = members.map(({ id, node }) => {
     assert.deepEqual([node.admits(region, old.own), node.admits(region, wiped.own)], [false, true]);
-    const message = decodePeerMessage(node.refusal(region));
+    const message = decodePeerMessage(node.refusal(region, old.own));
     assert.ok(message.kind === 'incarnations');
     // Twice, since it dials again.
     return [old.isRefused(id, message.known), old.isRefused(id, message.known)];
@@ -142,8 +142,18 @@ test("a restored world refuses an old member's folder before it has met that mem
   const [old, fresh] = [bornIn(FIVE, ONE, 1), bornIn(FIVE, ONE, 11)];
   const other = bornIn(FIVE, TWO, 2, { ...memoryStore(), former: [old.own.incarnation] });
   assert.equal(other.admits(ONE, old.own), false);
-  const message = decodePeerMessage(other.refusal(ONE));
+  const message = decodePeerMessage(other.refusal(ONE, old.own));
   assert.ok(message.kind === 'incarnations');
   assert.equal(old.hear(TWO, message.known), 'stranger');
   assert.equal(other.admits(ONE, fresh.own), true);
+});
+
+test("an old member's folder stops, although the refusing node has met its successor only as a newborn", () => {
+  const [old, fresh] = [at(settledByThree(), ONE), bornIn(FIVE, ONE, 11)];
+  const region = FIVE.nodes.find(({ kind }) => kind === 'region')?.id ?? assert.fail();
+  const other = bornIn(FIVE, region, 50, { ...memoryStore(), former: [old.own.incarnation] });
+  assert.deepEqual([other.admits(ONE, fresh.own), other.admits(ONE, old.own)], [true, false]);
+  const message = decodePeerMessage(other.refusal(ONE, old.own));
+  assert.ok(message.kind === 'incarnations');
+  assert.equal(old.hear(region, message.known), 'stranger');
 });

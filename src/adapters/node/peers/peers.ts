@@ -78,7 +78,7 @@ export interface PeerFolders {
   /** Whether a node that proved who it is may be heard. */
   admits(node: NodeId, claim: Claim): boolean;
   /** The frame that tells whoever is not admitted why. */
-  refusal(node: NodeId): Uint8Array;
+  refusal(node: NodeId, claim: Claim): Uint8Array;
 }
 
 /**
@@ -491,7 +491,7 @@ class TcpPeers implements Peers {
     const { folders } = this.#options;
     if (folders?.admits(proved.node, proved.claim) === false) {
       this.#refuse('other-folder', proved.node);
-      dismiss(socket, encodeFrames([folders.refusal(proved.node)]));
+      dismiss(socket, encodeFrames([folders.refusal(proved.node, proved.claim)]));
       if (peer !== undefined) this.#redialLater(peer);
       return;
     }
