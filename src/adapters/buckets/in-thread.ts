@@ -5,7 +5,7 @@
 import type { EngineAnswer } from '../../runtime/ports.ts';
 import { type StartedThread, startThread, workInThread } from '../node/processes/thread.ts';
 import { s3Address } from './address.ts';
-import type { KeyRing } from './key-ring.ts';
+import { forThread, type KeyRing } from './key-ring.ts';
 import { openBucket, type OpenedBucket } from './open.ts';
 
 interface Call {
@@ -43,7 +43,7 @@ export function openBucketInThread(address: string, ring: KeyRing = {}): OpenedB
       if (isClosed) return resolve({ kind: 'unavailable', why: 'the bucket is closed' });
       waiting.set(++lastId, resolve);
       try {
-        thread ??= startThread(import.meta.url, { address, ring }, { said, ended });
+        thread ??= startThread(import.meta.url, { address, ring: forThread(ring) }, { said, ended });
       } catch (cause) {
         return ended(cause);
       }

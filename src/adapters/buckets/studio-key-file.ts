@@ -20,8 +20,10 @@ export function studioKeyFile(game: string): string {
 }
 
 /** Finds a key in any saved file, whatever its name. It skips files that it can't read, or that have no key. */
-export function findSavedKey(id: string): { readonly key: BackupKey; readonly file: string } | undefined {
-  const folder = savedKeysFolder();
+export function findSavedKey(
+  id: string,
+  folder: string = savedKeysFolder(),
+): { readonly key: BackupKey; readonly file: string } | undefined {
   for (const name of unlessUnusable(() => readdirSync(folder)) ?? []) {
     const file = join(folder, name);
     const key = unlessUnusable(() => backupKeys(readFileSync(file, 'utf8').trim()))?.find((each) => each.id === id);
@@ -31,8 +33,8 @@ export function findSavedKey(id: string): { readonly key: BackupKey; readonly fi
 }
 
 /** Returns the file that has the key, durably. Throws `StartError` if none can be made. */
-export function saveKey(world: string, key: BackupKey): string {
-  return findSavedKey(key.id)?.file ?? writeKey(studioKeyFile(`${world}-${key.id}`), textOf(key));
+export function saveKey(world: string, key: BackupKey, folder: string = savedKeysFolder()): string {
+  return findSavedKey(key.id, folder)?.file ?? writeKey(join(folder, `${world}-${key.id}`), textOf(key));
 }
 
 /** Returns `undefined` if there is no such file. Throws `StartError` if it has no key. */

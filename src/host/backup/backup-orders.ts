@@ -2,10 +2,9 @@
 //
 // They go over HTTP, so they also reach nodes without a supervisor. An order could send the world's key elsewhere, and
 // that port has no TLS. So its token signs the whole order, and a change counts only at one revision.
-import { backupKeys, derivedKey } from '../../adapters/buckets/backup-key.ts';
+import { backupKeys } from '../../adapters/buckets/backup-key.ts';
 import { openBucketInThread } from '../../adapters/buckets/in-thread.ts';
 import type { OpenedBucket } from '../../adapters/buckets/open.ts';
-import { unlessUnusable } from '../../adapters/buckets/studio-key-file.ts';
 import { bearer } from '../../adapters/node/http/bearer.ts';
 import type { SupervisorRoutes } from '../../adapters/node/http/http.ts';
 import { staffHalfOf, supervisorToken } from '../../adapters/node/keys/world-key.ts';
@@ -20,7 +19,6 @@ import { askNode } from '../core/ask-node.ts';
 import { type BucketOwner, whyOf } from './bucket-files.ts';
 import { checkEncryption, claimBucket, probeBucket } from './bucket-probe.ts';
 import { markLeft } from './left-backup.ts';
-import { saveOperatorsKey } from './operators-key.ts';
 
 const PATH = '/v1/backup';
 /** A node closes a connection that is silent for longer. */
@@ -137,7 +135,7 @@ async function carryOut(
   }
   const bucket = openBucketInThread(order.to, { worldKey: key, isPlain: order.kind !== 'leave' && order.isPlain });
   try {
-    if (order.kind !== 'leave') return await tryBucket(bucket, order, node, key);
+    if (order.kind !== 'leave') return await tryBucket(bucket, order, node);
     await markLeft(bucket, order.next, order.nowMs);
     return { kind: 'done', isChanged: false };
   } catch (cause) {
@@ -148,21 +146,13 @@ async function carryOut(
   }
 }
 
-async function tryBucket(
-  bucket: OpenedBucket,
-  order: BucketOrder,
-  node: OrderedNode,
-  worldKey: Uint8Array,
-): Promise<OrderAnswer> {
+async function tryBucket(bucket: OpenedBucket, order: BucketOrder, node: OrderedNode): Promise<OrderAnswer> {
   const { kind, to, claim, keyId: wanted, isPlain } = order;
   const isInUse = node.topology().backup?.to === to;
   if (!isInUse && kind === 'claim') valueOf(await bucket.clearUnused());
   if (!isInUse && isPlain !== true) await checkEncryption(bucket, () => wanted ?? backupKeys()[0]?.id);
   await (kind === 'claim' ? claimBucket(bucket, claim, isInUse) : probeBucket(bucket, claim));
   const [isVersioned, keyId] = [valueOf(await bucket.hasShownVersions()), valueOf(await bucket.keyId())];
-  // With its own copy, a machine can go on after `world.key` was replaced. A service may have no home to write to.
-  const own = derivedKey(worldKey);
-  if (keyId === own.id) unlessUnusable(() => saveOperatorsKey(claim.world, own, [to]));
   return { kind: 'done', isChanged: false, isVersioned, keyId };
 }
 

@@ -5,6 +5,7 @@
 // 2. No entry reaches the bucket before the key and the code that it needs.
 // 3. A failing audit log never stops the backup of the logs. `status` reports it.
 import { openBucketInThread } from '../../adapters/buckets/in-thread.ts';
+import { keepDerivedKey } from '../../adapters/buckets/key-ring.ts';
 import { forgottenPlayers } from '../../adapters/node/audit/audit-log-erasures.ts';
 import { SectorFile } from '../../adapters/node/files/sector-file.ts';
 import { InvalidInputError } from '../../base/errors.ts';
@@ -43,13 +44,14 @@ export interface NodeUploadsOptions extends NodeFactsOptions {
   node(): Pick<WorldNode, 'topology' | 'status'>;
 }
 
-/** Returns the ports through which a node backs up. */
+/** Returns the ports through which a node backs up. It keeps the key even without a backup, which may begin later. */
 export function backupPorts(
   options: NodeUploadsOptions,
 ): Pick<
   NodePorts,
   'openBucket' | 'backupReceipt' | 'prepareUpload' | 'keepHistory' | 'historyTrouble' | 'isBackupEncrypted'
 > {
+  keepDerivedKey(options.isSupervised ? options.worldFolder : options.data, options.key);
   const uploads = new NodeUploads(options);
   return {
     openBucket: (address, superseded) => uploads.open(address, superseded),

@@ -76,6 +76,7 @@ const GENERATED_NAMES = [
     'owed-erasures.json',
     'lost-work.json',
     'refused-code.json',
+    '.backup-keys',
   ],
   ['control.json', '*.sock', '*.stderr', '*.retired-*', '*.draft', '*.tmp', '.backup', '.from-backup*', '.publish'],
 ].flat();

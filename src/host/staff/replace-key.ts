@@ -1,8 +1,8 @@
 // `bluemarble access replace-key` and `access end-sessions`: recover from a leak of the world's key or of tokens.
 //
 // Nodes authenticate each other with the key, so it can change only while none of them runs.
-import { BACKUP_KEY, derivedKey } from '../../adapters/buckets/backup-key.ts';
-import { saveKey } from '../../adapters/buckets/studio-key-file.ts';
+import { BACKUP_KEY, derivedKey, hasBackupKey } from '../../adapters/buckets/backup-key.ts';
+import { saveKey, unlessUnusable } from '../../adapters/buckets/studio-key-file.ts';
 import { supervisorOf } from '../../adapters/node/processes/control.ts';
 import { namesIn } from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
@@ -61,10 +61,12 @@ export async function replaceKey({ folder, certs, isJson }: KeyReplacement, term
 function saveBackupKey(folder: string): readonly string[] {
   const topology = findWorld(folder)?.topology;
   if (topology !== undefined && topology.backupId === undefined) return [];
-  const file = saveKey(topology?.world ?? 'world', derivedKey(loadWorldKey(`${folder}/${KEY_FILE}`)));
+  const save = (): string => saveKey(topology?.world ?? 'world', derivedKey(loadWorldKey(`${folder}/${KEY_FILE}`)));
+  // An operator with a key of their own needs no writable home.
+  const file = hasBackupKey() ? unlessUnusable(save) : save();
   return [
-    `Unless you set ${BACKUP_KEY}, the old key also opens your backup. Run \`bluemarble backup --to ADDRESS\` with a new prefix.`,
-    `The former backup's key stays in ${file}`,
+    `Unless you set ${BACKUP_KEY}, the old key also opens your backup. Run \`bluemarble backup --to ADDRESS\` with a new prefix, and save its new key.`,
+    ...(file === undefined ? [] : [`The former backup's key stays in ${file}`]),
   ];
 }
 

@@ -39,6 +39,15 @@ async function assertRestores(t: TestContext, keys: string, address: string): Pr
   await end(world, 'SIGTERM');
 }
 
+/** Like a service or another machine, these nodes lack the operator's saved keys. */
+async function assertBacksUpAsAnotherUser(t: TestContext, folder: string): Promise<void> {
+  const { env } = process;
+  process.env = { ...env, XDG_CONFIG_HOME: folderOf(t) };
+  const world = await start(t, '', folder).finally(() => (process.env = env));
+  await untilBackedUp(world);
+  await end(world, 'SIGTERM');
+}
+
 function filesIn(folder: string): ReadonlyMap<string, Buffer> {
   const names = globSync('**', { cwd: folder }).filter((name) => statSync(join(folder, name)).isFile());
   return new Map(names.map((name) => [name, readFileSync(join(folder, name))]));
@@ -79,7 +88,7 @@ test('an encrypted backup shows nothing, and restores only with its key and with
   await assertRefused(key, /no moment.*Check its address\.$/m, '--service', '--existing');
 });
 
-test('a backup is encrypted by default, and its saved key restores it after the world is lost', async (t) => {
+test('a backup is encrypted by default, outlasts a new world.key, and restores with its saved key', async (t) => {
   const [world, bucket] = [await found(t, ''), folderOf(t)];
   const inside = await runCommand(['backup', '--to', bucket, '--data', world.folder], { XDG_CONFIG_HOME: bucket });
   assert.match(inside.err, /key would be saved inside .* so nothing was changed/);
@@ -90,11 +99,12 @@ test('a backup is encrypted by default, and its saved key restores it after the 
   await end(world, 'SIGTERM');
   const key = readFileSync(keyFile, 'utf8').trim();
   for (const [name, bytes] of filesIn(bucket)) assert.equal(bytes.indexOf('BME1'), 0, name);
-  for (const [name, bytes] of filesIn(world.folder)) assert.ok(!bytes.includes(key.slice(-64)), name);
 
   const elsewhere = { XDG_CONFIG_HOME: folderOf(t) };
   const list = ['backup', '--list', bucket, '--data', world.folder];
   assert.equal((await runCommand(list, elsewhere)).code, 0, "the world's own key opens it");
+  await run(world.folder, 'access', 'replace-key');
+  await assertBacksUpAsAnotherUser(t, world.folder);
   rmSync(world.folder, { recursive: true });
   assert.match((await runCommand(list, elsewhere)).err, /look there on the machine that began the backup/);
   assert.equal((await runCommand(list, { ...elsewhere, [BACKUP_KEY]: key })).code, 0);
