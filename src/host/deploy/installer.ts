@@ -265,6 +265,9 @@ keep_backup() {
   [ -z "$used" ] || [ "$used" = "$backup" ] ||
     refuse "The world backs up to $used, but your project names $backup. Move it with \"$name backup --to\". Or give its address to \"world deploy server\" in your project."
   if [ -z "$used" ]; then
+    # Otherwise the backup's key would exist only on this server, and be lost with it.
+    grep -q '^${BACKUP_KEY}=' "$next/env" ||
+      refuse "The world has no backup, and this server has no key for one. To make that key, add --new --restart."
     # The bucket may have another world, or an old state of this one.
     set_up_options --existing
     put 600 "$next/env" "/etc/$name.env"
