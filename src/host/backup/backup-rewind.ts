@@ -7,7 +7,7 @@ import { publishJson, readJson } from '../../adapters/node/files/process-files.t
 import { StartError } from '../../adapters/node/start-error.ts';
 import { copiedId } from '../../services/backup/backup-id.ts';
 import { withBackup } from '../../services/topology/backup-plan.ts';
-import { rewindToBackup } from '../../services/topology/rewind.ts';
+import { isSealed, rewindToBackup } from '../../services/topology/rewind.ts';
 import { refuseUnstorable } from '../core/topology-file.ts';
 import { editedOffline } from '../core/logged-topology.ts';
 import { findWorld, TOPOLOGY_FILE } from '../core/world-folder.ts';
@@ -18,7 +18,7 @@ const FIRST_PAUSING_VERSION = 2;
 
 /**
  * `suffix` tells this restore from others of the same backup. With a `branch`, its nodes never link to the old world's.
- * Throws `StartError` if the folder has no world.
+ * A trial's copy stays a trial. Throws `StartError` if the folder has no world.
  */
 export function noteRewind(folder: string, takenAtMs: number, suffix: string, branch?: string): void {
   const world = findWorld(folder);
@@ -37,7 +37,7 @@ export function noteRewind(folder: string, takenAtMs: number, suffix: string, br
       ...rewind,
       id: rewind.id + suffix,
       keepsKeys,
-      ...(branch && { branch: { id: branch, isSealed: false, at: null } }),
+      ...(branch && { branch: { id: branch, isSealed: isSealed(world.topology), at: null } }),
     },
   };
   refuseUnstorable(topology);

@@ -14,8 +14,9 @@ import { nodeId } from '../../../src/base/id.ts';
 import { TopologyAdopter } from '../../../src/host/joining/catching-up.ts';
 import { knownWorld } from '../../../src/host/joining/joining.ts';
 import { withKeptTopology } from '../../../src/host/core/topology-file.ts';
+import { mayWrite, rankForClients } from '../../../src/services/backup/backup-id.ts';
 import { KnownTopology } from '../../../src/services/topology/lineage.ts';
-import { rewindByLoss, rewindToBackup } from '../../../src/services/topology/rewind.ts';
+import { isSealed, rewindByLoss, rewindToBackup, rewindToMoment } from '../../../src/services/topology/rewind.ts';
 import { parseTopology, type Topology } from '../../../src/services/topology/topology.ts';
 import { smallTopology } from '../../support/small-topology.ts';
 import { noteRewind } from '../../../src/host/backup/backup-rewind.ts';
@@ -130,4 +131,18 @@ test('a restore records its time, also on several machines', (t) => {
     return Object.keys(findWorld(folder)?.topology.rewind ?? {});
   };
   for (const machines of [1, 3]) assert.ok(fieldsOn(machines).includes('restoredMs'));
+});
+
+test('a one-time copy of a trial stays sealed, and no copy has a rank or the bucket of its original', (t) => {
+  for (const wasSealed of [true, false]) {
+    const folder = mkdtempSync(join(tmpdir(), 'bm-rewind-'));
+    t.after(() => rmSync(folder, { recursive: true }));
+    const rewind = rewindToMoment({ id: 'a', isSealed: wasSealed, toMs: 1, nowMs: 2 }, undefined);
+    saveWorld({ folder, basePort: 7_400, topology: { ...FOUNDED, rewind, backupId: 'origin.1.a.100' } });
+    noteRewind(folder, 5, '', 'b');
+    const { topology } = findWorld(folder) ?? assert.fail();
+    const { backupId = '' } = topology;
+    assert.equal(isSealed(topology), wasSealed);
+    assert.deepEqual([rankForClients(backupId), mayWrite(backupId, 'origin')], [undefined, false]);
+  }
 });
