@@ -8,6 +8,7 @@ import { BACKUP_KEY, newBackupKey } from '../../../src/adapters/buckets/backup-k
 import type { WorldView } from '../../../src/wire/status/world-view.ts';
 import { deploy, linkedProject } from '../../support/deployed-project.ts';
 import { whyNoMachines } from '../../support/machines.ts';
+import { allowFounding } from '../../support/new-service.ts';
 import { untilNight } from '../../support/nightly.ts';
 import type { Ending } from '../../support/players.ts';
 import { Pods, wordsAfter } from '../../support/pods.ts';
@@ -123,7 +124,7 @@ test('a realm is one more manifest, and an empty cluster restores the grown worl
   });
 
   await step('nothing starts or restores while some pods still have the world', async () => {
-    // The backup gains no moment without the realm, so the restore must repeat this sign-out.
+    // The backup goes on without the realm, so the restore starts as after a loss.
     for (const pod of ASIA) pods.kill(pod);
     await exec('node-0', 'bluemarble player sign-out ann --why test --data /data');
     await until(world, ({ backup }) => backup?.isBehind === true);
@@ -165,7 +166,6 @@ test('a realm is one more manifest, and an empty cluster restores the grown worl
     await exec('node-0', 'touch /data/.restore');
     await pods.untilLogged('node-0', /\(2 of \d+\)/);
     pods.kill('node-0');
-    const killedLog = pods.logOf('node-0');
     world = pods.start('node-0');
     await pods.untilLogged('asia-0', /Fetching the part/);
     pods.kill('asia-0');
@@ -176,9 +176,8 @@ test('a realm is one more manifest, and an empty cluster restores the grown worl
     assert.equal(view.groups.filter(({ group }) => group.startsWith('economy')).length, 3);
     assert.deepEqual(await play('asia-2', 'bao', 'asia', 1), { realm: 'asia', gold: 6, flags: 6 });
     const restores = [...new Set([...FIRST, ...ASIA].map(restoreOf))];
-    assert.match(restores.join(), /^moment-\w+$/);
+    assert.match(restores.join(), /^(?:loss-)?moment-\w+$/);
     await untilBackedUp(world);
-    assert.match(killedLog + pods.logOf('node-0'), /sign-outs of players/);
   });
 
   await step("the realm's job changes nothing when it runs again", async () => {
@@ -209,6 +208,7 @@ test('a realm is one more manifest, and an empty cluster restores the grown worl
 
 test('a world gains its backup later, outlives a second cluster, and goes on with one survivor', NEEDS, async (t) => {
   const { project, pods, bucket, exec, play, hasWorld } = await cluster(t, { hasBackup: false });
+  allowFounding(pods.volumeOf('node-0'));
   let world = pods.start('node-0');
   for (const pod of FIRST.slice(1)) pods.start(pod);
   await until(world, isSettled(3));
