@@ -3,10 +3,10 @@
 // `publish.ts` asks before the trial, and `publishing.ts` for its answer. Such a realm plays on by its former rules.
 import { StartError } from '../../adapters/node/start-error.ts';
 import { listed } from '../../base/listed.ts';
-import { needsRows } from '../../presets/changes/unseen-rows.ts';
+import { needsFormerNames, needsRows } from '../../presets/changes/unseen-rows.ts';
 import { logsOf } from '../../services/changes/unfinished-changes.ts';
 import { hostingRealm } from '../../services/topology/log-places.ts';
-import { MISSED_MAX } from '../../services/topology/missed-publishes.ts';
+import { MISSED_MAX, type MissedPublish } from '../../services/topology/missed-publishes.ts';
 import { logsLeftBehind } from '../../services/topology/needed-nodes.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { Feature } from '../../world/core/feature.ts';
@@ -28,13 +28,18 @@ export function unreachedLogs(topology: Topology, { nodes }: Pick<WorldView, 'no
 export interface UntriedChange {
   readonly world: Pick<World, 'topology' | 'published' | 'own'>;
   readonly former: readonly Feature[];
+  /** Returns the features of a missed publish. */
+  readonly featuresOf: (digest: string) => readonly Feature[];
   readonly read: Pick<WorldFile, 'features' | 'digest'>;
   /** Whether the world has had this file. It then only hides values, and a log that can't take it changes nothing. */
   readonly isWayBack: boolean;
 }
 
 /** Throws `StartError` if the change needs a trial on the rows of these logs. */
-export function refuseUntried(untried: readonly string[], { world, former, read, isWayBack }: UntriedChange): void {
+export function refuseUntried(
+  untried: readonly string[],
+  { world, former, featuresOf, read, isWayBack }: UntriedChange,
+): void {
   const { missed = [] } = world.published ?? {};
   if (untried.length === 0 || read.digest === world.own?.digest) return;
   const away = `Nothing was published, because ${realmsWith(world.topology, untried)} can't be reached`;
@@ -43,8 +48,11 @@ export function refuseUntried(untried: readonly string[], { world, former, read,
   // Shards take a catalogue without a look at their goods.
   const mayHaveIt = missed.some(({ digest }) => digest === read.digest);
   const goods = mayHaveIt ? [] : catalogueObstacles(read.features, former);
+  const unfit = isWayBack ? [] : needsRows(former, read.features);
+  const earlier = isWayBack || unfit.length > 0 ? [] : passedCode(missed, world.own?.digest);
   const findings = [
-    ...(isWayBack ? [] : needsRows(former, read.features)),
+    ...unfit,
+    ...new Set(earlier.flatMap((digest) => needsFormerNames(featuresOf(digest), former, read.features))),
     ...goods.map((clause) => `the catalogue doesn't fit if ${clause}, so keep that part`),
   ];
   if (findings.length === 0) return;
@@ -53,6 +61,17 @@ export function refuseUntried(untried: readonly string[], { world, former, read,
     `${away}, and this change must be tried on the rows there:\n${lines.join('')}` +
       'Publish the file without these changes now, and the rest when the realm is back.',
   );
+}
+
+/** Lists the missed code before `current`, without that which a rollback has taken back. */
+function passedCode(missed: readonly MissedPublish[], current: string | undefined): readonly string[] {
+  const digests = missed.map(({ digest }) => digest);
+  const path: string[] = [];
+  for (let at = 0, code = digests[0]; code !== undefined && code !== current; code = digests[at]) {
+    path.push(code);
+    at = digests.lastIndexOf(code) + 1;
+  }
+  return path;
 }
 
 export function untriedLine(topology: Topology, untried: readonly string[]): string {

@@ -22,7 +22,7 @@ import {
 import { isSameFiles, readAsInWorld } from '../code/known-files.ts';
 import { refuseRenamedLogIns } from '../core/renamed-log-ins.ts';
 import { unnamedLosses } from '../../presets/changes/unnamed-losses.ts';
-import { keepCode, keptFile, remembered } from '../core/kept-code.ts';
+import { keepCode, keptFeatures, keptFile, remembered } from '../core/kept-code.ts';
 import { printResult } from '../core/lines.ts';
 import { catalogueChanges, catalogueLines } from '../code/catalogue-change.ts';
 import { newPlayersLines } from '../code/new-players.ts';
@@ -126,7 +126,8 @@ async function publishRead(
     );
   }
   const untried = unreachedLogs(world.topology, view);
-  refuseUntried(untried, { world, former, read, isWayBack });
+  const featuresOf = (digest: string): WorldFile['features'] => keptFeatures(folder, digest);
+  refuseUntried(untried, { world, former, featuresOf, read, isWayBack });
   if (untried.length > 0) terminal.note(`${untriedLine(world.topology, untried)}\n`);
   const change = { world, read, topology, logs: logsToTry(world, changing, untried), untried, view, isWayBack };
   const { logs, rehearsed, rollback } = await runTrials(change, options, ports);

@@ -33,6 +33,50 @@ export function needsRows(formerOwn: readonly Feature[], nextOwn: readonly Featu
   return [...new Set([...logged.flatMap(ofFeature), ...eventFindings(former, next)])];
 }
 
+/**
+ * Finds what `next` can't read of the owned rows and events that `earlier` code has sent during a cut. They arrive
+ * under the newest rules, and pass none of the publishes between. `former` is the code before `next`.
+ */
+export function needsFormerNames(
+  earlierOwn: readonly Feature[],
+  formerOwn: readonly Feature[],
+  nextOwn: readonly Feature[],
+): readonly string[] {
+  const [earlier, former, next] = [worldFeatures(earlierOwn), worldFeatures(formerOwn), worldFeatures(nextOwn)];
+  const [before, after] = [emptyStates(earlier), emptyStates(next)];
+  const ofRows = earlier.filter(isStudios).flatMap((feature) => {
+    const heir = next.find(({ name, formerly }) => [name, formerly].includes(feature.name));
+    if (feature.promise !== 'linearizable' || heir === undefined || !isHandedOver(feature, heir)) return [];
+    if (tableFindings(before(feature), after(heir)).length === 0) return [];
+    return `owned rows of "${feature.name}" may be under way with an earlier file's columns, so keep each \`.was\`, \`removed\` and default`;
+  });
+  const [between, readers] = [takenEvents(former), takenEvents(next)];
+  const ofEvents = takenEvents(earlier.filter(isStudios)).flatMap((sent) => {
+    const [last, reader] = [between, readers].map((events) => events.find(({ name }) => name === sent.name));
+    if (last === undefined || reader === undefined) return [];
+    const isForgotten = (column: string): boolean => {
+      const kept = sourceIn(last, reader, column);
+      return kept !== undefined && sourceIn(sent, last, kept) !== sourceIn(sent, reader, column);
+    };
+    return [...unreadColumns(sent, reader), ...Object.keys(reader.fallbacks ?? {}).filter(isForgotten)].map(
+      (column) =>
+        `events ${sent.name} of an earlier file may be waiting, so "${column}" must keep its name, \`.was\` and default`,
+    );
+  });
+  return [...ofRows, ...ofEvents];
+}
+
+/** Names the sent column from which the reader fills this one. */
+function sourceIn(sent: EventShape<unknown>, reader: EventShape<unknown>, column: string): string | undefined {
+  return [column, reader.fallbacks?.[column]?.was].find((name) => name && Object.hasOwn(sent.fallbacks ?? {}, name));
+}
+
+function takenEvents(features: readonly Feature[]): readonly EventShape<unknown>[] {
+  return features
+    .flatMap(({ events = [] }) => events.map(({ event }) => event))
+    .filter(({ isShared }) => isShared === true);
+}
+
 function isStudios(feature: Feature): boolean {
   return isOwnFeature(feature) && !isGeneratedFeature(feature.name);
 }
@@ -91,9 +135,7 @@ function isSameForm(one: Form, other: Form): boolean {
 
 /** The events of a whole cut wait in the outboxes, and a log skips those that it can't read. */
 function eventFindings(former: readonly Feature[], next: readonly Feature[]): readonly string[] {
-  const taken = (features: readonly Feature[]): readonly EventShape<unknown>[] =>
-    features.flatMap(({ events = [] }) => events.map(({ event }) => event)).filter(({ isShared }) => isShared === true);
-  const [before, after] = [taken(former.filter(isStudios)), taken(next)];
+  const [before, after] = [takenEvents(former.filter(isStudios)), takenEvents(next)];
   return before.flatMap((event) => {
     const { name } = event;
     const reader = after.find((each) => each.name === name);

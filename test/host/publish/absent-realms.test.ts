@@ -56,6 +56,7 @@ function verdict(features: readonly Feature[], isWayBack = false, untried = ASIA
     refuseUntried(untried, {
       world: { topology, own: undefined },
       former,
+      featuresOf: () => former,
       read: { features, digest: 'next' },
       isWayBack,
     });
@@ -105,6 +106,35 @@ test("a change that depends on a realm's rows, events or goods waits for that re
   assert.equal(verdict(game({ owned: {} }), false, []), 'goes on');
 });
 
+test('owned rows and events that are under way keep their former names until the realm is back', () => {
+  const [renamed, plain] = [{ width: t.int(0, 9).default(0).was('size') }, { width: t.int(0, 9).default(0) }];
+  const after = (part: string, columns: object, digests = ['a'], between: object = renamed): string => {
+    const own = { file: 'world.ts', versions: {}, digest: 'b' };
+    const missed = digests.flatMap((replaced) => missedAfter([], ASIA, { topology, replaced }));
+    try {
+      refuseUntried(ASIA, {
+        world: { topology, own, published: { number: 1, own, former: [], missed } },
+        former: game({ [part]: between }),
+        featuresOf: () => former,
+        read: { features: game({ [part]: columns }), digest: 'c' },
+        isWayBack: false,
+      });
+      return 'goes on';
+    } catch (cause) {
+      return String(cause);
+    }
+  };
+  for (const part of ['owned', 'sent']) {
+    assert.match(after(part, plain), /earlier file.*\.was/);
+    assert.match(after(part, { depth: t.int(0, 9).default(0).was('width') }), /earlier file.*\.was/);
+    const added = { ...SIZE, level: t.int.default(1) };
+    assert.match(after(part, { ...SIZE, level: t.int }, ['a'], added), /earlier file.*default/);
+    assert.equal(after(part, { ...renamed, level: t.int.default(1) }), 'goes on');
+    assert.equal(after(part, plain, ['b', 'a']), 'goes on', 'a rollback has taken that file back');
+  }
+  assert.equal(after('regional', plain), 'goes on');
+});
+
 test('a log must pass each publish since its last trial, and none after the next one', () => {
   const first = missedAfter([], ASIA, { topology, replaced: 'a' });
   const second = missedAfter(first, ASIA, { topology, replaced: 'b' });
@@ -120,6 +150,7 @@ test('a log must pass each publish since its last trial, and none after the next
   const change = {
     world: { topology, own, published },
     former,
+    featuresOf: () => former,
     read: { features: former, digest: 'next' },
     isWayBack: false,
   };

@@ -44,10 +44,26 @@ function codeOf(version: string, name: string, column: object): readonly Feature
   const farm = feature('linearizable', { holdings, counts: counts().ownedBy('player') }).commands({
     sow: takes({ by: t.int }, (call, { by }) => add(call.counts, call.player, by)),
   });
+  const weather = feature('linearizable', { rained: event({ [name]: column } as {}) }).commands({
+    rain: ({ send }) => void send('rained', { [name]: 3 } as never, { realm: 'asia' } as never),
+  });
+  const ponds = feature('regional', { drops: table({ id: t.id, size: t.int }) })
+    .on(
+      weather,
+      'rained',
+      ({ drops }, sent) => void drops.insert({ size: (sent as Record<string, number>)[name] ?? -1 }),
+    )
+    .queries({
+      sizes: ({ drops }) =>
+        drops
+          .all()
+          .map(({ size }) => size)
+          .join(),
+    });
   const board = feature('linearizable', { holes: table({ id: t.id }) })
     .on(field, 'dug', ({ holes }) => void holes.insert({}))
     .queries({ holes: ({ holes }) => `${version} ${holes.all().length}` });
-  return world({ field, farm, board }, { topology: 'small', stock: [] });
+  return world({ field, farm, board, weather, ponds }, { topology: 'small', stock: [] });
 }
 
 const CODE = new Map([
@@ -129,7 +145,9 @@ async function playerAt(seed: SeedWorld, name: string, at: NodeId) {
   const { value } = await ask('account.register', { name, password: 'long enough' }, name.padEnd(16, '-'));
   let made = 0;
   const play = async (call: string, args: object | null = null): Promise<unknown> => {
-    const commandId = call === 'board.holes' ? undefined : `${(value as { session: number }).session}.${++made}`;
+    const commandId = ['board.holes', 'ponds.sizes'].includes(call)
+      ? undefined
+      : `${(value as { session: number }).session}.${++made}`;
     const outcome = await ask(call, args, commandId);
     return outcome['value'] ?? outcome['reason'] ?? outcome['kind'];
   };
@@ -186,6 +204,23 @@ test('logs that start from their disks with the newest code take each publish th
   await game.seed.clock.live(5_000);
   assert.deepEqual([await bao('farm.sow', { by: 9 }), await bao('field.dig')], ['c 10', 'c 2']);
   assert.deepEqual(game.seed.failures, []);
+});
+
+test('an event with a renamed column waits until the realm has the rules that know the name', async () => {
+  const game = await twoRealms();
+  const { seed, eu, asia } = game;
+  const [ann, bao] = [await game.player('ann', eu), await game.player('bao', asia)];
+  game.link('cut');
+  await game.publish('b');
+  await ann('weather.rain');
+  game.link('mend');
+  // The logs wait for the last node, which is up but still lacks the code.
+  game.give(asia.slice(0, 2));
+  await seed.clock.live(3_000);
+  game.give(asia.slice(2));
+  await game.settled([...eu, ...asia]);
+  await seed.clock.live(5_000);
+  assert.equal(await bao('ponds.sizes'), '3');
 });
 
 test('a realm whose rows refuse a missed publish keeps them, says why, and takes the corrected file', async () => {
