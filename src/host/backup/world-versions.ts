@@ -16,6 +16,11 @@ export interface WorldVersion<Facts = World> {
   readonly world: Facts;
 }
 
+interface NumberedWorld {
+  readonly published?: { readonly number: number } | undefined;
+  readonly topology: { readonly nodes: readonly { readonly host: string }[] };
+}
+
 /** Returns a timeline's versions as worlds in `folder`, the oldest first. */
 export async function fetchVersions(
   bucket: Bucket,
@@ -30,13 +35,15 @@ export async function fetchVersions(
 }
 
 /** A realm that has missed a publish may upload its version again. A restore must not take that for a rollback. */
-export function withoutOutdated<Facts extends { readonly published?: { readonly number: number } | undefined }>(
+export function withoutOutdated<Facts extends NumberedWorld>(
   versions: readonly WorldVersion<Facts>[],
 ): readonly WorldVersion<Facts>[] {
   const seen = new Set<number>();
   let latest = 0;
   return versions.filter(({ world }) => {
     const { number = 0 } = world.published ?? {};
+    // One machine misses no publish. It numbers only some of them, so its count may begin again.
+    if (new Set(world.topology.nodes.map(({ host }) => host)).size === 1) latest = 0;
     const isOutdated = number < latest && seen.has(number);
     seen.add(number);
     latest = Math.max(latest, number);

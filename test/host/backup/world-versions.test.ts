@@ -40,13 +40,20 @@ test('the base port follows a world that has moved to other ports, but not a sin
   );
 });
 
-test('a cut realm that uploads its older version again takes no publish back', () => {
-  const uploads = [undefined, 1, 2, undefined, 1, 2].map((number, atMs) => ({
+/** Takes the publish number of each upload, and returns the places of those that count. */
+function counted(hosts: readonly string[], numbers: readonly (number | undefined)[]): readonly number[] {
+  const topology = { nodes: hosts.map((host) => ({ host })) };
+  const uploads = numbers.map((number, atMs) => ({
     atMs,
-    world: { published: number === undefined ? undefined : { number } },
+    world: { topology, published: number === undefined ? undefined : { number } },
   }));
-  assert.deepEqual(
-    withoutOutdated(uploads).map(({ atMs }) => atMs),
-    [0, 1, 2, 5],
-  );
+  return withoutOutdated(uploads).map(({ atMs }) => atMs);
+}
+
+test('a cut realm that uploads its older version again takes no publish back', () => {
+  assert.deepEqual(counted(['eu', 'asia'], [undefined, 1, 2, undefined, 1, 2]), [0, 1, 2, 5]);
+});
+
+test('on one machine, publishes without a number count after one with a number', () => {
+  assert.deepEqual(counted(['eu', 'eu'], [1, undefined, undefined, 1, 2, undefined]), [0, 1, 2, 3, 4, 5]);
 });
