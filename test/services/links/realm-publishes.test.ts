@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { NodeId } from '../../../src/base/id.ts';
+import { Random } from '../../../src/base/random.ts';
 import { event, feature, holdings, t, table, takes, tilemaps, world } from '../../../src/index.ts';
 import { worldFeatures } from '../../../src/presets/registry.ts';
 import { firstTopology, withAllFeatures } from '../../../src/presets/world-topology.ts';
@@ -43,6 +44,8 @@ function codeOf(version: string, name: string, column: object): readonly Feature
   });
   const farm = feature('linearizable', { holdings, counts: counts().ownedBy('player') }).commands({
     sow: takes({ by: t.int }, (call, { by }) => add(call.counts, call.player, by)),
+    reap: (call) => void call.holdings.earn(call.player, 100),
+    share: takes({ to: t.player }, (call, { to }) => [add(call.counts, call.player, -1), add(call.counts, to, 1)]),
   });
   const weather = feature('linearizable', { rained: event({ [name]: column } as {}) }).commands({
     rain: ({ send }) => void send('rained', { [name]: 3 } as never, { realm: 'asia' } as never),
@@ -63,7 +66,7 @@ function codeOf(version: string, name: string, column: object): readonly Feature
   const board = feature('linearizable', { holes: table({ id: t.id }) })
     .on(field, 'dug', ({ holes }) => void holes.insert({}))
     .queries({ holes: ({ holes }) => `${version} ${holes.all().length}` });
-  return world({ field, farm, board, weather, ponds }, { topology: 'small', stock: [] });
+  return world({ field, farm, board, weather, ponds }, { topology: 'small', stock: [], trade: 'gifts' });
 }
 
 const CODE = new Map([
@@ -135,27 +138,33 @@ async function twoRealms() {
 }
 
 /** Returns a function that makes a call, and returns its value, or else why it has none. */
-async function playerAt(seed: SeedWorld, name: string, at: NodeId) {
+async function playerAt(seed: SeedWorld, name: string, at: NodeId, entry = 'account.register') {
   const link = seed.link(at);
   const ask = async (call: string, args: object | null, commandId?: string) => {
     const id = link.send({ call, args, commandId });
     await liveUntil(seed, `${call} is answered`, () => link.outcome(id) !== undefined);
     return link.outcome(id) ?? {};
   };
-  const { value } = await ask('account.register', { name, password: 'long enough' }, name.padEnd(16, '-'));
+  const nonce = entry === 'account.register' ? name.padEnd(16, '-') : undefined;
+  const { value } = await ask(entry, { name, password: 'long enough' }, nonce);
+  const { session, player } = value as { session: number; player: number };
   let made = 0;
+  const idOf = (call: string) => (QUERIES.includes(call) ? undefined : `${session}.${++made}`);
   const play = async (call: string, args: object | null = null): Promise<unknown> => {
-    const commandId = ['board.holes', 'ponds.sizes'].includes(call)
-      ? undefined
-      : `${(value as { session: number }).session}.${++made}`;
-    const outcome = await ask(call, args, commandId);
+    const outcome = await ask(call, args, idOf(call));
     return outcome['value'] ?? outcome['reason'] ?? outcome['kind'];
+  };
+  /** Doesn't wait. The returned function gives the kind of the outcome, once there is one. */
+  const begin = (call: string, args: object | null = null) => {
+    const id = link.send({ call, args, commandId: idOf(call) });
+    return () => link.outcome(id)?.['kind'];
   };
   await play('holdings.open');
   await seed.clock.live(1_000);
-  return play;
+  return Object.assign(play, { begin, player });
 }
 
+const QUERIES = ['board.holes', 'ponds.sizes', 'holdings.mine'];
 const ONE = { by: 1 };
 
 test('a cut realm plays on by its rules through two publishes and a restart, and then takes both', async () => {
@@ -222,6 +231,86 @@ test('an event with a renamed column waits until the realm has the rules that kn
   await seed.clock.live(5_000);
   assert.equal(await bao('ponds.sizes'), '3');
 });
+
+/** Players trade, travel and send events from before a cut until both realms have the new rules. */
+async function playThroughHealing(random: Random): Promise<void> {
+  const game = await twoRealms();
+  const { seed, eu, asia } = game;
+  const [ann, bao] = [await game.player('ann', eu), await game.player('bao', asia)];
+  const [tim, tao] = [await game.player('tim', eu.slice(1)), await game.player('tao', asia.slice(2))];
+  const totals = async (players: readonly (typeof ann)[]) => {
+    const sum = { gold: 0, counts: 0 };
+    for (const player of players) {
+      sum.gold += ((await player('holdings.mine')) as { gold: number }).gold;
+      sum.counts += Number(String(await player('farm.sow', { by: 0 })).split(' ')[1]);
+    }
+    return sum;
+  };
+  for (const player of [ann, bao, tim, tao]) {
+    await player('farm.sow', { by: 100 });
+    await player('farm.reap');
+  }
+  const begun = new Map<string, (() => unknown)[]>();
+  const play = async (forMs: number): Promise<void> => {
+    for (let atMs = 0; atMs < forMs; atMs += 250) {
+      const [one, others] = random.chance(1, 2) ? [ann, [bao, tim, tao]] : [bao, [ann, tim, tao]];
+      const to = random.pick(others)?.player;
+      const calls = {
+        'farm.share': { to },
+        'trade.give': { to, gold: 1, items: [] },
+        'field.dig': null,
+        'weather.rain': null,
+      };
+      const [call, args] = random.pick(Object.entries(calls)) ?? assert.fail();
+      begun.set(call, [...(begun.get(call) ?? []), one.begin(call, args)]);
+      await seed.clock.live(random.integer(0, 1) * 250 + random.integer(0, 3));
+    }
+  };
+  await play(2_000);
+  game.link('cut');
+  await play(random.integer(0, 4_000));
+  await game.publish('b');
+  await play(2_000);
+  game.link('mend');
+  const travels = [
+    () => tim.begin('session.travel', { realm: 'asia' }),
+    () => tao.begin('session.travel', { realm: 'eu' }),
+  ];
+  const steps: (() => unknown)[] = [...travels, ...asia.map((id) => () => game.give([id]))];
+  while (steps.length > 0) {
+    await play(random.integer(0, 3_000));
+    steps.splice(random.integer(0, steps.length - 1), 1)[0]?.();
+  }
+  await play(2_000);
+  await game.settled([...eu, ...asia]);
+  await seed.clock.live(20_000);
+
+  // A travel in those seconds may be done or not.
+  const find = async (name: string, homes: readonly (NodeId | undefined)[]) => {
+    for (const at of homes) {
+      const player = await playerAt(seed, name, at ?? assert.fail(), 'account.logIn').catch(() => undefined);
+      if (String(await player?.('farm.sow', { by: 0 })).startsWith('b ')) return player ?? assert.fail();
+    }
+    return assert.fail(`${name} plays nowhere`);
+  };
+  const travellers = [await find('tim', [asia[1], eu[1]]), await find('tao', [eu[2], asia[2]])];
+  assert.deepEqual(await totals([ann, bao, ...travellers]), { gold: 400, counts: 400 });
+  const assertCount = (call: string, found: number): void => {
+    const kinds = (begun.get(call) ?? []).map((kind) => kind());
+    const [done = 0, unsure = 0] = ['done', 'uncertain'].map(
+      (wanted) => kinds.filter((kind) => kind === wanted).length,
+    );
+    assert.ok(!kinds.includes(undefined) && found >= done && found <= done + unsure, `${found} of ${kinds.join()}`);
+  };
+  assertCount('field.dig', Number(String(await ann('board.holes')).split(' ')[1]));
+  const sizes = String(await bao('ponds.sizes')).split(',');
+  assert.deepEqual(new Set(sizes), new Set(['3']));
+  assertCount('weather.rain', sizes.length);
+  assert.deepEqual(seed.failures, []);
+}
+
+test('trades, travels and events lose nothing while a realm returns to new rules', () =>
+  playThroughHealing(new Random('4')));
 
 test('a realm whose rows refuse a missed publish keeps them, says why, and takes the corrected file', async () => {
   const game = await twoRealms();
