@@ -169,6 +169,18 @@ test('a new machine under a service runs the code of the others, and not its own
   assert.deepEqual([world.own?.digest, changes], [second.digest, []]);
 });
 
+test('a start on one machine keeps the list of missed publishes, unless it brings other code', async (t) => {
+  const { first, folder, read, second } = await stage(t);
+  const options = { folder, topologyFile: undefined, basePort: undefined, topologyName: 'small' } as const;
+  const start = async ({ file }: WorldFile) =>
+    (await planUp({ ...options, worldFile: file }, systemEntropy, () => assert.fail('no other machine'))).world;
+  const world = await start(second);
+  const missed = [{ digest: first.digest, by: [1], logs: [] }];
+  saveWorld({ ...world, published: { ...publishedAfter(undefined, remembered(second), remembered(first)), missed } });
+  assert.deepEqual((await start(second)).published?.missed, missed);
+  assert.equal((await start(await read('third.ts', rules('c')))).published?.missed, undefined);
+});
+
 test('a service creates a world from its file, and then ignores a changed, broken or missing one', async (t) => {
   const { first, folder, read } = await stage(t);
   const options = { folder, topologyFile: undefined, basePort: undefined, topologyName: 'small' } as const;

@@ -169,7 +169,16 @@ export function planWorld(o: WorldPlanOptions): World {
   const { file, here } = o;
   const stock = todaysStock(file?.features);
   const regionHistoryBytes = planHistoryLimit(former, o);
-  return { ...world, stock, here, regionHistoryBytes, ...(file === undefined ? {} : { own: remembered(file), file }) };
+  const planned = { ...world, stock, here, regionHistoryBytes };
+  return file === undefined ? planned : withoutPassedList({ ...planned, own: remembered(file), file });
+}
+
+/** A start on one machine tries other code on all logs. They must not step back to a missed publish afterwards. */
+function withoutPassedList(world: World): World {
+  const { here, own, published } = world;
+  if (here !== undefined || published?.missed === undefined || published.own.digest === own?.digest) return world;
+  const { missed: _, ...rest } = published;
+  return { ...world, published: rest };
 }
 
 /** Only a new world gets a limit by default. A world isn't new if a service manager has run its nodes here. */

@@ -13,14 +13,16 @@ import type { Feature } from '../../world/core/feature.ts';
 import { catalogueObstacles } from '../code/catalogue-change.ts';
 import type { WorldFile } from '../core/world-file.ts';
 import type { World } from '../core/world-folder.ts';
-import type { WorldView } from '../status/view.ts';
+import type { NodeCondition, WorldView } from '../status/view.ts';
 
 /** A refusal names at most this many findings, so that it fits on a screen. */
 const NAMED_MAX = 10;
+/** A node in any other condition runs, or soon will, so a publish waits for it. */
+const ABSENT: ReadonlySet<NodeCondition> = new Set(['away', 'down', 'failed', 'paused']);
 
-/** Names the logs of added realms that have most of their copies on machines that don't answer. */
+/** Names the logs of added realms that have most of their copies on stopped nodes, or on machines that don't answer. */
 export function unreachedLogs(topology: Topology, { nodes }: Pick<WorldView, 'nodes'>): readonly string[] {
-  const away = new Set(nodes.flatMap(({ name, condition }) => (condition === 'away' ? name : [])));
+  const away = new Set(nodes.flatMap(({ name, condition }) => (ABSENT.has(condition) ? name : [])));
   const absent = new Set(topology.nodes.flatMap(({ id, name }) => (away.has(name) ? id : [])));
   return logsLeftBehind(topology, absent).map(({ name }) => name);
 }

@@ -325,7 +325,8 @@ function publishedNow(
   own: OwnFeatures,
   untried: readonly string[],
 ): PublishedCode | undefined {
-  if (world.machines === undefined && world.keepsPublished !== true) return undefined;
+  // One machine needs the record only for the publishes that a realm misses.
+  if (world.machines === undefined && world.keepsPublished !== true && untried.length === 0) return undefined;
   const reports: Machines['reports'] = world.machines?.reports ?? new Map();
   const { own: before, published, topology } = home.world();
   const goBy = [

@@ -106,6 +106,17 @@ test("a change that depends on a realm's rows, events or goods waits for that re
   assert.equal(verdict(game({ owned: {} }), false, []), 'goes on');
 });
 
+test('a realm whose nodes are killed or paused is absent, and one whose nodes are busy or starting is not', () => {
+  const unreached = (condition: string): readonly string[] => {
+    const nodes = without('asia-1', 'asia-2').nodes.map((node) =>
+      node.condition === 'up' ? node : { ...node, condition },
+    );
+    return unreachedLogs(topology, { nodes } as WorldView);
+  };
+  assert.deepEqual(['down', 'failed', 'paused'].map(unreached), [ASIA, ASIA, ASIA]);
+  assert.deepEqual(['silent', 'starting', 'restarting'].map(unreached), [[], [], []]);
+});
+
 test('owned rows and events that are under way keep their former names until the realm is back', () => {
   const [renamed, plain] = [{ width: t.int(0, 9).default(0).was('size') }, { width: t.int(0, 9).default(0) }];
   const after = (part: string, columns: object, digests = ['a'], between: object = renamed): string => {
