@@ -1,5 +1,5 @@
 // `bluemarble world deploy` writes the files that run a studio's game on its servers. It starts and sends nothing.
-import { secretFolders, writeProjectFile } from '../../adapters/node/files/deploy-files.ts';
+import { secretPaths, writeProjectFile } from '../../adapters/node/files/deploy-files.ts';
 import { keepOutOfGit } from '../../adapters/node/files/keep-out-of-git.ts';
 import { readTextFile } from '../../adapters/node/files/text-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
@@ -107,7 +107,7 @@ function textsOf(target: DeployTarget, project: Project, options: DeployOptions)
     case 'server':
       return serverTexts(project, options);
     case 'docker': {
-      const ignored = dockerignore(readTextFile(`${folder}/.dockerignore`) ?? '', secretFolders(folder));
+      const ignored = dockerignore(readTextFile(`${folder}/.dockerignore`) ?? '', secretPaths(folder));
       return { Dockerfile: dockerfile(project), [IMAGE_IGNORE]: ignored };
     }
     case 'systemd':

@@ -40,15 +40,19 @@ CMD ${JSON.stringify([...upWords(project, '/data'), '--service'])}
 }
 
 const IGNORED_HEADING = '# These hold secrets, or are installed again.';
+const KEY_ENDINGS = ['env', 'key', 'p8', 'p12', 'pfx', 'ppk', 'jks', 'keystore'];
+/** The manifest for Kubernetes reads this file. */
+const TLS_KEY = 'privkey.pem';
 
 /**
  * Returns the project's `.dockerignore` with our lines at its end, where no `!` line can undo them. `secrets` lists the
- * project's folders that hold worlds, backups or keys. A second call with the result changes nothing.
+ * project's paths that hold worlds, backups or keys. A second call with the result changes nothing.
  */
 export function dockerignore(own: string, secrets: readonly string[]): string {
-  const patterns = ['.git', '**/node_modules', '**/.bluemarble*', '**/.env*', '**/*.env', '**/*.key', '**/privkey.pem'];
-  const folders = new Set([`${OUT}/keys`, ...secrets.map((folder) => folder.replaceAll(/[^\w./ -]/gu, '?'))]);
-  const ours = [IGNORED_HEADING, ...patterns, ...folders];
+  const names = ['node_modules', '.bluemarble*', '.env*', ...KEY_ENDINGS.map((ending) => `*.${ending}`), TLS_KEY];
+  const further = secrets.filter((path) => !`/${path}`.endsWith(`/${TLS_KEY}`));
+  const paths = new Set([`${OUT}/keys`, ...further.map((path) => path.replaceAll(/[^\w./ -]/gu, '?'))]);
+  const ours = [IGNORED_HEADING, '.git', ...names.map((name) => `**/${name}`), ...paths];
   const lines = own.trim().split(/\r?\n/);
   const heading = lines.indexOf(IGNORED_HEADING);
   const kept = lines.filter((line, at) => heading < 0 || at < heading || !ours.includes(line));

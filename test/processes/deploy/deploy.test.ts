@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import http from 'node:http';
 import https from 'node:https';
-import { join } from 'node:path';
+import { dirname, join, matchesGlob } from 'node:path';
 import { text } from 'node:stream/consumers';
 import test from 'node:test';
 import { WebSocket } from 'ws';
@@ -69,6 +69,26 @@ test("both of Docker's builders leave secrets out, and the project keeps its own
   assert.equal(lines[2], '!deploy');
   for (const line of ['deploy/keys', '**/.env*', '**/privkey.pem']) assert.ok(lines.indexOf(line) > 2, line);
   assert.deepEqual(linesAfterDeploy(), lines);
+});
+
+test('key files of other services stay out of the image, whatever their names', (t) => {
+  const project = linkedProject(t);
+  const key = `-----BEGIN PRIVATE KEY-----\n${'A'.repeat(64)}\n-----END PRIVATE KEY-----\n`;
+  const secret = {
+    'farm-4f2a.json': JSON.stringify({ private_key: key }),
+    'certs/server.pem': key,
+    'certs/AuthKey_X1.p8': key,
+    'android/user.keystore': '',
+  };
+  const plain = { 'certs/ca.pem': '-----BEGIN CERTIFICATE-----', 'maps/key.json': '{}' };
+  for (const [path, text] of Object.entries({ ...secret, ...plain })) {
+    mkdirSync(dirname(join(project, path)), { recursive: true });
+    writeFileSync(join(project, path), text);
+  }
+  assert.equal(deploy(project, 'docker').status, 0);
+  const lines = readFileSync(join(project, '.dockerignore'), 'utf8').split('\n');
+  const copied = Object.keys({ ...secret, ...plain }).filter((path) => !lines.some((line) => matchesGlob(path, line)));
+  assert.deepEqual(copied, Object.keys(plain));
 });
 
 test("a server skips the project's prepare script, which calls a dev tool, and runs postinstall", (t) => {

@@ -6,7 +6,7 @@ import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'n
 import { dirname, join } from 'node:path';
 import { isSecretPath } from '../code/secret-files.ts';
 import { StartError } from '../start-error.ts';
-import { secretFolders } from './deploy-files.ts';
+import { hasPrivateKey, secretFolders } from './deploy-files.ts';
 
 /** A larger upload is usually a mistake, such as an engine's cache. */
 const SHIPPED_BYTES_MAX = 1e9;
@@ -14,7 +14,6 @@ const GIT_LIST_BYTES_MAX: number = 64 * 1024 * 1024;
 /** A shorter secret could be any word of the game. */
 const SECRET_LENGTH_MIN = 12;
 const KEY_FILE = /\.(?:env|pem|key|p8|p12|pfx|ppk|jks|keystore)$/i;
-const PRIVATE_KEY = /-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----(?:\s|\\n)+[\w+/]{40}/;
 
 /** All paths begin at the folder that was searched. */
 export interface ChosenFiles {
@@ -68,8 +67,7 @@ export class ReleaseWriter {
 
   write(path: string, bytes: Buffer, source: string = path): void {
     const name = this.#secrets.find(([, value]) => bytes.includes(value))?.[0];
-    const hasKey = bytes.includes('PRIVATE KEY') && PRIVATE_KEY.test(bytes.toString('latin1'));
-    if (name !== undefined || hasKey) {
+    if (name !== undefined || hasPrivateKey(bytes)) {
       const secret = name === undefined ? 'a private key' : `the value of ${name}`;
       throw new StartError(`Nothing was shipped, because ${source} has ${secret}. Move it out of the project.`);
     }
