@@ -5,7 +5,7 @@ import { openCopies, type OpenedPage, openPage, statusAuthorization } from '../h
 import { hasStockFeature } from '../host/core/stock-in-world.ts';
 import { repeat } from '../host/core/waits.ts';
 import type { World } from '../host/core/world-folder.ts';
-import { listRealms, READINGS } from '../host/operator.ts';
+import { listRealms, READINGS, statusAnswer } from '../host/operator.ts';
 import type { NodeFacts } from '../host/status/view.ts';
 import { Watch } from '../host/status/watch.ts';
 import type { Answer } from '../host/supervisor/questions.ts';
@@ -37,7 +37,7 @@ export async function openDevPage(
     if (kind === 'wish' || kind === 'wish-progress') return answerDevChange(world, kind, asked['wish']);
     if (kind !== 'status' && kind !== 'realms') return { kind: 'refused', sentence: ONE_PROCESS };
     await watch.look();
-    return kind === 'realms' ? listRealms(world.topology, watch.view) : { kind, view: watch.view };
+    return kind === 'realms' ? listRealms(world.topology, watch.view) : statusAnswer(watch.view);
   };
   const page = await openPage({ world: kept, clock, answer, isOneProcess: true });
   const watch = new Watch({

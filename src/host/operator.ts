@@ -80,12 +80,7 @@ export const READINGS: ReadonlyMap<string, Answering<Readable>> = new Map(
 
 const ANSWERS: ReadonlyMap<string, Answering<Operated>> = new Map(
   Object.entries<Answering<Operated>>({
-    status: async ({ view, isUpgraded }) => ({
-      kind: 'status',
-      view: await view(),
-      apiLevel: REPORTED_API_LEVEL,
-      isUpgraded: isUpgraded?.() ?? true,
-    }),
+    status: async ({ view, isUpgraded }) => statusAnswer(await view(), isUpgraded?.()),
     realms,
     page,
     'game-page': gamePage,
@@ -223,6 +218,11 @@ async function skip(world: Operated, { saga, why }: Asked): Promise<Answer> {
 async function realms({ changeable, view }: Operated): Promise<Answer> {
   const now = await view();
   return listRealms(changeable?.topology(), now);
+}
+
+/** Answers `status`, also for `dev`. */
+export function statusAnswer(view: WorldView, isUpgraded: boolean = true): Answer {
+  return { kind: 'status', view, apiLevel: REPORTED_API_LEVEL, isUpgraded };
 }
 
 /** Answers `realm list`, also for `dev`. */

@@ -37,6 +37,8 @@ test('players of `dev --realms` choose a realm, queue and travel, through a save
   assert.deepEqual([await ann.camp.light().orThrow(), await bao.camp.light().orThrow()], [1, 1]);
   assert.equal(await bao.hero.train().orThrow(), 1);
 
+  // On a busy machine, `status` may report a slow log and end with 1.
+  assert.match(await command('status').catch(({ stdout, stderr }) => stdout + stderr), /^asia +open/m);
   assert.match(await command('realm', 'set', 'asia', '--players-max', '1'), /asia is full at 1/);
   let place = 0;
   const inLine = (told: number): void => void (place = told);
