@@ -107,6 +107,7 @@ import {
   rewindCommand,
   rewindIn,
   REWOUND,
+  skipsRowIds,
   type RewindService,
 } from './rewinds/lost-numbers.ts';
 import { checkReachableBags } from './changes/reachable-bags.ts';
@@ -411,7 +412,9 @@ class FeatureMachine implements StateMachine {
   /** The log takes no other command before this one, because it may have lost entries. */
   #lossOpening(): Uint8Array | undefined {
     const rewind = this.#rules.rewind?.();
-    if (this.#isNews(rewind) && givesNumbers(this.#parts.all, this.#here)) return rewindCommand(rewind);
+    const here = this.#here;
+    if (this.#isNews(rewind) && (givesNumbers(this.#parts.all, here) || (rewind.isLoss && skipsRowIds(here))))
+      return rewindCommand(rewind);
     return this.#division.lossOpening();
   }
 

@@ -31,7 +31,7 @@ import { aliasesOf, formerColumnNames, type HiddenTables, keptHiding } from './h
 import { type FeaturePlan, isFeature, isPerRealm, type SavedTable, type SavedState } from './plan.ts';
 import { type Following, ReadRows, type Row, WrittenRows } from './rows.ts';
 import { homeHooksOf } from '../../world/division/home-hooks.ts';
-import { lostNumbers } from '../../world/rewinds/lost-numbers.ts';
+import { lostNumbers, skipsRowIds } from '../../world/rewinds/lost-numbers.ts';
 import type { Described } from './described.ts';
 import { kindOf, type PartRows } from './part-kind.ts';
 import type { Reach } from './sight.ts';
@@ -227,7 +227,8 @@ function withHiddenTables(
       nextId() {
         const count = (reached.of(part)?.count ?? 0) + 1;
         reached.set(part, { count, key: null });
-        const id = idIn(call.here, count + (homeHooksOf(call)?.lostIds ?? 0));
+        const { here } = call;
+        const id = idIn(here, count + (skipsRowIds(here) ? lostNumbers(here) : (homeHooksOf(call)?.lostIds ?? 0)));
         return call.tap?.id(id) ?? id;
       },
       skipIds(count) {

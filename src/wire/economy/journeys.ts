@@ -150,9 +150,13 @@ const SPAN: number = 2 ** 40;
  * has a feature for itself counts 1, 2, 3. Regions, zones and shards count in a span each, so that a row can be sent
  * to another log.
  */
-export function idIn({ number, name, shard = 0, zoneOf, regionNamed }: LogPlace, counter: number): number {
-  const isRegion = zoneOf !== undefined || regionNamed?.(name) === number;
-  return isRegion ? SPAN * number + counter : numberOf(shard, counter, 0);
+export function idIn(log: LogPlace, counter: number): number {
+  return isRegionLog(log) ? SPAN * log.number + counter : numberOf(log.shard ?? 0, counter, 0);
+}
+
+/** Returns whether this log is a region or one of its zones. */
+export function isRegionLog({ number, name, zoneOf, regionNamed }: LogPlace): boolean {
+  return zoneOf !== undefined || regionNamed?.(name) === number;
 }
 
 /** Returns the counter from which `idIn` made this number, or `undefined` if another log made it. */

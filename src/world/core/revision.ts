@@ -58,7 +58,7 @@ export const FIRST_REVISIONS = {
   'many-replicas': 3,
   /** After a restore or a loss, sagas skip the lost numbers. */
   'unused-keys': 3,
-  /** After an accepted loss, a shard skips the row numbers that lost entries may have given. */
+  /** After an accepted loss, a shard or region skips the row numbers that lost entries may have given. */
   'skipped-ids': 3,
 } as const;
 

@@ -5,9 +5,11 @@
 // Invariant: each new rewind raises that time, whatever its clock says. A repeated or outdated entry changes nothing.
 import { InvalidInputError } from '../../base/errors.ts';
 import { type CommandEnvelope, encodeCommand, OF_A_SERVICE } from '../../wire/calls/command.ts';
+import { isRegionLog } from '../../wire/economy/journeys.ts';
 import { boolean, encodeWith, integer, list, nothing, object, type Schema, text } from '../../wire/schema.ts';
 import type { Surroundings } from '../core/feature.ts';
 import { argsOf, mayCommand } from '../core/replies.ts';
+import { isRevised } from '../core/revision.ts';
 import type { RunningFeature } from '../core/running-features.ts';
 import type { KnownRewind } from '../core/feature-versions.ts';
 import { Ledger } from '../ledger/ledger.ts';
@@ -64,6 +66,11 @@ export function lostNumbers(here: (Surroundings & Served<RewindService>) | undef
 /** Returns the same for the time of a rewind, or for 0. */
 export function numbersLostAt(atMs: number): number {
   return atMs === 0 ? 0 : MARGIN + Math.floor(Math.max(0, atMs - FIRST_MS) / MS_A_NUMBER);
+}
+
+/** Returns whether the log is a region whose rows skip the lost numbers. Other logs may still name the lost rows. */
+export function skipsRowIds(here: Surroundings): boolean {
+  return isRegionLog(here) && isRevised(here, 'skipped-ids');
 }
 
 /** Returns whether a log needs to record rewinds. */

@@ -1,6 +1,7 @@
 // After a restore or an accepted loss, no number of a lost guild, gift, plan or item means something else.
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { feature, t, table, world } from 'bluemarble';
 import { takeReachedLimits } from '../../../src/base/reached-limits.ts';
 import { findFeature } from '../../../src/presets/registry.ts';
 import { nodeId } from '../../../src/base/id.ts';
@@ -87,6 +88,30 @@ for (const [names, make] of Object.entries(makers)) {
     assert.equal(numbers.size, 4);
   });
 }
+
+test('a region that has lost entries repeats no row number', () => {
+  const camp = feature('regional', { fires: table({ id: t.id.key }) }).commands({
+    light: ({ fires }) => fires.insert({}).id,
+  });
+  const features = world({ camp }).filter(({ name }) => name === 'camp');
+  let rewind: KnownRewind | undefined;
+  const rules = { ...onlyThese(features), rewind: () => rewind };
+  const here = surroundingsOf(topology, topology.regions[0]?.number ?? 0);
+  const log = new AskedGroup(features, here, () => createVersionedMachine(rules, here).machine);
+  const numbers = new Set<number>();
+  const light = () => numbers.add(valueOf(log.ask(1, 'camp.light')));
+  loses(log, light);
+  for (const atMs of [LOSS.atMs, LOSS.atMs + 60_000]) {
+    rewind = { ...LOSS, atMs };
+    loses(log, () => {
+      assert.ok(log.machine.mustWait?.(new Uint8Array(), 'command'), 'commands wait for the entry');
+      log.apply(log.machine.opening?.() ?? assert.fail());
+      log.restart();
+      light();
+    });
+  }
+  assert.equal(numbers.size, 3);
+});
 
 test('a gift keeps its number when an exception after a rewind makes the log repeat its entries', () => {
   const fail = command('service', { args: nothing, value: nothing, refusals: [] }, () => assert.fail('broken'));
