@@ -99,7 +99,7 @@ export async function runFilled(options: UpOptions, filled: FilledFolder, ports:
 
 async function beginFrom(address: string, options: BackupOptions, ports: RunPorts): Promise<number | undefined> {
   const { at, again, folder, only, topologyFile } = options;
-  if (options.isService !== true) requirePurpose(folder, options);
+  if (options.isService !== true) requirePurpose(folder, options, address);
   if (isContinuous(address, folder) || (options.isSealed && isInBucketFormat(address))) {
     await beginFromBucket({ ...options, address, hasLayout: (only ?? topologyFile) !== undefined }, ports);
     return RESTORED_START_MS;

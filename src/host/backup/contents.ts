@@ -227,6 +227,11 @@ export function isInBucketFormat(folder: string): boolean {
   return hasFile(`${folder}/${CONTENTS_FILE}`) && readContents(folder).format === FORMAT;
 }
 
+/** Returns whether the folder has a one-time backup of a release up to 0.4.0. */
+export function isInOldFormat(folder: string): boolean {
+  return hasFile(`${folder}/${CONTENTS_FILE}`) && readContents(folder).format === NODE_FILES_FORMAT;
+}
+
 export function hasWorldAlready(folder: string): StartError {
   return new StartError(
     `${folder} has a world already: leave --backup out to continue that world, or name a new folder with --data.`,

@@ -1,6 +1,6 @@
 // A refused restore names its next step, and a service gets one that it can follow.
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { newBackupKey } from '../../../src/adapters/buckets/backup-key.ts';
@@ -75,4 +75,12 @@ test('a restore from a dead endpoint names the command that tests it', async (t)
 
 test("a backup without the world's key says how it gets one", async () => {
   await assert.rejects(newestKey(new MemoryBucket()), /no world\.key.*--trial.*Put files.keys. back.*`bluemarble up`/);
+});
+
+test('a one-time backup of the old format offers no trial', async (t) => {
+  const address = studioFolder(t);
+  const contents = { format: 1, world: 'old', takenAtMs: 1, heldMs: 0, nodes: [], away: [], files: [] };
+  writeFileSync(join(address, 'backup.json'), JSON.stringify(contents));
+  for (const isSealed of [false, true])
+    assert.match(await refusalOf(t, address, { isService: false, isSealed }), /can't start a trial.*use --replace/);
 });
