@@ -9,13 +9,14 @@ const PARTS = {
   'All machines are lost': 'going-back',
   'A publish did damage': 'going-back',
   'A site is lost': 'lost-site',
+  'A lost site had keys from `world certs`': 'lost-certs',
 };
 
 export class RunbookCommands {
   readonly #all: readonly string[];
   readonly #used = new Set<string>();
 
-  constructor(part: 'repairs' | 'going-back' | 'lost-site' = 'repairs') {
+  constructor(part: 'repairs' | 'going-back' | 'lost-site' | 'lost-certs' = 'repairs') {
     const sections = readFileSync(RUNBOOK, 'utf8').split('\n## ');
     const text = sections
       .filter((each) => (Reflect.get(PARTS, each.split('\n', 1)[0] ?? '') ?? 'repairs') === part)

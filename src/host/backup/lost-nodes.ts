@@ -8,7 +8,7 @@ import type { Topology } from '../../services/topology/topology.ts';
 import { integer, list, object, text } from '../../wire/schema.ts';
 import { getJson, putJson } from './bucket-files.ts';
 
-const LOST_NODES = 'files/lost-nodes';
+export const LOST_NODES = 'files/lost-nodes';
 /** A restore of the whole world may use those nodes again. It has another `backupId`. */
 const lostNodes = object({ backupId: text(1, 128), nodes: list(integer(1, 65_535), 65_535) });
 

@@ -26,6 +26,7 @@ export function restoreHindrance(
 ): Hindrance | undefined {
   const now = world.topology();
   if (realm.state === 'merged') return lasting(`${realm.name} was merged, and has no players.`);
+  if (nodes.some(({ id }) => now.nodes.every((node) => node.id !== id))) return lasting(begunElsewhere(realm.name));
   const living = livingSite(world, realm);
   if (living !== undefined) return living;
   if (now.backup === undefined)
@@ -35,6 +36,10 @@ export function restoreHindrance(
   const [old] = [...(world.machines?.reports ?? [])].find(([, each]) => (each.engineRevision ?? 0) < REVISION) ?? [];
   if (old !== undefined) return lasting(`${old} runs an older release, which can't restore a realm. Upgrade it first.`);
   return hostsHindrance(now, nodes) ?? sharedLogHindrance(now, view, nodes) ?? hubHindrance(now, view, nodes);
+}
+
+export function begunElsewhere(realm: string): string {
+  return `Another command has replaced the nodes of ${realm} meanwhile. See \`bluemarble status\`.`;
 }
 
 /** Returns `undefined` if no node of the site gives a sign of life. */

@@ -17,6 +17,8 @@ import type { PlannedRestore, RealmRestoreAnswer, RealmRestoreQuestion } from '.
 const AGAIN = "It's safe to run this command again.";
 const HELD =
   "If goods were under way, the world holds their players' goods for your staff: see docs/operate/runbook.md.";
+const WITH_CERTS =
+  'Give each machine its keys, and start it with --join. See "A site is lost" in docs/operate/runbook.md.';
 
 export interface RealmRestoreOptions
   extends
@@ -62,6 +64,8 @@ export async function restoreRealm(options: RealmRestoreOptions, ports: CommandP
   const facts = { isChanged: answer.state === 'begun', at: timeText(answer.change.atMs), nodes: answer.nodes };
   if (answer.state === 'preview')
     return end({ state: 'preview', ...facts, text: previewOf(answer, clock.wallMs()) }, EXIT_NOT_DONE);
+  // New tokens would end those that another operator is handing out.
+  if (!acceptsLoss) return end({ state: 'unfinished', ...facts, text: pendingOf(answer) }, EXIT_NOT_DONE);
   terminal.note(`${realm} goes back to ${facts.at}. ${HELD}\n`);
   const { isDone, ...outcome } = await awaitNodes(answer, options, ports);
   return end({ ...facts, ...outcome }, isDone ? 0 : EXIT_NOT_DONE);
@@ -83,7 +87,7 @@ async function awaitNodes(
     return { state: 'unfinished', join: tokens.join, invited: tokens.invited, text: text.join('\n'), isDone: true };
   }
   if (uninvited === undefined && nodes.some(({ host }) => !isLoopback(host)))
-    ports.terminal.note(`Start ${placesOf(nodes)}. See "A site is lost" in docs/operate/runbook.md.\n`);
+    ports.terminal.note(`Start ${placesOf(nodes)}. ${WITH_CERTS}\n`);
   const following = { ...options, isChanged: begun === 'begun', finished: `${change.realm} serves its players again.` };
   const { state, text } = await follow({ kind: 'wish-progress', wish: change, revision }, following, ports);
   return { state, text, isDone: state === 'finished' || (state === 'unfinished' && options.waitMs === 0) };
@@ -96,6 +100,13 @@ function previewOf({ change: { realm, atMs }, nodes }: PlannedRestore, nowMs: nu
     `The restore would start ${placesOf(nodes)}.`,
     'If the old machines can return with their disks, wait for them, and nothing is lost. Otherwise add --accept-loss.',
   ].join('\n');
+}
+
+function pendingOf({ change: { realm, atMs }, nodes }: PlannedRestore): string {
+  return (
+    `Nothing was changed. ${realm} is already going back to ${timeText(atMs)}, with ${placesOf(nodes)}. ` +
+    'To follow that restore, or to get new tokens, add --accept-loss.'
+  );
 }
 
 function placesOf(nodes: PlannedRestore['nodes']): string {

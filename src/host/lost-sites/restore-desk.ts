@@ -10,7 +10,7 @@ import type { Bucket } from '../../runtime/ports.ts';
 import { BackupError } from '../../services/backup/backup-error.ts';
 import { knock, KNOCK_CHECK_MS } from '../../services/backup/knock.ts';
 import { noSuchRealm } from '../../services/changes/merged-realm.ts';
-import { movedNodes, type RestoreRealm, siteNodes } from '../../services/changes/restored-realm.ts';
+import { movedNodes, needsNoLog, type RestoreRealm, siteNodes } from '../../services/changes/restored-realm.ts';
 import { findRealmMoment, type RealmMoment } from '../../services/restore/realm-moment.ts';
 import { hostText, networkOf } from '../../services/topology/network.ts';
 import { awaitedHosts, restoresIn } from '../../services/topology/realm-restores.ts';
@@ -25,6 +25,7 @@ import { waitFor } from '../core/waits.ts';
 import { KEY_FILE } from '../core/world-folder.ts';
 import { answerChange, type ChangeAnswer, type GrowingWorld } from '../growth/change-desk.ts';
 import { askUntilClear } from '../repair/hindrances.ts';
+import { beginHubRestore } from './hub-restore.ts';
 import { livingSite, restoreHindrance } from './restore-checks.ts';
 
 /** An operator's question times out after 15 s. */
@@ -144,9 +145,11 @@ async function restoreFrom(
   if (refusal !== undefined) return refused(refusal.sentence);
   const change = { kind: 'restore-realm', realm: plan.name, nodes, nowMs: world.clock.wallMs(), ...moment } as const;
   if (!acceptsLoss) return planned(world.topology(), 'preview', change, plan);
-  if (later !== undefined) await world.learn(later);
-  const answer = await answerChange(world, { kind: 'wish', wish: change, by });
-  if ('sentence' in answer) return answer;
+  const answer = needsNoLog(world.topology(), change)
+    ? await beginHubRestore(bucket, world, change, later)
+    : await answerChange(world, { kind: 'wish', wish: change, by });
+  if (typeof answer === 'string') return refused(answer);
+  if (answer !== undefined && 'sentence' in answer) return answer;
   // Each new node repeats this before it starts.
   await markLostSites(bucket, world.topology()).catch(() => undefined);
   world.event(`${plan.name} is being restored from the backup`);

@@ -31,6 +31,7 @@ import {
 import { createAuthority, type Issued } from '../../adapters/pki/authority.ts';
 import { withGatewaysOf } from '../../services/topology/file-edits.ts';
 import { lineageOf } from '../../services/topology/lineage.ts';
+import { withRevocationsOf } from '../../services/topology/revocations.ts';
 import { addressFaults } from '../../services/topology/topology-rules.ts';
 import { type NodePlan, parseTopology, type Topology } from '../../services/topology/topology.ts';
 import { openOthers } from './far-world.ts';
@@ -142,7 +143,7 @@ async function latestOf(given: Topology, { out }: CertsOptions): Promise<Topolog
   const folder = `${out}/${OPERATOR}`;
   if (readJson(folder, TOPOLOGY_FILE).kind !== 'json') return given;
   const known = (await askWorld(folder)) ?? topologyIn(`${folder}/${TOPOLOGY_FILE}`);
-  if (lineageOf(given, known).kind !== 'earlier') return { ...given, ...(known.revoked && { revoked: known.revoked }) };
+  if (lineageOf(given, known).kind !== 'earlier') return withRevocationsOf(known, given);
   return withGatewaysOf(given, known);
 }
 
