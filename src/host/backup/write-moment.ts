@@ -41,6 +41,7 @@ import { successorId } from './bucket-claim.ts';
 import { noteOwedErasures } from './owed-erasures.ts';
 import { fetchAuditLog, fetchKey } from './fetch-files.ts';
 import { type LatestFacts, latestFacts } from './latest-facts.ts';
+import { withPassedPublishes } from './passed-publishes.ts';
 import { atCut, openPastWorld, type PastSource, type PastWorld } from './past-world.ts';
 import { refuseRepeated, refuseYesterday } from './mistaken-times.ts';
 import { repeatedLines } from './repeated-lines.ts';
@@ -101,7 +102,7 @@ export async function writeMoment(
   const { world } = await atCut(versionAt(past.versions, past.atMs, running), past.cut);
   const { rewind: _, ...features } = world.topology;
   const topology = parseTopology(withHistory(placed.topology, features));
-  saveWorld({ ...world, basePort: placed.basePort, topology, here: wanted.here, published: pinned(world) });
+  saveWorld({ ...world, basePort: placed.basePort, topology, here: wanted.here, published: pinned(world, past) });
   if (!wanted.isSealed) ports.terminal.note(addressAdvice(past.cut.topology, topology));
   for (const warning of [...latest.warnings, ...silenceNotes(past)]) ports.terminal.note(`${warning}\n`);
   if (!wanted.isSealed && groupsInEtcd(past.cut.topology).length > 0) ports.terminal.note(`${LOGS_ARE_EMBEDDED}\n`);
@@ -246,10 +247,15 @@ function folderOf(
 }
 
 /** The world file on this machine may be the one that did the damage. A start passes over all files in `former`. */
-function pinned({ folder, own, published }: World): PublishedCode | undefined {
+function pinned({ folder, own, published }: World, past: PastWorld): PublishedCode | undefined {
   const others = newestModules(codeFolder(folder)).filter((digest) => digest !== own?.digest);
-  // A realm that was cut off at that moment must still pass the publishes that it had missed.
-  const missed = published?.missed && { missed: published.missed };
+  // A realm that was cut off or silent at that moment must still pass the publishes that its logs lack.
+  const versions = past.versions.filter(({ atMs }) => atMs <= past.atMs);
+  const list = past.cut.silent.reduce(
+    (known, { realm, atMs }) => withPassedPublishes(known, versions, { realm, atMs, digest: own?.digest ?? '' }),
+    published?.missed ?? [],
+  );
+  const missed = list.length > 0 && { missed: list };
   return (
     own && { number: (published?.number ?? 0) + 1, own, former: others.slice(0, FORMER_MAX).toReversed(), ...missed }
   );

@@ -4,13 +4,14 @@
 // Invariant: the topology changes only after neither the links nor the bucket have shown a sign of the site's life.
 import { openBucketInThread } from '../../adapters/buckets/in-thread.ts';
 import { loadWorldKey } from '../../adapters/node/keys/world-key.ts';
+import { StartError } from '../../adapters/node/start-error.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { MOMENT_EVERY_MS } from '../../base/moment.ts';
 import type { Bucket } from '../../runtime/ports.ts';
 import { BackupError } from '../../services/backup/backup-error.ts';
 import { knock, KNOCK_CHECK_MS } from '../../services/backup/knock.ts';
 import { noSuchRealm } from '../../services/changes/merged-realm.ts';
-import { movedNodes, needsNoLog, type RestoreRealm, siteNodes } from '../../services/changes/restored-realm.ts';
+import { movedNodes, type RestoreRealm, siteNodes } from '../../services/changes/restored-realm.ts';
 import { findRealmMoment, type RealmMoment } from '../../services/restore/realm-moment.ts';
 import { hostText, networkOf } from '../../services/topology/network.ts';
 import { awaitedHosts, restoresIn } from '../../services/topology/realm-restores.ts';
@@ -23,9 +24,9 @@ import { NODES_MAX } from '../../wire/topology/topology-calls.ts';
 import { markLostSites } from '../backup/lost-nodes.ts';
 import { waitFor } from '../core/waits.ts';
 import { KEY_FILE } from '../core/world-folder.ts';
-import { answerChange, type ChangeAnswer, type GrowingWorld } from '../growth/change-desk.ts';
+import type { GrowingWorld } from '../growth/change-desk.ts';
 import { askUntilClear } from '../repair/hindrances.ts';
-import { beginHubRestore } from './hub-restore.ts';
+import { beginRestore, type NotBegun } from './begin-restore.ts';
 import { livingSite, restoreHindrance } from './restore-checks.ts';
 
 /** An operator's question times out after 15 s. */
@@ -57,10 +58,7 @@ export interface PlannedRestore {
   readonly uninvited: readonly string[] | undefined;
 }
 
-export type RealmRestoreAnswer =
-  | PlannedRestore
-  | { readonly kind: 'checking' }
-  | Extract<ChangeAnswer, { kind: 'later' | 'refused' }>;
+export type RealmRestoreAnswer = PlannedRestore | { readonly kind: 'checking' } | NotBegun;
 
 const restoreQuestion: Schema<RealmRestoreQuestion> = object({
   kind: oneOf(['restore-realm']),
@@ -82,7 +80,7 @@ export class RealmRestoreDesk {
       return await this.#follow(world, restoreQuestion.parse(asked, 'restore'));
     } catch (cause) {
       if (cause instanceof InvalidInputError) return refused(`${cause.message}.`, true);
-      if (cause instanceof BackupError) return refused(cause.message);
+      if (cause instanceof BackupError || cause instanceof StartError) return refused(cause.message);
       throw cause;
     }
   }
@@ -145,11 +143,8 @@ async function restoreFrom(
   if (refusal !== undefined) return refused(refusal.sentence);
   const change = { kind: 'restore-realm', realm: plan.name, nodes, nowMs: world.clock.wallMs(), ...moment } as const;
   if (!acceptsLoss) return planned(world.topology(), 'preview', change, plan);
-  const answer = needsNoLog(world.topology(), change)
-    ? await beginHubRestore(bucket, world, change, later)
-    : await answerChange(world, { kind: 'wish', wish: change, by });
-  if (typeof answer === 'string') return refused(answer);
-  if (answer !== undefined && 'sentence' in answer) return answer;
+  const notBegun = await beginRestore(bucket, world, { change, later, by });
+  if (notBegun !== undefined) return notBegun;
   // Each new node repeats this before it starts.
   await markLostSites(bucket, world.topology()).catch(() => undefined);
   world.event(`${plan.name} is being restored from the backup`);

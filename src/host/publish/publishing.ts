@@ -228,7 +228,7 @@ function preparing(who: readonly string[]): Published {
 }
 
 /** Returns the hosts that didn't complete the step. They will notice the published code by themselves. */
-async function notifyOthers(
+export async function notifyOthers(
   { machines }: ChangeableWorld,
   home: WorldHome,
   what: { readonly step: TakeOverStep; readonly digest?: string },

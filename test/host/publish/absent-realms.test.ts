@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { withPassedPublishes } from '../../../src/host/backup/passed-publishes.ts';
 import { reachText, refuseUntried, unreachedLogs } from '../../../src/host/publish/absent-realms.ts';
 import type { WorldView } from '../../../src/host/status/view.ts';
 import { event, feature, holdings, removed, t, table, tilemaps, world } from '../../../src/index.ts';
@@ -166,4 +167,18 @@ test('a log must pass each publish since its last trial, and none after the next
     isWayBack: false,
   };
   assert.throws(() => refuseUntried(ASIA, change), /has missed 64 publishes/);
+});
+
+test('restored logs pass each publish since their moment again', () => {
+  const at = (minute: number, digest: string) => ({
+    atMs: minute * 60_000,
+    world: { topology, own: { file: 'world.ts', versions: {}, digest } },
+  });
+  const versions = [at(0, 'old'), at(10, 'a'), at(20, 'b'), at(25, 'b'), at(30, 'c')];
+  const from = (minute: number, missed = missedAfter([], [], { topology, replaced: undefined })) =>
+    withPassedPublishes(missed, versions, { realm: 'asia', atMs: minute * 60_000, digest: 'c' });
+  const whole = ['a', 'b'].flatMap((replaced) => missedAfter([], ASIA, { topology, replaced }));
+  assert.deepEqual([from(15), from(20.1)], [whole, whole]);
+  assert.deepEqual([from(22), from(40)], [[], []]);
+  assert.equal(from(15, whole), whole);
 });

@@ -1,6 +1,6 @@
 // A studio publishes while the machine of a realm is away, and starts machines with files that nobody has published.
 import assert from 'node:assert/strict';
-import { cpSync, writeFileSync } from 'node:fs';
+import { cpSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { connect } from '../../../src/client/index.ts';
@@ -12,11 +12,12 @@ import { firstTopology, withAllFeatures } from '../../../src/presets/world-topol
 import { withFirstRealms } from '../../../src/services/changes/first-realms.ts';
 import { isOfRules } from '../../../src/services/core/open-rules.ts';
 import type { NodePlan } from '../../../src/services/topology/topology.ts';
+import { untilBackedUp } from '../../support/backed-world.ts';
 import { freeBasePort } from '../../support/free-base-port.ts';
 import { Computer, whyNoLoopbackMachines } from '../../support/loopback-machines.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { valueOf } from '../../support/players.ts';
-import { allUp, until } from '../../support/real-world.ts';
+import { allUp, folderOf, until } from '../../support/real-world.ts';
 import { PATIENCE_MS, waitUntil } from '../../support/wait-until.ts';
 
 const rules = (version: string, name: string, column: string): string => `
@@ -51,32 +52,38 @@ function publish(machine: Computer, source: string, ...words: string[]): ReturnT
   return machine.run('publish', 'world.ts', '--no-tests', ...words);
 }
 
+/** Each realm has one machine with its keys. Nothing runs yet. */
+async function twoMachines(t: TestContext) {
+  const [eu, asia, operator] = [
+    new Computer(t, { 'world.ts': FIRST }),
+    new Computer(t, { 'world.ts': FIRST.replace("'a '", "'stray '") }),
+    new Computer(t, {}),
+  ];
+  const basePort = await freeBasePort();
+  const { features } = await readWorldFile(join(eu.project, 'world.ts'));
+  const small = withAllFeatures(firstTopology({ world: 'realms', basePort }, features), features);
+  const planned = withFirstRealms(small, ['eu', 'asia'], worldFeatures(features));
+  const nodes = planned.nodes.map((node) => ({ ...node, host: node.site === 'asia' ? '127.0.0.2' : '127.0.0.1' }));
+  const file = join(operator.project, 'my.json');
+  writeFileSync(file, JSON.stringify({ ...planned, nodes, operatorPort: basePort + 49 }));
+  const certified = await operator.run('world', 'certs', '--topology', file);
+  assert.equal(certified.code, 0, certified.err);
+  const hostOf = (machine: Computer): string => (machine === eu ? '127.0.0.1' : '127.0.0.2');
+  for (const machine of [eu, asia])
+    cpSync(join(operator.project, 'keys', hostOf(machine)), machine.data, { recursive: true });
+  const start = (machine: Computer) => {
+    const only = nodes.flatMap(({ name, host }) => (host === hostOf(machine) ? name : [])).join();
+    return machine.up('--world', 'world.ts', '--topology', file, '--only', only, '--start-limit', '5m');
+  };
+
+  return { eu, asia, operator, nodes, start };
+}
+
 test(
   'a realm misses two publishes, and takes both by itself',
   { skip: whyNoLoopbackMachines || untilNight },
   async (t) => {
-    const [eu, asia, operator] = [
-      new Computer(t, { 'world.ts': FIRST }),
-      new Computer(t, { 'world.ts': FIRST.replace("'a '", "'stray '") }),
-      new Computer(t, {}),
-    ];
-    const basePort = await freeBasePort();
-    const { features } = await readWorldFile(join(eu.project, 'world.ts'));
-    const small = withAllFeatures(firstTopology({ world: 'realms', basePort }, features), features);
-    const planned = withFirstRealms(small, ['eu', 'asia'], worldFeatures(features));
-    const nodes = planned.nodes.map((node) => ({ ...node, host: node.site === 'asia' ? '127.0.0.2' : '127.0.0.1' }));
-    const file = join(operator.project, 'my.json');
-    writeFileSync(file, JSON.stringify({ ...planned, nodes, operatorPort: basePort + 49 }));
-    const certified = await operator.run('world', 'certs', '--topology', file);
-    assert.equal(certified.code, 0, certified.err);
-    const hostOf = (machine: Computer): string => (machine === eu ? '127.0.0.1' : '127.0.0.2');
-    for (const machine of [eu, asia])
-      cpSync(join(operator.project, 'keys', hostOf(machine)), machine.data, { recursive: true });
-    const start = (machine: Computer) => {
-      const only = nodes.flatMap(({ name, host }) => (host === hostOf(machine) ? name : [])).join();
-      return machine.up('--world', 'world.ts', '--topology', file, '--only', only, '--start-limit', '5m');
-    };
-
+    const { eu, asia, operator, nodes, start } = await twoMachines(t);
     let said = '';
     start(asia).process.stderr?.on('data', (chunk) => (said += String(chunk)));
     await waitUntil('the empty machine waits', () => said.includes('the world may exist at 127.0.0.1'));
@@ -106,6 +113,56 @@ test(
     assert.equal(await bao(), 'a 7,7');
     await until(start(eu), isSettled);
     assert.equal(await bao(), 'c 7,7,7');
+    await Promise.all([eu.stop(), asia.stop()]);
+  },
+);
+
+test(
+  'a hub that publishes during a cut and burns down comes back with that code',
+  { skip: whyNoLoopbackMachines || untilNight },
+  async (t) => {
+    const { eu, asia, operator, nodes, start } = await twoMachines(t);
+    const must = async (said: ReturnType<Computer['run']>): Promise<void> => {
+      const { code, out, err } = await said;
+      assert.equal(code, 0, err + out);
+    };
+    start(asia);
+    await until(start(eu), isSettled);
+    const [ann, bao] = [
+      await digger(t, 'ann', nodes.slice(0, 3)),
+      await digger(
+        t,
+        'bao',
+        nodes.filter(({ site }) => site === 'asia'),
+      ),
+    ];
+    assert.deepEqual([await ann(), await bao()], ['a 7', 'a 7']);
+    await must(eu.run('backup', '--to', folderOf(t)));
+    await untilBackedUp(eu.world);
+
+    await asia.stop();
+    await until(eu.world, (view) => view.nodes.some(({ condition }) => condition === 'away'));
+    await must(publish(eu, rules('b', 'size', "t.int.default(0).was('depth')"), '--no-simulation'));
+    await must(publish(eu, rules('c', 'size', 't.int.default(0)'), '--no-simulation'));
+    assert.equal(await ann(), 'c 7,7');
+    await untilBackedUp(eu.world);
+    await eu.stop();
+    rmSync(eu.data, { recursive: true });
+    writeFileSync(join(eu.project, 'world.ts'), FIRST);
+
+    await until(start(asia), ({ regions }) => regions.some(({ primary }) => primary !== undefined));
+    await must(asia.run('realm', 'restore', 'eu', '--accept-loss', '--no-wait'));
+    cpSync(join(operator.project, 'keys', '127.0.0.1'), eu.data, { recursive: true });
+    await until(start(eu), isSettled);
+    const [cai, dao] = [
+      await digger(t, 'cai', nodes.slice(0, 3)),
+      await digger(
+        t,
+        'dao',
+        nodes.filter(({ site }) => site === 'asia'),
+      ),
+    ];
+    assert.deepEqual([await cai(), await dao()], ['c 7,7,7', 'c 7,7']);
     await Promise.all([eu.stop(), asia.stop()]);
   },
 );
