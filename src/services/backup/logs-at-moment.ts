@@ -11,10 +11,12 @@ import { readCatalogs } from './catalog.ts';
 import { LogReader } from './log-reader.ts';
 import { hasMoment } from './moment-spans.ts';
 import { readAt } from './reader.ts';
-import { type LinkedStretch, logKey, spanOf } from './stretch-links.ts';
+import { erasOf, type LinkedStretch, logKey, spanOf } from './stretch-links.ts';
 
 export interface LogsAtMoment {
   has(log: number): boolean;
+  /** Whether the log was added after the moment, and has never reached the bucket. */
+  isUnborn(log: number): boolean;
   read(log: number): Promise<StoredState>;
   /** Returns the copy of the CRDT store of the last of these nodes that has one. */
   readStoreOf(nodes: readonly NodeId[]): Promise<StoredState | undefined>;
@@ -30,6 +32,10 @@ export async function findLogsAt(
     catalog?.logs.get(logKey(log, node))?.find((stretch) => hasMoment([spanOf(stretch)], moment));
   return {
     has: (log) => serving(log) !== undefined,
+    isUnborn: (log) =>
+      catalog?.faults.length === 0 &&
+      !catalog.logs.has(logKey(log)) &&
+      erasOf(catalog.logs).every(({ logs, began }) => began > moment || !logs.includes(log)),
     read: async (log) => (await readAt(reader, serving(log), moment)).state,
     async readStoreOf(nodes) {
       const stretch = nodes.flatMap((node) => serving(STORE, node) ?? []).at(-1);

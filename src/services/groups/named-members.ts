@@ -3,7 +3,8 @@
 // A restore, the one-time copy and `world move-log` call it. In etcd, only the topology says who the members are. The
 // embedded Raft goes by its log, whose last word about them may be years old.
 import { encodeMembership } from '../../protocols/raft/entry-codec.ts';
-import { endOfState, type StoredState } from '../../runtime/stored-log.ts';
+import type { Entry } from '../../protocols/state-machine.ts';
+import { endOfState, type LogPlace, type StoredState } from '../../runtime/stored-log.ts';
 import type { GroupPlan } from '../topology/topology.ts';
 
 /**
@@ -12,11 +13,15 @@ import type { GroupPlan } from '../topology/topology.ts';
  */
 export function withMembersNamed(
   stored: StoredState,
-  { members }: Pick<GroupPlan, 'members'>,
+  plan: Pick<GroupPlan, 'members'>,
   term: number = endOfState(stored).term,
 ): StoredState {
   const { index, timeMs } = endOfState(stored);
   if (index === 0) return stored;
+  return { ...stored, entries: [...stored.entries, membersEntry(plan, { index: index + 1, term, timeMs })] };
+}
+
+export function membersEntry({ members }: Pick<GroupPlan, 'members'>, place: LogPlace): Entry {
   const data = encodeMembership({ incoming: members, outgoing: [], learners: [], retiring: [] });
-  return { ...stored, entries: [...stored.entries, { index: index + 1, term, kind: 'configuration', timeMs, data }] };
+  return { ...place, kind: 'configuration', data };
 }

@@ -6,7 +6,7 @@ import type { NodeId } from '../../base/id.ts';
 import { endOfState, type StoredState } from '../../runtime/stored-log.ts';
 import type { LogsAtMoment } from '../backup/logs-at-moment.ts';
 import type { LogPlan } from '../changes/unfinished-changes.ts';
-import { withMembersNamed } from '../groups/named-members.ts';
+import { membersEntry, withMembersNamed } from '../groups/named-members.ts';
 import { holdersOf } from '../topology/growth.ts';
 import type { RealmRestore } from '../topology/restore-record.ts';
 import { storeHolders } from '../topology/store-plan.ts';
@@ -33,7 +33,7 @@ export async function writeRealmDisks(
   const { node } = disks;
   const isOwn = (plan: LogPlan): boolean => restore.logs.includes(plan.number) && holdersOf(plan).includes(node);
   const log = async (plan: LogPlan): Promise<StoredState> => {
-    const isUnborn = 'takes' in plan && !moment.has(plan.number);
+    const isUnborn = 'isAdded' in plan ? moment.isUnborn(plan.number) : 'takes' in plan && !moment.has(plan.number);
     const stored = isUnborn ? NOTHING_STORED : await moment.read(plan.number);
     await disks.fetched?.(plan, stored);
     return withNewMembers(stored, plan, restore);
@@ -45,8 +45,12 @@ export async function writeRealmDisks(
 }
 
 /** Gives a restored group the members that the topology has for it. A region learns its copies from placement. */
-export function withNewMembers(stored: StoredState, plan: LogPlan, { lost }: RealmRestore): StoredState {
+export function withNewMembers(stored: StoredState, plan: LogPlan, { lost, atMs }: RealmRestore): StoredState {
   // A second restore of the same moment has lost more nodes.
   const term = endOfState(stored).term + LOST_TERMS * lost.length;
-  return 'members' in plan ? withMembersNamed(stored, plan, term) : stored;
+  if (!('members' in plan)) return stored;
+  // An empty log would wait for its founders, who are lost.
+  if (endOfState(stored).index === 0)
+    return { ...stored, entries: [membersEntry(plan, { index: 1, term, timeMs: atMs })] };
+  return withMembersNamed(stored, plan, term);
 }
