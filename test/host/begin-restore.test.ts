@@ -1,6 +1,7 @@
 // Of two operators who restore the hub's site, at most one goes on.
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { OWNER, putJson } from '../../src/host/backup/bucket-files.ts';
 import { markLostSites } from '../../src/host/backup/lost-nodes.ts';
 import { beginRestore } from '../../src/host/lost-sites/begin-restore.ts';
 import { OperationLock } from '../../src/host/repair/changeable-world.ts';
@@ -34,6 +35,7 @@ test('a machine waits for another one that restores the hub in the same moment',
 
 test('a machine that is cut off learns from the bucket that the hub is being restored', async () => {
   const [bucket, world] = [new MemoryBucket(), survivor(() => undefined)];
+  await putJson(bucket, OWNER, { id: 'first', world: 'test', probe: 'a' });
   await markLostSites(bucket, { ...topology, lost: ids, retired: ids });
   assert.match((await beginRestore(bucket, world, wish))?.sentence ?? '', /Another machine has begun/);
 });

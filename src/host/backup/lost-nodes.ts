@@ -4,16 +4,27 @@
 // names their nodes, and `node-uploads.ts` closes a node that finds itself there.
 import type { NodeId } from '../../base/id.ts';
 import type { Bucket } from '../../runtime/ports.ts';
+import { ignoreDamage, unusable } from '../../services/backup/backup-error.ts';
+import { mayWrite } from '../../services/backup/backup-id.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import { integer, list, object, text } from '../../wire/schema.ts';
-import { getJson, putJson } from './bucket-files.ts';
+import { bucketOwner, getJson, OWNER, putJson } from './bucket-files.ts';
 
 export const LOST_NODES = 'files/lost-nodes';
 /** A restore of the whole world may use those nodes again. It has another `backupId`. */
 const lostNodes = object({ backupId: text(1, 128), nodes: list(integer(1, 65_535), 65_535) });
 
-/** Throws `BackupError` if the bucket fails. */
-export async function markLostSites(bucket: Bucket, { backupId, lost = [], retired = [] }: Topology): Promise<void> {
+/** Throws `BackupError` of the kind `away` for an empty or a foreign bucket. A damaged claim stops no restore. */
+export async function requireOwnBucket(bucket: Bucket, { backupId }: Pick<Topology, 'backupId'>): Promise<void> {
+  const owner = await getJson(bucket, OWNER, bucketOwner).catch((cause) => ignoreDamage(cause) ?? null);
+  if (owner === undefined) throw unusable("the bucket is empty, or isn't mounted here");
+  if (owner !== null && !mayWrite(backupId, owner.id)) throw unusable('the bucket belongs to another world');
+}
+
+/** Throws `BackupError` if the bucket fails, or isn't the world's. */
+export async function markLostSites(bucket: Bucket, topology: Topology): Promise<void> {
+  const { backupId, lost = [], retired = [] } = topology;
+  await requireOwnBucket(bucket, topology);
   await putJson(bucket, LOST_NODES, { backupId, nodes: lost.filter((id) => retired.includes(id)) });
 }
 

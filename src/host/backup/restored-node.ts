@@ -17,7 +17,7 @@ import type { NodePlan, Topology } from '../../services/topology/topology.ts';
 import { waitFor } from '../core/waits.ts';
 import { KEY_FILE } from '../core/world-folder.ts';
 import { fetchAuditLog } from './fetch-files.ts';
-import { markLostSites } from './lost-nodes.ts';
+import { markLostSites, requireOwnBucket } from './lost-nodes.ts';
 import { diskOf } from './restored-disks.ts';
 
 const AGAIN_MS = 5_000;
@@ -31,7 +31,7 @@ interface StartingNode {
   report(sentence: string): void;
 }
 
-/** It waits for a bucket that fails. Throws `StartError` if the backup lacks a log. */
+/** It waits for a bucket that fails, is empty or is another world's. Throws `StartError` if the backup lacks a log. */
 export async function fetchRestoredLogs(topology: Topology, starting: StartingNode): Promise<void> {
   const { data: folder, name, topologyFile, clock } = starting;
   const plan = topology.nodes.find((node) => node.name === name);
@@ -43,24 +43,25 @@ export async function fetchRestoredLogs(topology: Topology, starting: StartingNo
     const bucket = openBucketInThread(topology.backup.to, { worldKey });
     await fetchLogs(bucket, { topology, restore, plan }, starting).finally(() => bucket.close());
   };
-  for (;;) {
+  for (let reported = ''; ;) {
     try {
       return await fillDataFolder({ folder, world: topology.world, node: plan.id }, fill);
     } catch (cause) {
       if (!(cause instanceof BackupError)) throw cause;
       if (cause.kind !== 'away') throw new StartError(`${name} can't fetch its logs. ${cause.message}`, { cause });
-      starting.report(`${name} waits for the backup of ${restore.realm}: ${cause.why}.`);
+      if (cause.why !== reported) starting.report(`${name} waits for the backup of ${restore.realm}: ${cause.why}.`);
+      reported = cause.why;
       await waitFor(clock, AGAIN_MS).over;
     }
   }
 }
 
-async function fetchLogs(
+/** Fills the node's empty folder. Throws `BackupError`. */
+export async function fetchLogs(
   bucket: Bucket,
   { topology, restore, plan }: Readonly<{ topology: Topology; restore: RealmRestore; plan: NodePlan }>,
-  starting: StartingNode,
+  starting: Pick<StartingNode, 'data' | 'report'>,
 ): Promise<void> {
-  const moment = await findLogsAt(bucket, restore);
   await markLostSites(bucket, topology);
   const disks: RestoredNode = {
     node: plan.id,
@@ -72,5 +73,10 @@ async function fetchLogs(
       await fetchAuditLog(bucket, { timeline: restore.timeline, log, upTo, folders: [starting.data] });
     },
   };
-  await writeRealmDisks(topology, restore, moment, disks);
+  try {
+    await writeRealmDisks(topology, restore, await findLogsAt(bucket, restore), disks);
+  } finally {
+    // A share that went away meanwhile has looked like a backup that lacks logs.
+    await requireOwnBucket(bucket, topology);
+  }
 }

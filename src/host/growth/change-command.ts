@@ -22,6 +22,8 @@ const STALLED_MS = 5_000;
 /** Even with `--no-wait`, a command waits this long for the change that its own one needs. */
 const FIRST_MS_MAX = 120_000;
 const PROBLEMS_SHOWN_MAX = 5;
+/** A problem is shown once, even if it comes and goes or counts its seconds. The numbers in names tell problems apart. */
+const FIGURES = /(?<![\w.-])\d[\d.,:]*(?: ?(?:ms|s|min|h)\b)? ?/g;
 const GOES_ON = 'The change goes on in the world, and `bluemarble status` shows it.';
 
 export interface ChangeOptions extends AskOptions {
@@ -163,6 +165,7 @@ export async function follow(
 ): Promise<Pick<ChangeReport, 'state' | 'zone' | 'awaited' | 'text'>> {
   const untilMs = clock.monotonicMs() + waitMs;
   let shown: readonly string[] = [];
+  const shownProblems = new Set<string>();
   let awaited: readonly string[] = [];
   let changedAtMs = clock.monotonicMs();
   for (;;) {
@@ -185,9 +188,13 @@ export async function follow(
       const left = awaited.length === 0 ? '' : `Not finished yet: ${awaited.join('; ')}. `;
       return { state: 'unfinished', awaited, text: `${left}${GOES_ON}` };
     }
-    const lines = [...awaited, ...(nowMs - changedAtMs < STALLED_MS ? [] : hindrances.map((text) => `  ${text}`))];
-    for (const line of lines) if (!shown.includes(line)) terminal.note(`${line}\n`);
-    shown = lines;
+    for (const line of awaited) if (!shown.includes(line)) terminal.note(`${line}\n`);
+    shown = awaited;
+    for (const text of nowMs - changedAtMs < STALLED_MS ? [] : hindrances) {
+      const problem = text.replace(FIGURES, '');
+      if (!shownProblems.has(problem)) terminal.note(`  ${text}\n`);
+      shownProblems.add(problem);
+    }
     await waitFor(clock, AGAIN_MS).over;
   }
 }

@@ -23,7 +23,7 @@ interface Wish {
   readonly by: string;
 }
 
-/** Returns `undefined` if the topology has the restore. Throws `BackupError` or `StartError`. */
+/** Returns `undefined` if this call has begun the restore. Throws `BackupError` or `StartError`. */
 export async function beginRestore(bucket: Bucket, world: GrowingWorld, wish: Wish): Promise<NotBegun | undefined> {
   const { change, by } = wish;
   const isHub = needsNoLog(world.topology(), change);
@@ -37,8 +37,10 @@ export async function beginRestore(bucket: Bucket, world: GrowingWorld, wish: Wi
     const { sentence, endsByItself = false } = hindrance;
     return { kind: 'refused', sentence: `Nothing was changed. ${sentence}`, endsByItself };
   }
-  const answer = isHub ? undefined : await answerChange(world, { kind: 'wish', wish: change, by });
-  return answer !== undefined && 'sentence' in answer ? answer : undefined;
+  if (isHub) return undefined;
+  const answer = await answerChange(world, { kind: 'wish', wish: change, by });
+  if (answer.kind === 'wished' && !answer.isChanged) return { kind: 'refused', sentence: begunElsewhere(change.realm) };
+  return 'sentence' in answer ? answer : undefined;
 }
 
 async function alone(

@@ -6,7 +6,9 @@ import { openBucketInThread } from '../../adapters/buckets/in-thread.ts';
 import { loadWorldKey } from '../../adapters/node/keys/world-key.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { InvalidInputError } from '../../base/errors.ts';
+import { nodeId } from '../../base/id.ts';
 import { MOMENT_EVERY_MS } from '../../base/moment.ts';
+import { Random } from '../../base/random.ts';
 import type { Bucket } from '../../runtime/ports.ts';
 import { BackupError } from '../../services/backup/backup-error.ts';
 import { knock, KNOCK_CHECK_MS } from '../../services/backup/knock.ts';
@@ -16,18 +18,19 @@ import { findRealmMoment, type RealmMoment } from '../../services/restore/realm-
 import { hostText, networkOf } from '../../services/topology/network.ts';
 import { awaitedHosts, restoresIn } from '../../services/topology/realm-restores.ts';
 import { findRealm } from '../../services/topology/realms.ts';
+import type { RealmRestore } from '../../services/topology/restore-record.ts';
 import { placementGroups } from '../../services/topology/sites.ts';
-import type { Topology } from '../../services/topology/topology.ts';
+import { nodeName, type NodePlan, type Topology } from '../../services/topology/topology.ts';
 import { boolean, list, nullable, object, oneOf, type Schema, text } from '../../wire/schema.ts';
 import type { RealmPlan } from '../../wire/topology/realms.ts';
 import { NODES_MAX } from '../../wire/topology/topology-calls.ts';
-import { markLostSites } from '../backup/lost-nodes.ts';
+import { markLostSites, requireOwnBucket } from '../backup/lost-nodes.ts';
 import { waitFor } from '../core/waits.ts';
 import { KEY_FILE } from '../core/world-folder.ts';
 import type { GrowingWorld } from '../growth/change-desk.ts';
 import { askUntilClear } from '../repair/hindrances.ts';
 import { beginRestore, type NotBegun } from './begin-restore.ts';
-import { livingSite, restoreHindrance } from './restore-checks.ts';
+import { begunElsewhere, livingSite, restoreHindrance } from './restore-checks.ts';
 
 /** An operator's question times out after 15 s. */
 const ANSWER_MS_MAX = 5_000;
@@ -35,6 +38,9 @@ const ANSWER_MS_MAX = 5_000;
 const KNOCK_MS_MAX = KNOCK_CHECK_MS + 2 * MOMENT_EVERY_MS;
 /** An interrupted command never collects its answer. */
 const RUNS_MAX = 16;
+/** Another operation has the lock, which may be a second restore of this site. */
+const BEGIN_TRIES_MAX = 10;
+const BEGIN_AGAIN_MS_MAX = 2_000;
 
 export interface RealmRestoreQuestion {
   readonly kind: 'restore-realm';
@@ -59,6 +65,8 @@ export interface PlannedRestore {
 }
 
 export type RealmRestoreAnswer = PlannedRestore | { readonly kind: 'checking' } | NotBegun;
+
+type WantedRestore = RealmRestoreQuestion & Pick<RestoreRealm, 'nodes'> & { readonly plan: RealmPlan };
 
 const restoreQuestion: Schema<RealmRestoreQuestion> = object({
   kind: oneOf(['restore-realm']),
@@ -106,45 +114,67 @@ async function restore(world: GrowingWorld, question: RealmRestoreQuestion): Pro
   const nodes = movedNodes(lost, question.hosts ?? undefined);
   if (typeof nodes === 'string') return refused(nodes, true);
   const pending = restoresIn(now).find((each) => each.realm === realm.name);
-  const isMoved = nodes.some(({ host }, at) => host !== lost[at]?.host);
   // A site may be lost again before all its nodes have run.
-  if (pending !== undefined && !isMoved && (!pending.isBack || livingSite(world, realm) !== undefined)) {
-    const { timeline, atMs } = pending;
-    const change = {
-      kind: 'restore-realm',
-      realm: realm.name,
-      timeline,
-      atMs,
-      nodes: [],
-      zones: null,
-      nowMs: 0,
-    } as const;
-    return planned(now, 'pending', change, realm);
+  if (pending !== undefined && isAt(lost, nodes) && (!pending.isBack || livingSite(world, realm) !== undefined)) {
+    if (question.acceptsLoss) await restartFailed(world, pending);
+    return underWay(now, pending, realm);
   }
-  const { refusal } = await askUntilClear(world, (view) => restoreHindrance(world, view, realm, nodes));
-  if (refusal !== undefined) return refused(refusal.sentence);
-  const worldKey = loadWorldKey(`${world.home?.folder}/${KEY_FILE}`);
-  const bucket = openBucketInThread(now.backup?.to ?? '', { worldKey });
-  return restoreFrom(bucket, world, { ...question, plan: realm, nodes }).finally(() => bucket.close());
+  const answer = await checkAndBegin(world, { ...question, plan: realm, nodes });
+  return answer.kind === 'realm-restore' ? answer : (overtaken(world.topology(), realm, nodes) ?? answer);
 }
 
-async function restoreFrom(
-  bucket: Bucket,
-  world: GrowingWorld,
-  { plan, nodes, acceptsLoss, by }: RealmRestoreQuestion & Pick<RestoreRealm, 'nodes'> & { readonly plan: RealmPlan },
-): Promise<RealmRestoreAnswer> {
+function isAt(site: readonly NodePlan[], nodes: RestoreRealm['nodes']): boolean {
+  return nodes.every(({ host }, at) => host === site[at]?.host);
+}
+
+/** A new node gives up if the backup lacks a log, and the operator may have repaired that since. */
+async function restartFailed(world: GrowingWorld, { awaited }: RealmRestore): Promise<void> {
+  const controls = awaited.flatMap((id) => world.nodeControl(nodeName(world.topology(), id)) ?? []);
+  await Promise.all(controls.filter(({ facts }) => facts.condition === 'failed').map((node) => node.restart()));
+}
+
+function underWay(now: Topology, { timeline, atMs }: RealmRestore, realm: RealmPlan): PlannedRestore {
+  const moment = { timeline, atMs, zones: null, nowMs: 0 };
+  return planned(now, 'pending', { kind: 'restore-realm', realm: realm.name, nodes: [], ...moment }, realm);
+}
+
+/** Answers a command whose checks have met the new nodes of another one. Returns `undefined` if there is no other. */
+function overtaken(now: Topology, realm: RealmPlan, nodes: RestoreRealm['nodes']): RealmRestoreAnswer | undefined {
+  if (!nodes.some(({ id }) => now.retired?.includes(nodeId(id)))) return undefined;
+  const pending = restoresIn(now).find((each) => each.realm === realm.name);
+  if (pending === undefined || !isAt(siteNodes(now, realm), nodes)) return refused(begunElsewhere(realm.name));
+  // New tokens would end those that the other command has just printed.
+  return { ...underWay(now, pending, realm), ...(networkOf(now) && { uninvited: [] }) };
+}
+
+async function checkAndBegin(world: GrowingWorld, wanted: WantedRestore): Promise<RealmRestoreAnswer> {
+  const { refusal } = await askUntilClear(world, (view) => restoreHindrance(world, view, wanted.plan, wanted.nodes));
+  if (refusal !== undefined) return refused(refusal.sentence);
+  const worldKey = loadWorldKey(`${world.home?.folder}/${KEY_FILE}`);
+  const bucket = openBucketInThread(world.topology().backup?.to ?? '', { worldKey });
+  return restoreFrom(bucket, world, wanted).finally(() => bucket.close());
+}
+
+async function restoreFrom(bucket: Bucket, world: GrowingWorld, wanted: WantedRestore): Promise<RealmRestoreAnswer> {
+  const { plan, nodes, acceptsLoss, by } = wanted;
+  await requireOwnBucket(bucket, world.topology());
   const found = await silentMoment(bucket, world, plan);
   if (found === undefined)
     return refused(
       `The site of ${plan.name} is only cut off: it still uses the backup's bucket, and serves its players. Repair the network.`,
     );
   const { later, ...moment } = found;
-  const { refusal } = await askUntilClear(world, (view) => restoreHindrance(world, view, plan, nodes));
-  if (refusal !== undefined) return refused(refusal.sentence);
   const change = { kind: 'restore-realm', realm: plan.name, nodes, nowMs: world.clock.wallMs(), ...moment } as const;
-  if (!acceptsLoss) return planned(world.topology(), 'preview', change, plan);
-  const notBegun = await beginRestore(bucket, world, { change, later, by });
-  if (notBegun !== undefined) return notBegun;
+  for (let left = BEGIN_TRIES_MAX; ; left--) {
+    const { refusal } = await askUntilClear(world, (view) => restoreHindrance(world, view, plan, nodes));
+    if (refusal !== undefined) return refused(refusal.sentence);
+    if (!acceptsLoss) return planned(world.topology(), 'preview', change, plan);
+    const notBegun = await beginRestore(bucket, world, { change, later, by });
+    if (notBegun === undefined) break;
+    if (notBegun.kind === 'later' || notBegun.endsByItself !== true || left === 1) return notBegun;
+    // Two machines that have met each other's lock must not return together.
+    await waitFor(world.clock, new Random(`${wanted.run} ${left}`).integer(200, BEGIN_AGAIN_MS_MAX)).over;
+  }
   // Each new node repeats this before it starts.
   await markLostSites(bucket, world.topology()).catch(() => undefined);
   world.event(`${plan.name} is being restored from the backup`);

@@ -35,7 +35,10 @@ export function unfinishedChanges(topology: Topology): readonly string[] {
 export function restoreClauses(topology: Topology, name?: string): readonly string[] {
   return restoresIn(topology)
     .filter(({ realm }) => realm === (name ?? realm))
-    .map(({ realm, awaited }) => `the realm ${realm} is being restored, and waits for ${namesOf(topology, awaited)}`);
+    .map(
+      ({ realm, awaited }) =>
+        `the realm ${realm} is being restored, and needs all its new nodes. It waits for ${namesOf(topology, awaited)}`,
+    );
 }
 
 export function realmClauses(realms: readonly RealmPlan[]): readonly string[] {
