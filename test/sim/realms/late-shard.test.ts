@@ -25,9 +25,9 @@ interface Writer {
   readonly diary: { write(): Pending<number, string> };
 }
 
-for (const [realm, members] of [
-  ['eu', undefined],
-  ['asia', ['asia-1', 'asia-2', 'asia-3']],
+for (const [realm, place] of [
+  ['eu', {}],
+  ['asia', { members: ['asia-1', 'asia-2', 'asia-3'] }],
 ] as const) {
   test(`${realm} comes back with an empty shard that was added in its last seconds`, async (context) => {
     const options = { seed: 1, regions: true, isDrawn: true, shards: 2, realms: ['eu', 'asia'] };
@@ -42,7 +42,7 @@ for (const [realm, members] of [
     await loss.startBackup();
     await game.wait(3_000);
     bucket.trouble = 'no route';
-    const shard = await game.addShard({ members });
+    const shard = await game.addShard(place);
     const restored = loss.happen();
     while (loss.lostMs === Infinity) await game.wait(10);
     bucket.trouble = undefined;
