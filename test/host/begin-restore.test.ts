@@ -15,7 +15,7 @@ const topology = { ...seedTopology({ world: 'test' }), realms: [], backupId: 'fi
 const ids = topology.nodes.map(({ id }) => id);
 const moment = { timeline: 'first', atMs: 1, zones: null, nowMs: 2 };
 const change: RestoreRealm = { kind: 'restore-realm', realm: 'eu', nodes: topology.nodes, ...moment };
-const wish = { change, later: undefined, by: 'ann' };
+const request = { change, later: undefined, by: 'ann' };
 
 function survivor(inHandElsewhere: () => string | undefined): Survivor {
   const home = { publish: () => assert.fail('the topology has changed') };
@@ -27,7 +27,7 @@ test('a machine waits for another one that restores the hub in the same moment',
   const bucket = new MemoryBucket();
   const first = survivor(() => undefined);
   const second = survivor(() => first.inHand.work);
-  const refusals = [first, second].map((world) => beginRestore(bucket, world, wish));
+  const refusals = [first, second].map((world) => beginRestore(bucket, world, request));
   void refusals[0]?.catch(() => undefined);
   assert.equal((await refusals[1])?.sentence, 'Nothing was changed. eu is being restored, and that must finish first.');
   assert.equal(second.inHand.work, undefined);
@@ -37,5 +37,5 @@ test('a machine that is cut off learns from the bucket that the hub is being res
   const [bucket, world] = [new MemoryBucket(), survivor(() => undefined)];
   await putJson(bucket, OWNER, { id: 'first', world: 'test', probe: 'a' });
   await markLostSites(bucket, { ...topology, lost: ids, retired: ids });
-  assert.match((await beginRestore(bucket, world, wish))?.sentence ?? '', /Another machine has begun/);
+  assert.match((await beginRestore(bucket, world, request))?.sentence ?? '', /Another machine has begun/);
 });

@@ -16,7 +16,7 @@ import { begunElsewhere } from './restore-checks.ts';
 
 export type NotBegun = Extract<ChangeAnswer, { kind: 'later' | 'refused' }>;
 
-interface Wish {
+interface RestoreRequest {
   readonly change: RestoreRealm;
   /** The backup's topology, if that is later than this machine's. */
   readonly later: Topology | undefined;
@@ -24,14 +24,18 @@ interface Wish {
 }
 
 /** Returns `undefined` if this call has begun the restore. Throws `BackupError` or `StartError`. */
-export async function beginRestore(bucket: Bucket, world: GrowingWorld, wish: Wish): Promise<NotBegun | undefined> {
-  const { change, by } = wish;
+export async function beginRestore(
+  bucket: Bucket,
+  world: GrowingWorld,
+  request: RestoreRequest,
+): Promise<NotBegun | undefined> {
+  const { change, by } = request;
   const isHub = needsNoLog(world.topology(), change);
   const hindrance = await alone(world, `${change.realm} is being restored`, async () => {
     const marked = isHub ? await markedElsewhere(bucket, world.topology(), change) : undefined;
     if (marked !== undefined) return marked;
     await recoverPublishes(bucket, world, change);
-    return isHub ? editHere(world, wish) : undefined;
+    return isHub ? editHere(world, request) : undefined;
   });
   if (hindrance !== undefined) {
     const { sentence, endsByItself = false } = hindrance;
@@ -68,7 +72,7 @@ async function markedElsewhere(bucket: Bucket, now: Topology, change: RestoreRea
   );
 }
 
-async function editHere(world: GrowingWorld, { change, later }: Wish): Promise<Hindrance | undefined> {
+async function editHere(world: GrowingWorld, { change, later }: RestoreRequest): Promise<Hindrance | undefined> {
   if (later !== undefined) await world.learn(withEnginesOf(world.topology(), withHistory(later, world.topology())));
   const now = world.topology();
   const next = editWithoutLog(now, change, { running: [] });
