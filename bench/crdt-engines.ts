@@ -46,7 +46,7 @@ interface Automerge {
   applyChanges(doc: AutomergeDoc, changes: readonly Uint8Array[]): [AutomergeDoc];
 }
 
-const folder = fetchPackages(['yjs@13.6.33', 'loro-crdt@1.20.0', '@automerge/automerge@3.5.0']);
+const folder = fetchPackages(['yjs@13.6.33', 'loro-crdt@1.21.4', '@automerge/automerge@3.6.0']);
 const load = createRequire(join(folder, 'package.json'));
 
 export const Y = load('yjs') as Yjs;

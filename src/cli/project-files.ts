@@ -28,11 +28,11 @@ const PHASER = {
     // On Node.js 20, Vitest starts, but crashes when it reports a failure.
     test: 'tsc && bluemarble run node_modules/vitest/vitest.mjs run',
   },
-  dependencies: { nodemailer: '^11.4.1', phaser: '^4.2.1', react: '^19.3.1', 'react-dom': '^19.3.1' },
+  dependencies: { nodemailer: '^11.4.4', phaser: '^4.3.0', react: '^19.3.1', 'react-dom': '^19.3.1' },
   devDependencies: {
-    '@types/react': '^19.3.4',
+    '@types/react': '^19.3.5',
     '@types/react-dom': '^19.3.0',
-    '@vitejs/plugin-react': '^6.3.1',
+    '@vitejs/plugin-react': '^6.4.0',
     vite: '^8.4.6',
     vitest: '^5.1.2',
   },

@@ -99,6 +99,7 @@ function callsBy({ recipes, gatherEveryMs, workshopsMax = 1_000_000 }: CraftingR
     tell(player, 'changed', next);
   }
 
+  // oxfmt-ignore
   return (
     region
       .commands({

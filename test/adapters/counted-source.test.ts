@@ -100,6 +100,17 @@ test("a node tells the errors of a studio's async functions from those that inte
   }
 });
 
+test('a rule counts as in stored logs, whichever tree a newer parser makes of its types and imports', async (t) => {
+  const modules = await loadBoth(t, {
+    'main.ts': `export function typed(name: string) { const id: \`item-\${string}\` = name; }
+      export const lazy = (folder: string, name: string) => import(folder + name);`,
+  });
+  for (const { typed, lazy } of modules) {
+    assert.match(String(typed), /\$bluemarbleTakes\(32\)/);
+    assert.match(String(lazy), /\$bluemarble_grown/);
+  }
+});
+
 /** Runs a rule that has used its usual steps, and all but a megabyte. It declares further steps. */
 function nearItsLimits(rule: () => unknown): unknown {
   const usual = useStepLimits({ of: () => 20_000_000, exceeded() {} });

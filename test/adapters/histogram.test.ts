@@ -1,7 +1,7 @@
 // The histogram of durations: exact where it promises so, close everywhere else.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Histogram } from '../../src/adapters/node/histogram.ts';
 
 function filled(durationsMs: readonly number[]): Histogram {
@@ -25,9 +25,9 @@ test('the middle and the tail of a hundred durations are where they belong', () 
   assert.equal(histogram.maxMs, 100);
 });
 
-test('a quantile is never below the true one and at most a hundredth above it', () => {
+test('a quantile is never below the true one and at most a hundredth above it', async () => {
   const durations = fc.array(fc.integer({ min: 0, max: 2_000_000_000 }), { minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(durations, fc.integer({ min: 1, max: 100 }), (microseconds, percent) => {
       const histogram = filled(microseconds.map((value) => value / 1000));
       const sorted = microseconds.toSorted((a, b) => a - b);

@@ -1,12 +1,12 @@
 // Configuration files as people write them: read like JSON, or refused with the place.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseJsonText } from '../../src/adapters/json/json-text.ts';
 import { InvalidInputError } from '../../src/base/errors.ts';
 
-test('what is JSON is read as Node reads it', () => {
-  fc.assert(
+test('what is JSON is read as Node reads it', async () => {
+  await fc.assert(
     fc.property(fc.json(), fc.constantFrom(0, 2), (text, indent) => {
       const value: unknown = JSON.parse(text);
       for (const comment of ['', '// the end'])

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ByteReader, ByteWriter, copyOf } from '../../src/base/bytes.ts';
 import { InvalidInputError } from '../../src/base/errors.ts';
 import { Random } from '../../src/base/random.ts';
@@ -19,8 +19,8 @@ const anyPart = fc.oneof(
 );
 type Part = typeof anyPart extends fc.Arbitrary<infer Value> ? Value : never;
 
-test('what was written is read back, part by part, and nothing is left', () => {
-  fc.assert(
+test('what was written is read back, part by part, and nothing is left', async () => {
+  await fc.assert(
     fc.property(fc.array(anyPart), fc.integer({ min: 1, max: 64 }), (parts, sizeHint) => {
       const writer = new ByteWriter(sizeHint);
       for (const part of parts) write(writer, part);
@@ -31,8 +31,8 @@ test('what was written is read back, part by part, and nothing is left', () => {
   );
 });
 
-test('a message that was cut anywhere is refused, never read as another one', () => {
-  fc.assert(
+test('a message that was cut anywhere is refused, never read as another one', async () => {
+  await fc.assert(
     fc.property(fc.array(anyPart, { minLength: 1 }), fc.nat(), (parts, cut) => {
       const writer = new ByteWriter();
       for (const part of parts) write(writer, part);

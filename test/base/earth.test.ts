@@ -1,7 +1,7 @@
 // Distances against the textbook's haversine, computed with the engine's own sines.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ahead } from '../../src/crowd/great-circle.ts';
 import type { Place } from '../../src/wire/calls/calls.ts';
 import { cosine, distanceMm, EARTH_RADIUS_MM, normalLon, RADIANS_PER_UNIT } from '../../src/base/earth.ts';
@@ -14,8 +14,8 @@ function haversine(a: Place, b: Place): number {
   return 2 * Math.asin(Math.min(1, Math.sqrt(half(a.lat - b.lat) + across * half(a.lon - b.lon))));
 }
 
-test('distances up to 10 km are within two millimetres of the way along the ground', () => {
-  fc.assert(
+test('distances up to 10 km are within two millimetres of the way along the ground', async () => {
+  await fc.assert(
     fc.property(anywhere, direction, share, (from, bearing, part) => {
       const to = ahead(from, bearing, part * 10_000);
       const way = haversine(from, to) * EARTH_RADIUS_MM;
@@ -24,8 +24,8 @@ test('distances up to 10 km are within two millimetres of the way along the grou
   );
 });
 
-test('any distance is the straight line between the two places', () => {
-  fc.assert(
+test('any distance is the straight line between the two places', async () => {
+  await fc.assert(
     fc.property(anywhere, anywhere, (a, b) => {
       const line = 2 * EARTH_RADIUS_MM * Math.sin(haversine(a, b) / 2);
       assert.ok(Math.abs(distanceMm(a, b) - line) <= 1 + line * 1e-8);
@@ -51,12 +51,12 @@ test('the antipodes are a diameter apart', () => {
   assert.equal(distanceMm(degrees(0, 0), degrees(0, 180)), 2 * EARTH_RADIUS_MM);
 });
 
-test('every longitude has one normal form, from -180 degrees to just below 180', () => {
+test('every longitude has one normal form, from -180 degrees to just below 180', async () => {
   assert.equal(normalLon(1_800_000_000), -1_800_000_000);
   assert.equal(normalLon(-1_800_000_000), -1_800_000_000);
   assert.equal(normalLon(1_799_999_999), 1_799_999_999);
   assert.equal(normalLon(3_600_000_000), 0);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: -1e11, max: 1e11 }), (lon) => {
       const normal = normalLon(lon);
       assert.ok(normal >= -1_800_000_000 && normal < 1_800_000_000);

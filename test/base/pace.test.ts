@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { earlyMs, paidAfter, type Pace } from '../../src/base/pace.ts';
 
 const PACE: Pace = { everyMs: 1_000, burst: 3 };
@@ -16,8 +16,8 @@ test('so many at once, and then one each time', () => {
   assert.equal(earlyMs(PACE, paidAtMs, 51_000), 0);
 });
 
-test('over any stretch of time nobody does more than the burst and one for each `everyMs`', () => {
-  fc.assert(
+test('over any stretch of time nobody does more than the burst and one for each `everyMs`', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(2_500), { maxLength: 60 }), (pauses) => {
       let [nowMs, paidAtMs] = [10_000, 0];
       const doneAtMs: number[] = [];

@@ -1,14 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type NodeId, nodeId } from '../../src/base/id.ts';
-import {
-  committedIndex,
-  countVotes,
-  hasQuorum,
-  majority,
-  type Voters,
-} from '../../src/base/quorum.ts';
+import { committedIndex, countVotes, hasQuorum, majority, type Voters } from '../../src/base/quorum.ts';
 
 const nodes = (...ids: number[]): readonly NodeId[] => ids.map(nodeId);
 const one = (...ids: number[]): Voters => ({ incoming: nodes(...ids), outgoing: [] });
@@ -48,16 +42,18 @@ test('during a change of membership both sets must agree, and either can refuse'
   assert.equal(countVotes(joint, votes([1, 2, 3])), 'pending');
   assert.equal(countVotes(joint, votes([1, 2, 3, 4])), 'won');
   assert.equal(countVotes(joint, votes([1, 2, 3], [4, 5])), 'lost');
-  assert.equal(committedIndex(joint, (node) => (node <= 3 ? 9 : 4)), 4);
+  assert.equal(
+    committedIndex(joint, (node) => (node <= 3 ? 9 : 4)),
+    4,
+  );
 });
 
-test('an index is committed exactly when a majority of each set has reached it', () => {
-  fc.assert(
+test('an index is committed exactly when a majority of each set has reached it', async () => {
+  await fc.assert(
     fc.property(anyVoters, fc.array(fc.nat(20), { minLength: 10, maxLength: 10 }), (voters, at) => {
       const reached = (node: NodeId): number => at[node] ?? 0;
       const holds = (set: readonly NodeId[], index: number): boolean =>
-        set.length === 0 ||
-        set.filter((node) => reached(node) >= index).length >= majority(set.length);
+        set.length === 0 || set.filter((node) => reached(node) >= index).length >= majority(set.length);
       const index = committedIndex(voters, reached);
       assert.ok(holds(voters.incoming, index) && holds(voters.outgoing, index));
       assert.ok(!(holds(voters.incoming, index + 1) && holds(voters.outgoing, index + 1)));
@@ -65,8 +61,8 @@ test('an index is committed exactly when a majority of each set has reached it',
   );
 });
 
-test('a quorum answers exactly when its votes would win', () => {
-  fc.assert(
+test('a quorum answers exactly when its votes would win', async () => {
+  await fc.assert(
     fc.property(anyVoters, fc.uniqueArray(fc.integer({ min: 1, max: 9 })), (voters, answering) => {
       const won = countVotes(voters, votes(answering)) === 'won';
       assert.equal(
@@ -78,7 +74,13 @@ test('a quorum answers exactly when its votes would win', () => {
 });
 
 test('nobody is no quorum', () => {
-  assert.equal(hasQuorum(one(), () => true), false);
+  assert.equal(
+    hasQuorum(one(), () => true),
+    false,
+  );
   assert.equal(countVotes(one(), votes([1])), 'lost');
-  assert.equal(committedIndex(one(), () => 5), 0);
+  assert.equal(
+    committedIndex(one(), () => 5),
+    0,
+  );
 });

@@ -1,7 +1,7 @@
 // Clocks elsewhere: what is late is known to be late, and no stamp leads beyond now.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { LATE_MS_MAX, RemoteClock } from '../../src/base/dead-reckoning.ts';
 
 test('the delay above the least one is taken off, whatever the origin of the other clock', () => {
@@ -15,9 +15,9 @@ test('the delay above the least one is taken off, whatever the origin of the oth
   }
 });
 
-test('whatever the stamps, the answer is never after now nor long before', () => {
+test('whatever the stamps, the answer is never after now nor long before', async () => {
   const message = fc.tuple(fc.integer({ min: 0, max: 2 ** 32 - 1 }), fc.integer({ min: 0, max: 5_000 }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(message), (messages) => {
       const clock = new RemoteClock();
       let nowMs = 0;

@@ -1,20 +1,20 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { LatLon } from '../../src/base/earth.ts';
 import { gridOf } from '../../src/base/tile-grid.ts';
 import { NO_DOORS, TileMap } from '../../src/base/tile-map.ts';
 import { anyLine, type TileLine } from '../support/vectors/tile-lines.ts';
 
 /** Checks a claim about lines that begin on a free tile. */
-function forFreeStarts(check: (map: TileMap, line: TileLine, closed: Set<number>) => void): void {
+async function forFreeStarts(check: (map: TileMap, line: TileLine, closed: Set<number>) => void): Promise<void> {
   const property = fc.property(anyLine, (line) => {
     const map = new TileMap(gridOf(line.rows), line);
     const closed = new Set(line.closed);
     fc.pre(map.isFree(map.tileAt(line.from), closed));
     check(map, line, closed);
   });
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
 }
 
 /** Another method than the map's: whether the line between the middles of two units touches a tile's square. */
@@ -29,8 +29,8 @@ function touches({ origin, unitsPerTile, from, to }: TileLine, x: number, y: num
   return Math.min(...sides) <= 0 && Math.max(...sides) >= 0;
 }
 
-test('a step is free exactly if its line touches no obstacle, not even at a corner', () => {
-  forFreeStarts((map, line, closed) => {
+test('a step is free exactly if its line touches no obstacle, not even at a corner', async () => {
+  await forFreeStarts((map, line, closed) => {
     const { width, tiles } = map.grid;
     const isHit = tiles.some(
       (_, tile) => !map.isFree(tile, closed) && touches(line, tile % width, Math.floor(tile / width)),
@@ -39,16 +39,16 @@ test('a step is free exactly if its line touches no obstacle, not even at a corn
   });
 });
 
-test('a line and its reverse agree, for steps and for sight', () => {
-  forFreeStarts((map, { from, to }, closed) => {
+test('a line and its reverse agree, for steps and for sight', async () => {
+  await forFreeStarts((map, { from, to }, closed) => {
     fc.pre(map.isFree(map.tileAt(to), closed));
     assert.equal(map.canStep(from, to, closed), map.canStep(to, from, closed));
     assert.equal(map.canSee(from, to, closed), map.canSee(to, from, closed));
   });
 });
 
-test('slide and reach end on a free tile, after a free step that is no longer than the wanted one', () => {
-  forFreeStarts((map, { from, to }, closed) => {
+test('slide and reach end on a free tile, after a free step that is no longer than the wanted one', async () => {
+  await forFreeStarts((map, { from, to }, closed) => {
     for (const end of [map.slide(from, to, closed), map.reach(from, to, closed)]) {
       assert.ok(map.isFree(map.tileAt(end), closed));
       assert.ok(map.canStep(from, end, closed));
@@ -71,8 +71,8 @@ test('nobody steps, slides or sees between two walls that meet at a corner', () 
   }
 });
 
-test('a place is the same after it was converted to tiles and back', () => {
-  forFreeStarts((map, { to }) => assert.deepEqual(map.placeOf(map.pointOf(to)), to));
+test('a place is the same after it was converted to tiles and back', async () => {
+  await forFreeStarts((map, { to }) => assert.deepEqual(map.placeOf(map.pointOf(to)), to));
 });
 
 test('the free share of a line ends at the edge of the first obstacle', () => {

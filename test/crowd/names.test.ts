@@ -1,14 +1,14 @@
 // The names of test players: what the world accepts, unique, and the same in every run.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { accountOf, worldNameOf } from '../../src/crowd/names.ts';
 import { register } from '../../src/wire/calls/calls.ts';
 import { worldName } from '../../src/world/names/world-name.ts';
 
-test('every account and every name is of the form that the world accepts', () => {
+test('every account and every name is of the form that the world accepts', async () => {
   const seeds = fc.integer({ min: 0, max: 1_000_000 });
-  fc.assert(
+  await fc.assert(
     fc.property(seeds, fc.integer({ min: 1, max: 10_000 }), (seed, number) => {
       register.args.parse(accountOf({ world: 'world-0123456789ab', seed, number }), 'account');
       worldName.parse(worldNameOf({ seed, number }), 'name');

@@ -1,7 +1,7 @@
 // Where places are on the page, and which place is under a finger.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Camera } from '../../src/dashboard/globe/camera.ts';
 import { sidesOf } from '../../src/dashboard/land.ts';
 
@@ -19,10 +19,10 @@ test('what is looked at is in the middle, what lies behind is not seen', () => {
   assert.equal(camera().placeAt({ x: 1, y: 1 }), undefined);
 });
 
-test('the place at the point of a place is that place, from every side of the Earth', () => {
+test('the place at the point of a place is that place, from every side of the Earth', async () => {
   const lat = fc.double({ min: -80, max: 80, noNaN: true });
   const lon = fc.double({ min: -179, max: 179, noNaN: true });
-  fc.assert(
+  await fc.assert(
     fc.property(lat, lon, lat, lon, (...[fromLat, fromLon, placeLat, placeLon]) => {
       const view = camera(fromLat, fromLon);
       const at = view.project({ lat: placeLat, lon: placeLon });
@@ -43,7 +43,11 @@ test('the Earth turns with the hand, over the antimeridian, and never over a pol
 });
 
 test('a line cuts off the side with fewer nodes, and nobody where all stand on one side', () => {
-  const seen = [{ name: 'eu', x: 100, y: 50 }, { name: 'asia', x: 300, y: 50 }, { name: 'global-3', x: 110, y: 60 }];
+  const seen = [
+    { name: 'eu', x: 100, y: 50 },
+    { name: 'asia', x: 300, y: 50 },
+    { name: 'global-3', x: 110, y: 60 },
+  ];
   assert.deepEqual(sidesOf(seen, { x: 200, y: 0 }, { x: 200, y: 100 }), ['asia']);
   assert.deepEqual(sidesOf(seen, { x: 200, y: 100 }, { x: 200, y: 0 }), ['asia']);
   assert.deepEqual(sidesOf(seen, { x: 400, y: 0 }, { x: 400, y: 100 }), []);

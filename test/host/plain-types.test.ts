@@ -1,7 +1,7 @@
 // Types as the compiler writes them, read as forms of a description.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { InvalidInputError } from '../../src/base/errors.ts';
 import { TypeReader } from '../../src/host/code/call-answers.ts';
 
@@ -26,11 +26,11 @@ test('each type of plain data has its form', () => {
   for (const [written, form] of forms) assert.deepEqual(formOf(written), form, written);
 });
 
-test('a union has one form, in whatever order the compiler names its types', () => {
+test('a union has one form, in whatever order the compiler names its types', async () => {
   const members = ['"a"', '"b"', 'number', 'null', '{ a: number; }', '{ b: string; }[]', 'boolean'];
   const [first] = members;
   assert.ok(first !== undefined);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.shuffledSubarray(members, { minLength: 1 }), (some) => {
       assert.deepEqual(formOf(some.join(' | ')), formOf(some.toSorted().join(' | ')));
     }),

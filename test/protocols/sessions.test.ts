@@ -1,7 +1,7 @@
 // Exactly once: thesis 6.3. The inner machine here is a list of everything it was given.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ByteReader, ByteWriter } from '../../src/base/bytes.ts';
 import { CorruptionError, InvalidInputError } from '../../src/base/errors.ts';
 import { exactlyOnce, FIRST_LIMITS, type SessionHead, type SessionLimits } from '../../src/protocols/sessions.ts';
@@ -202,8 +202,8 @@ const anyStep = fc.record(
   { noNullPrototype: true },
 );
 
-test('whatever comes, no number is applied twice, answers stay, and replicas agree', () => {
-  fc.assert(
+test('whatever comes, no number is applied twice, answers stay, and replicas agree', async () => {
+  await fc.assert(
     fc.property(fc.array(anyStep, { maxLength: 80 }), (steps) => {
       const group = new TestGroup({ sessionsMax: 2 });
       const replica = new TestGroup({ sessionsMax: 2 });

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SortedRuns } from '../../src/protocols/session-table.ts';
 
-test('whatever is added and taken, it is the sorted list that a plain one would be', () => {
+test('whatever is added and taken, it is the sorted list that a plain one would be', async () => {
   const anyStep = fc.oneof(
     { weight: 20, arbitrary: fc.record({ add: fc.integer({ min: 0, max: 10_000 }) }) },
     fc.record({ takeBelow: fc.integer({ min: 0, max: 10_000 }) }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyStep, { minLength: 0, maxLength: 900, size: 'max' }), (steps) => {
       const runs = new SortedRuns<number>((one, other) => one < other);
       let plain: number[] = [];
@@ -38,5 +38,8 @@ test('a walk sees the moment at which it began, though items come and go meanwhi
   runs.takeWhile((item) => item < 700);
   const seen: unknown[] = [];
   for (let step = walk.next(); step.done !== true; step = walk.next()) seen.push(step.value);
-  assert.deepEqual(seen, Array.from({ length: 999 }, (_, place) => 2 * place + 2));
+  assert.deepEqual(
+    seen,
+    Array.from({ length: 999 }, (_, place) => 2 * place + 2),
+  );
 });

@@ -1,7 +1,7 @@
 // Gives fast-check its seed, which it would otherwise take from the clock. `tools/test.ts` loads this before each file.
 //
 // The quick and long sets always play the same cases. The whole suite looks for new ones, by the commit's hash.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { untilNight } from './nightly.ts';
 import { SAMPLE } from './sample.ts';
 

@@ -2,7 +2,7 @@
 //
 // `any-order.test.ts` judges where gold and items are in the end, `released-shards.test.ts` that a release came to the same.
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Audit } from '../../src/wire/calls/calls.ts';
 import type { ShardsAudit } from '../../src/wire/economy/shard-calls.ts';
 import { EU, HUB, type LinkedShards, SECOND, THIRD } from './linked-shards.ts';

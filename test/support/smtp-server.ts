@@ -37,7 +37,7 @@ let load: NodeJS.Require | undefined;
 /** With `secure`, it has a certificate that nobody trusts. It refuses an address such as `451@example.com` with that code. */
 export async function startSmtpServer(t: Ending, secure = false): Promise<{ url: string; mails: ReceivedMail[] }> {
   const mails: ReceivedMail[] = [];
-  load ??= fetchedPackages(['smtp-server@3.21.7']);
+  load ??= fetchedPackages(['smtp-server@3.23.9']);
   const server = new (load('smtp-server').SMTPServer as new (options: ServerOptions) => Server)({
     secure,
     allowInsecureAuth: true,

@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { commitHash } from '../../tools/commit-hash.ts';
 import { hideNightTests } from '../../tools/hide-night-tests.ts';
 import { inEqualGroups, secondsOfRun, slowFilesAfter } from '../../tools/test-times.ts';
@@ -31,8 +31,8 @@ test('a folder without a history has a fixed sample, even inside another reposit
   assert.equal(commitHash(import.meta.dirname), 'no-git');
 });
 
-test("property tests don't take their seed from the clock", () => {
-  assert.deepEqual(fc.sample(fc.integer()), fc.sample(fc.integer()));
+test("property tests don't take their seed from the clock", async () => {
+  assert.deepEqual(await fc.sample(fc.integer()), await fc.sample(fc.integer()));
 });
 
 test('the sets name only files that exist, and a new file with real processes runs for its subject', () => {

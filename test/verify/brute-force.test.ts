@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Random } from '../../src/base/random.ts';
 import { checkerOf } from '../../src/verify/linearizability.ts';
 import type { Action, Model } from '../../src/verify/model.ts';
@@ -11,14 +11,7 @@ import { lock } from '../../src/verify/models/lock.ts';
 import { ownership } from '../../src/verify/models/ownership.ts';
 import { register } from '../../src/verify/models/register.ts';
 import { bruteForce, type Event, historyOf, play, type Truth } from '../support/histories.ts';
-import {
-  bankTruth,
-  counterTruth,
-  listTruth,
-  lockTruth,
-  ownershipTruth,
-  registerTruth,
-} from '../support/truths.ts';
+import { bankTruth, counterTruth, listTruth, lockTruth, ownershipTruth, registerTruth } from '../support/truths.ts';
 
 const BALANCES: Event = { type: 'init', value: { a0: 3, a1: 3, a2: 3 } };
 
@@ -44,8 +37,8 @@ function agreesWithBruteForce<State, Step extends Action>(
     });
   const drawn = fc.record({ seed: fc.nat(), uncertainPercent: fc.constantFrom(0, 0, 30) });
 
-  test(`${name}: what a right world answered is accepted, with the order that it claims and without`, () => {
-    fc.assert(
+  test(`${name}: what a right world answered is accepted, with the order that it claims and without`, async () => {
+    await fc.assert(
       fc.property(drawn, fc.boolean(), ({ seed, uncertainPercent }, isOrdered) => {
         const options = { operations: 40, clients: 5, uncertainPercent, isOrdered };
         assert.deepEqual(faultsIn(play(newTruth(), new Random(seed), options)), []);
@@ -54,8 +47,8 @@ function agreesWithBruteForce<State, Step extends Action>(
     );
   });
 
-  test(`${name}: of a few operations exactly those are rejected that no order explains`, () => {
-    fc.assert(
+  test(`${name}: of a few operations exactly those are rejected that no order explains`, async () => {
+    await fc.assert(
       fc.property(drawn, ({ seed, uncertainPercent }) => {
         const random = new Random(seed);
         const options = { operations: 7, clients: 4, uncertainPercent, isOrdered: true };
@@ -73,7 +66,7 @@ function agreesWithBruteForce<State, Step extends Action>(
   });
 }
 
-test('the ways that blame passes over lead nowhere: the verdicts are the same without places', () => {
+test('the ways that blame passes over lead nowhere: the verdicts are the same without places', async () => {
   const blind: typeof bank = {
     ...bank,
     open(part) {
@@ -81,7 +74,7 @@ test('the ways that blame passes over lead nowhere: the verdicts are the same wi
       return problem;
     },
   };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(), (seed) => {
       const random = new Random(seed);
       const options = { operations: 24, clients: 5, uncertainPercent: 10 };

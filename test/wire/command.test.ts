@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { InvalidInputError } from '../../src/base/errors.ts';
 import {
   askedCommand,
@@ -25,20 +25,20 @@ const anyCommand: fc.Arbitrary<CommandEnvelope> = fc.record({
   args: fc.uint8Array({ maxLength: 100 }),
 });
 
-test('a command is read as it was written', () => {
-  fc.assert(
+test('a command is read as it was written', async () => {
+  await fc.assert(
     fc.property(anyCommand, (command) => {
       assert.deepEqual(decodeCommand(encodeCommand(command)), { ...command });
     }),
   );
 });
 
-test('a command has the place of its caller behind all else, and is asked for again without it', () => {
+test('a command has the place of its caller behind all else, and is asked for again without it', async () => {
   const place = fc.record(
     { lat: fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 }), lon: fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 }) },
     { noNullPrototype: true },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(anyCommand, place, (command, at) => {
       const [asked, placed] = [encodeCommand(command), encodeCommand({ ...command, at })];
       assert.deepEqual(decodeCommand(placed), { ...command, at });
@@ -51,8 +51,8 @@ test('a command has the place of its caller behind all else, and is asked for ag
   );
 });
 
-test('the head of a command says what the whole says, and is read even when the rest is cut', () => {
-  fc.assert(
+test('the head of a command says what the whole says, and is read even when the rest is cut', async () => {
+  await fc.assert(
     fc.property(anyCommand, (command) => {
       const { session, sessionExpiresAtMs, number, answeredBelow } = command;
       const bytes = encodeCommand({ ...command, player: 0, call: '', args: new Uint8Array(0) });
@@ -112,8 +112,8 @@ test('a detail without end is cut, whatever its characters, and still read', () 
   assert.equal(read.kind === 'rejected' ? read.detail?.length : undefined, 512);
 });
 
-test('no bytes make a reply do anything but decode or refuse', () => {
-  fc.assert(
+test('no bytes make a reply do anything but decode or refuse', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => {
       try {
         decodeReply(bytes);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { InvalidInputError } from '../../src/base/errors.ts';
 import { encodeFrames, FRAME_HEADER_BYTES, FrameReader, FrameWriter } from '../../src/wire/peers/frame.ts';
 
@@ -10,9 +10,9 @@ const bodiesOf = (reader: FrameReader, chunk: Uint8Array): readonly Uint8Array[]
   return bodies;
 };
 
-test('frames come out in order and whole, however the stream was cut', () => {
+test('frames come out in order and whole, however the stream was cut', async () => {
   const anyBodies = fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(anyBodies, fc.array(fc.integer({ min: 1, max: 200 })), (sent, cuts) => {
       const stream = encodeFrames(sent);
       const reader = new FrameReader();

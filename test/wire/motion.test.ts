@@ -1,7 +1,7 @@
 // Motion frames: what is written is read again, and bytes that nobody wrote are refused.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ByteWriter } from '../../src/base/bytes.ts';
 import { InvalidInputError } from '../../src/base/errors.ts';
 import {
@@ -31,8 +31,8 @@ function tickFrame(timeMs: number, avatars: readonly Avatar[]): Uint8Array {
   return writer.finish();
 }
 
-test('an update is read as it was written', () => {
-  fc.assert(fc.property(update, (given) => assert.deepEqual(decodeUpdate(encodeUpdate(given)), given)));
+test('an update is read as it was written', async () => {
+  await fc.assert(fc.property(update, (given) => assert.deepEqual(decodeUpdate(encodeUpdate(given)), given)));
 });
 
 test('an update has the bytes that the documentation gives', () => {
@@ -41,8 +41,8 @@ test('an update has the bytes that the documentation gives', () => {
   assert.equal(Buffer.from(bytes).toString('hex'), '0404030201feffffffffffffff0d0c0b0a0201feff');
 });
 
-test('a tick frame is read as it was written', () => {
-  fc.assert(
+test('a tick frame is read as it was written', async () => {
+  await fc.assert(
     fc.property(u32, fc.array(avatar, { maxLength: 50 }), (timeMs, avatars) => {
       const read = decodeServerMotion(tickFrame(timeMs, avatars.map(insideTurn)));
       assert.deepEqual(read, { kind: 'tick', timeMs, avatars: avatars.map(insideTurn) });
@@ -68,9 +68,9 @@ test('a tick frame tells where somebody is at its time, and how he goes on', () 
   });
 });
 
-test('a correction is read as it was written, with each of its reasons', () => {
+test('a correction is read as it was written, with each of its reasons', async () => {
   const reason = fc.constantFrom('too-fast', 'outside-region', 'not-in-the-world', 'moved', 'blocked');
-  fc.assert(
+  await fc.assert(
     fc.property(update, reason, ({ sequence, ...place }, why) => {
       const correction = { sequence, lat: place.lat, lon: place.lon, reason: why } as const;
       const read = decodeServerMotion(encodeCorrection(correction));
@@ -120,9 +120,9 @@ test('places that are not on Earth are refused', () => {
   }
 });
 
-test('no bytes whatever lead to anything but a frame or a refusal', () => {
+test('no bytes whatever lead to anything but a frame or a refusal', async () => {
   const start = fc.constantFrom(0, 1, 2, 3, 4, 5, 6, 255);
-  fc.assert(
+  await fc.assert(
     fc.property(start, fc.uint8Array({ maxLength: 40 }), (kind, rest) => {
       for (const read of [decodeUpdate, decodeServerMotion]) {
         try {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { InvalidInputError } from '../../src/base/errors.ts';
 import { nodeId } from '../../src/base/id.ts';
 import {
@@ -83,8 +83,8 @@ test('a refusal says whether its log is overloaded, in bytes that earlier releas
   assert.deepEqual([...sent(overloaded(40))], [...sent(plain).subarray(0, -1), 41]);
 });
 
-test('no bytes do anything but decode or be refused', () => {
-  fc.assert(
+test('no bytes do anything but decode or be refused', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 60 }), fc.integer({ min: 0, max: 9 }), (bytes, tag) => {
       try {
         decodePeerMessage(Uint8Array.of(tag, ...bytes));

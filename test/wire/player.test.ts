@@ -1,7 +1,7 @@
 // Player frames: what is read is what was written, and whatever else comes is refused with a sentence.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { InvalidInputError, type Outcome } from '../../src/base/errors.ts';
 import {
   closings,
@@ -100,13 +100,13 @@ test('each malformed frame is refused with what to mend', () => {
   assert.match(refusalOf(long), /at most 16384/);
 });
 
-test('any text is either a frame or refused by an InvalidInputError', () => {
+test('any text is either a frame or refused by an InvalidInputError', async () => {
   const texts = fc.oneof(
     fc.string(),
     fc.json(),
     fc.object().map((value) => JSON.stringify(value)),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (text) => {
       refusalOf(text);
       try {

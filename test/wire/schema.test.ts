@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ByteWriter } from '../../src/base/bytes.ts';
 import { InvalidInputError, InvariantError } from '../../src/base/errors.ts';
 import {
@@ -47,8 +47,8 @@ const refuses = <Value>(schema: Schema<Value>, ...inputs: unknown[]): void => {
   });
 };
 
-test('a value that parses comes back out of its bytes as it went in', () => {
-  fc.assert(
+test('a value that parses comes back out of its bytes as it went in', async () => {
+  await fc.assert(
     fc.property(anyLetter, (value) => {
       const parsed = letter.parse(JSON.parse(JSON.stringify(value)), 'args');
       assert.deepEqual(decodeWith(letter, encodeWith(letter, parsed)), parsed);
@@ -57,8 +57,8 @@ test('a value that parses comes back out of its bytes as it went in', () => {
   );
 });
 
-test('no bytes make a schema do anything but decode or refuse, and what decodes also parses', () => {
-  fc.assert(
+test('no bytes make a schema do anything but decode or refuse, and what decodes also parses', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
       let value;
       try {
@@ -72,8 +72,8 @@ test('no bytes make a schema do anything but decode or refuse, and what decodes 
   );
 });
 
-test('no JSON makes a schema do anything but parse or refuse', () => {
-  fc.assert(
+test('no JSON makes a schema do anything but parse or refuse', async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), (input) => {
       try {
         letter.parse(input, 'args');
@@ -114,10 +114,7 @@ test('text is refused when it is too short, too long, of another form, or half a
   refuses(text(2, 4), 'a', 'abcde', 7, null, ['ab'], 'ab\u{d800}');
   refuses(text(1, 9, /^[a-z]+$/, 'a-z'), 'Abc', 'abc\n', 'ab c', '');
   assert.equal(text(1, 4).parse('😀😀', 'args'), '😀😀');
-  assert.throws(
-    () => decodeWith(text(1, 9, /^[a-z]+$/), new ByteWriter().text('A').finish()),
-    InvalidInputError,
-  );
+  assert.throws(() => decodeWith(text(1, 9, /^[a-z]+$/), new ByteWriter().text('A').finish()), InvalidInputError);
 });
 
 test('a refusal names the place of the fault', () => {

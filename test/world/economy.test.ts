@@ -3,7 +3,7 @@
 // The model is as plain as the rules read: it scans everything, locks nothing, and knows no bytes.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { crc32c } from '../../src/base/crc32c.ts';
 import type { Audit, HoldingsView } from '../../src/wire/calls/calls.ts';
 import { FIRST_GOLD, FIRST_ITEMS, holdings } from '../../src/system/holdings.ts';
@@ -72,8 +72,8 @@ const anyStep = fc.oneof(
 );
 type Step = typeof anyStep extends fc.Arbitrary<infer Value> ? Value : never;
 
-test('the economy does what its model does, whatever players ask and however it arrives', () => {
-  fc.assert(
+test('the economy does what its model does, whatever players ask and however it arrives', async () => {
+  await fc.assert(
     fc.property(fc.array(anyStep, { maxLength: 120, size: 'max' }), (steps) => {
       const run = new Run();
       for (const step of steps) run.take(step);

@@ -1,7 +1,7 @@
 // What an exception in a studio's feature costs: the call that it was thrown at, on every copy alike.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Slices } from '../../src/base/slices.ts';
 import { slicesOf } from '../../src/protocols/state-machine.ts';
 import { deliverEvents, encodeEvent } from '../../src/wire/events/events.ts';
@@ -37,7 +37,7 @@ for (const isLogged of [true, false])
     assert.notDeepEqual(group.machine.snapshot(), before);
   });
 
-test('copies come to the same state wherever they begin, whatever throws, and however it is undone', () => {
+test('copies come to the same state wherever they begin, whatever throws, and however it is undone', async () => {
   const deed = fc.record({
     player: fc.integer({ min: 1, max: 3 }),
     key: fc.integer({ min: 0, max: 20 }),
@@ -47,7 +47,7 @@ test('copies come to the same state wherever they begin, whatever throws, and ho
     saves: fc.boolean(),
     passedMs: fc.integer({ min: 0, max: 20_000 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(deed, { maxLength: 40 }), (deeds) => {
       const [first, other] = [new AskedGroup(economy(true)), new AskedGroup(economy(false))];
       let pokes = 0;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { crc32c } from '../../src/base/crc32c.ts';
 import { CorruptionError, ForeignDataError, InvalidInputError, InvariantError } from '../../src/base/errors.ts';
 import { decodeReply, encodeCommand, encodeQuery } from '../../src/wire/calls/command.ts';
@@ -36,10 +36,10 @@ test('an answer carries the place in the log that decided it', () => {
   assert.equal(group.query(1, 'names.of', { player: 1 }).order, 2);
 });
 
-test('bytes that are no command are a decided refusal, and the group goes on', () => {
+test('bytes that are no command are a decided refusal, and the group goes on', async () => {
   const group = new AskedGroup([names]);
   const before = group.machine.snapshot();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 80 }), (bytes) => {
       const reply = decodeReply(group.apply(bytes));
       assert.equal(reply.kind, 'rejected');

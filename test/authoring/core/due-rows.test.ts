@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, reject, t, table, takes, world } from 'bluemarble';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AuthoredGroup } from '../../support/authored-group.ts';
 
 const MINUTE_MS = 60_000;
@@ -30,7 +30,7 @@ interface Candle {
   readonly left: number;
 }
 
-test('rows come once for each time, in their order, like in a list that is searched each time', () => {
+test('rows come once for each time, in their order, like in a list that is searched each time', async () => {
   const deed = fc.record({
     candle: fc.nat(6),
     in: fc.option(fc.nat(2 * MINUTE_MS)),
@@ -38,7 +38,7 @@ test('rows come once for each time, in their order, like in a list that is searc
     passedMs: fc.nat(MINUTE_MS),
     what: fc.constantFrom('put', 'put', 'snuff', 'restart'),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(deed, { maxLength: 25 }), (deeds) => {
       const group = new AuthoredGroup(world({ candles }));
       const ask = group.player(1);

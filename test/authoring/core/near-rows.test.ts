@@ -1,7 +1,7 @@
 // Rows near a place: those that stand and those that walk, anywhere on Earth and at any time.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { feature, t, table, takes, world } from 'bluemarble';
 import { distanceMm, LAT_MAX, normalPlace } from '../../../src/base/earth.ts';
 import type { Place } from '../../../src/wire/calls/calls.ts';
@@ -28,8 +28,8 @@ function moved({ lat, lon }: Place, [north, east]: readonly [number, number]): P
   return normalPlace({ lat: Math.max(-LAT_MAX, Math.min(LAT_MAX, lat + north)), lon: lon + east });
 }
 
-test('a search finds exactly the rows that are near by then', () => {
-  fc.assert(
+test('a search finds exactly the rows that are near by then', async () => {
+  await fc.assert(
     fc.property(
       anywhere,
       fc.array(fc.tuple(step, step, fc.integer({ min: 1, max: 100 })), { minLength: 1, maxLength: 12 }),
@@ -57,9 +57,9 @@ test('a search finds exactly the rows that are near by then', () => {
   );
 });
 
-test('a thing that is sent anywhere on Earth goes 500 metres at most, and then on', () => {
+test('a thing that is sent anywhere on Earth goes 500 metres at most, and then on', async () => {
   const ask = new AuthoredGroup(world({ herds })).player(1);
-  fc.assert(
+  await fc.assert(
     fc.property(anywhere, anywhere, fc.integer({ min: 1, max: 100 }), (from, to, speed) => {
       const place = ask('herds.go', { from, to, speed }) as Spot;
       const end = placeAt(place, Number.MAX_SAFE_INTEGER);

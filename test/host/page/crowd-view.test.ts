@@ -1,7 +1,7 @@
 // What pages are told of everybody on Earth: once in full, then what changed.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CrowdMap } from '../../../src/dashboard/crowd-map.ts';
 import { CrowdView } from '../../../src/host/page/page-stream.ts';
 import { decodeCrowd, type Dot } from '../../../src/wire/page/watch.ts';
@@ -86,12 +86,12 @@ test('frames stay below the size of a message, however many players there are', 
   assert.equal(reported(book, 0).page.count, 20_000);
 });
 
-test('whatever comes about, pages that hear all, some or nothing of it end alike', () => {
+test('whatever comes about, pages that hear all, some or nothing of it end alike', async () => {
   const crowd = fc.uniqueArray(fc.record({ player: fc.integer({ min: 1, max: 12 }), east: fc.nat(3) }), {
     selector: ({ player }) => player,
   });
   const steps = fc.array(fc.record({ region: fc.nat(2), crowd, isHeard: fc.boolean() }), { maxLength: 30 });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (taken) => {
       const book = new CrowdView();
       const page = new CrowdMap();

@@ -22,7 +22,7 @@ interface Refresh {
 }
 type Me = Player<OfferedWorld>;
 
-const load = fetchedPackages(['happy-dom@21.0.4', 'react-dom@19.3.1', 'react-refresh@0.19.0'], ['react']);
+const load = fetchedPackages(['happy-dom@21.1.2', 'react-dom@19.3.1', 'react-refresh@0.19.0'], ['react']);
 const window = new (load('happy-dom').Window)();
 Object.assign(globalThis, { window, document: window.document, IS_REACT_ACT_ENVIRONMENT: true });
 const refresh = load('react-refresh/runtime') as Refresh;

@@ -84,6 +84,13 @@ test('the digest of compiled code depends on no folder, line end or release', as
   }
 });
 
+test('the digest of compiled code with a comment behind a statement stays as worlds have stored it', async (t) => {
+  const { digest } = await load(t, {
+    'world.ts': 'enum Shape { Coin }\nMath.abs(1); // why\nexport default Shape.Coin;',
+  });
+  assert.equal(digest.slice(0, 16), '25cbe9ceeff3a582');
+});
+
 test('the digest changes if two aliases swap their files', async (t) => {
   const digestWith = async (buy: string, sell: string) => {
     const loaded = await load(t, {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { readDescription } from '../../../src/codegen/read-description.ts';
 import { worldSource } from '../../../src/codegen/world-source.ts';
 import { checkLiveQueries, liveSeeds } from '../../support/live/property.ts';
@@ -31,7 +31,7 @@ async function run(t: TestContext, option: string, culture: string): Promise<Dri
 test('the C# client passes the vectors', { skip: withoutMono }, async (t) => {
   const drive = await run(t, '-checked-', 'invariant');
   await t.test('it judges random lines on random maps as the server does', async () => {
-    const agrees = fc.asyncProperty(fc.oneof(anyLine, anyLineWithEdges), async (line) =>
+    const agrees = fc.property(fc.oneof(anyLine, anyLineWithEdges), async (line) =>
       assert.deepEqual(await drive({ do: 'line', ...line }), judgedLine(line)),
     );
     await fc.assert(agrees, { numRuns: 600 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   type Checks,
   decode,
@@ -80,7 +80,7 @@ test('the same bytes are taken when nothing is wrong with them', () => {
   assert.equal(decode(LWWRegister, written, { nowMs: NOW_MS }).kind, 'done');
 });
 
-test('bytes that were altered or cut are read as a state that can be written, or refused', () => {
+test('bytes that were altered or cut are read as a state that can be written, or refused', async () => {
   const roster = new ORMap(mapOf(LWWRegister));
   for (let player = 0; player < 4; player++)
     roster
@@ -91,7 +91,7 @@ test('bytes that were altered or cut are read as a state that can be written, or
   const sound = encode(roster.state);
   const place = fc.integer({ min: 0, max: sound.length - 1 });
   const alteration = fc.tuple(place, fc.integer({ min: 0, max: 255 }), place);
-  fc.assert(
+  await fc.assert(
     fc.property(alteration, ([at, byte, cut]) => {
       const altered = sound.with(at, byte).slice(0, cut % 3 === 0 ? cut : sound.length);
       const read = decode(mapOf(mapOf(LWWRegister)), altered);

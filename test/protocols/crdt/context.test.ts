@@ -1,7 +1,7 @@
 // Contexts with very many spans, as a copy has them while it's being fed.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { atOnce } from '../../../src/base/slices.ts';
 import { decodeInSlices, encodeInSlices } from '../../../src/protocols/crdt/codec.ts';
 import { SPANS_PER_SLICE } from '../../../src/protocols/crdt/context.ts';
@@ -40,7 +40,7 @@ const filled = fc.tuple(numberUpTo(NUMBERS / 2), numberUpTo(4), additions).map((
   return { context, numbers };
 });
 
-test('a context of many pages behaves like a set of numbers', () => {
+test('a context of many pages behaves like a set of numbers', async () => {
   const property = fc.property(filled, filled, (a, b) => {
     const own = rowsOf((number) => a.numbers.has(number));
     const both = rowsOf((number) => a.numbers.has(number) || b.numbers.has(number));
@@ -65,7 +65,7 @@ test('a context of many pages behaves like a set of numbers', () => {
       rowsOf((n) => n <= NUMBERS / 2 && (a.numbers.has(n) || b.numbers.has(n))),
     );
   });
-  fc.assert(property, { numRuns: 60, seed: 1 });
+  await fc.assert(property, { numRuns: 60, seed: 1 });
 });
 
 test('a join rewrites as much of a large context as of a small one', () => {

@@ -8,7 +8,7 @@ import { SUBJECTS } from './subjects.ts';
 const cases = untilNight === false ? 10_000 : 400;
 
 for (const subject of SUBJECTS) {
-  test(`${subject.name} keeps all laws of convergent types`, () => {
-    uphold(Object.keys(LAWS) as LawName[], subject, SOUND, cases);
+  test(`${subject.name} keeps all laws of convergent types`, async () => {
+    await uphold(Object.keys(LAWS) as LawName[], subject, SOUND, cases);
   });
 }

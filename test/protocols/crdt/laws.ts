@@ -1,6 +1,6 @@
 // The laws of convergent types. Each is a function of a drawn script that throws when it is broken.
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { encode, RecentDeltas, State } from '../../../src/protocols/crdt/index.ts';
 import type { Dots, Store } from '../../../src/protocols/crdt/dot-store.ts';
 import { History, type Machinery, type Regime, type Replica } from './history.ts';
@@ -171,22 +171,18 @@ export const LAWS = {
 
 export type LawName = keyof typeof LAWS;
 
-/** Throws, with the shortest script found, when one of the laws is broken. */
-export function uphold(laws: readonly LawName[], subject: Subject, machinery: Machinery, cases: number): void {
-  fc.assert(propertyOf(laws, subject, machinery), { numRuns: cases, seed: SEED });
+/** Rejects, with the shortest script found, when one of the laws is broken. */
+export function uphold(laws: readonly LawName[], subject: Subject, machinery: Machinery, cases: number): Promise<void> {
+  return fc.assert(propertyOf(laws, subject, machinery), { numRuns: cases, seed: SEED });
 }
 
 /** What a law says of a faulty type; undefined when it finds nothing. */
-export function findFault(law: LawName, subject: Subject, machinery: Machinery): unknown {
+export function findFault(law: LawName, subject: Subject, machinery: Machinery): Promise<unknown> {
   const options = { numRuns: 1_000, seed: SEED, endOnFailure: true };
-  return fc.check(propertyOf([law], subject, machinery), options).errorInstance ?? undefined;
+  return fc.assert(propertyOf([law], subject, machinery), options).catch((error: Error) => error.cause);
 }
 
-function propertyOf(
-  laws: readonly LawName[],
-  subject: Subject,
-  machinery: Machinery,
-): fc.IProperty<[number[]]> {
+function propertyOf(laws: readonly LawName[], subject: Subject, machinery: Machinery): fc.Property<[number[]]> {
   const scripts = fc.array(fc.integer({ min: 0, max: STEP_MAX }), { maxLength: STEPS_MAX, size: 'max' });
   return fc.property(scripts, (script) => {
     for (const law of laws) LAWS[law](subject, machinery, script);

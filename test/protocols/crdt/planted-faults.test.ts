@@ -130,8 +130,8 @@ const FAULTS: readonly Fault[] = [
 ];
 
 for (const { what, law, subject, machinery } of FAULTS) {
-  test(`the law "${law}" is broken when ${what}`, () => {
-    const found = findFault(law, subject, { ...SOUND, ...machinery });
+  test(`the law "${law}" is broken when ${what}`, async () => {
+    const found = await findFault(law, subject, { ...SOUND, ...machinery });
     assert.ok(found instanceof assert.AssertionError, String(found));
   });
 }

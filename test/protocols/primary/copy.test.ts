@@ -1,7 +1,7 @@
 // One copy of a region, step by step: the rules that random faults seldom reach.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { InvalidInputError } from '../../../src/base/errors.ts';
 import { type NodeId, nodeId } from '../../../src/base/id.ts';
 import { decodeMessage, encodeMessage } from '../../../src/protocols/primary/codec.ts';
@@ -233,8 +233,8 @@ test('a message between copies arrives as it was sent', () => {
   assert.deepEqual(decodeMessage(encodeMessage(message)), message);
 });
 
-test('no bytes do anything but decode or be refused', () => {
-  fc.assert(
+test('no bytes do anything but decode or be refused', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 80 }), fc.integer({ min: 0, max: 7 }), (bytes, kind) => {
       try {
         decodeMessage(Uint8Array.of(kind, ...bytes));

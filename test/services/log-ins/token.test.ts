@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { issueToken, readToken } from '../../../src/services/log-ins/token.ts';
 import { plainSecrets } from '../../support/tiny-world.ts';
@@ -9,10 +9,10 @@ import { plainSecrets } from '../../support/tiny-world.ts';
 const secrets = plainSecrets();
 const session = { player: 7, session: 1_234_567, expiresAtMs: 1_800_000_000_000 };
 
-test('a token gives back the session it was made for', () => {
+test('a token gives back the session it was made for', async () => {
   const count = fc.integer({ min: 0, max: Number.MAX_SAFE_INTEGER });
   const sessions = fc.record({ player: count, session: count, expiresAtMs: count }, { noNullPrototype: true });
-  fc.assert(
+  await fc.assert(
     fc.property(sessions, (given) => {
       const token = issueToken(secrets, given);
       assert.match(token, /^[A-Za-z0-9_-]+$/);
@@ -35,10 +35,10 @@ test('a token of another key proves nothing', () => {
   assert.equal(readToken(secrets, token), undefined);
 });
 
-test('any other text is no token', () => {
+test('any other text is no token', async () => {
   const token = issueToken(secrets, session);
   for (const text of ['', 'A', '====', 'ÄÖ', token.slice(0, -1), `${token}A`, `${token}AA`, ` ${token}`]) {
     assert.equal(readToken(secrets, text), undefined, text);
   }
-  fc.assert(fc.property(fc.string(), (text) => readToken(secrets, text) === undefined));
+  await fc.assert(fc.property(fc.string(), (text) => readToken(secrets, text) === undefined));
 });

@@ -1,5 +1,5 @@
 // Makes random lines on random maps, and says what the server's geometry makes of a line.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { LatLon } from '../../../src/base/earth.ts';
 import { gridOf } from '../../../src/base/tile-grid.ts';
 import { type Plot, TileMap } from '../../../src/base/tile-map.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { InvariantError } from '../../../src/base/errors.ts';
 import { takeReachedLimits } from '../../../src/base/reached-limits.ts';
 import type { Audit, HoldingsView } from '../../../src/wire/calls/calls.ts';
@@ -167,8 +167,8 @@ const anyStep = fc.oneof(
 );
 type Step = typeof anyStep extends fc.Arbitrary<infer Value> ? Value : never;
 
-test('whatever is lost, doubled or late between logs, rare items and messages arrive once', () => {
-  fc.assert(
+test('whatever is lost, doubled or late between logs, rare items and messages arrive once', async () => {
+  await fc.assert(
     fc.property(fc.array(anyStep, { maxLength: 80, size: 'max' }), (steps) => {
       const run = new Run();
       for (const step of steps) run.take(step);

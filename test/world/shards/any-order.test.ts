@@ -1,15 +1,15 @@
 // Shards under any order of events: `test/support/shards-play.ts` says what players do.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { stall } from '../../sim/worlds/stall.ts';
 import type { Feature } from '../../../src/world/core/feature.ts';
 import { LinkedShards } from '../../support/linked-shards.ts';
 import { anyStep, ShardsPlay } from '../../support/shards-play.ts';
 
-test('in any order of events gold and items stay whole, and every player finds what is his', () => {
+test('in any order of events gold and items stay whole, and every player finds what is his', async () => {
   const done = new Set<string>();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyStep, { minLength: 60, maxLength: 160 }), (steps) => {
       const play = new ShardsPlay(new LinkedShards([stall as Feature]));
       for (const each of steps) play.do(each);

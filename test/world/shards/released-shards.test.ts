@@ -3,7 +3,7 @@
 // While a world is upgraded copies of both releases stand in one group. When this fails: `test/released/README.md`.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { stall } from '../../sim/worlds/stall.ts';
 import type { Command, Feature } from '../../../src/world/core/feature.ts';
 import type { Ledger } from '../../../src/world/ledger/ledger.ts';
@@ -57,10 +57,10 @@ for (const [title, bothMachines] of [
   ['three shards come to what they came to in e418477', besideRelease],
   ['three shards come to the same, whether exceptions are undone or states loaded again', besideReloaded],
 ] as const)
-  test(`in any order of events ${title}`, () => {
+  test(`in any order of events ${title}`, async () => {
     thrown = 0;
     const done = new Set<string>();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(anyStep, { minLength: 60, maxLength: 160 }), (steps) => {
         const play = new ShardsPlay(new LinkedShards([ofBoth], bothMachines));
         for (const each of steps) play.do(each);

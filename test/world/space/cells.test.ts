@@ -1,7 +1,7 @@
 // The grid of cells: who is within sight is in a cell that is seen, wherever on Earth.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { InvariantError } from '../../../src/base/errors.ts';
 import { ahead } from '../../../src/crowd/great-circle.ts';
 import type { Place } from '../../../src/wire/calls/calls.ts';
@@ -13,9 +13,9 @@ const SIGHT = 200;
 const cells = new Cells(SIGHT);
 const sees = (from: Place, to: Place): boolean => cells.around(cells.at(from)).includes(cells.at(to));
 
-test('two places within sight see the cells of each other, also at the poles and at 180 degrees', () => {
+test('two places within sight see the cells of each other, also at the poles and at 180 degrees', async () => {
   const sights = fc.constantFrom(20, 37, SIGHT, 1_000, 10_000);
-  fc.assert(
+  await fc.assert(
     fc.property(sights, anywhere, direction, share, (sight, a, bearing, part) => {
       const grid = new Cells(sight);
       const b = ahead(a, bearing, part * sight);
@@ -38,11 +38,11 @@ function cornerOf(grid: Cells, place: Place, step: Place): Place {
   return corner;
 }
 
-test('from the very corner of a cell one sees as far as sight', () => {
+test('from the very corner of a cell one sees as far as sight', async () => {
   const side = fc.constantFrom(-1, 1);
   const latitudes = fc.integer({ min: -899_990_000, max: 899_990_000 });
   const skew = fc.integer({ min: -500, max: 500 });
-  fc.assert(
+  await fc.assert(
     fc.property(latitudes, side, side, skew, (lat, northward, eastward, thousandths) => {
       const corner = cornerOf(cells, cornerOf(cells, { lat, lon: lat }, { lat: 0, lon: eastward }), {
         lat: northward,
@@ -56,8 +56,8 @@ test('from the very corner of a cell one sees as far as sight', () => {
   );
 });
 
-test('whoever sees a cell is seen from it', () => {
-  fc.assert(
+test('whoever sees a cell is seen from it', async () => {
+  await fc.assert(
     fc.property(anywhere, (place) => {
       const own = cells.at(place);
       for (const key of cells.around(own)) assert.ok(cells.around(key).includes(own));
@@ -66,8 +66,8 @@ test('whoever sees a cell is seen from it', () => {
   );
 });
 
-test('the cells seen are few, different, begin with the own one, and end near by', () => {
-  fc.assert(
+test('the cells seen are few, different, begin with the own one, and end near by', async () => {
+  await fc.assert(
     fc.property(anywhere, direction, share, (place, bearing, part) => {
       const around = cells.around(cells.at(place));
       assert.equal(around[0], cells.at(place));
@@ -113,9 +113,9 @@ test("a sight that the grid can't keep is a mistake of the program", () => {
   for (const sight of [0, 19, 10_001, Number.NaN]) assert.throws(() => new Cells(sight), InvariantError);
 });
 
-test('whoever is within some metres of a place is in one of the cells that are named for it, also near a pole', () => {
+test('whoever is within some metres of a place is in one of the cells that are named for it, also near a pole', async () => {
   const sizes = fc.tuple(fc.constantFrom(20, 25, SIGHT), fc.constantFrom(3, 20, 100, SIGHT));
-  fc.assert(
+  await fc.assert(
     fc.property(sizes, anywhere, fc.tuple(direction, share), ([size, metres], a, [bearing, part]) => {
       const grid = new Cells(size);
       const b = ahead(a, bearing, part * metres);

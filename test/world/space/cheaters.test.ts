@@ -1,7 +1,7 @@
 // What a changed client gains at a region: each line of "What a cheater gains" in docs/build/places.md, and no more.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { distanceMm } from '../../../src/base/earth.ts';
 import { type PlayerId, playerId } from '../../../src/base/id.ts';
 import { ahead } from '../../../src/crowd/great-circle.ts';
@@ -50,14 +50,14 @@ class Cheater {
   }
 }
 
-test('whatever a client does, rules see its player go at most 12 m/s, or not at all for ten seconds', () => {
+test('whatever a client does, rules see its player go at most 12 m/s, or not at all for ten seconds', async () => {
   const step = fc.record({
     what: fc.constantFrom('says', 'enters', 'leaves and enters', 'is away and enters', 'leaves'),
     waitMs: fc.integer({ min: 0, max: 5_000 }),
     bearing: direction,
     metres: fc.oneof(fc.integer({ min: 0, max: 40 }), fc.integer({ min: 0, max: 400 })),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(anywhere, fc.array(step, { maxLength: 40 }), (start, steps) => {
       const ann = new Cheater();
       ann.enter(start, 0);

@@ -1,7 +1,7 @@
 // The whole way of a walk: a client that tells seldom, a region that tells seldom, a viewer who predicts.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { distanceMm } from '../../../src/base/earth.ts';
 import { playerId } from '../../../src/base/id.ts';
 import { MotionLane, Others } from '../../../src/client/motion.ts';
@@ -88,8 +88,8 @@ const leg = fc.record({
   turn: fc.integer({ min: -200, max: 200 }).map((thousandths) => thousandths / 1_000),
 });
 
-test('who gets all frames knows every place to the stated bound, at poles and 180 degrees too', () => {
-  fc.assert(
+test('who gets all frames knows every place to the stated bound, at poles and 180 degrees too', async () => {
+  await fc.assert(
     fc.property(anywhere, fc.array(leg, { minLength: 1, maxLength: 6 }), (start, legs) => {
       const scene = new Scene(start);
       for (const { bearing, speed, steps, turn } of legs) {
@@ -115,9 +115,9 @@ test('a straight walk takes an update and a frame a second', () => {
   assert.ok(scene.frames - frames <= 30, `${scene.frames - frames} frames in 20 s`);
 });
 
-test('what lost frames leave wrong is right again after the next heartbeat', () => {
+test('what lost frames leave wrong is right again after the next heartbeat', async () => {
   const lost = fc.array(fc.boolean(), { minLength: 30, maxLength: 30 });
-  fc.assert(
+  await fc.assert(
     fc.property(anywhere, direction, lost, (start, bearing, losses) => {
       const scene = new Scene(start);
       for (const [step, isLost] of losses.entries()) {

@@ -1,5 +1,5 @@
 // Places for the tests of space: anywhere, and where seams would be.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Place } from '../../../src/wire/calls/calls.ts';
 import { LAT_MAX, LON_HALF_TURN } from '../../../src/base/earth.ts';
 

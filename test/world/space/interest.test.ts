@@ -1,7 +1,7 @@
 // Areas of interest against brute force: nobody within sight is missed, nobody waits, nothing is endless.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type PlayerId, playerId } from '../../../src/base/id.ts';
 import { ahead } from '../../../src/crowd/great-circle.ts';
 import type { Place } from '../../../src/wire/calls/calls.ts';
@@ -55,9 +55,9 @@ class Stage {
   }
 }
 
-test('everybody within sight is told of, and nobody beyond five times sight', () => {
+test('everybody within sight is told of, and nobody beyond five times sight', async () => {
   const crowd = fc.array(fc.tuple(direction, share), { minLength: 1, maxLength: 40 });
-  fc.assert(
+  await fc.assert(
     fc.property(anywhere, crowd, (centre, ways) => {
       const stage = new Stage();
       const places = ways.map(([bearing, part]) => ahead(centre, bearing, part * 4 * SIGHT));
@@ -77,14 +77,14 @@ test('everybody within sight is told of, and nobody beyond five times sight', ()
   );
 });
 
-test('it stays right while players move, leave and come back', () => {
+test('it stays right while players move, leave and come back', async () => {
   const step = fc.record({
     player: fc.integer({ min: 1, max: 12 }),
     gone: fc.boolean(),
     bearing: direction,
     part: share,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(anywhere, fc.array(step, { maxLength: 60 }), (centre, steps) => {
       const stage = new Stage();
       const here = new Map<number, Place>();
@@ -301,9 +301,9 @@ test('a viewer may be removed while he is being sent to, and all others still ge
   assert.equal(stage.interest.count, 0);
 });
 
-test('a look finds the nearest players where rules see them, in a crowd and at the poles', () => {
+test('a look finds the nearest players where rules see them, in a crowd and at the poles', async () => {
   const crowd = fc.array(fc.tuple(direction, share), { minLength: 1, maxLength: 60 });
-  fc.assert(
+  await fc.assert(
     fc.property(anywhere, crowd, fc.constantFrom(10, 40, 80), fc.constantFrom(3, 32), (from, people, metres, max) => {
       const interest = new Interest(SIGHT);
       const seen = new Map<number, Place>();

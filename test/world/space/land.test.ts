@@ -1,7 +1,7 @@
 // Land on made-up coasts: lakes, the antimeridian, a continent around a pole.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { InvariantError } from '../../../src/base/errors.ts';
 import { type CoastLine, createLand } from '../../../src/world/space/land.ts';
 import { anywhere, degrees } from './earth.ts';
@@ -16,7 +16,13 @@ const square = ring([0, 0], [0, 10], [10, 10], [10, 0]);
 test('inside a coast is land and outside is water', () => {
   const isLand = createLand([square]);
   assert.equal(isLand(degrees(5, 5)), true);
-  for (const [lat, lon] of [[5, -1], [5, 11], [-1, 5], [11, 5], [5, -175]] as const) {
+  for (const [lat, lon] of [
+    [5, -1],
+    [5, 11],
+    [-1, 5],
+    [11, 5],
+    [5, -175],
+  ] as const) {
     assert.equal(isLand(degrees(lat, lon)), false, `${lat} ${lon}`);
   }
 });
@@ -25,7 +31,10 @@ test('a lake in the land is water, and an island in the lake is land', () => {
   const lake = ring([2, 2], [8, 2], [8, 8], [2, 8]);
   const island = ring([4, 4], [4, 6], [6, 6], [6, 4]);
   const isLand = createLand([square, lake, island]);
-  assert.deepEqual([1, 3, 5].map((lat) => isLand(degrees(lat, 5))), [true, false, true]);
+  assert.deepEqual(
+    [1, 3, 5].map((lat) => isLand(degrees(lat, 5))),
+    [true, false, true],
+  );
 });
 
 test('a coast may be given in pieces, in any order and direction', () => {
@@ -67,13 +76,16 @@ test('a continent around the South Pole is land up to the pole itself', () => {
 
 test('a meridian through the corners of a coast is no exception', () => {
   const isLand = createLand([ring([0, 0], [5, 5], [0, 10], [-5, 5])]);
-  assert.deepEqual([6, 4, 0, -4, -6].map((lat) => isLand(degrees(lat, 5))), [false, true, true, true, false]);
+  assert.deepEqual(
+    [6, 4, 0, -4, -6].map((lat) => isLand(degrees(lat, 5))),
+    [false, true, true, true, false],
+  );
   assert.equal(isLand(degrees(-3, 0)), false);
   assert.equal(isLand(degrees(-3, 10)), false);
 });
 
-test('turned by any longitude, an island is the same island', () => {
-  fc.assert(
+test('turned by any longitude, an island is the same island', async () => {
+  await fc.assert(
     fc.property(anywhere, fc.integer({ min: -1_800_000_000, max: 1_799_999_999 }), (place, turn) => {
       const turned = square.map((value, at) => (at % 2 === 0 ? value : value + turn));
       const isThere = createLand([turned])({ lat: place.lat, lon: place.lon + turn });

@@ -1,7 +1,7 @@
 // Regions between meridians: every place belongs to one, also where the world's edges would meet.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { regionAt, within } from '../../../src/world/space/region-map.ts';
 import { anywhere, degrees } from './earth.ts';
 
@@ -11,8 +11,8 @@ const regions = [
   { name: 'east', westLon: 600_000_000, eastLon: -1_700_000_000 },
 ];
 
-test('regions side by side around the Earth give every place to exactly one of them', () => {
-  fc.assert(
+test('regions side by side around the Earth give every place to exactly one of them', async () => {
+  await fc.assert(
     fc.property(anywhere, (place) => {
       assert.equal(regions.filter((region) => within(region, place.lon)).length, 1);
     }),
@@ -32,9 +32,9 @@ test('a region whose west is greater than its east crosses the antimeridian', ()
   assert.equal(regionAt(regions, degrees(1, -170))?.name, 'west');
 });
 
-test('a region from a meridian around to the same one is the whole Earth', () => {
+test('a region from a meridian around to the same one is the whole Earth', async () => {
   const whole = { westLon: -1_800_000_000, eastLon: 1_800_000_000 };
-  fc.assert(fc.property(anywhere, (place) => assert.ok(within(whole, place.lon))));
+  await fc.assert(fc.property(anywhere, (place) => assert.ok(within(whole, place.lon))));
 });
 
 test('a place that no region holds belongs to none', () => {

@@ -1,7 +1,7 @@
 // One region: who may enter, how fast one may go, whose update counts, and what others hear of it.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { InvalidInputError } from '../../../src/base/errors.ts';
 import { playerId } from '../../../src/base/id.ts';
 import { ahead } from '../../../src/crowd/great-circle.ts';
@@ -97,9 +97,9 @@ test('a runner may run for ever, and one who is faster is put back where he was'
   assert.ok(gone < 10);
 });
 
-test('whatever the updates, nobody is ever farther on than the highest speed and a burst allow', () => {
+test('whatever the updates, nobody is ever farther on than the highest speed and a burst allow', async () => {
   const step = fc.tuple(direction, share, fc.integer({ min: 0, max: 4_000 }));
-  fc.assert(
+  await fc.assert(
     fc.property(anywhere, fc.array(step, { maxLength: 40 }), (start, steps) => {
       const walk = new Walk(start);
       let place: Place = start;

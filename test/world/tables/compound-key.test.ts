@@ -1,7 +1,7 @@
 // Rows in the order of keys and columns, also where several columns make the key.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ByteReader, ByteWriter } from '../../../src/base/bytes.ts';
 import { atOnce } from '../../../src/base/slices.ts';
 import { integer, nullable, text } from '../../../src/wire/schema.ts';
@@ -20,8 +20,8 @@ const pair: fc.Arbitrary<Pair> = fc.record({ word, number });
 const inOrder = (a: Pair, b: Pair): number =>
   a.word === b.word ? Math.sign(a.number - b.number) : a.word < b.word ? -1 : 1;
 
-test('keys of several columns are in the order of their values, and can be read', () => {
-  fc.assert(
+test('keys of several columns are in the order of their values, and can be read', async () => {
+  await fc.assert(
     fc.property(pair, pair, (a, b) => {
       const [one, other] = [compoundKey(a, keys), compoundKey(b, keys)];
       assert.equal(one === other ? 0 : one < other ? -1 : 1, inOrder(a, b));
@@ -42,14 +42,14 @@ const lots = () => {
 type Lot = { readonly kind: string; readonly lot: number; readonly gold: number | null };
 const keyOf = (lot: Partial<Lot>): string => compoundKey(lot, ['kind', 'lot']);
 
-test('a table is read in the order of keys and columns, from a row on, up and down, like a sorted list', () => {
+test('a table is read in the order of keys and columns, from a row on, up and down, like a sorted list', async () => {
   const lot = fc.record({ kind: fc.constantFrom('a', 'b', 'c'), lot: fc.nat(300), gold: fc.option(fc.nat(9)) });
   const bounds = fc.record({
     from: fc.option(fc.nat(9), { nil: undefined }),
     below: fc.option(fc.nat(9), { nil: undefined }),
     max: fc.nat(12),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(lot, { maxLength: 700 }),
       fc.array(lot, { maxLength: 50 }),
