@@ -8,6 +8,7 @@ import { firstTopology, withAllFeatures } from '../../../src/presets/world-topol
 import { withFirstRealms } from '../../../src/services/changes/first-realms.ts';
 import { issueKey } from '../../../src/services/outside/service-key.ts';
 import { findRealm, nodesOfRealm } from '../../../src/services/topology/realms.ts';
+import type { LoggedIn } from '../../../src/wire/calls/calls.ts';
 import type { StaffAnswer } from '../../../src/wire/staff/outside-call.ts';
 import {
   CLOSE_IN_REALM,
@@ -52,18 +53,23 @@ async function twoRealms() {
       return link.outcome(id) ?? {};
     };
     const { value } = await ask(way, { name, password: 'long enough' }, `${name}${++made}`.padEnd(16, '-'));
-    const { session, player } = value as { readonly session: number; readonly player: number };
+    const { session, player, token } = value as LoggedIn;
     const play = async (call: string): Promise<unknown> => {
       const { kind, reason } = await ask(call, null, `${session}.${++made}`);
       return reason ?? kind;
     };
     await play('holdings.open');
-    return Object.assign(() => play('farm.harvest'), { player, link });
+    return Object.assign(() => play('farm.harvest'), { player, link, token });
   };
   const link = (how: 'cut' | 'mend'): void => {
     for (const one of eu) for (const other of asia) seed.network[how](one, other);
   };
-  return { seed, eu: eu[0], asia: asia[0], order, harvester, link };
+  const restartAsia = async (): Promise<void> => {
+    for (const node of asia) await seed.stop(node);
+    for (const node of asia) seed.start(node);
+    for (const one of asia) for (const other of asia) seed.network.mend(one, other);
+  };
+  return { seed, eu: eu[0], asia: asia[0], order, harvester, link, restartAsia };
 }
 
 test('a cut realm closes a call by itself, and keeps it closed until an operator opens it there', async () => {
@@ -155,4 +161,35 @@ test("a realm keeps the longer of its own bans, lifts them, and bans nobody who 
   await seed.clock.live(8_000);
   assert.match(JSON.stringify(await order(eu, 'moderation.list', { player: bao.player })), /"value":\[\]/);
   assert.equal(await (await harvester('bao', asia, 'account.logIn'))(), 'done');
+});
+
+test("a realm's ban outlasts a restart during the cut, and then counts as one call of staff", async () => {
+  const { seed, eu, asia, order, harvester, link, restartAsia } = await twoRealms();
+  const [bao, chen] = [await harvester('bao', asia), await harvester('chen', asia)];
+  await seed.clock.live(1_000);
+  link('cut');
+  await order(asia, SANCTION_IN_REALM, { ...BAN, player: bao.player });
+  await restartAsia();
+  link('cut');
+  const answersAfterResume = async (token: string): Promise<readonly unknown[]> => {
+    const next = seed.link(asia);
+    const ask = async (asked: Record<string, unknown>) => {
+      const id = next.send(asked);
+      while (next.outcome(id) === undefined) await seed.clock.live(10);
+      return next.outcome(id) ?? {};
+    };
+    let resumed;
+    while ((resumed = await ask({ call: 'account.resume', args: { token } }))['kind'] !== 'done')
+      await seed.clock.live(250);
+    const commandId = `${(resumed['value'] as LoggedIn).session}.100`;
+    const answers = [await ask({ call: 'holdings.mine' }), await ask({ call: 'farm.harvest', args: null, commandId })];
+    return answers.map(({ kind, reason }) => reason ?? kind);
+  };
+  await seed.clock.live(3_000);
+  assert.deepEqual(await answersAfterResume(bao.token), ['player-banned', 'player-banned']);
+  assert.deepEqual(await answersAfterResume(chen.token), ['done', 'done']);
+  link('mend');
+  await seed.clock.live(8_000);
+  const unban = await order(eu, 'moderation.unban', { player: bao.player });
+  assert.partialDeepStrictEqual(unban, { kind: 'done', staffCall: 2 });
 });
