@@ -31,6 +31,7 @@ interface Carried<Kept> {
 export function offerSlots<Kept extends Offer>(converted: (offer: Kept) => Kept): SlotPart<Offers<Kept>> {
   return {
     owned: ['trade.offers'],
+    needsWholeSlot: true,
     // The rules tell the ledger's guard whose offers they need.
     watch() {},
     take(state, player) {

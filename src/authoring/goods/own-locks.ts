@@ -6,10 +6,10 @@
 // 3. Any rule can free goods that no feature claims. Code of 0.1.0 has locked goods without a record.
 import { InvalidInputError } from '../../base/errors.ts';
 import { NO_STACKS } from '../../wire/economy/goods.ts';
-import { GOLD, heldKey, type HeldTable, isAmount, STACKS } from '../../world/goods/held-rows.ts';
+import { GOLD, type HeldTable, isAmount, STACKS } from '../../world/goods/held-rows.ts';
 import { ItemLedger } from '../../world/ledger/item-ledger.ts';
 import type { Ledger, Stake } from '../../world/ledger/ledger.ts';
-import { type Claim, claimedBy, stockClaims } from '../../world/ledger/locks.ts';
+import { type Claim, claimedBy, onRecord, stockClaims } from '../../world/ledger/locks.ts';
 import { runningFeaturesOf } from '../../world/core/log-features.ts';
 import type { CallUnderWay } from '../core/capability.ts';
 import { lockedAmount, noteFreed } from './held-record.ts';
@@ -116,15 +116,4 @@ function recordedClaims({ ledger, call, held }: Unlocking, wanted: Wanted): read
       ? []
       : [{ feature: feature.name, amount, rows, isListed: listed.includes(feature.name) }];
   });
-}
-
-/** Returns how much of a player's gold, item or stack a feature has on record. */
-export function onRecord(
-  ledger: Ledger,
-  rows: HeldTable | undefined,
-  { player, item }: Pick<Wanted, 'player' | 'item'>,
-): number {
-  const row = rows?.get(heldKey(player, item));
-  if (row === undefined) return 0;
-  return isAmount(row) ? row.held : Number(ledger.rows.item(item)?.lockedIn === row.held);
 }

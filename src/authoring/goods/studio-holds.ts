@@ -13,7 +13,7 @@ import { homeHooksOf } from '../../world/division/home-hooks.ts';
 import type { ItemLedger } from '../../world/ledger/item-ledger.ts';
 import { runningFeaturesOf } from '../../world/core/log-features.ts';
 import type { CallUnderWay } from '../core/capability.ts';
-import { onRecord } from './own-locks.ts';
+import { onRecord } from '../../world/ledger/locks.ts';
 import { lockedAmount } from './held-record.ts';
 
 /** A feature with `.endOffers` rules has this method. It runs them inside the rule that takes the goods. */

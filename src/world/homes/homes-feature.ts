@@ -132,7 +132,7 @@ function standingOf(state: HomeState, nowMs: number): calls.HomesStanding {
     late: jobs.count('isLate', true),
     loans: away.size + loans.size + pledged.size + pledges.size,
     silent: [...peers].filter((peer) => isSilent(peer, nowMs)).map(({ log }) => log),
-    unfit: unfit.size,
+    unfit: unfit.size + [...pledged].filter(({ isBack }) => isBack).length,
     inHub: [...inHub],
   };
 }

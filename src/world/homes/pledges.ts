@@ -5,13 +5,17 @@
 // 2. No rule uses the slot until the stake is back, or the hub is away. So a pledge usually acts like a loan.
 // 3. The rows of a staked feature always wait, because the hub's rows will replace them.
 // 4. A player has one pledge at most, and their slot goes nowhere meanwhile.
+// 5. Goods that a feature of this home has locked are at stake only together with that feature's rows.
 import { invariant } from '../../base/errors.ts';
 import { DEPART } from '../../wire/accounts/travel.ts';
 import { isBagNumber } from '../../wire/economy/bags.ts';
-import type { GoodsOrder, LetterBody, SlotStake, Work } from '../../wire/economy/home-letters.ts';
+import type { GoodsOrder, LetterBody, Slot, SlotGoods, SlotStake, Work } from '../../wire/economy/home-letters.ts';
 import { HOMES } from '../../wire/economy/homes.ts';
 import { RESTRICTIONS } from '../../wire/economy/restriction-calls.ts';
 import { isRevised } from '../core/revision.ts';
+import { GOLD, STACKS } from '../goods/held-rows.ts';
+import { ItemLedger } from '../ledger/item-ledger.ts';
+import { claimedBy, onRecord, stockClaims } from '../ledger/locks.ts';
 import { realmsIn } from '../realms/realms-feature.ts';
 import { takeDeal } from './deals.ts';
 import { withoutDoubles } from './doubles.ts';
@@ -20,6 +24,7 @@ import { firstDue, nextSerial, type Pledged } from './home-state.ts';
 import { isRealmsOrder } from './kept-bags.ts';
 import { post, reach } from './letters.ts';
 import { waitingTimers, wakeAll } from './lines.ts';
+import { noteArrival } from './online-marks.ts';
 import type { Shard } from './shard.ts';
 import { isEmpty, joinedGoods, NO_STAKE, stakeIn, without } from './slot-stakes.ts';
 import { countSent, countTaken, putSlot, takeSlot } from './slots.ts';
@@ -76,8 +81,8 @@ function pledge(shard: Shard, player: number, seed: string, wanted: SlotStake): 
   const takeBack = shard.means.mark();
   const view = takeSlot(shard, player, ticket, shard.showing);
   takeBack();
-  const features = shard.staked(wanted.features).map(({ feature }) => feature.name);
-  const goods = stakeIn(view.goods, wanted);
+  const features = shard.stakeable(wanted.features);
+  const goods = stakeIn(without(view.goods, lockedAtHome(shard, view, features)), wanted);
   if (!isEmpty(goods)) ledger.putSlot(player, without(ledger.takeSlot(player), goods));
   const stake = { ...view, goods, parts: view.parts.filter(({ feature }) => features.includes(feature)) };
   state.pledged.insert({
@@ -91,6 +96,27 @@ function pledge(shard: Shard, player: number, seed: string, wanted: SlotStake): 
   });
   post(shard, hub, { kind: 'pledge', body: { seed, view, features, stake: countSent(shard, hub, stake) } });
   return true;
+}
+
+/**
+ * Returns the goods that this home's features have locked, except the staked features. The hub may have judged an older
+ * copy. If it got those goods, their offer could end here without them, and they would stay locked for ever.
+ */
+function lockedAtHome(shard: Shard, { player, goods }: Slot, features: readonly string[]): SlotGoods {
+  const { ledger, here, parts } = shard;
+  const unstaked = parts.filter(({ feature }) => !features.includes(feature.name));
+  const claimed = (item: number): number =>
+    unstaked.reduce(
+      (sum, { feature, state }) => sum + onRecord(ledger, feature.goods?.rowsOf(state), { player, item }),
+      claimedBy(stockClaims(ledger, here, player, item)),
+    );
+  const stacks = goods.stacks.flatMap(({ kind, locked }) =>
+    locked > 0 && ledger instanceof ItemLedger
+      ? { kind, count: 0, locked: claimed(STACKS + ledger.stacks.numberOf(kind)) }
+      : [],
+  );
+  const items = goods.items.filter(({ id, lockedIn }) => lockedIn !== 0 && claimed(id) > 0);
+  return { ...goods, gold: 0, goldLocked: goods.goldLocked && claimed(GOLD), items, worn: [], stacks };
 }
 
 /** Takes a stake that returns, with all that the rule has given. */
@@ -153,5 +179,6 @@ function putStake(shard: Shard, { player, stake, features }: Pledged, order: Goo
 
 function wakeUsers(shard: Shard, player: number, hasChanged: boolean): void {
   for (const { feature, state } of shard.owning) feature.slots?.resume?.(state, player, hasChanged);
+  noteArrival(shard, player);
   wakeAll(shard, 'needing', player);
 }

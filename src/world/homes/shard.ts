@@ -154,10 +154,17 @@ export class Shard {
     return (this.state.away.get(player)?.log ?? this.hub) !== this.hub || this.state.pledged.has(player);
   }
 
-  /** Returns those of the named features whose rows can be at stake. */
+  /** Returns the features of a stake. A publish may have removed their owned tables since it left. */
   staked(names: readonly string[]): readonly RunningFeature[] {
     const named = new Set(names.map((name) => this.guarded(name)));
-    return this.showing.filter((part) => named.has(part) && (part.feature.slots?.owned.length ?? 0) > 0);
+    return this.showing.filter((part) => named.has(part));
+  }
+
+  /** Returns those of the named features whose rows a new pledge can stake. */
+  stakeable(names: readonly string[]): readonly string[] {
+    return this.staked(names).flatMap(({ feature: { name, slots } }) =>
+      slots !== undefined && slots.owned.length > 0 && slots.needsWholeSlot !== true ? name : [],
+    );
   }
 
   /** Returns whether the hub may change a resident's rows of this feature. Without one, it asks for any stake. */

@@ -108,11 +108,13 @@ function judge(shard: Shard, { view, stake, features }: Arrived): Shown {
   // `move` has withdrawn the copy.
   if (!shard.shown.has(view.player)) return NEEDS_SLOT;
   const after = takeSlot(shard, view.player, view.ticket, shard.showing);
+  // An offer between two shown players must leave with the second one.
+  shard.shown.delete(view.player);
   const [taken, given] = [without(view.goods, after.goods), without(after.goods, view.goods)];
   const changed = changedFeatures(view, after);
   const isWornTaken = view.goods.worn.some(({ item }) => taken.items.some(({ id }) => id === item));
   const changesEquipment = isWornTaken || taken.worn.length + given.worn.length > 0;
-  if (!after.goods.isOpen || changesEquipment || shard.staked(changed).length < changed.length) return NEEDS_SLOT;
+  if (!after.goods.isOpen || changesEquipment || shard.stakeable(changed).length < changed.length) return NEEDS_SLOT;
   if (isEmpty(without(taken, stake.goods)) && changed.every((name) => features.includes(name)))
     return { kind: 'covered', after };
   return { kind: 'needs-stake', stake: stakeOf(taken, changed) };

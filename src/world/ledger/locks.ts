@@ -4,7 +4,7 @@
 // what its record names (`held-rows.ts`). So the locks of stored worlds have owners too, and no saved byte changes.
 import { NO_STACKS, summedStacks } from '../../wire/economy/goods.ts';
 import type { Surroundings } from '../core/feature.ts';
-import { GOLD, STACKS } from '../goods/held-rows.ts';
+import { GOLD, heldKey, type HeldRow, type HeldTable, isAmount, STACKS } from '../goods/held-rows.ts';
 import { runningFeaturesOf } from '../core/log-features.ts';
 import { traitsOf } from '../core/stock-mark.ts';
 import { ItemLedger } from './item-ledger.ts';
@@ -24,6 +24,17 @@ export function stockClaims(ledger: Ledger, here: Surroundings, player: number, 
     const amount = locks.reduce((sum, lock) => sum + amountIn(lock, item, ledger), 0);
     return amount === 0 ? [] : [{ feature: feature.name, amount }];
   });
+}
+
+/** Returns how much of a player's gold, item or stack a feature has on record. */
+export function onRecord(
+  ledger: Ledger,
+  rows: HeldTable | undefined,
+  { player, item }: Pick<HeldRow, 'player' | 'item'>,
+): number {
+  const row = rows?.get(heldKey(player, item));
+  if (row === undefined) return 0;
+  return isAmount(row) ? row.held : Number(ledger.rows.item(item)?.lockedIn === row.held);
 }
 
 export function claimedBy(claims: readonly Claim[]): number {

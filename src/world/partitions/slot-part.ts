@@ -55,6 +55,8 @@ export interface SlotPart<State = unknown> {
   watchShared?(state: State): void;
   /** `take` and `put` also get the numbers of bags. */
   readonly hasBagRows?: boolean;
+  /** Its rows lie in two slots, and end without a rule. So no pledge stakes them. */
+  readonly needsWholeSlot?: boolean;
   /** Makes the state report to the guard from now on. */
   watch(state: State, guard: SlotGuard): void;
   /** Removes a player's rows, and returns them. Returns `undefined` if there are none. */

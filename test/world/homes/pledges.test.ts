@@ -2,7 +2,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Random } from '../../../src/base/random.ts';
-import { feature, holdings, reject, t, table, takes, world } from '../../../src/index.ts';
+import { feature, holdings, reject, removed, t, table, takes, world } from '../../../src/index.ts';
+import { eraseInLog } from '../../../src/services/erasures/erase-in-log.ts';
+import { OFFER_OPEN_MS } from '../../../src/system/trade.ts';
+import { TELL_VISITS } from '../../../src/wire/accounts/visit-calls.ts';
+import { GOLD_MAX } from '../../../src/wire/calls/calls.ts';
 import { decodeLetter, encodeLetter } from '../../../src/wire/economy/home-letters.ts';
 import { SEARCH_MS } from '../../../src/world/homes/letters.ts';
 import { NO_STAKE } from '../../../src/world/homes/slot-stakes.ts';
@@ -110,6 +114,201 @@ test('a rule that equips an item gets the whole slot', () => {
   assert.equal(reasonOf(homes.play(1, 'temple.arm')), 'done');
   heal(homes);
   assert.equal(home.stateOf('holdings').equipment.of(1).length, 1);
+});
+
+const pot = table({ id: t.int.key, uses: t.counter });
+const notes = table({ player: t.player.key, text: t.text(20).personal }).ownedBy('player');
+const shrine = feature('linearizable', { goods, pot, notes }).commands({
+  write({ goods: held, pot: shared, notes: own, player }) {
+    shared.add(1, { uses: 1 });
+    own.put({ player, text: 'my address' });
+    held.try.take(player, { gold: 30 });
+  },
+});
+const field = feature('linearizable', { goods, pot, scores: table({ player: t.player.key }).ownedBy('player') })
+  .commands({
+    fine({ goods: held, pot: shared, player }) {
+      shared.add(1, { uses: 1 });
+      held.try.take(player, { gold: 1 }, { endOffers: true });
+    },
+    loot: takes({ isFar: t.flag, gold: t.int }, ({ goods: held, pot: shared, player }, { isFar, gold }) => {
+      if (isFar) shared.add(1, { uses: 1 });
+      held.earn(player, gold);
+      for (let count = 0; count < 30; count++) held.make(player, 'sword');
+    }),
+    kill: takes({ victim: t.player }, ({ goods: held }, { victim }) => void held.take(victim, 'all')),
+  })
+  .joined(({ goods: held, player }) => void held.give(player, 'gems', { count: 1 }));
+const OPTIONS = { stock: [], trade: 'gifts', newPlayers: { gold: 100 } } as const;
+
+/** Players 1 and 2 live in one realm. `begin` makes a call of player 1, and lets that many letters go back and forth. */
+function neighbours() {
+  const homes = new LinkedHomes(world({ shrine, field }, OPTIONS), 2, { isRealm: true }).spreadOverRealms();
+  const [hub, home] = homes.shards;
+  for (const player of [1, 2]) homes.enter(player, home);
+  const begin = (hops: number, call: string, args: unknown = null) => {
+    homes.play(2, 'field.fine');
+    const answer = homes.ask(1, call, args);
+    for (let at = 0; at < hops; at++) {
+      homes.wait(1);
+      homes.send(...((at % 2 ? [hub.number, home.number] : [home.number, hub.number]) as [number, number]));
+    }
+    return answer;
+  };
+  const offer = (gold: number) => {
+    const [give, want] = [gold, 0].map((amount) => ({ gold: amount, items: [], stacks: [] }));
+    return homes.play(1, 'trade.offer', { to: 2, give, want }).value.offer;
+  };
+  return { homes, hub, home, begin, offer, own: () => home.query(1, 'holdings.mine').value };
+}
+
+const HOPS = [1, 2, 3, 4, 5, 6];
+
+test('an offer that a call in the hub ends gives its gold back once, also if it expires during a cut', () => {
+  for (const hops of HOPS) {
+    const { homes, begin, offer, own } = neighbours();
+    offer(10);
+    const answer = begin(hops, 'field.fine');
+    cut(homes, OFFER_OPEN_MS + 5_000);
+    heal(homes);
+    const told = homes.pushes.filter(({ player, push }) => player === 1 && push === 'trade.settled');
+    assert.deepEqual(
+      [own().gold, own().goldLocked, told.length],
+      [reasonOf(answer()) === 'done' ? 99 : 100, 0, 1],
+      `${hops} hops`,
+    );
+  }
+});
+
+const PAWNED = { gold: 5, stacks: [{ kind: 'gems', count: 2 }] } as const;
+const pawnshop = () =>
+  feature('linearizable', {
+    goods,
+    pot,
+    loans: table({ player: t.player.key, item: t.int }).ownedBy('player'),
+  }).commands({
+    pawn: takes({ item: t.int }, ({ goods: held, loans, player }, { item }) => {
+      const refused = held.hold(player, { ...PAWNED, items: [item] });
+      return refused ? reject(refused) : void loans.put({ player, item });
+    }),
+    fetch: takes({ isFar: t.flag }, ({ goods: held, pot: shared, loans, player }, { isFar }) => {
+      if (isFar) shared.add(1, { uses: 1 });
+      const row = loans.get(player);
+      if (row) held.free(player, { ...PAWNED, items: [row.item] });
+      loans.delete(player);
+    }),
+    stock({ goods: held, player }) {
+      held.give(player, 'gems', { count: 2 });
+      held.make(player, 'sword');
+    },
+  });
+
+for (const locker of ['an offer', 'another feature'])
+  test(`if a link fails twice, the hub's old request stakes no goods that ${locker} has locked since`, () => {
+    const shops = world({ near: pawnshop(), far: pawnshop() }, OPTIONS);
+    const homes = new LinkedHomes(shops, 2, { isRealm: true }).spreadOverRealms();
+    const [hub, home] = homes.shards;
+    for (const player of [1, 2]) homes.enter(player, home);
+    homes.play(2, 'far.fetch', { isFar: true });
+    homes.play(1, 'far.stock');
+    const own = () => home.query(1, 'holdings.mine').value;
+    const [before, item] = [own(), own().items[0].id];
+    homes.play(1, 'far.pawn', { item });
+    homes.ask(1, 'far.fetch', { isFar: true });
+    homes.send(home.number, hub.number);
+    cut(homes, 15_000);
+    homes.play(1, 'far.fetch', { isFar: false });
+    const offer = { to: 2, give: { ...PAWNED, items: [item] }, want: { gold: 1, items: [], stacks: [] } };
+    const isOffer = locker === 'an offer';
+    assert.equal(reasonOf(homes.play(1, isOffer ? 'trade.offer' : 'near.pawn', isOffer ? offer : { item })), 'done');
+    homes.send(hub.number, home.number);
+    cut(homes, OFFER_OPEN_MS + 5_000);
+    homes.play(1, 'near.fetch', { isFar: false });
+    heal(homes);
+    assert.deepEqual(own(), before);
+  });
+
+test('a publish that removes the staked table strands no player', () => {
+  const kept = feature('linearizable', { goods, pot, notes: removed });
+  for (const hops of HOPS) {
+    const { homes, begin, own } = neighbours();
+    const answer = begin(hops, 'shrine.write');
+    assert.equal(homes.publish(world({ shrine: kept, field }, OPTIONS), 'b'), undefined);
+    heal(homes);
+    assert.equal(own().gold, homes.hub.stateOf('shrine').parts.pot.get(1) ? 70 : 100, `${hops} ${reasonOf(answer())}`);
+  }
+});
+
+test('a stake whose rows no longer fit counts as unfit, and returns when a publish names its table again', () => {
+  const { homes, home, begin, own } = neighbours();
+  begin(5, 'shrine.write');
+  const visits = table({ player: t.player.key }).ownedBy('player');
+  const publish = (parts: object, code: string) =>
+    homes.publish(world({ shrine: feature('linearizable', { goods, pot, visits, ...parts }), field }, OPTIONS), code);
+  assert.deepEqual([publish({ notes: removed }, 'b'), publish({}, 'c')], [undefined, undefined]);
+  homes.pass(3_000);
+  assert.equal(home.query(0, '$homes.standing').value.unfit, 1);
+  assert.match(String(homes.faults.splice(0)[0]?.cause), /fits no table/);
+  assert.equal(publish({ notes: removed }, 'd'), undefined);
+  homes.pass(5_000);
+  heal(homes);
+  assert.equal(own().gold, 70);
+});
+
+test("no stake escapes a rule that takes 'all', which waits for it", () => {
+  const { homes, begin, own } = neighbours();
+  begin(5, 'shrine.write');
+  cut(homes, 15_000);
+  const kill = (killer: number, victim: number) => reasonOf(homes.play(killer, 'field.kill', { victim }));
+  assert.deepEqual([kill(1, 1) === 'done', kill(2, 1) === 'done', own().gold, kill(1, 2)], [false, false, 70, 'done']);
+  heal(homes);
+  assert.deepEqual([kill(2, 1), own().gold], ['done', 0]);
+});
+
+test('a player who connects during a pledge gets `joined` as soon as the stake is back', () => {
+  const { homes, home, begin, own } = neighbours();
+  begin(2, 'shrine.write');
+  home.serve(TELL_VISITS, { node: 8, run: 1, number: 1, changes: [{ player: 1, isHere: true }] });
+  home.tick();
+  homes.pass(1_000);
+  assert.equal(own().stacks[0]?.count, 1);
+});
+
+test('gains that arrive after a cut may pass the limits of gold and of the bag, and none is lost', () => {
+  const { homes, home, begin, own } = neighbours();
+  const gold = GOLD_MAX - 200;
+  const answer = begin(3, 'field.loot', { isFar: true, gold });
+  cut(homes, 15_000);
+  assert.equal(reasonOf(homes.play(1, 'field.loot', { isFar: false, gold })), 'done');
+  heal(homes);
+  home.restart();
+  assert.deepEqual([reasonOf(answer()), own().items.length], ['done', 60]);
+  assert.equal(home.stateOf('holdings').rows.balance(1).gold, 2 * gold + 100);
+});
+
+test('an erasure during a pledge leaves no text in any log', async () => {
+  for (const hops of HOPS) {
+    const { homes, begin } = neighbours();
+    homes.play(1, 'shrine.write');
+    begin(hops, 'shrine.write');
+    const erase = (log: WatchedLog) =>
+      eraseInLog(
+        1,
+        async (mode, body) => (mode === 'query' ? log.machine.query(body, log.index, log.timeMs) : log.apply(body)),
+        [],
+      );
+    const left = new Set(homes.shards);
+    for (let round = 0; round < 5; round++) {
+      if (round === 1) cut(homes, 15_000);
+      if (round === 2) heal(homes);
+      if (round >= 2) homes.hub.serve('$homes.gather', { players: [1], forMs: 500 });
+      if (round >= 2) homes.settle();
+      for (const log of left) if (await erase(log)) left.delete(log);
+    }
+    homes.pass(65_000);
+    const hasText = homes.shards.some((log) => Buffer.from(log.machine.snapshot()).includes('my address'));
+    assert.deepEqual([left.size, hasText], [0, false], `${hops} hops`);
+  }
 });
 
 test('if the hub or the home loses a step of a pledge, the gold is right or the player is named', () => {
