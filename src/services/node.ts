@@ -49,6 +49,7 @@ import { isInLog, isSparse } from './topology/topology-mode.ts';
 import { holdersOf } from './topology/growth.ts';
 import { KnownTopology, lostSentence } from './topology/lineage.ts';
 import { featuresNow } from './topology/log-rules.ts';
+import { lastRestoreOf } from './topology/rewind.ts';
 import { worldGroupOf } from './topology/sites.ts';
 import { runsStore } from './topology/store-plan.ts';
 import { ageOf, findNode, lostIn, nodeName, nodePlan, type Topology } from './topology/topology.ts';
@@ -461,6 +462,7 @@ function statusOf(
     revision: now.revision,
     isRevised: true,
     engineRevision: worldRevision(setting),
+    restore: lastRestoreOf(now),
     staleLogIns: role.staleLogIns?.() ?? 0,
     groups: role.groupStatuses(),
     gateway: role.gatewayStatus(),

@@ -9,6 +9,7 @@ import { folderOf } from './real-world.ts';
 export async function unpacked(t: TestContext, backup: string): Promise<string> {
   const folder = folderOf(t);
   const terminal = { ...openTerminal(), note: () => {} };
-  await beginFromBackup({ backup, folder, only: undefined }, { terminal, clock: systemClock, entropy: systemEntropy });
+  const leavesOldWorld = { backup, folder, only: undefined, replace: async () => undefined };
+  await beginFromBackup(leavesOldWorld, { terminal, clock: systemClock, entropy: systemEntropy });
   return folder;
 }

@@ -16,15 +16,17 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import { DATE_MS_MAX } from '../../base/moment.ts';
 import { shellWord } from '../../base/shell-word.ts';
+import { restoredId } from '../../services/backup/backup-id.ts';
 import { randomName } from '../../services/backup/timeline.ts';
 import { LOGS_ARE_EMBEDDED } from '../../services/restore/restored-topology.ts';
 import { integer, list, nullable, object, type Schema, text } from '../../wire/schema.ts';
 import { NODES_MAX } from '../../wire/topology/topology-calls.ts';
 import { namedHere } from '../core/logged-topology.ts';
-import { noteRewind } from './backup-rewind.ts';
+import { copiedWorld, noteRewind, restoreIdOf } from './backup-rewind.ts';
 import { OWNER } from './bucket-files.ts';
 import { unpackCopy } from './from-copy.ts';
 import { incarnationsIn, renewIncarnations } from './old-incarnations.ts';
+import { replaceOldWorld } from './old-world.ts';
 import type { RestorePorts } from './write-moment.ts';
 import { COPY_KNOWS_NO_WORK } from './lost-work-lines.ts';
 import { orRefuse } from '../core/refusals.ts';
@@ -56,6 +58,8 @@ export interface BackupContents {
   readonly files: readonly ChecksummedFile[];
   /** Names the key of an encrypted backup. */
   readonly keyId?: string | null;
+  /** The world's folder on the machine that took the backup. */
+  readonly takenIn?: string | null;
 }
 
 const name = text(1, 32);
@@ -73,6 +77,7 @@ const contents: Schema<BackupContents> = object({
     FILES_MAX,
   ),
   keyId: nullable(text(1, 64)),
+  takenIn: nullable(text(1, 8_192)),
 }) as Schema<BackupContents>;
 
 /** Throws `StartError` for a folder that is no whole backup. */
@@ -133,7 +138,7 @@ const UNNAMED =
 const SESSIONS_GO_ON =
   'This copy lacks later bans, sign-outs and changed passwords. To end all its sessions, run `bluemarble access end-sessions --why restored`.';
 const NO_BACKUP =
-  'This world has NO continuous backup. If it replaces the old one, run `bluemarble backup --to ADDRESS` with a new folder or prefix.';
+  'This world has NO continuous backup. To start one, run `bluemarble backup --to ADDRESS` with a new folder or prefix.';
 const KEYS_GO_ON =
   'A release before 0.2.0 made this backup, so keys that were revoked since then work again. ' +
   'Look at `bluemarble access keys` and `bluemarble access staff`, and revoke them again.';
@@ -146,6 +151,8 @@ export interface BeginOptions {
   readonly only: readonly string[] | undefined;
   /** Names this restore, so that it refuses the folders of earlier ones. All machines must get the same name. */
   readonly again?: string | undefined;
+  /** Stands in for `replaceOldWorld`. */
+  readonly replace?: typeof replaceOldWorld;
 }
 
 /**
@@ -157,7 +164,7 @@ export interface BeginOptions {
  * 3. The nodes turn away one that was started with its folder of the old world, which remembers a future that the others
  *    never had.
  * Returns the warnings for the operator.
- * Throws `StartError` for a folder that has a world, and a backup that is not whole.
+ * Throws `StartError` for a folder that has a world, a backup that is not whole, and an old world that still runs.
  */
 export async function beginFromBackup(options: BeginOptions, ports: RestorePorts): Promise<string> {
   const { backup, folder } = options;
@@ -194,7 +201,8 @@ async function writeDraft(
   options: BeginOptions,
   ports: RestorePorts,
 ): Promise<void> {
-  const { backup, only, again } = options;
+  const { backup, only, again, replace = replaceOldWorld } = options;
+  const { takenAtMs, takenIn } = contents;
   const hasNodeFiles = contents.format === NODE_FILES_FORMAT;
   removeFolder(draft);
   const others = hasNodeFiles ? othersThan(only, backup, contents) : [];
@@ -202,14 +210,21 @@ async function writeDraft(
     for (const file of contents.files)
       if (!others.includes(file.path.split('/')[0] ?? '')) await copyWithChecksum(backup, draft, file);
   } else await unpackCopy(backup, { draft: makeFolder(draft), only }, ports);
-  const restore = isAlone(draft, options) ? randomName(systemEntropy) : again;
+  const isSingle = isAlone(draft, options);
+  const restore = isSingle ? randomName(systemEntropy) : again;
   const suffix = restore === undefined ? '' : `-${digestOf(restore).slice(0, SUFFIX_DIGITS)}`;
-  const name = `${contents.takenAtMs}${suffix}`;
+  const name = `${takenAtMs}${suffix}`;
+  const branch = digestOf(name).slice(0, BRANCH_DIGITS);
+  if (hasNodeFiles) {
+    const former = incarnationsIn(contents.nodes.map((node) => `${backup}/${node}`));
+    for (const node of contents.nodes) if (!others.includes(node)) renewIncarnations(`${draft}/${node}`, name, former);
+  }
+  const copy = copiedWorld(draft);
+  const oldId = await replace({ copy, takenIn: takenIn ?? undefined, restore: restoreIdOf(takenAtMs, suffix) }, ports);
+  // Several machines would each choose another rank, and clients would then refuse some of this world's gateways.
+  const backupId = isSingle && oldId !== undefined ? restoredId(oldId, branch, ports.clock.wallMs()) : undefined;
   // Today's nodes begin without incarnations. So only a branch keeps them apart from the old world until they have met.
-  if (!hasNodeFiles) return noteRewind(draft, contents.takenAtMs, suffix, digestOf(name).slice(0, BRANCH_DIGITS));
-  const former = incarnationsIn(contents.nodes.map((node) => `${backup}/${node}`));
-  for (const node of contents.nodes) if (!others.includes(node)) renewIncarnations(`${draft}/${node}`, name, former);
-  noteRewind(draft, contents.takenAtMs, suffix);
+  noteRewind(draft, takenAtMs, suffix, { backupId, branch: hasNodeFiles ? undefined : branch });
 }
 
 function othersThan(only: BeginOptions['only'], backup: string, { nodes }: BackupContents): readonly string[] {

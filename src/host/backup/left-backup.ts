@@ -5,7 +5,7 @@
 import { StartError } from '../../adapters/node/start-error.ts';
 import { DATE_MS_MAX, timeOfMoment } from '../../base/moment.ts';
 import type { Bucket } from '../../runtime/ports.ts';
-import { integer, nullable, object, text } from '../../wire/schema.ts';
+import { type Infer, integer, nullable, object, text } from '../../wire/schema.ts';
 import { timeText } from '../core/past-time.ts';
 import { getBytes, getJson, OWNER, putJson } from './bucket-files.ts';
 import { newestMoment } from './running-world.ts';
@@ -23,12 +23,18 @@ export async function markLeft(bucket: Bucket, to: string | null, nowMs: number)
   await putJson(bucket, LEFT, { atMs: Math.round(nowMs), to });
 }
 
+/** Returns the mark, if it still counts. Throws `BackupError`. */
+export async function findLeft(bucket: Bucket): Promise<Infer<typeof mark> | undefined> {
+  const left = await getJson(bucket, LEFT, mark);
+  return left && timeOfMoment(await newestMoment(bucket)) <= left.atMs + LAST_UPLOADS_MS ? left : undefined;
+}
+
 /** Returns a warning if the world has left. Throws `StartError` instead if nobody watches the restore. */
 export async function checkLeft(bucket: Bucket, isUnattended: boolean): Promise<string | undefined> {
-  const left = await getJson(bucket, LEFT, mark).catch((cause: unknown) => {
+  const left = await findLeft(bucket).catch((cause: unknown) => {
     if (isUnattended) throw cause;
   });
-  if (!left || timeOfMoment(await newestMoment(bucket)) > left.atMs + LAST_UPLOADS_MS) return undefined;
+  if (!left) return undefined;
   const what = left.to === null ? 'was stopped' : `moved to ${left.to}`;
   const fact = `This backup ${what} at ${timeText(left.atMs)}, and lacks all later play.`;
   if (!isUnattended) return `Warning: ${fact}`;

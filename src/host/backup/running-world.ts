@@ -1,6 +1,6 @@
 // Refuses a restore while any site of the backup's own world still runs.
 //
-// `from-bucket.ts` calls it before and after it fetches. It can't notice a world that doesn't reach the bucket at all.
+// `from-bucket.ts` and `old-world.ts` call it. It can't notice a world that doesn't reach the bucket at all.
 // `services/backup/rival-watch.ts` closes such a world once it does.
 import { StartError } from '../../adapters/node/start-error.ts';
 import { listed } from '../../base/listed.ts';

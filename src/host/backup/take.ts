@@ -94,7 +94,7 @@ async function writeBackup(options: TakeBackupOptions, ports: StoppablePorts): P
   try {
     const { keys, ...key } = keyFor(parts.world.topology.world, options);
     const contents = await tryOften(ports, () => writeDraft(parts, { draft, keys }, ports));
-    publishJson(draft, CONTENTS_FILE, { ...contents, keyId: key.keyId });
+    publishJson(draft, CONTENTS_FILE, { ...contents, keyId: key.keyId, takenIn: folder });
     readContents(draft);
     removeFile(draft, UNFINISHED_FILE);
     removeFolder(into);

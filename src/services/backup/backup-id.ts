@@ -4,6 +4,7 @@
 // `.RANK.NAME` to it. A restored world outranks the bucket's owner, and a mere copy outranks nobody. A restored world
 // also adds the Unix second of its restore, by which clients tell it from the world that it has replaced.
 import type { WorldRank } from '../../wire/clients/world-rank.ts';
+import { isSealed } from '../topology/rewind.ts';
 import type { Topology } from '../topology/topology.ts';
 
 /** A node that may not write gives this reason. It has no full stop, like the reasons of a bucket. */
@@ -27,9 +28,10 @@ export function rankForClients(id: string): number | undefined {
   return second === undefined ? undefined : Number(second);
 }
 
-/** A world without a continuous backup, such as a trial, shows clients no rank. They then never refuse it. */
-export function worldRankOf({ backup, backupId }: Pick<Topology, 'backup' | 'backupId'>): WorldRank | undefined {
-  const [origin, rank] = backup && backupId ? [originOf(backupId), rankForClients(backupId)] : [];
+/** A trial shows clients no rank, and neither does a world that never had a continuous backup. They never refuse it. */
+export function worldRankOf(topology: Pick<Topology, 'backupId' | 'rewind'>): WorldRank | undefined {
+  const { backupId } = topology;
+  const [origin, rank] = backupId && !isSealed(topology) ? [originOf(backupId), rankForClients(backupId)] : [];
   return origin === undefined || rank === undefined ? undefined : { origin, rank };
 }
 

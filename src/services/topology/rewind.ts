@@ -62,6 +62,7 @@ export interface KeptSessions {
 const SKEW_MS_MAX = 5_000;
 /** The ID of a loss names the last restore, behind this mark. */
 const AFTER = '-after-';
+const FOUNDING = 'founding';
 
 const id = text(1, 64);
 const time = integer(0, Number.MAX_SAFE_INTEGER);
@@ -179,8 +180,14 @@ export function haveSameOrigin(one: Rewound, other: Rewound): boolean {
   return mine === undefined || theirs === undefined || mine === theirs;
 }
 
+/** Returns the ID of the world's last restore, if it has had one. */
+export function lastRestoreOf({ rewind: last }: Rewound): string | undefined {
+  const origin = originOf(last);
+  return origin === FOUNDING ? undefined : origin;
+}
+
 /** Names the world's last restore. A loss from before 0.3.0 doesn't tell. */
 function originOf(rewind: Rewind | undefined): string | undefined {
-  if (rewind === undefined) return 'founding';
+  if (rewind === undefined) return FOUNDING;
   return rewind.cause === 'backup' ? rewind.id : rewind.id.split(AFTER)[1];
 }

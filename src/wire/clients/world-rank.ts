@@ -1,6 +1,6 @@
 // Describes the push by which a client tells a restored world from the one that it has replaced.
 //
-// A world with a continuous backup sends it before it answers a log-in. `docs/reference/protocol.md` has the rule.
+// A world that has had a continuous backup sends it at each log-in. `docs/reference/protocol.md` has the rule.
 import { type Infer, integer, object, text } from '../schema.ts';
 
 export const RANK_PUSH = 'world-rank';

@@ -335,6 +335,8 @@ export interface NodeStatus {
   readonly replaced?: number | undefined;
   /** The revision of the topology that this node has. It's absent until the topology is in the log. */
   readonly revision?: number | undefined;
+  /** Names the world's last restore. It's absent in a world that was never restored. */
+  readonly restore?: string | undefined;
   /** It's always `true`. Machines of 0.4.0 read it. */
   readonly isRevised?: boolean | undefined;
   /** The highest revision of the engine that all nodes know, as far as this node has heard. A node that is too old lacks it. */

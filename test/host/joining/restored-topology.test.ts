@@ -106,7 +106,7 @@ test('two restores of one backup refuse each other, unless several machines rest
   writeFileSync(join(backup, 'backup.json'), JSON.stringify(contents));
   const restore = async (only?: readonly string[], again?: string) => {
     const folder = mkdtempSync(join(root, 'world-'));
-    const warnings = await beginFromBackup({ backup, folder, only, again }, PORTS);
+    const warnings = await beginFromBackup({ backup, folder, only, again, replace: async () => undefined }, PORTS);
     const { topology } = findWorld(folder) ?? assert.fail();
     return { warnings, topology, identity: readFileSync(join(folder, known), 'utf8') };
   };
@@ -133,13 +133,13 @@ test('a restore records its time, also on several machines', (t) => {
   for (const machines of [1, 3]) assert.ok(fieldsOn(machines).includes('restoredMs'));
 });
 
-test('a one-time copy of a trial stays sealed, and no copy has a rank or the bucket of its original', (t) => {
+test('a one-time copy of a trial stays sealed, and a copy takes neither the rank nor the bucket of its original', (t) => {
   for (const wasSealed of [true, false]) {
     const folder = mkdtempSync(join(tmpdir(), 'bm-rewind-'));
     t.after(() => rmSync(folder, { recursive: true }));
     const rewind = rewindToMoment({ id: 'a', isSealed: wasSealed, toMs: 1, nowMs: 2 }, undefined);
     saveWorld({ folder, basePort: 7_400, topology: { ...FOUNDED, rewind, backupId: 'origin.1.a.100' } });
-    noteRewind(folder, 5, '', 'b');
+    noteRewind(folder, 5, '', { branch: 'b' });
     const { topology } = findWorld(folder) ?? assert.fail();
     const { backupId = '' } = topology;
     assert.equal(isSealed(topology), wasSealed);

@@ -38,8 +38,12 @@ async function ownEtcd(t: TestContext) {
   return { server, wipe };
 }
 
-async function started(t: TestContext, ...words: string[]): Promise<Up> {
-  const world = up(t, folderOf(t), '--json', '--port', String(await freeBasePort()), ...words);
+function started(t: TestContext, ...words: string[]): Promise<Up> {
+  return startedIn(t, folderOf(t), ...words);
+}
+
+async function startedIn(t: TestContext, folder: string, ...words: string[]): Promise<Up> {
+  const world = up(t, folder, '--json', '--port', String(await freeBasePort()), ...words);
   await until(world, (view) => allUp(view) && view.groups.every(({ leader }) => leader !== undefined));
   return world;
 }
@@ -142,17 +146,16 @@ test('a world in etcd gains shards and backups, and comes back without its disks
     await waitUntil('the past has ended', () => child.exitCode !== null);
   });
 
-  await t.test('a one-time copy starts beside the old world, and moves a log into the same etcd', async (each) => {
+  await t.test('a one-time copy moves a log into the etcd of an old world that it has missed', async (each) => {
     await run(world.folder, 'backup', copy);
     await run(world.folder, 'backup', copy, '--check');
-    const twin = await started(each, '--replace', '--backup', copy, ...players);
+    const twin = await startedIn(each, await unpacked(each, copy), ...players);
     assert.deepEqual(inEtcd(twin), []);
     await tradesOn(twin);
     await moveLog(twin, 'economy', 'etcd');
     await run(twin.folder, 'shard', 'add', 'economy-4', '--no-simulation');
     await Promise.all([twin, world].map(tradesOn));
     await endsWell(twin);
-    assert.match(await twin.err, /All logs of this world are embedded/);
     const client = new Etcd(server.address);
     each.after(() => client.close());
     assert.partialDeepStrictEqual(await client.log(topologyOf(world).world, 'economy-4').read(0), {
@@ -186,6 +189,7 @@ test('a world in etcd gains shards and backups, and comes back without its disks
     const twin = await started(each, '--replace', '--backup', later, ...players);
     await tradesOn(twin);
     await endsWell(twin);
+    assert.match(await twin.err, /All logs of this world are embedded/);
   });
 
   const early = await started(t, '--backup', bucket, '--at', new Date(earlyMs).toISOString(), '--trial', ...players);

@@ -37,7 +37,7 @@ test('a restore is refused while any realm lives, and names the silent ones', as
   assert.equal(await refusalBeside(world), '');
 });
 
-test("a gateway names the world's rank before it answers a log-in, unless the backup is off", async () => {
+test("a gateway names the world's rank before it answers a log-in, also once the backup is off", async () => {
   const world = await RealmWorld.start();
   const [id] = world.nodesOf('asia');
   const ranks = async (edit: (now: Topology) => Topology): Promise<unknown[]> => {
@@ -48,7 +48,8 @@ test("a gateway names the world's rank before it answers a log-in, unless the ba
   };
   assert.deepEqual(await ranks((now) => now), [{ origin: 'first', rank: 0 }]);
   assert.deepEqual(await ranks((now) => ({ ...now, backupId: 'first.1.a.77' })), [{ origin: 'first', rank: 77 }]);
-  assert.deepEqual(await ranks((now) => withBackup(now, undefined)), []);
+  assert.deepEqual(await ranks((now) => withBackup(now, undefined)), [{ origin: 'first', rank: 77 }]);
+  assert.deepEqual(await ranks((now) => ({ ...now, backupId: 'first.0.copy' })), []);
 });
 
 test('a realm without its hub closes when one of its nodes reads of the replacement', async () => {

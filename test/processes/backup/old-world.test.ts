@@ -1,0 +1,153 @@
+// The restore of a one-time backup looks for the old world in its folder, at its nodes, and in its buckets.
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { join } from 'node:path';
+import test, { type TestContext } from 'node:test';
+import { connect } from 'bluemarble/client';
+import { systemClock } from '../../../src/adapters/node/clock.ts';
+import { systemEntropy } from '../../../src/adapters/node/keys/secrets.ts';
+import { loadOrCreateWorldKey } from '../../../src/adapters/node/keys/world-key.ts';
+import { openTerminal } from '../../../src/adapters/node/terminal.ts';
+import { bucketOwner, getJson, OWNER, putJson } from '../../../src/host/backup/bucket-files.ts';
+import { markLeft } from '../../../src/host/backup/left-backup.ts';
+import { replaceOldWorld } from '../../../src/host/backup/old-world.ts';
+import { withBackupAt } from '../../../src/host/backup/past-world.ts';
+import { saveWorld } from '../../../src/host/core/world-folder.ts';
+import { isSuperseded, worldRankOf } from '../../../src/services/backup/backup-id.ts';
+import { rewindToMoment } from '../../../src/services/topology/rewind.ts';
+import { parseTopology, type Topology } from '../../../src/services/topology/topology.ts';
+import { gatewaysOf, run } from '../../support/backed-world.ts';
+import { freeBasePort } from '../../support/free-base-port.ts';
+import { untilNight } from '../../support/nightly.ts';
+import { runCommand } from '../../support/program.ts';
+import { end, folderOf, up, upSmall } from '../../support/real-world.ts';
+import { smallTopology } from '../../support/small-topology.ts';
+import { waitUntil } from '../../support/wait-until.ts';
+
+const RESTORE = 'backup-5';
+const TERMINAL = openTerminal();
+const backupTo = (to: string, backupId: string = 'a') => ({ backup: { to, keepMs: 60_000 }, backupId });
+const ownerOf = (address: string) =>
+  withBackupAt(address, async (bucket) => (await getJson(bucket, OWNER, bucketOwner))?.id ?? '');
+
+async function bucketOf(t: TestContext, id: string, left?: string | null): Promise<string> {
+  const address = folderOf(t);
+  mkdirSync(address, { recursive: true });
+  await withBackupAt(address, async (bucket) => {
+    await putJson(bucket, OWNER, { id, world: 'small', probe: 'p' });
+    if (left !== undefined) await markLeft(bucket, left, Date.now());
+  });
+  return address;
+}
+
+async function worldOf(t: TestContext, fields: Partial<Topology>) {
+  const [folder, basePort] = [folderOf(t), await freeBasePort()];
+  const topology = { ...parseTopology(smallTopology({ basePort, gateways: 0 })), ...fields };
+  const world = { folder, basePort, topology };
+  mkdirSync(folder, { recursive: true });
+  saveWorld(world);
+  return world;
+}
+
+async function replace(copy: Awaited<ReturnType<typeof worldOf>>, takenIn?: string) {
+  let said = '';
+  const terminal = { ...TERMINAL, note: (text: string) => void (said += text) };
+  const ports = { terminal, clock: systemClock, entropy: systemEntropy };
+  return { outranked: await replaceOldWorld({ copy, takenIn, restore: RESTORE }, ports), said };
+}
+
+test('a copy closes the old world through the bucket that its backup has moved to', async (t) => {
+  const later = await bucketOf(t, 'a.1.b.900');
+  const { outranked, said } = await replace(await worldOf(t, backupTo(await bucketOf(t, 'a', later))));
+  assert.ok(isSuperseded('a.1.b.900', await ownerOf(later)));
+  assert.equal(outranked, 'a.1.b.900');
+  assert.ok(said.includes(`closes once it reads ${later}`), said);
+});
+
+test("a copy goes on without its bucket, says that nothing closes, and leaves a stranger's bucket alone", async (t) => {
+  const [gone, strangers, stopped] = [folderOf(t), await bucketOf(t, 'z'), await bucketOf(t, 'a', null)];
+  for (const address of [gone, strangers, stopped]) {
+    const { outranked, said } = await replace(await worldOf(t, backupTo(address)));
+    assert.match(said, /Nothing closes the old world/);
+    assert.deepEqual([outranked, said.includes(`can't be reached through ${address}`)], ['a', address !== stopped]);
+  }
+  assert.deepEqual([existsSync(join(gone, 'files')), await ownerOf(strangers)], [false, 'z']);
+});
+
+test("the old folder names a backup that began after the copy, unless it has another world's key", async (t) => {
+  const address = await bucketOf(t, 'a');
+  const [copy, old] = [await worldOf(t, {}), await worldOf(t, backupTo(address))];
+  for (const { folder } of [copy, old]) loadOrCreateWorldKey(join(folder, 'world.key'));
+  await replace(copy, old.folder);
+  assert.equal(await ownerOf(address), 'a');
+  writeFileSync(join(old.folder, 'world.key'), readFileSync(join(copy.folder, 'world.key')));
+  await replace(copy, old.folder);
+  assert.ok(isSuperseded('a', await ownerOf(address)));
+  writeFileSync(join(old.folder, 'world.json'), '{');
+  assert.match((await replace(copy, old.folder)).said, /Nothing closes/);
+});
+
+test("only a node of the old world refuses a restore, and that restore doesn't touch the bucket", async (t) => {
+  const address = await bucketOf(t, 'a');
+  const copy = await worldOf(t, backupTo(address));
+  const { name, host, httpPort } = copy.topology.nodes[1] ?? assert.fail();
+  const old = { world: copy.topology.world, name };
+  let status: object = old;
+  const node = createServer((_, answer) => answer.end(JSON.stringify(status))).listen(httpPort, host);
+  t.after(() => node.close().closeAllConnections());
+  await once(node, 'listening');
+  for (status of [old, { ...old, restore: 'backup-4' }])
+    await assert.rejects(replace(copy), new RegExp(`still runs on ${name} .*--trial`));
+  const rewind = rewindToMoment({ id: 'b', isSealed: true, toMs: 1, nowMs: 2 }, undefined);
+  const trial = { ...copy.topology, rewind };
+  assert.deepEqual(
+    [(await replace({ ...copy, topology: trial })).outranked, worldRankOf(trial)],
+    [undefined, undefined],
+  );
+  assert.equal(await ownerOf(address), 'a');
+  for (status of [
+    { ...old, restore: RESTORE },
+    { ...old, world: 'other' },
+  ])
+    await replace(copy);
+});
+
+test(
+  'a copy never starts beside its old world, and that world then lets nobody in',
+  { skip: untilNight },
+  async (t) => {
+    const [bucket, copy, next] = [folderOf(t), folderOf(t), folderOf(t)];
+    const { world } = await upSmall(t);
+    const stored = new Map<string, string>();
+    const device = { getItem: (key: string) => stored.get(key) ?? null, setItem: stored.set.bind(stored) };
+    await gatewaysOf(world);
+    await run(world.folder, 'backup', '--to', bucket);
+    await run(world.folder, 'backup', copy);
+    const refusal = async (): Promise<string> => {
+      const { code, err } = await runCommand(['up', '--backup', copy, '--replace', '--data', next]);
+      assert.deepEqual([code, existsSync(next)], [2, false], err);
+      return err;
+    };
+    assert.ok((await refusal()).includes(`still runs in ${world.folder}`));
+    const { takenIn: _, ...elsewhere } = JSON.parse(readFileSync(join(copy, 'backup.json'), 'utf8'));
+    writeFileSync(join(copy, 'backup.json'), JSON.stringify(elsewhere));
+    assert.match(await refusal(), /still runs on west /);
+    await end(world, 'SIGTERM');
+    const moved = up(t, world.folder, '--port', String(await freeBasePort()));
+    await gatewaysOf(moved);
+    assert.match(await refusal(), /A world still writes to this backup/);
+    await end(moved, 'SIGTERM');
+
+    const restored = up(t, next, '--backup', copy, '--replace');
+    const client = connect([...(await gatewaysOf(restored))], { device });
+    (await client.enter({ name: 'ann', password: 'a long password' })).session.close();
+    assert.match([...stored.values()].join(), /"rank":[1-9]/);
+    const returned = up(t, world.folder);
+    await waitUntil('the old world has closed', async () =>
+      /lets nobody play/.test((await runCommand(['status', '--data', world.folder])).out),
+    );
+    await Promise.all([returned, restored].map((each) => end(each, 'SIGTERM')));
+  },
+);
