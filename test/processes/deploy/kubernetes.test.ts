@@ -131,7 +131,7 @@ test('a realm is one more manifest, and an empty cluster restores the grown worl
     await exec('node-0', 'bluemarble down --all --data /data || true');
     for (const pod of [...FIRST, 'gateway-0']) pods.kill(pod, { wipes: true });
     for (const pod of FIRST) pods.start(pod);
-    await pods.untilLogged('node-0', /touch .data..replace/);
+    await pods.untilLogged('node-0', /touch \S+\.replace/);
     await exec('node-0', 'touch /data/.replace');
     await pods.untilLogged('node-0', /waits for asia-0, asia-1, asia-2,/);
     pods.start('asia-2');
@@ -158,7 +158,7 @@ test('a realm is one more manifest, and an empty cluster restores the grown worl
 
   await step('all pods get the same moment, in any order and although some are killed', async () => {
     for (const pod of ['asia-0', 'node-1', 'node-0']) pods.start(pod);
-    await pods.untilLogged('node-0', /touch .data..replace/);
+    await pods.untilLogged('node-0', /touch \S+\.replace/);
     await exec('node-0', 'touch /data/.replace');
     await pods.untilLogged('node-0', /waits for node-2/);
     pods.start('node-2');
