@@ -7,15 +7,17 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { connect } from 'bluemarble/client';
 import { systemClock } from '../../../src/adapters/node/clock.ts';
+import { withChecksum } from '../../../src/adapters/node/files/backup-files.ts';
 import { systemEntropy } from '../../../src/adapters/node/keys/secrets.ts';
 import { loadOrCreateWorldKey } from '../../../src/adapters/node/keys/world-key.ts';
 import { openTerminal } from '../../../src/adapters/node/terminal.ts';
 import { bucketOwner, getJson, OWNER, putJson } from '../../../src/host/backup/bucket-files.ts';
+import { beginFromBackup } from '../../../src/host/backup/contents.ts';
 import { markLeft } from '../../../src/host/backup/left-backup.ts';
 import { replaceOldWorld } from '../../../src/host/backup/old-world.ts';
 import { withBackupAt } from '../../../src/host/backup/past-world.ts';
-import { saveWorld } from '../../../src/host/core/world-folder.ts';
-import { isSuperseded, worldRankOf } from '../../../src/services/backup/backup-id.ts';
+import { findWorld, saveWorld } from '../../../src/host/core/world-folder.ts';
+import { isSuperseded, mayWrite, worldRankOf } from '../../../src/services/backup/backup-id.ts';
 import { rewindToMoment } from '../../../src/services/topology/rewind.ts';
 import { parseTopology, type Topology } from '../../../src/services/topology/topology.ts';
 import { gatewaysOf, run } from '../../support/backed-world.ts';
@@ -27,7 +29,7 @@ import { smallTopology } from '../../support/small-topology.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
 const RESTORE = 'backup-5';
-const TERMINAL = openTerminal();
+const PORTS = { terminal: openTerminal(), clock: systemClock, entropy: systemEntropy };
 const backupTo = (to: string, backupId: string = 'a') => ({ backup: { to, keepMs: 60_000 }, backupId });
 const ownerOf = (address: string) =>
   withBackupAt(address, async (bucket) => (await getJson(bucket, OWNER, bucketOwner))?.id ?? '');
@@ -53,8 +55,8 @@ async function worldOf(t: TestContext, fields: Partial<Topology>) {
 
 async function replace(copy: Awaited<ReturnType<typeof worldOf>>, takenIn?: string) {
   let said = '';
-  const terminal = { ...TERMINAL, note: (text: string) => void (said += text) };
-  const ports = { terminal, clock: systemClock, entropy: systemEntropy };
+  const terminal = { ...PORTS.terminal, note: (text: string) => void (said += text) };
+  const ports = { ...PORTS, terminal };
   return { outranked: await replaceOldWorld({ copy, takenIn, restore: RESTORE }, ports), said };
 }
 
@@ -112,6 +114,21 @@ test("only a node of the old world refuses a restore, and that restore doesn't t
     { ...old, world: 'other' },
   ])
     await replace(copy);
+});
+
+test('only a copy on one machine outranks the old world for clients, and none may use its bucket', async (t) => {
+  for (const only of [undefined, ['west']]) {
+    const address = await bucketOf(t, 'a.1.b.9000000000');
+    const { folder: backup, topology } = await worldOf(t, backupTo(address));
+    const files = [withChecksum(backup, 'world.json')];
+    const contents = { format: 1, world: topology.world, takenAtMs: 5, heldMs: 0, nodes: [], away: [], files };
+    writeFileSync(join(backup, 'backup.json'), JSON.stringify(contents));
+    const folder = folderOf(t);
+    await beginFromBackup({ backup, folder, only }, { ...PORTS, terminal: { ...PORTS.terminal, note: () => {} } });
+    const restored = findWorld(folder)?.topology ?? assert.fail();
+    assert.deepEqual(worldRankOf(restored), only ? undefined : { origin: 'a', rank: 9_000_000_001 });
+    assert.deepEqual([restored.backup, mayWrite(restored.backupId, await ownerOf(address))], [undefined, false]);
+  }
 });
 
 test(
