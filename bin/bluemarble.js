@@ -1,8 +1,8 @@
 #!/usr/bin/env node
 // The `bluemarble` command: starts the command line on a Node that is new enough.
 //
-// Users call it, on any Node: so old syntax and bare names of built-in modules only, and nothing of the
-// product is imported before the version is known. In a clone the launcher does the same for the sources.
+// A Debian server calls it on its own old Node: so old syntax and bare names of built-in modules only, and nothing of
+// the product is imported before the version is known. In a clone the launcher runs the sources.
 import { existsSync } from 'fs';
 import { createRequire } from 'module';
 import { fileURLToPath } from 'url';

@@ -1,54 +1,43 @@
 'use strict';
-// Finds the Node that the servers run on, whatever Node the machine has. Where that is too old, it fetches one.
+// Finds the Node that the servers run on. Debian's own is too old, so on Linux it fetches one.
 //
-// `bluemarble.js` and, in a clone, the launcher call it. The syntax is limited to what Node 12 reads, so that an old
+// `bluemarble.js` and the installer of `world ship` call it. The syntax is limited to what Node 12 reads, so that an old
 // Node answers with a sentence too. `node/package.json` names the versions, and its lock file their checksums.
 const childProcess = require('child_process');
 const fs = require('fs');
 const os = require('os');
 const path = require('path');
 
-const ROOT = path.dirname(__dirname);
 const PINNED = path.join(__dirname, 'node');
-/** Older ones can't read a lock file of version 3. */
-const OLDEST_NPM = 7;
+const NEEDED = Number(/\d+/.exec(readJson(path.join(PINNED, 'package.json')).engines.node)[0]);
+const OWN = parseInt(process.versions.node, 10);
+/** Debian 12 has this version. An older one, or its npm, can't do the download. */
+const OLDEST_FETCHER = 18;
+const TOO_OLD = 'this needs Node.js ' + NEEDED + ' or newer, and found ' + process.versions.node + ': ';
 const PIN_FILES = ['package.json', 'package-lock.json'];
 const CONNECT =
   'Connect to the network, or name a registry that you can reach with `npm config set registry URL`, then run this again.';
 
 /** The path of a Node that is new enough. If there is none, this process ends with code 2. */
 function findNode() {
-  const starter = neededBy(ROOT);
-  if (!isOwnNodeFrom(starter)) {
-    stop('this needs Node.js ' + starter.join('.') + ' or newer' + AND_FOUND + 'get one from https://nodejs.org.');
-  }
-  const needed = neededBy(PINNED);
-  if (isOwnNodeFrom(needed)) return process.execPath;
-  const problem = 'the servers need Node.js ' + needed.join('.') + ' or newer' + AND_FOUND;
-  const pinned = pinnedNode();
-  if (pinned === undefined) stop(problem + 'npm has none for this machine. Get one from https://nodejs.org.');
+  const pinned = OWN < NEEDED && OWN >= OLDEST_FETCHER ? pinnedNode() : undefined;
+  if (pinned === undefined) return ownNode();
   const folder = path.join(cacheFolder(), 'bluemarble', 'node-' + pinned.version);
   const place = path.join('node_modules', pinned.name, pinned.file);
   const file = path.join(folder, place);
   if (!fs.existsSync(file)) {
-    say(problem + 'fetching ' + pinned.version + ' once, about 60 MB.');
+    say(TOO_OLD + 'fetching ' + pinned.version + ' once, about 60 MB.');
     const hindrance = fetchNode(folder, place);
     if (hindrance !== undefined) stop('Node.js ' + pinned.version + ' could not be fetched: ' + hindrance);
   }
   if (versionOf(file) === pinned.version) return file;
-  stop(problem + file + ', which npm fetched, does not run here. Get another from https://nodejs.org.');
+  stop(TOO_OLD + file + ', which npm fetched, does not run here. Get another from https://nodejs.org.');
 }
 
-const AND_FOUND = ', and found ' + process.versions.node + ': ';
-
-/** The lowest version that the manifest in a folder allows, as numbers. */
-function neededBy(folder) {
-  return readJson(path.join(folder, 'package.json')).engines.node.match(/\d+/g).map(Number);
-}
-
-function isOwnNodeFrom(needed) {
-  const own = process.versions.node.split('.').map(Number);
-  return own[0] > needed[0] || (own[0] === needed[0] && own[1] >= (needed[1] || 0));
+/** The path of this Node. If it's too old, this process ends with code 2. */
+function ownNode() {
+  if (OWN < NEEDED) stop(TOO_OLD + 'get one from https://nodejs.org.');
+  return process.execPath;
 }
 
 /** The locked package that is a Node for this machine; some machines have none. */
@@ -87,9 +76,7 @@ function fetchNode(folder, place) {
 
 /** Where this user's programs keep what they can fetch again. */
 function cacheFolder() {
-  if (process.env.XDG_CACHE_HOME) return process.env.XDG_CACHE_HOME;
-  if (process.platform === 'win32' && process.env.LOCALAPPDATA) return process.env.LOCALAPPDATA;
-  return path.join(os.homedir(), process.platform === 'darwin' ? 'Library/Caches' : '.cache');
+  return process.env.XDG_CACHE_HOME || path.join(os.homedir(), '.cache');
 }
 
 function versionOf(file) {
@@ -97,37 +84,24 @@ function versionOf(file) {
   return result.status === 0 ? result.stdout.trim() : undefined;
 }
 
-/**
- * Runs npm, whose lines go to standard error, like all of the set-up. Returns why it failed. It runs on `node` if that
- * is given: npm leaves out what the Node that it runs on is too old for.
- */
-function runNpm(words, folder, node) {
+/** Runs npm, whose lines go to standard error, like all of the set-up. Returns why it failed. */
+function runNpm(words, folder) {
   // No package needs its scripts, but BlueMarble itself where it comes from git: so the caller's words win.
   const quiet = ['--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'];
   const all = words.slice(0, 1).concat(quiet, words.slice(1));
-  const result = spawnNpm(all, { cwd: folder, stdio: ['ignore', 2, 2] }, node);
+  const result = spawnNpm(all, { cwd: folder, stdio: ['ignore', 2, 2] });
   if (result.status === 0) return undefined;
   if (result.error !== undefined && result.error.code === 'ENOENT') {
     return 'npm was not found. Install Node.js with npm, then run this again.';
-  }
-  const version = String(spawnNpm(['--version'], { encoding: 'utf8' }).stdout).trim();
-  if (parseInt(version, 10) < OLDEST_NPM) {
-    return 'npm ' + version + " can't read the lock file. Run `npm install -g npm`, then run this again.";
   }
   return 'see the lines of npm above. ' + CONNECT;
 }
 
 /** The npm that runs us, else the one on the path: never yarn or pnpm, which take other options. */
-function spawnNpm(words, options, node) {
+function spawnNpm(words, options) {
   const script = process.env.npm_execpath || '';
-  const folders = (node === undefined ? [] : [path.dirname(node)]).concat(process.env.PATH || []);
-  options.env = Object.assign({}, process.env, { PATH: folders.join(path.delimiter) });
   if (/^np[mx](-cli)?\.c?js$/.test(path.basename(script))) {
-    return childProcess.spawnSync(
-      node || process.env.npm_node_execpath || process.execPath,
-      [script].concat(words),
-      options,
-    );
+    return childProcess.spawnSync(process.env.npm_node_execpath || process.execPath, [script].concat(words), options);
   }
   if (process.platform !== 'win32') return childProcess.spawnSync('npm', words, options);
   // There npm is a batch file, and its shell splits paths at spaces.
@@ -148,4 +122,4 @@ function stop(sentence) {
   process.exit(2);
 }
 
-module.exports = { findNode: findNode, runNpm: runNpm, say: say, stop: stop };
+module.exports = { findNode: findNode, ownNode: ownNode, runNpm: runNpm, say: say, stop: stop };

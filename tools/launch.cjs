@@ -1,8 +1,8 @@
 'use strict';
-// The first thing that every npm script runs: sets the tree up, then hands over to the right Node.
+// The first thing that every npm script runs: sets the tree up, then starts the program.
 //
-// `npm start`, `npm test` and `bin/bluemarble.js` (in a clone) call it, on whatever Node the machine
-// has: the syntax stays at what Node 12 reads, and it needs no package. Nothing is asked; what can't be
+// `npm start`, `npm test` and `bin/bluemarble.js` (in a clone) call it. It needs no package, and its
+// syntax stays old, so that an old Node is refused in a sentence. Nothing is asked; what can't be
 // done ends in one sentence that says what to do, and exit code 2. All of its own lines go to standard
 // error, so that `--json` on standard output stays clean.
 const childProcess = require('child_process');
@@ -43,8 +43,8 @@ function launch(words) {
   if (words[0] === 'prepare' && isPreparedLater()) return;
   try {
     const target = targetOf(words);
-    const node = finder.findNode();
-    installWhenNeeded(node);
+    const node = finder.ownNode();
+    installWhenNeeded();
     linkCommand();
     if (!build(PAGE, node))
       finder.say('the page that shows the world in a browser could not be built; all else works.');
@@ -87,11 +87,11 @@ function isPreparedLater() {
   return !isByHand && process.env.npm_config_local_prefix === ROOT && !CLONE_OF_NPM.test(ROOT);
 }
 
-function installWhenNeeded(node) {
+function installWhenNeeded() {
   const reason = whyInstall();
   if (reason === undefined) return;
   finder.say('installing the locked dependencies with `npm ci`, because ' + reason + '.');
-  const hindrance = finder.runNpm(['ci', '--include=dev', '--include=optional'], ROOT, node);
+  const hindrance = finder.runNpm(['ci', '--include=dev', '--include=optional'], ROOT);
   if (hindrance !== undefined) throw new SetUpError('npm could not install the dependencies: ' + hindrance);
 }
 

@@ -108,9 +108,8 @@ interface RunOptions {
 }
 
 /**
- * A machine whose own Node is too old for TypeScript, or for the package, needs no second way. `connect()` of
- * `bluemarble/client` then finds the world of the folder, whatever ports it has. What follows the file belongs to the program,
- * options too.
+ * In the program, `connect()` of `bluemarble/client` finds the world of the folder, whatever ports it has.
+ * What follows the file belongs to the program, options too.
  */
 export function runCommand(program: Command): void {
   withData(program.command('run'), 'the world that connect() finds')

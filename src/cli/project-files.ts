@@ -25,8 +25,7 @@ const PHASER = {
     dev: 'vite',
     build: 'vite build',
     world: 'bluemarble up --world ./world.ts',
-    // On Node.js 20, Vitest starts, but crashes when it reports a failure.
-    test: 'tsc && bluemarble run node_modules/vitest/vitest.mjs run',
+    test: 'tsc && vitest run',
   },
   dependencies: { nodemailer: '^11.4.4', phaser: '^4.3.0', react: '^19.3.1', 'react-dom': '^19.3.1' },
   devDependencies: {

@@ -222,8 +222,7 @@ function localAddresses(): readonly string[] {
 function globalSocket(): SocketConstructor {
   if (typeof WebSocket !== 'undefined') return WebSocket;
   throw new InvalidInputError(
-    'there is no WebSocket here (Node.js has one from version 22 on): hand one in as `WebSocket`, ' +
-      "such as that of `import { WebSocket } from 'ws'`",
+    "there is no WebSocket here: hand one in as `WebSocket`, such as that of `import { WebSocket } from 'ws'`",
   );
 }
 

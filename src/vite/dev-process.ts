@@ -1,6 +1,6 @@
 // Runs `bluemarble dev` as a child of Vite, and passes its lines to Vite's terminal.
 //
-// `page-plugin.ts` owns one. The child goes through `bin/bluemarble.js`, which finds a Node.js that is new enough.
+// `page-plugin.ts` owns one. The child goes through `bin/bluemarble.js`, which restarts it if a rule hangs.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';

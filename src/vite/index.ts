@@ -1,6 +1,6 @@
 // `bluemarble/vite`: a plug-in that runs `bluemarble dev` beside Vite, and lets Vitest load a world as a server does.
 //
-// A studio's Vite config imports it, perhaps on Node.js 20. So this room imports no code of other rooms, and none of Vite's.
+// A studio's Vite config loads it, and needs no engine. So this room imports no code of other rooms, and none of Vite's.
 import { pagePlugin } from './page-plugin.ts';
 import { testPlugin } from './test-plugin.ts';
 

@@ -1,7 +1,6 @@
 // The plug-in for Vitest: a world's modules load through `bluemarble/register`, as under `bluemarble test`.
 //
 // `index.ts` makes it. Vitest still transforms the tests and the page's code.
-import { createRequire } from 'node:module';
 import { extname, resolve } from 'node:path';
 import { asGlob } from './as-glob.ts';
 import { DATA_FILES, type Resolver, WorldFiles } from './world-files.ts';
@@ -46,7 +45,7 @@ export function testPlugin(world: string): { readonly name: string } {
     resolveId: (id: string): string | undefined => (id.endsWith(`/${SETUP}`) ? id : undefined),
     load: (id: string): string | undefined => (id.endsWith(`/${SETUP}`) ? SETUP_TEXT : undefined),
     async configureVitest({ vitest, project: { config, vite } }: VitestContext): Promise<void> {
-      useServersNode(config.pool);
+      requireForks(config.pool);
       // Vitest doesn't see what Node.js imports, so it can't tell which tests a saved file concerns.
       const triggers = vitest.config.forceRerunTriggers;
       triggers.push(DATA_FILES);
@@ -57,11 +56,8 @@ export function testPlugin(world: string): { readonly name: string } {
   return plugin;
 }
 
-/** Vitest has no option for the Node.js of its processes, and starts the one that `process.execPath` names. */
-function useServersNode(pool: string): void {
+function requireForks(pool: string): void {
   if (pool !== 'forks') {
     throw new Error(`BlueMarble can't check your rules in Vitest's pool "${pool}". Set test.pool to "forks".`);
   }
-  const finder: { findNode(): string } = createRequire(import.meta.url)('../../bin/find-node.cjs');
-  process.execPath = finder.findNode();
 }

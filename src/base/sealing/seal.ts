@@ -100,7 +100,7 @@ interface TemporalClock {
   };
 }
 
-/** Node.js 24 has no `Temporal`. */
+/** Node.js can be built or started without `Temporal`. */
 function temporalGuards(temporal: unknown): readonly Guard[] {
   if (temporal === undefined) return [];
   const { Now: now, Instant: instants } = temporal as TemporalClock;

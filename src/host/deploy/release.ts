@@ -13,7 +13,7 @@ import { OUT, type Project } from './project.ts';
 import type { ServerPlan } from './server-plan.ts';
 import { WRAPPER } from './wrapper.ts';
 
-const LAUNCHER = ['package.json', 'bin/find-node.cjs', 'bin/node/package.json', 'bin/node/package-lock.json'];
+const LAUNCHER = ['bin/find-node.cjs', 'bin/node/package.json', 'bin/node/package-lock.json'];
 
 export interface ReleaseSource {
   readonly folder: string;

@@ -13,14 +13,10 @@ const root: string = join(import.meta.dirname, '../../..');
 /** Prints its words, with paths relative to the clone. */
 const ECHO = `console.log(JSON.stringify(process.argv.slice(2).map((word) => word.replace(/.*(?=.examples)/, '.'))));\n`;
 const UP = '"up","--default-world","./examples/demo.ts"';
-const NEEDS_99 = '{ "type": "module", "engines": { "node": ">=99.0" } }';
+const NEEDS_99 = '{ "engines": { "node": ">=99" } }';
 /** Where a package is a Node, this one is put into its place. */
 const PRETENDED_NPM = `
 const fs = require('fs');
-if (process.argv[2] === '--version') {
-  console.log(fs.readFileSync(__dirname + '/npm-fails', 'utf8'));
-  process.exit();
-}
 if (fs.existsSync(__dirname + '/npm-fails')) process.exit(1);
 fs.mkdirSync('node_modules/.bin', { recursive: true });
 fs.copyFileSync('package-lock.json', 'node_modules/.package-lock.json');
@@ -51,7 +47,7 @@ function makeClone(context: TestContext, files: Readonly<Record<string, string>>
   cpSync(join(root, 'bin'), join(folder, 'bin'), { recursive: true });
   cpSync(join(root, 'tools/launch.cjs'), join(folder, 'tools/launch.cjs'));
   const all = {
-    'package.json': '{ "type": "module", "engines": { "node": ">=12.0" } }',
+    'package.json': '{ "type": "module" }',
     'package-lock.json': lockFile('1.0.0'),
     'npm-cli.cjs': PRETENDED_NPM,
     'src/cli/main.ts': ECHO,
@@ -111,13 +107,11 @@ test('a package of another platform may be absent', (context) => {
 });
 
 test('a failed installation ends in one sentence and code 2, and runs nothing', (context) => {
-  const folder = makeClone(context, { 'npm-fails': '11.0.0' });
+  const folder = makeClone(context, { 'npm-fails': '' });
   const { status, stdout, stderr } = launch(folder, 'start');
   assert.equal(status, 2);
   assert.equal(stdout, '');
   assert.match(stderr, /npm could not install the dependencies: see .*\. Connect to the network/);
-  const old = launch(makeClone(context, { 'npm-fails': '6.14.18' }), 'start');
-  assert.match(old.stderr, /npm 6\.14\.18 can't read the lock file\. Run `npm install -g npm`/);
 });
 
 test('a clone that yarn starts is installed by npm, since yarn knows no `ci`', (context) => {
@@ -165,38 +159,50 @@ test('the command is linked, and runs the sources of its clone', (context) => {
   assert.equal(stdout, '["status","--json"]\n');
 });
 
-test('where this Node is too old for the servers, npm fetches one, once', (context) => {
-  const folder = makeClone(context, { 'bin/node/package.json': NEEDS_99, 'bin/node/package-lock.json': PINNED_NODE });
-  const first = launch(folder, 'start');
-  assert.equal(first.stdout, `[${UP}]\n`);
-  assert.match(first.stderr, /^bluemarble: the servers need Node\.js 99\.0 or newer, and found .*: fetching .* once/);
-  assert.equal(launch(folder, 'start').stderr, '');
+const ON_OLD_SERVER = {
+  'dist/cli/main.js': ECHO,
+  'bin/node/package.json': NEEDS_99,
+  'bin/node/package-lock.json': PINNED_NODE,
+};
+
+test("where a server's Node is too old, the installed command fetches one, once", (context) => {
+  const folder = makeInstalled(context, ON_OLD_SERVER);
+  const first = runInstalled(folder);
+  assert.deepEqual([first.stdout, first.status], ['["status"]\n', 0]);
+  assert.match(first.stderr, /^bluemarble: this needs Node\.js 99 or newer, and found .*: fetching .* once/);
+  assert.equal(runInstalled(folder).stderr, '');
 });
 
 test("a download of Node that npm skips silently is named, and doesn't block the next one", (context) => {
-  const pins = { 'bin/node/package.json': NEEDS_99, 'bin/node/package-lock.json': PINNED_NODE };
-  const folder = makeClone(context, { ...pins, 'npm-skips': '' });
-  assert.match(launch(folder, 'start').stderr, /npm couldn't download it\. Connect to the network/);
+  const folder = makeInstalled(context, { ...ON_OLD_SERVER, 'npm-skips': '' });
+  assert.match(runInstalled(folder).stderr, /npm couldn't download it\. Connect to the network/);
   rmSync(join(folder, 'npm-skips'));
   mkdirSync(join(folder, `cache/bluemarble/node-${process.versions.node}/node_modules`), { recursive: true });
-  assert.equal(launch(folder, 'start').stdout, `[${UP}]\n`);
+  assert.equal(runInstalled(folder).stdout, '["status"]\n');
 });
 
 test('where no Node can be had for the servers, nothing runs and a sentence says what to do', (context) => {
-  const pins = { 'bin/node/package.json': NEEDS_99, 'bin/node/package-lock.json': PINNED_NODE };
-  const cut = launch(makeClone(context, { ...pins, 'npm-fails': '11.0.0' }), 'start');
+  const cut = runInstalled(makeInstalled(context, { ...ON_OLD_SERVER, 'npm-fails': '' }));
   assert.deepEqual([cut.stdout, cut.status], ['', 2]);
   assert.match(cut.stderr, /could not be fetched: see the lines of npm above\. Connect to the network/);
-  const foreign = launch(makeClone(context, { ...pins, 'bin/node/package-lock.json': '{ "packages": {} }' }), 'start');
+  const unpinned = { ...ON_OLD_SERVER, 'bin/node/package-lock.json': '{ "packages": {} }' };
+  const foreign = runInstalled(makeInstalled(context, unpinned));
   assert.deepEqual([foreign.stdout, foreign.status], ['', 2]);
-  assert.match(foreign.stderr, /npm has none for this machine\. Get one from https:\/\/nodejs\.org/);
+  assert.match(foreign.stderr, /needs Node\.js 99 or newer, .*: get one from https:\/\/nodejs\.org/);
 });
 
-test('a Node that is too old for the launcher itself is told so, before anything is installed', (context) => {
-  const folder = makeClone(context, { 'package.json': NEEDS_99 });
+test('the package, its template and the finder require the same Node', () => {
+  for (const folder of ['.', 'bin/node', 'bin/new-game', 'website']) {
+    const { engines } = JSON.parse(readFileSync(join(root, folder, 'package.json'), 'utf8'));
+    assert.deepEqual(engines, { node: '>=26' }, folder);
+  }
+});
+
+test('a clone refuses a Node that is too old, before anything is installed', (context) => {
+  const folder = makeClone(context, ON_OLD_SERVER);
   const { stdout, stderr, status } = launch(folder, 'test');
   assert.deepEqual([stdout, status, existsSync(join(folder, 'node_modules'))], ['', 2, false]);
-  assert.match(stderr, /^bluemarble: this needs Node\.js 99\.0 or newer, and found .*: get one from .*\n$/);
+  assert.match(stderr, /^bluemarble: this needs Node\.js 99 or newer, and found .*: get one from .*\n$/);
 });
 
 test('the program is built when a source has changed, was removed or put back, and only then', (context) => {
@@ -331,12 +337,6 @@ function makeInstalled(context: TestContext, files: Readonly<Record<string, stri
 test('the installed command runs what was built', (context) => {
   const { stdout, stderr, status } = runInstalled(makeInstalled(context, { 'dist/cli/main.js': ECHO }));
   assert.deepEqual([stdout, stderr, status], ['["status"]\n', '', 0]);
-});
-
-test('the installed command too runs on a Node that npm fetches', (context) => {
-  const pins = { 'bin/node/package.json': NEEDS_99, 'bin/node/package-lock.json': PINNED_NODE };
-  const { stdout, status } = runInstalled(makeInstalled(context, { 'dist/cli/main.js': ECHO, ...pins }));
-  assert.deepEqual([stdout, status], ['["status"]\n', 0]);
 });
 
 test('an installation from git that was not built says how to get one that is', (context) => {

@@ -1,6 +1,4 @@
 // `bluemarble/vite` with real Vite and Vitest, which npm installs for this file.
-//
-// VITE_NODE and VITEST_NODE may name an older Node.js for each, as a studio has it.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -88,16 +86,16 @@ function project(t: TestContext) {
       'vite.config.js',
       `import { bluemarble } from 'bluemarble/vite';\nexport default { plugins: [bluemarble(${JSON.stringify(options)})] };`,
     );
-  const run = (script: string, words: readonly string[], node = process.execPath) => {
+  const run = (script: string, words: readonly string[]) => {
     const env = { PATH: process.env['PATH'], HOME: process.env['HOME'], NO_COLOR: '1' };
-    const child = spawn(node, [join(folder, 'node_modules', script), ...words], { cwd: folder, env });
+    const child = spawn(process.execPath, [join(folder, 'node_modules', script), ...words], { cwd: folder, env });
     const self = { child, text: '', ended: once(child, 'close') };
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (part) => (self.text += part));
     t.after(() => void child.kill());
     const says = (words: RegExp) => waitUntil(`it says ${words}`, () => words.test(self.text));
     return Object.assign(self, { says });
   };
-  const vite = (...words: string[]) => run('vite/bin/vite.js', words, process.env['VITE_NODE']);
+  const vite = (...words: string[]) => run('vite/bin/vite.js', words);
   return { folder, write, configure, run, vite };
 }
 
@@ -222,7 +220,7 @@ test('Vitest loads maps and sheets, and checks rules as `bluemarble test` does',
   cpSync(join(ROOT, 'examples/quest/maps'), join(folder, 'maps'), { recursive: true });
   write('items.csv', 'kind,price\nsword,5\n');
   write('game.spec.ts', TESTS);
-  const vitest = run('vitest/vitest.mjs', ['--watch'], process.env['VITEST_NODE']);
+  const vitest = run('vitest/vitest.mjs', ['--watch']);
   await vitest.says(/Duration/);
   assert.match(vitest.text, /Tests +1 failed \| 2 passed/);
   assert.match(vitest.text, /on purpose[^]*bob +enters/);

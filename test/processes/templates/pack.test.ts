@@ -255,7 +255,7 @@ test('a client where there is no WebSocket says what to hand in', () => {
   const program = `import { connect } from 'bluemarble/client';
 try { connect({ urls: ['ws://127.0.0.1:1/v1/ws'] }); } catch (error) { console.log(error.message); }`;
   const words = ['--no-experimental-websocket', '--input-type=module', '--eval', program];
-  assert.match(run(process.execPath, ...words), /^there is no WebSocket here .*: hand one in as `WebSocket`/);
+  assert.match(run(process.execPath, ...words), /^there is no WebSocket here: hand one in as `WebSocket`/);
 });
 
 test('every document that the sources and the README name is in the package', () => {

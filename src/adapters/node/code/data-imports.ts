@@ -47,7 +47,7 @@ export class DataImports {
     if (/\.(?:tm[jx]|ldtk)$/i.test(url) && type === undefined) {
       return { ...resolved, format: TILED };
     }
-    // Node.js 24 passes on a `require` in an imported CommonJS module as the import of a URL.
+    // JSON that is imported by its URL is never a map. Stored digests rely on that.
     const isStudios = !url.includes('/node_modules/') && !specifier.startsWith('file:');
     if (!/\.json$/i.test(url) || !isStudios || (type ?? 'json') !== 'json') return resolved;
     // Without the attribute, Node caches this module apart from a `require` of the same file.
@@ -100,10 +100,7 @@ export class DataImports {
   }
 }
 
-/**
- * From now on, every module of this process can import data files. Each becomes a `data:` URL, because in Node.js 24 a
- * load hook would take `require.cache` from all CommonJS packages.
- */
+/** From now on, every module of this process can import data files. Each becomes a `data:` URL. */
 export function registerDataImports(): void {
   const folder = process.cwd();
   registerHooks({

@@ -6,7 +6,7 @@ import { createRequire, Module } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import vm from 'node:vm';
 import { strippedTypes } from './compiled-source.ts';
-import { IS_LOAD_HOOK_HARMLESS, type ModuleSource } from './import-trace.ts';
+import type { ModuleSource } from './import-trace.ts';
 import type { KeptSource } from './kept-contents.ts';
 import { importsIn, withoutComments } from './syntax-tree.ts';
 
@@ -53,7 +53,6 @@ export function splitAtCommonJs(
   // Node.js never forgets an ES module, so a second load would find the first one's state in it.
   if ([...required].some(({ format }) => format !== 'json' && ES_FORMATS.includes(format))) return undefined;
   const ofNode = required.union(withImports(loadedByCall));
-  if (ofNode.size > 0 && !IS_LOAD_HOOK_HARMLESS) return undefined;
   return ofNode.isDisjointFrom(linked) ? { linked, imported } : undefined;
 }
 

@@ -4,8 +4,8 @@
 // imports again. So each load gets fresh copies, of packages too: they may read files.
 import { readFileSync } from 'node:fs';
 import { createRequire, type LoadHookSync, Module, type ResolveHookSync } from 'node:module';
-import { dirname, isAbsolute, join, relative } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { dirname, join, relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { noteSource } from '../../../base/loading-sources.ts';
 import { BundlerImports, withEndings } from './bundler-imports.ts';
 import { compiledSource, packagePlaces } from './compiled-source.ts';
@@ -20,9 +20,6 @@ export const OURS: string = new URL('../../../', import.meta.url).href;
 /** Those of a clone, where this runs as it was built: another copy of all that a feature is made of. */
 const SOURCES: string = new URL('../src/', OURS).href;
 const SAVE = /\?save=\d+/g;
-const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-/** In older versions of Node.js, a load hook may take `require.cache` from all CommonJS packages. */
-export const IS_LOAD_HOOK_HARMLESS: boolean = major >= 26 || (major === 24 && minor >= 24);
 const { cache: commonJsCache } = createRequire(import.meta.url);
 
 /** A file that a module consists of, as it was read. */
@@ -158,28 +155,6 @@ export class ImportTrace {
       lastTraced.set(url, source);
       return this.#countSteps(address, loaded);
     });
-
-  /**
-   * In Node.js 24, an imported CommonJS module resolves each `require` itself, and the hooks only get the result.
-   * This records what the module asked for. Call the result when the load has ended.
-   */
-  watchRequires(): () => void {
-    const original = Reflect.get(Module, '_resolveFilename') as (...words: readonly unknown[]) => string;
-    const asked: { readonly parent: string; readonly specifier: string; readonly path: string }[] = [];
-    Reflect.set(Module, '_resolveFilename', (specifier: string, parent: Module | null, ...rest: readonly unknown[]) => {
-      const path = original.call(Module, specifier, parent, ...rest);
-      if (parent?.filename && isAbsolute(path)) asked.push({ parent: parent.filename, specifier, path });
-      return path;
-    });
-    return () => {
-      Reflect.set(Module, '_resolveFilename', original);
-      for (const { parent, specifier, path } of asked) {
-        const imports = this.#theirs.get(pathToFileURL(parent).href)?.imports;
-        const target = imports?.get(pathToFileURL(path).href);
-        if (target !== undefined) imports?.set(specifier, target);
-      }
-    };
-  }
 
   /** Returns the names that each imported CommonJS module exports. Only Node.js can find them in its text. */
   async exportNames(): Promise<ReadonlyMap<string, readonly string[]>> {

@@ -358,7 +358,7 @@ function hooksFor(home: string, files: readonly KeptSource[], countSteps: CountS
   const byPath = new Map([...byUrl].map(([url, file]) => [pathOf(home, file), url]));
   return {
     resolve(specifier, context, next) {
-      // The first module is asked for by its path. Node.js 24 does the same for each CommonJS module that is imported.
+      // The first module is asked for by its path.
       const url = byPath.get(specifier) ?? urlOf(specifier, context.parentURL ?? '');
       return url === undefined ? withReader(undefined, () => next(specifier, context)) : { url, shortCircuit: true };
     },

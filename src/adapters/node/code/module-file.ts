@@ -83,7 +83,6 @@ async function loadTraced(path: string, options: LoadOptions): Promise<LoadedMod
   const recorder = new ReadRecorder(found);
   const hooks = registerHooks({ resolve: trace.resolve, load: trace.load });
   const showCommonJs = hideCommonJs();
-  const endWatch = trace.watchRequires();
   const variables = new Set<string>();
   collectVariables(variables);
   guardRules();
@@ -108,7 +107,6 @@ async function loadTraced(path: string, options: LoadOptions): Promise<LoadedMod
     };
   } finally {
     collectVariables(undefined);
-    endWatch();
     showCommonJs();
     leaveLoad();
     forgetSources();

@@ -6,7 +6,7 @@ import { BundlerImports } from './bundler-imports.ts';
 import { compiledSource } from './compiled-source.ts';
 import { stepCounter } from './counted-source.ts';
 import { registerDataImports } from './data-imports.ts';
-import { IS_LOAD_HOOK_HARMLESS, OURS } from './import-trace.ts';
+import { OURS } from './import-trace.ts';
 import { WorldModules } from './world-modules.ts';
 
 /** `isCounted` chooses the modules whose steps count. `modules` chooses those that load as on a server. */
@@ -29,7 +29,7 @@ export function registerStudioImports(
       },
     });
   };
-  let hasLoadHook = IS_LOAD_HOOK_HARMLESS && isCounted !== undefined;
+  let hasLoadHook = isCounted !== undefined;
   if (hasLoadHook) registerLoad();
   registerHooks({
     resolve(specifier, context, next) {
