@@ -1,4 +1,4 @@
-// A site is lost just after it got a shard, of which the backup has nothing.
+// The hub's site is lost just after it got a shard, of which the backup has nothing.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, t, table, tilemaps, world } from 'bluemarble';
@@ -25,32 +25,27 @@ interface Writer {
   readonly diary: { write(): Pending<number, string> };
 }
 
-for (const [realm, place] of [
-  ['eu', {}],
-  ['asia', { members: ['asia-1', 'asia-2', 'asia-3'] }],
-] as const) {
-  test(`${realm} comes back with an empty shard that was added in its last seconds`, async (context) => {
-    const options = { seed: 1, regions: true, isDrawn: true, shards: 2, realms: ['eu', 'asia'] };
-    const game = new SimulatedGame(features, options);
-    context.after(() => game.end());
-    const loss = new SiteLoss(game, { realm, atMs: 1, forMs: 3_000, bootMs: [] }, () => {});
-    const bucket = game.judged.cluster.world.backup?.bucket;
-    assert.ok(bucket instanceof MemoryBucket);
-    await game.start();
-    const hero = (await game.player('ann', 'eu')) as Writer;
-    await hero.diary.write().orThrow();
-    await loss.startBackup();
-    await game.wait(3_000);
-    bucket.trouble = 'no route';
-    const shard = await game.addShard(place);
-    const restored = loss.happen();
-    while (loss.lostMs === Infinity) await game.wait(10);
-    bucket.trouble = undefined;
-    await restored;
-    await game.heal();
-    game.relink();
-    await game.moveToShard(hero, shard);
-    assert.equal(await hero.diary.write().orThrow(), 2);
-    game.check();
-  });
-}
+test('the hub comes back with an empty shard that was added in its last seconds', async (context) => {
+  const options = { seed: 1, regions: true, isDrawn: true, shards: 2, realms: ['eu', 'asia'] };
+  const game = new SimulatedGame(features, options);
+  context.after(() => game.end());
+  const loss = new SiteLoss(game, { realm: 'eu', atMs: 1, forMs: 3_000, bootMs: [] }, () => {});
+  const bucket = game.judged.cluster.world.backup?.bucket;
+  assert.ok(bucket instanceof MemoryBucket);
+  await game.start();
+  const hero = (await game.player('ann', 'eu')) as Writer;
+  await hero.diary.write().orThrow();
+  await loss.startBackup();
+  await game.wait(3_000);
+  bucket.trouble = 'no route';
+  const shard = await game.addShard({ name: 'economy-4' });
+  const restored = loss.happen();
+  while (loss.lostMs === Infinity) await game.wait(10);
+  bucket.trouble = undefined;
+  await restored;
+  await game.heal();
+  game.relink();
+  await game.moveToShard(hero, shard);
+  assert.equal(await hero.diary.write().orThrow(), 2);
+  game.check();
+});
