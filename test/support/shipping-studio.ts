@@ -20,6 +20,8 @@ import { waitUntil } from './wait-until.ts';
 const ROOT = join(import.meta.dirname, '../..');
 /** Caddy signs for such a name by itself. certbot asks Pebble. */
 export const DOMAIN = 'farm.localhost';
+/** ssh reaches each server here too, but the domain doesn't point here. */
+export const OTHER_ADDRESS = '127.0.0.2';
 const REGISTRY_PORT = 4_873;
 const CADDY_AUTHORITY = '/var/lib/caddy/.local/share/caddy/pki/authorities/local';
 const PEBBLE = {
@@ -37,7 +39,7 @@ const SET_UP = `echo 127.0.0.1 localhost server ${DOMAIN} >/etc/hosts; : >/etc/r
   # The studio's Node.js gets a copy of its own, because the installer must install this library for the server's.
   dpkg -x /opt/debian/libatomic1_*.deb /opt/studio; cp /opt/studio/usr/lib/*/* /opt/studio
   [ -e /home/dev/.ssh/id_ed25519 ] || runuser -u dev -- ssh-keygen -q -t ed25519 -N '' -f /home/dev/.ssh/id_ed25519
-  echo ${DOMAIN} "$(cat /etc/ssh/ssh_host_ed25519_key.pub)" >/etc/ssh/ssh_known_hosts
+  echo ${DOMAIN},${OTHER_ADDRESS} "$(cat /etc/ssh/ssh_host_ed25519_key.pub)" >/etc/ssh/ssh_known_hosts
   printf '%s\\n' registry=http://127.0.0.1:${REGISTRY_PORT} fetch-retries=0 >/etc/npmrc
   printf '%s\\n' '[Service]' Environment=LD_LIBRARY_PATH=/opt/studio WorkingDirectory=/home/dev \\
     'ExecStart=/opt/studio/node registry.mts ${REGISTRY_PORT} npm farm/package-lock.json node/package-lock.json' \\

@@ -7,7 +7,7 @@ import { shellWord } from '../../../src/base/shell-word.ts';
 import { whyNoDebianServer } from '../../support/debian-server.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { withS3 } from '../../support/s3-server.ts';
-import { DOMAIN, openShippingStudio, type RentedServer } from '../../support/shipping-studio.ts';
+import { DOMAIN, openShippingStudio, OTHER_ADDRESS, type RentedServer } from '../../support/shipping-studio.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
 const PLAY = `import { connect } from 'bluemarble/client';
@@ -125,13 +125,30 @@ test('a shipped game lives through changes, a failed restart and the loss of its
     assert.deepEqual(await play(server), [421, '100']);
   });
 
-  await step('a sudo user replaces the lost server by one with nginx and certbot', async () => {
+  await step("a new server that the domain doesn't point at restores nothing", async () => {
     await awaitBackup(server);
     await server.crash();
     server = await studio.rent('admin');
     await atStudio(server, `bluemarble world deploy server nginx ${plan} --force`);
-    assert.match(await atStudio(server, AS_ADMIN), /Installing.* nginx[^]*Restoring/);
+    const said = await atStudio(server, `${SHIP} admin@${OTHER_ADDRESS}`, 2);
+    assert.match(said, /Installing.* nginx[^]*doesn't point at this server/);
+    assert.equal(await server.read('find /etc /var/lib -maxdepth 1 -name farm -o -name farm.env'), '');
+  });
+
+  await step('a sudo user replaces the lost server by one with nginx and certbot', async () => {
+    assert.match(await atStudio(server, AS_ADMIN), /Restoring/);
     assert.deepEqual(await play(server), [521, '100']);
+    assert.match(await server.read('nginx -T'), /worker_connections 32768;/);
+    await awaitBackup(server);
+  });
+
+  await step("a world without a backup gets one only with the studio's key", async () => {
+    const key = await server.read('grep ^BLUEMARBLE_BACKUP_KEY= /etc/farm.env');
+    await server.read("farm backup --stop; sed -i '/^BLUEMARBLE_BACKUP_KEY=/d; /^UP_OPTIONS=/d' /etc/farm.env");
+    assert.match(await atStudio(server, `${AS_ADMIN} --restart`, 2), /no key for one.* add --new --restart/);
+    await atStudio(server, `${AS_ADMIN} --new --restart`);
+    assert.deepEqual(await play(server), [621, '100']);
+    assert.equal(await server.read('grep ^BLUEMARBLE_BACKUP_KEY= /etc/farm.env'), key);
     await awaitBackup(server);
   });
 });
