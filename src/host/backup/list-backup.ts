@@ -96,8 +96,10 @@ async function listed(
 function silentRealms(silences: Timeline['silences']): readonly SilentRealm[] {
   const joined = new Map<string, SilentRealm>();
   for (const { realm, standsAt, from, to } of silences) {
+    // A realm that is cut off may have these very moments, in an earlier timeline.
+    if (standsAt >= to) continue;
     const key = `${realm} ${standsAt}`;
-    const { fromMs = timeOfMoment(from), toMs = 0 } = joined.get(key) ?? {};
+    const { fromMs = timeOfMoment(Math.max(from, standsAt + 1)), toMs = 0 } = joined.get(key) ?? {};
     joined.set(key, { realm, standsAtMs: timeOfMoment(standsAt), fromMs, toMs: Math.max(toMs, timeOfMoment(to)) });
   }
   return [...joined.values()];

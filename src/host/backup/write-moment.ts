@@ -189,14 +189,17 @@ export async function writeNodes(
     const folders = holdersOf(plan).flatMap((node) => (only.includes(node) ? folderOf(world, node) : []));
     const [upTo, progress] = [endOfState(stored).index, auditProgress(name, ports)];
     if (folders.length > 0)
-      await fetchAuditLog(bucket, { timeline: past.cut.timeline, log: name, upTo, folders, progress });
+      await fetchAuditLog(bucket, { timeline: past.cut.timelineOf(number), log: name, upTo, folders, progress });
     return { ...stored, entries };
   };
   const inEtcd = new Set(groupsInEtcd(past.cut.topology).map(({ number }) => number));
   const embedded = async (plan: LogPlan): Promise<StoredState> => {
     const restore = past.cut.topology.realmRestores?.findLast(({ logs: own }) => own.includes(plan.number));
-    if (restore?.timeline === past.cut.timeline) return withNewMembers(await log(plan), plan, restore);
-    return 'members' in plan && inEtcd.has(plan.number) ? withMembersNamed(await log(plan), plan) : log(plan);
+    const timeline = past.cut.timelineOf(plan.number);
+    if (restore?.timeline === timeline) return withNewMembers(await log(plan), plan, restore);
+    // A log from an earlier timeline may name members that were lost since.
+    const needsMembers = inEtcd.has(plan.number) || timeline !== past.cut.timeline;
+    return 'members' in plan && needsMembers ? withMembersNamed(await log(plan), plan) : log(plan);
   };
   const stores = await past.cut.readStore();
   await writeDisks(

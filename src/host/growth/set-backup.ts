@@ -107,7 +107,8 @@ async function changeBackup(request: BackupRequest, ports: CommandPorts): Promis
   if (isChanged && request.waitMs > 0) ports.terminal.note('Waiting until the bucket can restore the world …\n');
   const { newestAtMs, isEncrypted } = (await awaitMoment(world, to, request.waitMs, ports)) ?? {};
   if (newestAtMs === undefined) {
-    const text = `${on} It has no recent moment to restore yet. \`bluemarble status\` shows its age.${cost}${probed ? `\n${keyText(probed)}` : ''}`;
+    const needs = topology.realms === undefined ? '' : ' A new backup needs every realm once.';
+    const text = `${on} It has no recent moment to restore yet.${needs} \`bluemarble status\` shows its age.${cost}${probed ? `\n${keyText(probed)}` : ''}`;
     return { state: 'starting', ...setting, text };
   }
   const encryption = probed ?? { isEncrypted: isEncrypted === true };
@@ -217,7 +218,9 @@ async function awaitMoment(
     if (typeof world !== 'string' && world.topology.backup?.to === to) {
       const statuses = await statusesOf(world.topology);
       const view = watch.see(world.topology, statuses, clock.wallMs());
-      if (view !== undefined && hasRecentMoment(view)) return view;
+      // Only the leader of `world` knows whether the bucket has any moment of a realm that doesn't answer.
+      const isSure = view?.realmsBehind === undefined || statuses.some(({ backup }) => backup?.hasMoment === true);
+      if (view !== undefined && hasRecentMoment(view) && isSure) return view;
       for (const { name, backup } of statuses) {
         const line = `${name}: ${backup?.trouble}\n`;
         if (backup?.trouble !== undefined && !shown.has(line)) terminal.note(line);

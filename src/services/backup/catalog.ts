@@ -35,6 +35,17 @@ export interface Catalog extends Restorable {
   readonly shelves: readonly { readonly shelf: Shelf; readonly index: NodeIndex; readonly indexed: number }[];
   readonly logs: LinkedLogs;
   readonly faults: readonly string[];
+  /** A later timeline has taken over after a loss. Only realms that are cut off still upload to this one. */
+  readonly isContinued: boolean;
+  /** Has the logs of the earlier timelines in which silent realms stand. */
+  readonly earlier: ReadonlyMap<string, LinkedLogs>;
+}
+
+/** A timeline as its own indexes describe it. */
+interface Contents extends Omit<Catalog, keyof Restorable | 'isContinued' | 'earlier' | 'faults'> {
+  /** The indexes list these logs, although the bucket may have lost some of their objects. */
+  readonly listed: LinkedLogs;
+  readonly faults: string[];
 }
 
 /** Returns the catalogs of all timelines, the oldest first. Throws `BackupError`. */
@@ -44,19 +55,34 @@ export async function readCatalogs(bucket: Bucket): Promise<readonly Catalog[]> 
     const [, timeline, node] = /^(\d+-[\da-f]+)\/([1-9]\d{0,4})$/.exec(key.slice(INDEX_FOLDER.length)) ?? [];
     return timeline === undefined ? [] : [{ bucket, timeline, node: nodeId(Number(node)) }];
   });
-  const catalogs: Catalog[] = [];
-  for (const [id, own] of Map.groupBy(shelves, ({ timeline }) => timeline)) {
-    catalogs.push(await readCatalog(bucket, id, own));
+  const all = new Map<string, Contents>();
+  for (const [id, own] of Map.groupBy(shelves, ({ timeline }) => timeline))
+    all.set(id, await readContents(bucket, id, own));
+  // A timeline may have only the first realm, whose logs look like those of a world without realms.
+  const names = [...all.values()].flatMap(({ logs }) => [...logs.values()].map(([stretch]) => stretch?.name ?? ''));
+  const hasRealms = names.some((name) => name.startsWith(realmRegionName('')));
+  const [catalogs, continuedAt] = [[] as Catalog[], new Map<string, number>()];
+  for (const contents of [...all.values()].toReversed()) {
+    const { id, logs, faults } = contents;
+    const topologies = hasRealms ? await realmTopologies(logs, damageInto(faults)) : [];
+    const catalog = catalogOf(contents, { all, topologies, continuedAt: continuedAt.get(id) });
+    const continued = catalog.spans.length === 0 ? [] : (topologies[0]?.timeline?.continues ?? []);
+    for (const each of continued) if (each.untilMs === null) continuedAt.set(each.id, firstMomentOf(id));
+    catalogs.unshift(catalog);
   }
   return catalogs;
 }
 
-async function readCatalog(bucket: Bucket, id: string, all: readonly Shelf[]): Promise<Catalog> {
-  const faults: string[] = [];
-  const noteDamage = (cause: unknown): undefined => {
+function damageInto(faults: string[]): (cause: unknown) => undefined {
+  return (cause) => {
     if (!isDamage(cause)) throw cause;
     faults.push(cause.message);
   };
+}
+
+async function readContents(bucket: Bucket, id: string, all: readonly Shelf[]): Promise<Contents> {
+  const faults: string[] = [];
+  const noteDamage = damageInto(faults);
   const kept = await findEither(bucket, horizonKey(id), horizon).catch(noteDamage);
   const shelves = await loadShelves(all, new ShelfLoader(kept), noteDamage, faults);
   const stretches = shelves.flatMap(({ shelf, index }) => {
@@ -67,14 +93,27 @@ async function readCatalog(bucket: Bucket, id: string, all: readonly Shelf[]): P
   });
   const left = [...Map.groupBy(stretches, ({ shelf }) => shelf)].map(([shelf, own]) => withoutRemoved(shelf, own));
   const logs = byLog((await Promise.all(left)).flat());
-  const moments = { first: firstMomentOf(id), horizon: kept?.from ?? 0 };
-  const topologyOf = await realmTopologies(logs, noteDamage);
-  const found = restorable(logs, moments, topologyOf);
-  // No sweep removes the newest moment, and a restore must not silently take an older one.
-  if (endOf(found) !== endOf(restorable(byLog(stretches), moments, topologyOf)))
-    faults.push(`Objects of the timeline ${id} are missing.`);
   const { world = '', keepMs = 0 } = shelves.toSorted((a, b) => b.index.writtenMs - a.index.writtenMs)[0]?.index ?? {};
-  return { bucket, id, world, keepMs, horizon: kept, shelves, logs, ...found, faults };
+  return { bucket, id, world, keepMs, horizon: kept, shelves, logs, listed: byLog(stretches), faults };
+}
+
+interface Surroundings {
+  readonly all: ReadonlyMap<string, Contents>;
+  readonly topologies: readonly Topology[];
+  readonly continuedAt: number | undefined;
+}
+
+function catalogOf({ listed, ...contents }: Contents, { all, topologies, continuedAt }: Surroundings): Catalog {
+  const { id, logs, faults } = contents;
+  const moments = { first: firstMomentOf(id), horizon: contents.horizon?.from ?? 0, continuedAt };
+  const topologyOf = (era: Era): Topology | undefined => topologyAmong(topologies, era);
+  const found = restorable(logs, moments, { topologyOf, logsIn: (other) => all.get(other)?.logs });
+  // No sweep removes the newest moment, and a restore must not silently take an older one.
+  if (endOf(found) !== endOf(restorable(listed, moments, { topologyOf, logsIn: (other) => all.get(other)?.listed })))
+    faults.push(`Objects of the timeline ${id} are missing.`);
+  const needed = [...all.values()].filter((other) => found.silences.some(({ timeline }) => timeline === other.id));
+  const earlier = new Map(needed.map((other) => [other.id, other.logs]));
+  return { ...contents, ...found, isContinued: continuedAt !== undefined, earlier };
 }
 
 /** Describes the newest cut. */
@@ -114,17 +153,18 @@ async function withEach<Value>(all: readonly Shelf[], fetch: (shelf: Shelf) => P
 async function realmTopologies(
   logs: LinkedLogs,
   noteDamage: (cause: unknown) => undefined,
-): Promise<(era: Era) => Topology | undefined> {
+): Promise<readonly Topology[]> {
   const found: Topology[] = [];
-  const topologyOf = (era: Era): Topology | undefined =>
-    found.find((topology) => era.logs.every((log) => logsOf(topology).some(({ number }) => number === log)));
-  const hasRealms = [...logs.values()].some(([stretch]) => stretch?.name.startsWith(realmRegionName('')));
   const reader = new LogReader();
-  for (const [age, era] of (hasRealms ? erasOf(logs) : []).toReversed().entries()) {
-    if (topologyOf(era) !== undefined) continue;
+  for (const [age, era] of erasOf(logs).toReversed().entries()) {
+    if (topologyAmong(found, era) !== undefined) continue;
     // A sweep may be removing an older era.
     const topology = await reader.topologyIn(era).catch(age === 0 ? noteDamage : ignoreDamage);
     if (topology !== undefined) found.push(topology);
   }
-  return topologyOf;
+  return found;
+}
+
+function topologyAmong(topologies: readonly Topology[], era: Era): Topology | undefined {
+  return topologies.find((topology) => era.logs.every((log) => logsOf(topology).some(({ number }) => number === log)));
 }

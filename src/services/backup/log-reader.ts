@@ -82,8 +82,13 @@ export class LogReader {
   async topologyIn({ stretch, began, to, logs }: Era): Promise<Topology> {
     const base = await this.#newestBase(stretch, ({ moment }) => moment < to);
     const first = base !== undefined && base.moment >= began ? base.bundle : await this.#bundleBefore(stretch, began);
-    for await (const { chunk } of this.#chunks(stretch, first))
-      if (chunk.layout?.logs.join() === logs.join()) return topologyOf(chunk.layout);
+    let found: Topology | undefined;
+    for await (const { chunk } of this.#chunks(stretch, first)) {
+      if (chunk.layout?.logs.join() === logs.join()) found = topologyOf(chunk.layout);
+      // A stretch may begin with entries from before its timeline was named.
+      if (found?.timeline?.id === stretch.shelf.timeline || (found && chunk.last.moment >= to)) break;
+    }
+    if (found !== undefined) return found;
     throw new BackupError('damaged', `The bundles from ${bundleKey(stretch.shelf, first)} on lack the topology.`);
   }
 

@@ -353,7 +353,9 @@ export class NodeBackup implements LogBackup {
     const { clock, moment, topology } = this.#o;
     const { shelf, sweeping, sweptMs, openedMs } = target;
     const [{ keepMs }, { sweepMs, sweepAtRestMs }] = [plan, paceOf(plan)];
-    const isUrgent = sweptMs === undefined || sweeping.trouble !== undefined;
+    // Only a sweep can tell `status` that a realm which is down stands in an earlier timeline.
+    const awaitsMoment = !target.hasMoment && topology().timeline?.continues !== undefined;
+    const isUrgent = sweptMs === undefined || sweeping.trouble !== undefined || awaitsMoment;
     const pauseMs = isUrgent ? FIRST_SWEEP_MS : leading.rests.busyMs > sweptMs ? sweepMs : sweepAtRestMs;
     if (clock.monotonicMs() < (sweptMs ?? openedMs) + pauseMs) return;
     target.sweptMs = clock.monotonicMs();

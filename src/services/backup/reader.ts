@@ -17,7 +17,7 @@ import { lostEnd } from './lost-end.ts';
 import { hasMoment, type Spans } from './moment-spans.ts';
 import { keptOf } from './node-index.ts';
 import { endOfRest, findNote } from './rest-note.ts';
-import { type Silence, silentAt, standOf } from './restorable.ts';
+import { type Silence, silentAt } from './restorable.ts';
 import { type LinkedStretch, logKey, spanOf, termAt } from './stretch-links.ts';
 import { firstMomentOf } from './timeline.ts';
 
@@ -50,6 +50,8 @@ export interface WorldCut {
   readonly silent: readonly { readonly realm: string; readonly atMs: number }[];
   /** Returns the time at which the cut has a group, region or zone, in Unix ms. A realm's logs share one. */
   momentOf(log: number): number;
+  /** Returns the timeline that has a log at that time. A realm that was down at this one's start is in an earlier one. */
+  timelineOf(log: number): string;
   /** The topology's log gives its nodes and logs. The node that shipped it gives the rest, such as features. */
   readonly topology: Topology;
   /** Fetches a group, region or zone by its number. */
@@ -90,7 +92,7 @@ export async function listBackup(bucket: Bucket): Promise<readonly Timeline[]> {
       0,
     );
     const note = await findNote(bucket, id);
-    const gapUntil = await lostEnd(catalog, note?.bundleMs);
+    const gapUntil = catalog.isContinued ? undefined : await lostEnd(catalog, note?.bundleMs);
     const restsUntil = gapUntil === undefined ? endOfRest(note, spans.at(-1)?.to) : undefined;
     return {
       id,
@@ -118,7 +120,7 @@ export function lostPlay(timelines: readonly Timeline[]): string | undefined {
 /** Returns a warning for each realm that is silent at the newest moment. */
 export function lostRealms(timelines: readonly Timeline[]): readonly string[] {
   const newest = Math.max(0, ...timelines.map(({ spans }) => spans.at(-1)?.to ?? 0));
-  const silent = timelines.flatMap((timeline) => silentAt(timeline, newest));
+  const silent = timelines.flatMap((timeline) => silentAt(timeline, newest)).filter(({ standsAt }) => standsAt < newest);
   return silent.map(({ realm, standsAt }) => `The backup has nothing of the realm ${realm} after ${shown(standsAt)}.`);
 }
 
@@ -141,10 +143,13 @@ export async function findCut(bucket: Bucket, { atMs, timeline }: WantedCut = {}
 
 async function cutAt(catalog: Catalog, moment: number, reader: LogReader): Promise<WorldCut> {
   const silent = silentAt(catalog, moment);
+  const silenceOf = (key: string): Silence | undefined => silent.find(({ keys }) => keys.includes(key));
+  const standOf = (key: string): number => silenceOf(key)?.standsAt ?? moment;
+  const timelineOf = (key: string): string => silenceOf(key)?.timeline ?? catalog.id;
   const serving = (key: string): LinkedStretch | undefined =>
-    catalog.logs.get(key)?.find((stretch) => hasMoment([spanOf(stretch)], standOf(silent, key, moment)));
+    (catalog.earlier.get(timelineOf(key)) ?? catalog.logs).get(key)?.find((each) => hasMoment([spanOf(each)], standOf(key)));
   const read = (stretch: LinkedStretch | undefined): Promise<ReadLog> =>
-    readAt(reader, stretch, stretch ? standOf(silent, logKey(stretch.log, stretch.shelf.node), moment) : moment);
+    readAt(reader, stretch, stretch ? standOf(logKey(stretch.log, stretch.shelf.node)) : moment);
   const world = await read([...catalog.logs.keys()].map(serving).find((each) => each?.layouts[0] !== undefined));
   const { layout, next } = world;
   // A cut between two markers would keep play from after its time. So the cut moves to a marker, if possible the earlier.
@@ -156,11 +161,12 @@ async function cutAt(catalog: Catalog, moment: number, reader: LogReader): Promi
     timeline: catalog.id,
     moment,
     silent: silent.map(({ realm, standsAt }) => ({ realm, atMs: timeOfMoment(standsAt) })),
-    momentOf: (log) => timeOfMoment(standOf(silent, logKey(log), moment)),
+    momentOf: (log) => timeOfMoment(standOf(logKey(log))),
+    timelineOf: (log) => timelineOf(logKey(log)),
     topology: topologyOf(layout),
     async read(log) {
       const stretch = serving(logKey(log));
-      const isUnborn = stretch === undefined && standOf(silent, logKey(log), moment) < moment;
+      const isUnborn = stretch === undefined && silenceOf(logKey(log)) !== undefined;
       return isUnborn ? { snapshot: undefined, entries: [] } : (await read(stretch)).state;
     },
     async readStore() {
@@ -232,7 +238,8 @@ function newestMoment(catalogs: readonly Catalog[]): number {
   const best = catalogs.find(({ spans }) => spans.length > 0);
   const moment = best?.spans.at(-1)?.to;
   if (best === undefined || moment === undefined) throw absence(catalogs, 0);
-  const faults = catalogs.flatMap(({ id, faults: own }) => (id >= best.id ? own : []));
+  const isNeeded = (id: string): boolean => silentAt(best, moment).some(({ timeline }) => timeline === id);
+  const faults = catalogs.flatMap(({ id, faults: own }) => (id >= best.id || isNeeded(id) ? own : []));
   if (faults.length === 0) return moment;
   const help = `Newer moments may be lost. To accept that, add \`--at ${shown(moment)}\`.`;
   throw new BackupError('damaged', `${faults.join(' ')} ${help}`);

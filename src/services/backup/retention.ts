@@ -2,7 +2,7 @@
 //
 // The leader of the group `world` sweeps for all nodes, also for those that have left. Each step is safe to repeat.
 // 1. The newest whole moment stays, however old it is. A world without one removes nothing.
-//    The last moment of a silent realm stays too, for as long as any kept moment needs it.
+//    The last moment of a silent realm stays too, for as long as any kept moment needs it, also of a later timeline.
 // 2. Another timeline loses only moments that its own retention has given up too, and only once it has fallen silent.
 // 3. Play for half the retention stays, whatever the clock says. So neither a jump nor a long downtime empties a bucket.
 // 4. A carrier's bundle stays while any of its parcels does. Riders are swept first, so they never list a lost parcel.
@@ -29,7 +29,7 @@ import {
 import { LogReader } from './log-reader.ts';
 import { isSameStretch, keptOf } from './node-index.ts';
 import { readBundle } from './read-bundle.ts';
-import { standOf } from './restorable.ts';
+import type { Silence } from './restorable.ts';
 import { logKey } from './stretch-links.ts';
 import { addUptime, type Period, startOfUptime } from './uptime.ts';
 
@@ -50,6 +50,13 @@ export interface Sweep {
   readonly found?: (spans: Catalog['spans']) => void;
 }
 
+interface Kept {
+  /** The timeline keeps its moments from this one on. */
+  readonly from: number;
+  /** These silent realms of later timelines stand in this one. */
+  readonly lent: readonly Silence[];
+}
+
 /** Throws `BackupError`. */
 export async function sweep(bucket: Bucket, { timeline, keepMs, nowMs, led, retired, found }: Sweep): Promise<void> {
   const catalogs = await readCatalogs(bucket);
@@ -67,16 +74,20 @@ export async function sweep(bucket: Bucket, { timeline, keepMs, nowMs, led, reti
     starts.set(catalog, Math.min(newest, momentAt(nowMs - keptMs), running));
   }
   const fromOf = (catalog: Catalog): number => starts.get(catalog) ?? 0;
-  await trim(own, fromOf(own), retired);
+  const lentBy = ({ id }: Catalog): readonly Silence[] =>
+    related.flatMap(({ silences }) => silences.filter((silence) => silence.timeline === id));
+  await trim(own, { from: fromOf(own), lent: [] }, retired);
   const isOver = (catalog: Catalog): boolean => endOf(catalog) < fromOf(catalog);
   // A restore learns of erasures from the ends of all timelines. So an end stays while any older moment does.
   const oldest = Math.min(...related.flatMap((each) => (isOver(each) ? [] : (each.spans[0]?.from ?? []))));
   for (const other of related) {
     if (other === own) continue;
     if (nowMs - timeOfMoment(endOf(other)) < Math.min(SILENT_MS, keepMs)) continue;
-    const last = other.spans.at(-1)?.to;
-    if (isOver(other) && endOf(other) < oldest) await removeTimeline(other);
-    else if (last !== undefined && other.faults.length === 0) await trim(other, Math.min(last, fromOf(other)), []);
+    const [last, lent] = [other.spans.at(-1)?.to, lentBy(other)];
+    const isDone = isOver(other) && endOf(other) < oldest;
+    const from = isDone ? endOf(other) + 1 : last && Math.min(last, fromOf(other));
+    if (isDone && lent.length === 0) await removeTimeline(other);
+    else if (from !== undefined && other.faults.length === 0) await trim(other, { from, lent }, []);
   }
 }
 
@@ -107,10 +118,10 @@ function endOf({ shelves }: Catalog): number {
   return Math.max(0, ...ends);
 }
 
-async function trim(catalog: Catalog, wanted: number, retired: readonly number[]): Promise<void> {
+async function trim(catalog: Catalog, { from, lent }: Kept, retired: readonly number[]): Promise<void> {
   const { bucket, id, shelves, faults } = catalog;
   if (faults.length > 0) throw new BackupError('damaged', faults.join(' '));
-  const kept = await horizonAt(catalog, Math.max(wanted, catalog.horizon?.from ?? 0));
+  const kept = await horizonAt(catalog, { from: Math.max(from, catalog.horizon?.from ?? 0), lent });
   const announce = (): ReturnType<Bucket['put']> => putBoth(bucket, horizonKey(id), horizon, kept);
   // A full bucket may refuse the horizon until the removals have made room.
   const announced = await announce();
@@ -128,13 +139,14 @@ async function trim(catalog: Catalog, wanted: number, retired: readonly number[]
   if (emptied.length > 0) valueOf(await bucket.remove(emptied));
 }
 
-async function horizonAt(catalog: Catalog, from: number): Promise<Horizon> {
+async function horizonAt(catalog: Catalog, { from, lent }: Kept): Promise<Horizon> {
   const reader = new LogReader();
   const needed = new Map<Shelf, number>();
   // The horizon may lie in a gap, just before the moments that need a silent realm's last one.
-  const silent = catalog.silences.filter(({ standsAt, to }) => standsAt < from && from <= to);
+  const silent = [...catalog.silences.filter(({ timeline, to }) => timeline === undefined && from <= to), ...lent];
   for (const last of [...catalog.logs.values()].flat()) {
-    const stand = standOf(silent, logKey(last.log, last.shelf.node), from);
+    const own = silent.filter(({ keys }) => keys.includes(logKey(last.log, last.shelf.node)));
+    const stand = Math.min(from, ...own.flatMap((silence) => [silence.standsAt, silence.from]));
     if (last.last.moment < stand) continue;
     const path = last.from <= stand ? await reader.pathTo(last, (base) => base.moment < stand) : undefined;
     for (const { stretch, bundle } of path?.steps ?? [{ stretch: last, bundle: last.firstBundle }]) {
@@ -183,7 +195,7 @@ function firstCarried({ rides }: NodeIndex, firsts: ReadonlyMap<number, number>)
 /** The indexes go last, so that the next sweep finds the rest of an interrupted one. */
 async function removeTimeline(catalog: Catalog): Promise<void> {
   const { bucket, id } = catalog;
-  const nothing = await horizonAt(catalog, endOf(catalog) + 1);
+  const nothing = await horizonAt(catalog, { from: endOf(catalog) + 1, lent: [] });
   await putBoth(bucket, horizonKey(id), horizon, nothing);
   for (const folder of timelineFolders(id)) await removeAll(bucket, folder);
 }

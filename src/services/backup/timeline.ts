@@ -5,12 +5,14 @@
 import type { LogBackup } from '../../runtime/backed-log.ts';
 import type { Entropy } from '../../runtime/ports.ts';
 import { awaitsRealm } from '../topology/realm-restores.ts';
+import { isLossAfter } from '../topology/rewind.ts';
+import { CONTINUED_MAX, type ContinuedTimeline } from '../topology/timeline-plan.ts';
 import type { Topology } from '../topology/topology.ts';
 
 /** Returns the timeline that nodes with this topology write. It's `undefined` while they must write nothing. */
 export function timelineOf(topology: Topology): string | undefined {
   const { backup, timeline, rewind } = topology;
-  // A new timeline has no moment without a restored realm, and its machines may take hours.
+  // A lost hub can't name a new timeline, and a restored realm's machines may take hours.
   const isCurrent = timeline?.rewind === (rewind?.id ?? null) || awaitsRealm(topology);
   return backup !== undefined && isCurrent ? timeline?.id : undefined;
 }
@@ -33,7 +35,19 @@ export function isClosed(node: { readonly topology: Topology; readonly backup?: 
 /** Gives the topology a timeline that begins after `moment`, if it needs one. */
 export function withTimeline(topology: Topology, moment: number, entropy: Entropy): Topology {
   if (topology.backup === undefined || timelineOf(topology) !== undefined) return topology;
-  return { ...topology, timeline: { id: newTimeline(moment + 1, entropy), rewind: topology.rewind?.id ?? null } };
+  const continues = continuedBy(topology).slice(0, CONTINUED_MAX);
+  const timeline = { id: newTimeline(moment + 1, entropy), rewind: topology.rewind?.id ?? null };
+  return { ...topology, timeline: { ...timeline, ...(continues.length > 0 && { continues }) } };
+}
+
+/** A realm that is down can't upload to the next timeline. So that one names those which may have its last moment. */
+function continuedBy({ timeline, rewind, realms }: Topology): readonly ContinuedTimeline[] {
+  if (timeline === undefined || rewind === undefined || realms === undefined) return [];
+  const all = [{ id: timeline.id, untilMs: null }, ...(timeline.continues ?? [])];
+  if (isLossAfter(rewind, timeline.rewind)) return all;
+  if (rewind.cause !== 'backup' || rewind.kept === null) return [];
+  const { toMs } = rewind.kept;
+  return all.map(({ id, untilMs }) => ({ id, untilMs: Math.min(toMs, untilMs ?? toMs) }));
 }
 
 export function newTimeline(firstMoment: number, entropy: Entropy): string {

@@ -21,7 +21,7 @@ export async function findRealmMoment(bucket: Bucket, now: Topology, realm: Real
   const ids = nodes.map(({ id }) => id);
   // A timeline has no moment in its first seconds.
   const newest = await findCut(bucket, { timeline: now.timeline?.id }).catch(orIfAbsent(() => findCut(bucket, {})));
-  const { timeline, topology } = newest;
+  const [{ topology }, timeline] = [newest, newest.timelineOf(realm.region)];
   const isKnown = topology.regions.some(({ number }) => number === realm.region);
   if (topology.world !== now.world || !haveSameOrigin(topology, now) || !isKnown)
     throw new BackupError('absent', `The backup has no moment of ${realm.name} in this world's history.`);

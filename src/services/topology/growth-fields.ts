@@ -13,6 +13,7 @@ import { boolean, integer, list, nullable, object, oneOf, type Schema, text } fr
 import { backupPlan } from './backup-plan.ts';
 import { realmRestores } from './restore-record.ts';
 import { FORGEABLE } from './salts.ts';
+import { timelinePlan } from './timeline-plan.ts';
 import { realmPlans, realmPlayersMax } from '../../wire/topology/realms.ts';
 
 /** A city of 30 km needs 2,500 of the usual tiles. */
@@ -51,11 +52,7 @@ const OF_WORLD: Schemas = {
   besideData: list(text(1, 32), 65_535),
   salts: object({ tokens: text(1, 64), staff: text(0, 64), areNumbersKnown: boolean() }),
   backup: backupPlan,
-  timeline: object({
-    id: text(1, 64, /^\d+-[\da-f]+$/, 'the name of a timeline'),
-    rewind: nullable(text(1, 64)),
-    lost: nullable(oneOf(['fenced', 'in-play'] as const)),
-  }),
+  timeline: timelinePlan,
   network: networkSchema,
   backupId: text(1, 64),
   zonesByLoad: boolean(),

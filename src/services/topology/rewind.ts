@@ -186,6 +186,11 @@ export function lastRestoreOf({ rewind: last }: Rewound): string | undefined {
   return origin === FOUNDING ? undefined : origin;
 }
 
+/** Returns whether only losses lead from the rewind with the ID `before` to this one. */
+export function isLossAfter(last: Rewind, before: string | null): boolean {
+  return last.cause === 'loss' && originOf(last) === (before?.split(AFTER).at(-1) ?? FOUNDING);
+}
+
 /** Names the world's last restore. A loss from before 0.3.0 doesn't tell. */
 function originOf(rewind: Rewind | undefined): string | undefined {
   if (rewind === undefined) return FOUNDING;

@@ -23,6 +23,7 @@ import { DEFAULT_SIGHT_METRES, DEFAULT_TICK_MS } from '../../world/space/region.
 import type { Forgeable, Salts } from './salts.ts';
 import { canHoldGroups } from '../../wire/topology/node-kinds.ts';
 import type { RealmPlan } from '../../wire/topology/realms.ts';
+import type { TimelinePlan } from './timeline-plan.ts';
 
 const DEGREE = 10_000_000;
 export const HALF_GLOBE: number = 180 * DEGREE;
@@ -231,11 +232,7 @@ export interface Topology {
   /** The bucket and the retention of the continuous backup. It's absent while the backup is off. */
   readonly backup?: BackupPlan;
   /** The timeline that the backup writes, for as long as the world has the rewind with this ID. Only nodes write it. */
-  readonly timeline?: {
-    readonly id: string;
-    readonly rewind: string | null;
-    readonly lost?: 'fenced' | 'in-play' | null;
-  };
+  readonly timeline?: TimelinePlan;
   /** Tells this world's buckets from those of other worlds, which may have its name. It outlasts `backup`. */
   readonly backupId?: string;
   /** Whether the world splits and merges zones by itself. `region zone auto` sets it. */

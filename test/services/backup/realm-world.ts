@@ -10,6 +10,8 @@ import { withFirstRealms } from '../../../src/services/changes/first-realms.ts';
 import { logsOf } from '../../../src/services/changes/unfinished-changes.ts';
 import { type BackupPlan, withBackup } from '../../../src/services/topology/backup-plan.ts';
 import { findRealm, nodesOfRealm, realmHolding } from '../../../src/services/topology/realms.ts';
+import { rewindByLoss } from '../../../src/services/topology/rewind.ts';
+import type { Topology } from '../../../src/services/topology/topology.ts';
 import { MemoryBucket } from '../../../src/sim/machine/bucket.ts';
 import { VirtualDisk } from '../../../src/sim/machine/disk.ts';
 import type { LoggedIn } from '../../../src/wire/calls/calls.ts';
@@ -109,11 +111,38 @@ export class RealmWorld {
 
   /** The realm's nodes lose their links to other realms, and the bucket fails them. */
   silence(realm: Realm): void {
+    for (const node of this.nodesOf(realm)) this.#muted.add(node);
+    this.cutOff(realm);
+  }
+
+  /** The realm's nodes still reach the bucket. */
+  cutOff(realm: Realm): void {
     const own = this.nodesOf(realm);
-    for (const node of own) {
-      this.#muted.add(node);
+    for (const node of own)
       for (const other of this.seed.nodes.keys()) if (!own.includes(other)) this.seed.network.cut(node, other);
+  }
+
+  /** An operator gives up the last node of `realm`, and tells the other nodes of `told`. Their players log in again. */
+  async acceptLoss(realm: Realm, told: readonly Realm[]): Promise<void> {
+    const [{ seed }, node] = [this, this.nodesOf(realm).at(-1) ?? assert.fail()];
+    await seed.stop(node);
+    const { lost = [], rewind } = this.topology;
+    this.tell(told, { ...this.topology, lost: [...lost, node], rewind: rewindByLoss(rewind, seed.clock.wallMs()) });
+    await seed.clock.live(5_000);
+    for (const each of told) {
+      const [link, args] = [seed.link(this.nodesOf(each)[0]), { name: `from-${each}`, password: 'long enough' }];
+      const { session } = (await this.#call(link, 'account.logIn', args)) as LoggedIn;
+      this.#players.set(each, { link, session, calls: this.#players.get(each)?.calls ?? 0 });
     }
+  }
+
+  tell(realms: readonly Realm[], topology: Topology = this.topology): void {
+    for (const id of realms.flatMap((realm) => this.nodesOf(realm))) this.seed.nodes.get(id)?.adopt(topology);
+  }
+
+  /** The hub knows this topology. */
+  get topology(): Topology {
+    return this.seed.node(this.nodesOf('eu')[0]).topology();
   }
 
   heal(): void {
@@ -129,7 +158,7 @@ export class RealmWorld {
 
   /** Returns the backup's state for an operator who reaches only these realms. */
   view(realms: readonly Realm[], watch: BackupWatch = new BackupWatch()): BackupView {
-    const nodes = realms.flatMap((realm) => this.nodesOf(realm)).map((id) => this.seed.node(id));
+    const nodes = realms.flatMap((realm) => this.nodesOf(realm)).flatMap((id) => this.seed.nodes.get(id) ?? []);
     const statuses = nodes.map((node) => node.status());
     const topology = {
       ...this.seed.topology,
@@ -150,10 +179,10 @@ export class RealmWorld {
     return this.written.get(realm)?.findLast(({ words }) => all.includes(words))?.atMs ?? 0;
   }
 
-  async #call(link: TestLink, call: string, args: unknown, commandId: string): Promise<unknown> {
+  async #call(link: TestLink, call: string, args: unknown, commandId?: string): Promise<unknown> {
     const id = link.send({ call, args, commandId });
     for (let waits = 0; waits < 500 && link.outcome(id) === undefined; waits++) await this.seed.clock.live(10);
-    assert.equal(link.outcome(id)?.['kind'], 'done', JSON.stringify(link.outcome(id)));
+    assert.equal(link.outcome(id)?.['kind'], 'done', `${call}: ${JSON.stringify(link.outcome(id))}`);
     return link.outcome(id)?.['value'];
   }
 }
