@@ -180,9 +180,17 @@ export class RealmWorld {
   }
 
   async #call(link: TestLink, call: string, args: unknown, commandId?: string): Promise<unknown> {
-    const id = link.send({ call, args, commandId });
+    for (let tries = 20; ; tries--) {
+      const outcome = await this.#try(link, { call, args, commandId });
+      if (outcome?.['kind'] === 'done') return outcome['value'];
+      assert.ok(outcome?.['kind'] === 'unavailable' && tries > 1, `${call}: ${JSON.stringify(outcome)}`);
+      await this.seed.clock.live(500);
+    }
+  }
+
+  async #try(link: TestLink, request: Parameters<TestLink['send']>[0]): Promise<ReturnType<TestLink['outcome']>> {
+    const id = link.send(request);
     for (let waits = 0; waits < 500 && link.outcome(id) === undefined; waits++) await this.seed.clock.live(10);
-    assert.equal(link.outcome(id)?.['kind'], 'done', `${call}: ${JSON.stringify(link.outcome(id))}`);
-    return link.outcome(id)?.['value'];
+    return link.outcome(id);
   }
 }
