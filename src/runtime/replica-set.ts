@@ -594,11 +594,12 @@ export class ReplicaSet implements Group, RuledLog {
     if (this.#loop.isStopped) return;
     const nowMs = this.#options.clock.monotonicMs();
     this.#copy.tick(nowMs);
+    // No timer may run before the log has recorded a rewind.
+    this.changeRules();
     // The primary enters the time into the log where the state has waited for it.
     const isWorkDue = this.#copy.isPrimary && this.#state.isWorkDue;
     if (isWorkDue) this.#appendMarked(TIME_ENTRY);
     else if (this.#copy.isPrimary) this.#markers?.tick(this.#copy.promised);
-    this.changeRules();
     this.#proposals.expire(nowMs);
     // Other timers of this tick may add entries, which then share the sync.
     if (isWorkDue || this.#proposals.size > 0) this.#loop.wake();

@@ -106,6 +106,7 @@ import {
   NO_REWINDS,
   rewindCommand,
   rewindIn,
+  skipLostEvents,
   REWOUND,
   skipsRowIds,
   type RewindService,
@@ -411,11 +412,17 @@ class FeatureMachine implements StateMachine {
 
   /** The log takes no other command before this one, because it may have lost entries. */
   #lossOpening(): Uint8Array | undefined {
-    const rewind = this.#rules.rewind?.();
-    const here = this.#here;
-    if (this.#isNews(rewind) && (givesNumbers(this.#parts.all, here) || (rewind.isLoss && skipsRowIds(here))))
-      return rewindCommand(rewind);
+    const [ofWorld, here] = [this.#rules.rewind?.(), this.#here];
+    const isDue = (rewind: KnownRewind | undefined): rewind is KnownRewind =>
+      this.#isNews(rewind) && (givesNumbers(this.#parts.all, here) || (rewind.isLoss && skipsRowIds(here)));
+    if (isDue(ofWorld)) return rewindCommand(ofWorld);
+    const forced = this.#rules.forcedRewind?.();
+    if (isDue(forced) && this.#skipsLostKeys) return rewindCommand(forced);
     return this.#division.lossOpening();
+  }
+
+  get #skipsLostKeys(): boolean {
+    return revisionHas(this.#revision, 'unused-keys');
   }
 
   #isNews(rewind: KnownRewind | undefined): rewind is KnownRewind {
@@ -427,7 +434,12 @@ class FeatureMachine implements StateMachine {
     const rewind = command?.call === REWOUND ? rewindIn(command) : undefined;
     if (!this.#isNews(rewind)) return undefined;
     this.#rewinds = afterRewind(this.#rewinds, rewind);
-    return this.#division.workAtRewind(rewind);
+    if (this.#skipsLostKeys) {
+      skipLostEvents(this.#parts.all, rewind.atMs);
+      // After an exception, a scope would repeat its earlier steps without the skip.
+      for (const scope of this.#scopes.all) unlessUnsaved(() => scope.replaced());
+    }
+    return (this.#here.shard ?? 0) === 0 ? this.#division.workAtRewind(rewind) : undefined;
   }
 
   opening(): Uint8Array | undefined {

@@ -55,11 +55,7 @@ export class ChangingWorld extends SeedWorld {
 
   /** Makes an operator's call at a gateway, and returns its value. It must be `done`. */
   async operate(at: NodeId, asked: { call: string; args: unknown; region?: string; id?: string }): Promise<unknown> {
-    const key = issueKey(plainSecrets(), {
-      name: 'operator',
-      endsAtMs: this.clock.wallMs() + 60_000,
-      calls: undefined,
-    });
+    const key = issueKey(plainSecrets(), { name: 'operator', endsAtMs: 2 ** 43, calls: undefined });
     let answer: { readonly kind: string; readonly value?: unknown } | undefined;
     void this.node(at)
       .call?.({ ...asked, key, id: asked.id ?? `call-${++this.#calls}`, why: 'a test' })

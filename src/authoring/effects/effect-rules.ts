@@ -7,6 +7,8 @@ import { withStandIn } from '../../base/sealing/stand-in.ts';
 import { addSteps, STEPS_OF } from '../../base/step-budget.ts';
 import { EVENT_NAME_MAX } from '../../wire/events/events.ts';
 import type { EntryContext } from '../../world/core/feature.ts';
+import { isRevised } from '../../world/core/revision.ts';
+import { lostNumbers } from '../../world/rewinds/lost-numbers.ts';
 import { homeHooksOf } from '../../world/division/home-hooks.ts';
 import { EFFECTS, INPUT_BYTES_MAX, toJsonBytes } from '../../world/sagas/effects.ts';
 import { fittingJson } from '../core/answer.ts';
@@ -66,12 +68,16 @@ export function starterOf(name: string, effect: DescribedEffect, call: Call): Ef
   return Object.freeze({ start, tryStart });
 }
 
-/** A restored world repeats its positions and counters, but not its times. The draws tell one moment's starts apart. */
-function newKey({ nowMs, chance }: EntryContext): string {
+/**
+ * A restored world repeats its positions and counters. It repeats its times too, if a wrong clock has put the log's time
+ * ahead. So the draws move by the lost numbers. They tell one moment's starts apart.
+ */
+function newKey({ nowMs, chance, here }: EntryContext): string {
   invariant(chance !== undefined, 'a log gives its rules chance');
   // These draws aren't the rule's own, so they move none of its numbers in a test.
   const draws = withStandIn(undefined, () => [chance.int(0, DRAW_MAX), chance.int(0, DRAW_MAX)]);
-  return [nowMs, ...draws].map((each) => each.toString(36)).join('-');
+  const lost = isRevised(here, 'unused-keys') ? lostNumbers(here) : 0;
+  return [nowMs, ...draws.map((draw) => draw + lost)].map((each) => each.toString(36)).join('-');
 }
 
 function namedEffects(

@@ -286,8 +286,8 @@ export function nextEventId(context: EntryContext): string {
 }
 
 export function nextEventSerial(context: EntryContext): number {
-  const last = eventStateIn(runningFeaturesOf(context))?.outboxes.lastNumber(economyOf(context)) ?? 0;
-  return serialAfter(last, context.nowMs);
+  const { outboxes } = eventStateIn(runningFeaturesOf(context)) ?? {};
+  return outboxes?.nextNumber(economyOf(context), context.nowMs) ?? serialAfter(0, context.nowMs);
 }
 
 /** Answers an event of the economy. An answer always finds room. */

@@ -37,7 +37,8 @@ import { nodePlan, type NodePlan, type RegionPlan } from '../../services/topolog
 import { withZoneFeatures } from '../../services/topology/zone-features.ts';
 import { includesStock, traitsOf } from '../../world/core/stock-mark.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../world/group-machine.ts';
-import { noteWentBack } from '../../world/rewinds/region-rewinds.ts';
+import { rewindCommand, skipLostEvents } from '../../world/rewinds/lost-numbers.ts';
+import { forcedEpochIn, noteWentBack } from '../../world/rewinds/region-rewinds.ts';
 import { settlingCalls, type WaitingJobs } from '../../world/rewinds/settling-calls.ts';
 import type { RunningFeature } from '../../world/core/running-features.ts';
 import { codeOf } from '../code/remembered-code.ts';
@@ -301,6 +302,7 @@ function findIn(world: World, region: string, wanted: RestoreOptions, markStep =
       applyFirstCommands(restored, places.reached);
       amended = amend({ name, copies, create, restored }, places, wanted);
       noteWentBack(restored.machine, markStep);
+      skipLaterNumbers(restored, places, Math.max(places.end.timeMs, beyond?.timeMs ?? 0));
     },
     afterwards: [
       ...settlingCalls(featuresNamed(plan.features, code.features)).map((call) => serviceCommand(call, null)),
@@ -317,6 +319,14 @@ function findIn(world: World, region: string, wanted: RestoreOptions, markStep =
   }
   const faults = retiredGoodsFaults(plan, restored.parts());
   return faults.length > 0 ? { kind: 'refused', sentence: faults.join(' ') } : { ...found, ...oneSided };
+}
+
+/** The later entries may have recorded a forced promotion, which has raised the numbers of their events and rows. */
+function skipLaterNumbers(restored: VersionedMachine, { reached, goesOnAt }: RestorePlaces, atMs: number): void {
+  skipLostEvents(restored.parts(), atMs);
+  if (forcedEpochIn(restored.machine) === 0) return;
+  const command = rewindCommand({ id: `restored-${goesOnAt}`, atMs, isLoss: false });
+  restored.machine.apply({ index: goesOnAt, timeMs: reached.timeMs, command });
 }
 
 interface RestoredLog {

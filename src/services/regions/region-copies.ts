@@ -355,12 +355,15 @@ export class RegionCopies {
     const { number, name, copies } = plan;
     const opening = this.#openings.get(number) ?? new Opening();
     this.#openings.set(number, opening);
-    const rules = Object.assign(openRules(setting, plan, opening), { forcedEpoch: (): number => notes.forcedEpoch });
+    let isOpen = false;
+    const rules = Object.assign(openRules(setting, plan, opening), {
+      forcedEpoch: (): number => notes.forcedEpoch,
+      forcedRewind: (): RewindNotes['forcedRewind'] => (isOpen ? notes.forcedRewind : undefined),
+    });
     const write = this.#auditLogs.get(name) ?? ports.openBooks?.(name);
     this.#auditLogs.set(name, write);
     const storage = ports.openCopy(name);
     const held = write && new HeldLines(write, storage.disk);
-    let isOpen = false;
     const hold =
       held &&
       ((line: AuditLine): void =>
@@ -398,10 +401,10 @@ export class RegionCopies {
       tap: ports.tap,
       troubles: setting.troubles,
     });
+    const notes = new RewindNotes(setting, set, versionedMachine);
     isOpen = true;
     setting.preparations.of(number).begin(versionedMachine, () => set.changeRules());
     opening.atClose(this.auditor.add(() => set, versionedMachine.parts));
-    const notes = new RewindNotes(setting, set, versionedMachine);
     const upkeep = [new LostAnswers(setting, set, versionedMachine), new RouteLessons(setting, set, versionedMachine)];
     this.#upkeep.set(number, [...upkeep, notes]);
     this.#showSpace(plan, set, versionedMachine, clock);

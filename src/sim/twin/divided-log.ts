@@ -25,6 +25,7 @@ import { Ledger } from '../../world/ledger/ledger.ts';
 import { Plots } from '../../world/maps/plots.ts';
 import { nestedContextOf } from '../../world/core/nested-context.ts';
 import type { RunningFeature } from '../../world/core/running-features.ts';
+import { rewoundMsIn } from '../../world/rewinds/lost-numbers.ts';
 import { Shards } from '../../world/shards/state.ts';
 import { blankingTaps } from '../../world/zones/moving-erasures.ts';
 import { EffectWatch, noEffects } from './effects.ts';
@@ -157,6 +158,7 @@ export class DividedLog implements FeatureWatcher {
     if (reach.perRealmRuns > perRealmRuns) choices.realm = recordedRealm(context);
     choices.knownRealms = { log: this.here.number, realms: realmsIn(given.here) };
     choices.playerRealms = reach.playerRealms;
+    choices.rewoundMs = rewoundMsIn(given.here);
     const guard = this.#watch.ledger?.guard;
     if (guard instanceof SlotWatch) tried.keptBy = guard.needs?.cause;
     if (rule.kind === 'event' && this.#isWaiting && this.#inner === undefined) return done(null);

@@ -42,6 +42,8 @@ export interface Choices {
   /** The IDs of the maps to which moves have led, in a world with channels. */
   readonly channels: number[];
   readonly restrictions: Map<number, Restriction | undefined>;
+  /** The keys of effects depend on the log's last rewind. */
+  rewoundMs?: number;
   /** Only a rule with `perRealm` has it. */
   realm?: Residents | undefined;
   knownRealms?: ReturnType<ResidentsService['knownRealms']>;

@@ -15,6 +15,7 @@ import { editRow, holderOf } from '../../world/personal/edit-rows.ts';
 import { RETIRED } from '../../world/personal/find-rows.ts';
 import { REVISION, type RevisionService } from '../../world/core/revision.ts';
 import type { RunningFeature, RunningFeatures } from '../../world/core/running-features.ts';
+import type { RewindService } from '../../world/rewinds/lost-numbers.ts';
 import type { Table } from '../../world/tables/table.ts';
 import type { UndoLog } from '../../world/tables/undo-log.ts';
 import { type Effects, EffectWatch, noEffects, type WrittenRow } from './effects.ts';
@@ -30,6 +31,8 @@ import type { ResidentsService } from '../../world/division/home-hooks.ts';
 
 /** A rule that makes more rows than its divided run gets IDs from here on, which no log of a test reaches. */
 const SPARE_IDS = 1_000_000;
+
+type Services = RevisionService & RewindService & FeaturesService & SanctionsService & ResidentsService;
 
 export type Repeated = Pick<RuleRun, 'kind' | 'feature' | 'run' | 'context' | 'surroundings' | 'choices'>;
 
@@ -48,10 +51,11 @@ export class WholeLog {
     this.features = foundedFeatures(onlyThese(features), here.number);
     const { all } = this.features;
     const sanctions = all.find(({ feature }) => feature.stockName === SANCTIONS)?.state as SanctionList | undefined;
-    this.#here = withServices<Surroundings, RevisionService & FeaturesService & SanctionsService & ResidentsService>(
+    this.#here = withServices<Surroundings, Services>(
       here,
       {
         revision: () => REVISION,
+        rewoundMs: () => this.#left.rewoundMs ?? 0,
         features: () => all,
         sanctions: () => sanctions,
         residents: () => this.#left.realm,

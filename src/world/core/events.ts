@@ -216,8 +216,9 @@ function deliveryCommands(takers: Takers): Feature<EventState>['commands'] {
       const taking = takingOf({ takers, state, context }, origin);
       return takeAll({ takers, state, taking }, batch, ANSWERED_EVENTS_MAX);
     }),
-    trim: command('service', trimEvents, (state: EventState, { to, upTo }) => {
-      state.outboxes.trim(to, upTo);
+    trim: command('service', trimEvents, (state: EventState, taken, { here, nowMs }) => {
+      if (isRevised(here, 'unused-keys')) state.outboxes.skipPast(taken, nowMs);
+      state.outboxes.trim(taken.to, taken.upTo);
       return done(null);
     }),
   };

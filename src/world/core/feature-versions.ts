@@ -108,6 +108,8 @@ export interface FeatureRegistry {
   rewind?(): KnownRewind | undefined;
   /** Returns the epoch of this region's last forced promotion, which its log may still lack. Only a query uses it. */
   forcedEpoch?(): number;
+  /** Returns that promotion as a rewind. */
+  forcedRewind?(): KnownRewind | undefined;
   /** `changed` is to be called when the world wants others while the log runs. */
   watch?(changed: () => void): void;
   /** Whether every node knows the wanted rules by now, so that a leader may change them; always when not said. */

@@ -2,7 +2,8 @@
 //
 // `events.ts` keeps one per log, as part of its replicated state.
 // 1. Numbers rise within a destination and are never used twice, not even by a state that was put back
-//    to an older checkpoint: they grow out of the log's time, which has gone on meanwhile.
+//    to an older checkpoint: they grow out of the log's time, which has gone on meanwhile. A time that a wrong
+//    clock has put ahead hasn't. So each rewind also skips the numbers of more time than it can have lost.
 // 2. Bounded per destination: events that must always arrive are refused beyond their limit, others push
 //    out the oldest of their kind, as an old chat message would be pushed out of a history.
 // 3. Answers have room beyond that limit. Two logs whose players have filled both ways then still take
@@ -18,6 +19,7 @@ import { noteLimit } from '../../base/reached-limits.ts';
 import {
   BATCH_BYTES_MAX,
   EVENT_BYTES_MAX,
+  type EventAck,
   EVENTS_PER_BATCH_MAX,
   type NumberedEvent,
   type EventsRequest,
@@ -36,6 +38,8 @@ export const ANSWERED_EVENTS_MAX: number = 2 * ALWAYS_EVENTS_MAX;
 export const LATEST_EVENTS_MAX = 512;
 /** What a batch spends on each event besides its body. */
 const NUMBER_BYTES = 16;
+/** No log has this number. The `lastNumber` of its box holds the skipped time, so an unrewound state is saved without it. */
+const SKIPPED = 0;
 
 interface Pending extends NumberedEvent {
   readonly keep: Keep;
@@ -78,10 +82,29 @@ export class Outboxes {
     const isCrowded = keep === 'latest' && box.latest.size >= LATEST_EVENTS_MAX;
     if (isCrowded) noteLimit('latest-events');
     const waiting = isCrowded ? box.latest.without(1) : box[keep];
-    const lastNumber = serialAfter(box.lastNumber, nowMs);
+    const lastNumber = this.nextNumber(to, nowMs);
     const event: Pending = { number: lastNumber, body, keep, order };
     this.#boxes.set(to, { ...box, lastNumber, [keep]: waiting.with(event) });
     return true;
+  }
+
+  nextNumber(to: number, nowMs: number): number {
+    return serialAfter(this.lastNumber(to), nowMs + this.skippedMs);
+  }
+
+  /** Numbers are ahead of the log's time by this much. */
+  get skippedMs(): number {
+    return this.lastNumber(SKIPPED);
+  }
+
+  /** It never lowers `skippedMs`. Events from before seem older afterwards. */
+  skipTo(skippedMs: number): void {
+    if (skippedMs > this.skippedMs) this.#boxes.set(SKIPPED, { ...EMPTY, lastNumber: skippedMs });
+  }
+
+  /** A log that has taken a number which this state never gave would drop all events below it. */
+  skipPast({ to, upTo }: EventAck, nowMs: number): void {
+    if (upTo > this.lastNumber(to)) this.skipTo(serialMs(upTo) + 1 - nowMs);
   }
 
   /** Whether fewer events that must arrive wait than this. */
@@ -97,20 +120,24 @@ export class Outboxes {
 
   /** Returns when the last event for this log was emitted, or 0. */
   lastMs(to: number): number {
-    return serialMs(this.lastNumber(to));
+    return this.#timeOf(this.lastNumber(to));
+  }
+
+  #timeOf(number: number): number {
+    return Math.max(0, serialMs(number) - this.skippedMs);
   }
 
   /** Lists the logs that lack events, or have got some since this time. `upTo` is 0 if a log has acknowledged all. */
   sentSince(sinceMs: number): { to: number; upTo: number }[] {
     return [...this.#boxes]
       .map(([to, { always, latest, lastNumber }]) => ({ to, upTo: always.size + latest.size > 0 ? lastNumber : 0 }))
-      .filter(({ to, upTo }) => upTo > 0 || this.lastMs(to) >= sinceMs);
+      .filter(({ to, upTo }) => upTo > 0 || (to !== SKIPPED && this.lastMs(to) >= sinceMs));
   }
 
   /** Returns whether an event that must arrive has waited for this log since this time. */
   waitsSince(to: number, sinceMs: number): boolean {
     const { always } = this.#boxes.get(to) ?? EMPTY;
-    return always.size > 0 && serialMs((always.at(0) as Pending).number) <= sinceMs;
+    return always.size > 0 && this.#timeOf((always.at(0) as Pending).number) <= sinceMs;
   }
 
   /** Lists the events that must arrive, and that this log still lacks if it has taken all up to `upTo`. */

@@ -56,7 +56,7 @@ export const FIRST_REVISIONS = {
   pledges: 3,
   /** A state of the CRDT store takes more than 1,024 replica numbers. */
   'many-replicas': 3,
-  /** After a restore or a loss, sagas skip the lost numbers. */
+  /** After a restore or a loss, sagas and events skip the lost numbers, and effects the lost keys. */
   'unused-keys': 3,
   /** After an accepted loss, a shard or region skips the row numbers that lost entries may have given. */
   'skipped-ids': 3,

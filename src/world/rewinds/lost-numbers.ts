@@ -7,6 +7,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import { type CommandEnvelope, encodeCommand, OF_A_SERVICE } from '../../wire/calls/command.ts';
 import { isRegionLog } from '../../wire/economy/journeys.ts';
 import { boolean, encodeWith, integer, list, nothing, object, type Schema, text } from '../../wire/schema.ts';
+import { eventStateIn } from '../core/events.ts';
 import type { Surroundings } from '../core/feature.ts';
 import { argsOf, mayCommand } from '../core/replies.ts';
 import { isRevised } from '../core/revision.ts';
@@ -25,6 +26,8 @@ const MS_A_NUMBER = 250;
 export const MARGIN = 1_000_000;
 /** A rewind whose clock is behind skips the numbers of at least this time. */
 const DAY_MS = 86_400_000;
+/** Its events skip only this time. A day's step could be lost itself, and the next rewind would then go below it. */
+const SKIPPED_MS_MIN = 60_000;
 /** No leader's topology is this many rewinds behind. */
 const IDS_KEPT = 16;
 
@@ -60,7 +63,12 @@ export interface RewindService {
 
 /** Returns how many numbers a feature must leave out. It's 0 in a world that has never gone back. */
 export function lostNumbers(here: (Surroundings & Served<RewindService>) | undefined): number {
-  return numbersLostAt(here?.[SERVICES]?.rewoundMs?.() ?? 0);
+  return numbersLostAt(rewoundMsIn(here));
+}
+
+/** Returns the time of the log's last rewind, or 0. A home has ranges of its own, and skips within them. */
+export function rewoundMsIn(here: (Surroundings & Served<RewindService>) | undefined): number {
+  return (here?.shard ?? 0) > 0 ? 0 : (here?.[SERVICES]?.rewoundMs?.() ?? 0);
 }
 
 /** Returns the same for the time of a rewind, or for 0. */
@@ -73,11 +81,23 @@ export function skipsRowIds(here: Surroundings): boolean {
   return isRegionLog(here) && isRevised(here, 'skipped-ids');
 }
 
+/**
+ * Makes a log's events skip the time from 2026 up to a rewind. Lost entries can't have run longer than since the rewind
+ * before. So new numbers are above theirs, also if the log's time is ahead and repeats. Call it between two entries.
+ */
+export function skipLostEvents(parts: readonly RunningFeature[], atMs: number): void {
+  const events = eventStateIn(parts);
+  if (events === undefined) return;
+  events.outboxes.skipTo(Math.max(Math.floor(atMs) - FIRST_MS, events.outboxes.skippedMs + SKIPPED_MS_MIN));
+  events.undoLog.commit();
+}
+
 /** Returns whether a log needs to record rewinds. */
-export function givesNumbers(parts: readonly RunningFeature[], { shard = 0 }: Surroundings): boolean {
+export function givesNumbers(parts: readonly RunningFeature[], here: Surroundings): boolean {
+  if (isRevised(here, 'unused-keys') && eventStateIn(parts) !== undefined) return true;
   const skips = ({ feature, state }: RunningFeature): boolean =>
     state instanceof Ledger || 'sagas' in feature || traitsOf(feature).skipsLostNumbers === true;
-  return shard === 0 && parts.some(skips);
+  return (here.shard ?? 0) === 0 && parts.some(skips);
 }
 
 /** Returns the command that records a rewind. */
