@@ -21,7 +21,7 @@ import { makeChange } from './change-command.ts';
 import { movedBackupNotes, unmarkedNote } from './moved-backup.ts';
 import { printResult } from '../core/lines.ts';
 import { isOperatorsFolder } from '../machines/operators-folder.ts';
-import { BackupWatch, costOf, hasRecentMoment } from '../status/backup-watch.ts';
+import { awaitedRealms, BackupWatch, costOf, hasRecentMoment } from '../status/backup-watch.ts';
 import { readPlaces } from '../core/topology-file.ts';
 import { waitFor } from '../core/waits.ts';
 import { KEY_FILE, TOPOLOGY_FILE } from '../core/world-folder.ts';
@@ -98,17 +98,20 @@ async function changeBackup(request: BackupRequest, ports: CommandPorts): Promis
   }
   const { to, keepMs } = change.backup;
   const topology = { ...world.topology, backup: change.backup };
-  const view = new BackupWatch().see(topology, await statusesOf(topology), ports.clock.wallMs());
+  const statuses = await statusesOf(topology);
+  const view = new BackupWatch().see(topology, statuses, ports.clock.wallMs());
   const { lossMs, monthlyWrites } = view ?? {};
   const setting = { isChanged, to, keepMs, ...(lossMs && monthlyWrites && { lossMs, monthlyWrites }), ...probed };
   const on = `The world backs up to ${to}, and keeps ${formatLongSpan(keepMs)}.`;
   const cost = view === undefined ? '' : `\nThe backup ${costOf(view)}, depending on play.`;
   for (const note of movedBackupNotes(world.topology.backup?.to ?? to, to)) ports.terminal.note(`${note}\n`);
   if (isChanged && request.waitMs > 0) ports.terminal.note('Waiting until the bucket can restore the world …\n');
+  const awaited = awaitedRealms(topology, statuses);
+  if (awaited !== undefined && request.waitMs > 0) ports.terminal.note(`${awaited}\n`);
   const { newestAtMs, isEncrypted } = (await awaitMoment(world, to, request.waitMs, ports)) ?? {};
   if (newestAtMs === undefined) {
-    const needs = topology.realms === undefined ? '' : ' A new backup needs every realm once.';
-    const text = `${on} It has no recent moment to restore yet.${needs} \`bluemarble status\` shows its age.${cost}${probed ? `\n${keyText(probed)}` : ''}`;
+    const why = awaitedRealms(topology, await statusesOf(topology)) ?? '`bluemarble status` shows its age.';
+    const text = `${on} It has no recent moment to restore yet. ${why}${cost}${probed ? `\n${keyText(probed)}` : ''}`;
     return { state: 'starting', ...setting, text };
   }
   const encryption = probed ?? { isEncrypted: isEncrypted === true };

@@ -11,7 +11,7 @@ import { lagMsOf } from '../../services/backup/restorable.ts';
 import { uploadGroups } from '../../services/backup/shared-uploads.ts';
 import { timelineOf } from '../../services/backup/timeline.ts';
 import { DEFAULT_LOSS_MS } from '../../services/topology/backup-plan.ts';
-import { realmHolding, realmOfNode } from '../../services/topology/realms.ts';
+import { nodesOfRealm, realmHolding, realmOfNode } from '../../services/topology/realms.ts';
 import { STORE_NAME, storeCopies } from '../../services/topology/store-plan.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { NodeStatus } from '../../wire/status/status.ts';
@@ -141,6 +141,20 @@ function realmsBehind(
   const behind = realms.filter(({ moment }) => timeOfMoment(newest - moment) > lagMs);
   const verdict = reports.find(({ backup }) => backup?.hasMoment !== undefined)?.backup?.hasMoment;
   return behind.every(({ moment, isNew, isHeard }) => moment > 0 || (!isNew && (verdict ?? !isHeard))) ? behind : [];
+}
+
+/** Names the realms that keep a new backup from its first moment, in sentences for an operator. */
+export function awaitedRealms(topology: Topology, statuses: readonly Report[]): string | undefined {
+  const { realms = [], lost = [] } = topology;
+  if (statuses.some(({ backup }) => backup?.hasMoment === true)) return undefined;
+  const down = realms.filter((realm) => {
+    const own = nodesOfRealm(topology, realm).filter(({ id, isGateway }) => isGateway !== true && !lost.includes(id));
+    const heard = own.filter(({ id }) => statuses.some(({ node }) => node === id));
+    return own.length > 0 && heard.length < majority(own.length);
+  });
+  if (down.length === 0) return undefined;
+  const names = listed(down.map(({ name }) => name));
+  return `The backup waits for ${names}, where most nodes don't answer. A new backup needs every realm once, so it restores nothing until then.`;
 }
 
 /** Some realms may still be behind that moment. */

@@ -21,6 +21,9 @@ export class BackupError extends Error {
 /** The bucket has no moment at all. */
 export class EmptyBackup extends BackupError {}
 
+/** A world uploads to the bucket, but some log has been missing since the start. */
+export class UnbegunBackup extends BackupError {}
+
 /** Returns the value of a bucket's answer, or throws `BackupError`. */
 export function valueOf<Value>(answer: EngineAnswer<Value>): Value {
   if (answer.kind === 'done') return answer.value;

@@ -10,7 +10,7 @@ import type { Bucket } from '../../runtime/ports.ts';
 import type { StoredState } from '../../runtime/stored-log.ts';
 import { STORE } from '../../wire/calls/levels.ts';
 import type { Topology } from '../topology/topology.ts';
-import { BackupError, EmptyBackup } from './backup-error.ts';
+import { BackupError, EmptyBackup, UnbegunBackup } from './backup-error.ts';
 import { type Catalog, readCatalogs } from './catalog.ts';
 import { LogReader, type ReadLog, topologyOf } from './log-reader.ts';
 import { lostEnd } from './lost-end.ts';
@@ -22,6 +22,8 @@ import { type LinkedStretch, logKey, spanOf, termAt } from './stretch-links.ts';
 import { firstMomentOf } from './timeline.ts';
 
 const LIST_HELP = '`bluemarble backup --list` shows the times that can be restored.';
+const UNBEGUN =
+  'The bucket has uploads, but no moment that can be restored. A new backup needs every log and realm once.';
 
 /** A timeline is one history of a world. */
 export interface Timeline {
@@ -120,7 +122,9 @@ export function lostPlay(timelines: readonly Timeline[]): string | undefined {
 /** Returns a warning for each realm that is silent at the newest moment. */
 export function lostRealms(timelines: readonly Timeline[]): readonly string[] {
   const newest = Math.max(0, ...timelines.map(({ spans }) => spans.at(-1)?.to ?? 0));
-  const silent = timelines.flatMap((timeline) => silentAt(timeline, newest)).filter(({ standsAt }) => standsAt < newest);
+  const silent = timelines
+    .flatMap((timeline) => silentAt(timeline, newest))
+    .filter(({ standsAt }) => standsAt < newest);
   return silent.map(({ realm, standsAt }) => `The backup has nothing of the realm ${realm} after ${shown(standsAt)}.`);
 }
 
@@ -147,7 +151,9 @@ async function cutAt(catalog: Catalog, moment: number, reader: LogReader): Promi
   const standOf = (key: string): number => silenceOf(key)?.standsAt ?? moment;
   const timelineOf = (key: string): string => silenceOf(key)?.timeline ?? catalog.id;
   const serving = (key: string): LinkedStretch | undefined =>
-    (catalog.earlier.get(timelineOf(key)) ?? catalog.logs).get(key)?.find((each) => hasMoment([spanOf(each)], standOf(key)));
+    (catalog.earlier.get(timelineOf(key)) ?? catalog.logs)
+      .get(key)
+      ?.find((each) => hasMoment([spanOf(each)], standOf(key)));
   const read = (stretch: LinkedStretch | undefined): Promise<ReadLog> =>
     readAt(reader, stretch, stretch ? standOf(logKey(stretch.log, stretch.shelf.node)) : moment);
   const world = await read([...catalog.logs.keys()].map(serving).find((each) => each?.layouts[0] !== undefined));
@@ -252,6 +258,7 @@ function absence(catalogs: readonly Catalog[], moment: number): BackupError {
   const after = spans.reduce((best, { from }) => (from > moment ? Math.min(best, from) : best), Infinity);
   const refuse = (text: string, Fault = BackupError): BackupError =>
     new Fault(faults.length > 0 ? 'damaged' : 'absent', [text, ...faults].join(' '));
+  if (spans.length === 0 && catalogs.some(({ logs }) => logs.size > 0)) return refuse(UNBEGUN, UnbegunBackup);
   if (spans.length === 0)
     return refuse('The bucket has no moment that can be restored. Check its address.', EmptyBackup);
   if (before === 0) return refuse(`That time is outside the retention. The backup begins at ${shown(after)}.`);

@@ -368,9 +368,8 @@ export class RegionCopies {
       held &&
       ((line: AuditLine): void =>
         isOpen || line.call !== RESUMED ? held.hold(line) : held.resume(firstMark(line, plan, versionedMachine)));
-    const checked = setting.outcomeChecks.of(plan);
+    const [checked, reports] = [setting.outcomeChecks.of(plan), new CallReports(setting, name, { isEarly: true })];
     const auditLog = checked.listener(hold);
-    const reports = new CallReports(setting, name, { isEarly: true });
     const versionedMachine = createVersionedMachine(rules, surroundingsOf(topology, number), reports.failed, auditLog);
     const machine = reports.watch(checked.guard(versionedMachine.machine));
     const set: ReplicaSet = new ReplicaSet({

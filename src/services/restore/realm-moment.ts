@@ -3,7 +3,7 @@
 // `bluemarble realm restore` and the simulator call it. It only reads.
 import type { Bucket } from '../../runtime/ports.ts';
 import type { RealmPlan } from '../../wire/topology/realms.ts';
-import { BackupError } from '../backup/backup-error.ts';
+import { BackupError, UnbegunBackup } from '../backup/backup-error.ts';
 import { findCut, type WorldCut } from '../backup/reader.ts';
 import { needsNoLog, type RestoreRealm, siteNodes, zonesOf } from '../changes/restored-realm.ts';
 import { withHistory } from '../topology/lineage.ts';
@@ -20,7 +20,9 @@ export async function findRealmMoment(bucket: Bucket, now: Topology, realm: Real
   const nodes = siteNodes(now, realm);
   const ids = nodes.map(({ id }) => id);
   // A timeline has no moment in its first seconds.
-  const newest = await findCut(bucket, { timeline: now.timeline?.id }).catch(orIfAbsent(() => findCut(bucket, {})));
+  const newest = await findCut(bucket, { timeline: now.timeline?.id })
+    .catch(orIfAbsent(() => findCut(bucket, {})))
+    .catch((cause: unknown) => Promise.reject(cause instanceof UnbegunBackup ? unbegun(cause, realm) : cause));
   const [{ topology }, timeline] = [newest, newest.timelineOf(realm.region)];
   const isKnown = topology.regions.some(({ number }) => number === realm.region);
   if (topology.world !== now.world || !haveSameOrigin(topology, now) || !isKnown)
@@ -37,6 +39,12 @@ export async function findRealmMoment(bucket: Bucket, now: Topology, realm: Real
     zones: then === today ? null : JSON.stringify(zonesOf(past.topology, now, ids)),
     later: undefined,
   };
+}
+
+function unbegun(cause: UnbegunBackup, { name }: RealmPlan): BackupError {
+  const why = `The backup has no moment of ${name}, because a realm has been down since the backup began.`;
+  const help = 'If the world had a backup at another address, go back to it with `bluemarble backup --to ADDRESS`.';
+  return cause.kind === 'absent' ? new BackupError('absent', `${why} ${help}`) : cause;
 }
 
 function orIfAbsent(other: () => Promise<WorldCut>): (cause: unknown) => Promise<WorldCut> {

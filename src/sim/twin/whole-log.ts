@@ -51,18 +51,15 @@ export class WholeLog {
     this.features = foundedFeatures(onlyThese(features), here.number);
     const { all } = this.features;
     const sanctions = all.find(({ feature }) => feature.stockName === SANCTIONS)?.state as SanctionList | undefined;
-    this.#here = withServices<Surroundings, Services>(
-      here,
-      {
-        revision: () => REVISION,
-        rewoundMs: () => this.#left.rewoundMs ?? 0,
-        features: () => all,
-        sanctions: () => sanctions,
-        residents: () => this.#left.realm,
-        knownRealms: () => this.#left.knownRealms,
-        realmOf: (player) => this.#left.playerRealms?.get(player),
-      },
-    );
+    this.#here = withServices<Surroundings, Services>(here, {
+      revision: () => REVISION,
+      rewoundMs: () => this.#left.rewoundMs ?? 0,
+      features: () => all,
+      sanctions: () => sanctions,
+      residents: () => this.#left.realm,
+      knownRealms: () => this.#left.knownRealms,
+      realmOf: (player) => this.#left.playerRealms?.get(player),
+    });
     this.tables = new Map(all.flatMap(writtenTables).map((table) => [table.name, table]));
     this.#undoLogs = [...new Set(all.flatMap((part) => undoLogOf(part) ?? []))];
     for (const table of this.tables.values()) this.#watch.follow(table);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { timeOfMoment } from '../../../src/base/moment.ts';
-import { hasRecentMoment } from '../../../src/host/status/backup-watch.ts';
+import { awaitedRealms, hasRecentMoment } from '../../../src/host/status/backup-watch.ts';
 import { findLogsAt } from '../../../src/services/backup/logs-at-moment.ts';
 import { findCut, listBackup, lostPlay, lostRealms } from '../../../src/services/backup/reader.ts';
 import { withTimeline } from '../../../src/services/backup/timeline.ts';
@@ -82,4 +82,57 @@ test('a realm that is cut off uploads to the former timeline, and the newest mom
     timeline?.continues,
     [latest, former].map((each) => ({ id: each?.id, untilMs: times.toMs })),
   );
+});
+
+for (const [first, second, third] of [
+  ['eu', 'asia', 'us'],
+  ['us', 'asia', 'eu'],
+] as const) {
+  test(`${first} and ${second} are restored one after the other, and ${third} is lost in between`, async () => {
+    const world = await RealmWorld.start();
+    const lostMs = world.seed.clock.wallMs();
+    for (const realm of [first, second]) world.silence(realm);
+    for (const realm of [first, second]) await world.destroy(realm);
+    await world.play(8, [third]);
+    assert.ok(lostMs - (await world.restore(first)) <= LOST_MS_MAX);
+    await world.logIn([first, third]);
+    await world.play(12, [first, third]);
+    const between = await recentCut(world, [first, third]);
+    const lastCallMs = await world.lastCallIn(between, second);
+    assert.ok(between.silent.length === 1 && lostMs - lastCallMs <= LOST_MS_MAX);
+
+    const thirdMs = world.seed.clock.wallMs();
+    await world.destroy(third);
+    await world.play(8, [first]);
+    assert.ok(thirdMs - (await world.restore(third)) <= LOST_MS_MAX);
+    assert.equal(await world.restore(second), between.silent[0]?.atMs);
+    await world.seed.clock.live(6_000);
+    const cut = await findCut(world.bucket);
+    assert.deepEqual([cut.silent, cut.timeline, world.seed.failures], [[], world.topology.timeline?.id, []]);
+    assert.equal(await world.lastCallIn(cut, second), lastCallMs);
+    assert.ok(thirdMs - (await world.lastCallIn(cut, third)) <= LOST_MS_MAX);
+  });
+}
+
+test('a new backup names the realm that it waits for, and only the former backup can restore that realm', async () => {
+  const world = await RealmWorld.start();
+  const { bucket, seed, topology } = world;
+  const awaited = () =>
+    awaitedRealms(
+      world.topology,
+      [...seed.nodes.values()].map((node) => node.status()),
+    );
+  const findUs = () => findRealmMoment(bucket, world.topology, findRealm(topology, 'us') ?? assert.fail());
+  await world.destroy('us');
+  await world.play(8, LIVING);
+  assert.equal(awaited(), undefined);
+  await world.setBackup(undefined);
+  await world.setBackup(topology.backup);
+  await world.play(18, LIVING);
+  assert.match(awaited() ?? '', /^The backup waits for us, /);
+  assert.equal((await findUs()).timeline, topology.timeline?.id);
+
+  for (const key of bucket.objects.keys()) if (key.includes(topology.timeline?.id ?? '')) bucket.objects.delete(key);
+  await assert.rejects(findUs(), /no moment of us, because a realm has been down since the backup began/);
+  await assert.rejects(findCut(bucket), /has uploads, but no moment/);
 });

@@ -6,6 +6,14 @@ import { feature, t, table, takes, tilemaps, world } from '../../../src/index.ts
 import { worldFeatures } from '../../../src/presets/registry.ts';
 import { firstTopology, withAllFeatures } from '../../../src/presets/world-topology.ts';
 import type { WorldCut } from '../../../src/services/backup/reader.ts';
+import { findLogsAt } from '../../../src/services/backup/logs-at-moment.ts';
+import { withChange } from '../../../src/services/changes/changes.ts';
+import { siteNodes } from '../../../src/services/changes/restored-realm.ts';
+import { editWithoutLog } from '../../../src/services/changes/without-log.ts';
+import { writeRealmDisks } from '../../../src/services/restore/realm-disks.ts';
+import { findRealmMoment } from '../../../src/services/restore/realm-moment.ts';
+import type { EmptyDisks } from '../../../src/services/restore/write-disks.ts';
+import { restoresIn } from '../../../src/services/topology/realm-restores.ts';
 import { withFirstRealms } from '../../../src/services/changes/first-realms.ts';
 import { logsOf } from '../../../src/services/changes/unfinished-changes.ts';
 import { type BackupPlan, withBackup } from '../../../src/services/topology/backup-plan.ts';
@@ -44,6 +52,8 @@ export class RealmWorld {
   readonly #players = new Map<Realm, { link: TestLink; session: number; calls: number }>();
 
   readonly #backup: BackupPlan;
+  /** It has the nodes of the last restored realm. */
+  #restored: Topology | undefined;
 
   constructor(keepMs: number) {
     this.#backup = { to: '/b', keepMs };
@@ -69,11 +79,7 @@ export class RealmWorld {
     const made = new RealmWorld(keepMs);
     const { seed } = made;
     await seed.clock.live(3_000);
-    const backup = seed
-      .node(made.nodesOf('eu')[0])
-      .changeTopology((now) => withBackup({ ...now, backupId: 'first' }, made.#backup));
-    const [{ kind }] = await Promise.all([backup, seed.clock.live(1_000)]);
-    assert.equal(kind, 'done');
+    await made.setBackup(made.#backup);
     for (const realm of REALMS) {
       const link = seed.link(made.nodesOf(realm)[0]);
       const args = { name: `from-${realm}`, password: 'long enough' };
@@ -86,7 +92,7 @@ export class RealmWorld {
   }
 
   nodesOf(realm: Realm): readonly [NodeId, ...NodeId[]] {
-    const { topology } = this.seed;
+    const topology = this.#restored ?? this.seed.topology;
     return nodesOfRealm(topology, findRealm(topology, realm)).map(({ id }) => id) as [NodeId, ...NodeId[]];
   }
 
@@ -129,7 +135,58 @@ export class RealmWorld {
     const { lost = [], rewind } = this.topology;
     this.tell(told, { ...this.topology, lost: [...lost, node], rewind: rewindByLoss(rewind, seed.clock.wallMs()) });
     await seed.clock.live(5_000);
-    for (const each of told) {
+    await this.logIn(told);
+  }
+
+  /** The realm's machines are gone, and upload nothing more. */
+  async destroy(realm: Realm): Promise<void> {
+    this.silence(realm);
+    const { nodes, network } = this.seed;
+    const lost = this.nodesOf(realm);
+    await this.#awaited(Promise.all(lost.map((node) => this.seed.node(node).stop())));
+    for (const node of lost) nodes.delete(node);
+    for (const node of lost) for (const other of nodes.keys()) network.cut(node, other);
+  }
+
+  async #awaited<Value>(work: Promise<Value>): Promise<Value> {
+    let isOver = false;
+    void work.finally(() => (isOver = true));
+    for (let waits = 0; !isOver; waits++) {
+      assert.ok(waits < 100, 'the work never ends');
+      await this.seed.clock.live(200);
+    }
+    return work;
+  }
+
+  /** Brings a realm back as `bluemarble realm restore` does. Returns its time. */
+  async restore(name: Realm): Promise<number> {
+    const [{ seed, bucket }, now] = [this, this.topology];
+    const realm = findRealm(now, name) ?? assert.fail();
+    const { later, ...moment } = await findRealmMoment(bucket, now, realm);
+    const nodes = siteNodes(now, realm).map(({ id, host }) => ({ id, host }));
+    const change = { kind: 'restore-realm', realm: name, nodes, nowMs: seed.clock.wallMs(), ...moment } as const;
+    let next = editWithoutLog(later ?? now, change, { running: [] });
+    if (next === undefined) {
+      const changed = seed.node(this.nodesOf('eu')[0]).changeTopology((at) => withChange(at, change, { running: [] }));
+      assert.equal((await this.#awaited(changed)).kind, 'done');
+      next = this.topology;
+    }
+    const topology = typeof next === 'string' ? assert.fail(next) : (this.#restored = next);
+    this.tell(REALMS, topology);
+    const restore = restoresIn(topology).at(-1) ?? assert.fail();
+    const diskOf: EmptyDisks['diskOf'] = (node, log) =>
+      log.kind === 'group' ? diskIn(seed.disks, node) : diskIn(seed.copyDisks, `${node}/${log.name}`);
+    for (const node of restore.awaited)
+      await writeRealmDisks(topology, restore, await findLogsAt(bucket, restore), { node, world: '', diskOf });
+    for (const node of restore.awaited) seed.start(node, topology);
+    await seed.clock.live(10_000);
+    assert.deepEqual(restoresIn(this.topology), []);
+    return moment.atMs;
+  }
+
+  async logIn(realms: readonly Realm[]): Promise<void> {
+    const { seed } = this;
+    for (const each of realms) {
       const [link, args] = [seed.link(this.nodesOf(each)[0]), { name: `from-${each}`, password: 'long enough' }];
       const { session } = (await this.#call(link, 'account.logIn', args)) as LoggedIn;
       this.#players.set(each, { link, session, calls: this.#players.get(each)?.calls ?? 0 });
@@ -140,9 +197,18 @@ export class RealmWorld {
     for (const id of realms.flatMap((realm) => this.nodesOf(realm))) this.seed.nodes.get(id)?.adopt(topology);
   }
 
-  /** The hub knows this topology. */
+  /** The hub knows this topology, or else the first realm that runs. */
   get topology(): Topology {
-    return this.seed.node(this.nodesOf('eu')[0]).topology();
+    const [node] = REALMS.flatMap((realm) => this.seed.nodes.get(this.nodesOf(realm)[0]) ?? []);
+    return node?.topology() ?? assert.fail();
+  }
+
+  /** Starts, changes or stops the backup. */
+  async setBackup(plan: BackupPlan | undefined): Promise<void> {
+    const hub = this.seed.node(this.nodesOf('eu')[0]);
+    const changed = hub.changeTopology((now) => withBackup({ ...now, backupId: 'first' }, plan));
+    await this.seed.clock.live(1_000);
+    assert.equal((await this.#awaited(changed)).kind, 'done');
   }
 
   heal(): void {
@@ -193,4 +259,10 @@ export class RealmWorld {
     for (let waits = 0; waits < 500 && link.outcome(id) === undefined; waits++) await this.seed.clock.live(10);
     return link.outcome(id);
   }
+}
+
+function diskIn<Key>(disks: Map<Key, VirtualDisk>, key: Key): VirtualDisk {
+  const disk = disks.get(key) ?? new VirtualDisk();
+  disks.set(key, disk);
+  return disk;
 }

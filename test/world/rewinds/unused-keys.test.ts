@@ -81,7 +81,10 @@ test("an event's number is above those of all play that was lost before", () => 
     return [first, nextNumber(log)];
   });
   const numbers = [...spans].flat() as number[];
-  assert.deepEqual(numbers, [...new Set(numbers)].toSorted((a, b) => a - b));
+  assert.deepEqual(
+    numbers,
+    [...new Set(numbers)].toSorted((a, b) => a - b),
+  );
 });
 
 test('a log that was put back by hand goes on above the last number that the other log has taken', () => {
