@@ -4,8 +4,9 @@
 // say nothing about that: `{ pack: 'large' }` may give 1,100 gems. The meter follows the call's events into the logs
 // that take them. It says when it's unsure, and a second person then confirms the call.
 import { done, type Outcome } from '../../base/errors.ts';
+import type { Loss } from '../../system/undo.ts';
 import { encodeQuery } from '../../wire/calls/command.ts';
-import { encodeWith } from '../../wire/schema.ts';
+import { decodeWith, encodeWith } from '../../wire/schema.ts';
 import {
   type Amounts,
   MOVED_GOODS,
@@ -23,10 +24,12 @@ const HOPS_MAX = 3;
 const AGAIN_MS = 250;
 const NOTHING: Amounts = { gold: 0, items: 0 };
 /** The arguments of every other stock call name its goods, or a second person has confirmed them. */
-const STOCK_CALLS: readonly string[] = ['undo.giveBack'];
+const GIVE_BACK = 'undo.giveBack';
 
 export interface GoodsMeterOptions {
   ask(call: GroupCall, log: number, body: Uint8Array): Promise<Outcome<unknown>>;
+  /** Asks a query of a stock feature. */
+  query(name: string, args: object): Promise<Outcome<unknown>>;
   isRegion(log: number): boolean;
   /** Returns the log that can fetch all rows of this one: a shard's hub, or the log itself. */
   hubOf(log: number): number;
@@ -41,7 +44,7 @@ type Placed = TriedWork & { readonly log: number };
 
 /** Whether a call may move goods that its arguments don't name. */
 export function needsMeter(call: GroupCall): boolean {
-  return !isOfStore(call) && (isOwnFeature(call.feature) || STOCK_CALLS.includes(call.name));
+  return !isOfStore(call) && (isOwnFeature(call.feature) || call.name === GIVE_BACK);
 }
 
 export class GoodsMeter {
@@ -53,6 +56,7 @@ export class GoodsMeter {
 
   /** Returns `unavailable` if the call's log or a group doesn't answer. */
   async measure(call: GroupCall, log: number, args: Uint8Array): Promise<Outcome<Measured>> {
+    if (call.name === GIVE_BACK && !isOwnFeature(call.feature)) return this.#measureGiveBack(call, args);
     const amounts: Amounts[] = [];
     let works: readonly Placed[] = needsMeter(call) ? [{ log, call: call.name, body: args, origin: 0 }] : [];
     /** Each tried work stands for this many. Of very many events, only the first are tried. */
@@ -69,6 +73,17 @@ export class GoodsMeter {
       works = events;
     }
     return done({ ...sumOf(amounts), isUnsure: isUnsure || works.length > 0 });
+  }
+
+  /** Reads what the plan took. A try is impossible beside a hand-written feature with goods and no undo log. */
+  async #measureGiveBack(call: GroupCall, args: Uint8Array): Promise<Outcome<Measured>> {
+    const { plan, player } = decodeWith(call.args, args) as { readonly plan: number; readonly player: number };
+    const answer = await this.#o.query('undo.losses', { plan, after: player - 1 });
+    if (answer.kind !== 'done') return { kind: 'unavailable', retryAfterMs: AGAIN_MS };
+    const loss = (answer.value as readonly Loss[]).find((each) => each.player === player);
+    if (loss === undefined || loss.state === 'given-back') return done({ ...NOTHING, isUnsure: false });
+    const stacks = (loss.stacksTaken ?? []).map(({ count }) => ({ gold: 0, items: count }));
+    return done({ ...sumOf([{ gold: loss.goldTaken, items: loss.itemsTaken.length }, ...stacks]), isUnsure: false });
   }
 
   /** Returns `undefined` if the log doesn't answer. */

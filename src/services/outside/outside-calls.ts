@@ -136,6 +136,7 @@ export class OutsideCalls {
     this.#looks = new Looks(options);
     this.#meter = new GoodsMeter({
       ask: (...sent) => this.#send(...sent),
+      query: (...asked) => this.#stockQuery(...asked),
       isRegion: (log) => this.#o.regions.some(({ number }) => number === log),
       hubOf: (log) => (this.#o.homes?.().includes(log) === true ? (this.#o.calls.find(HOLDINGS)?.group ?? log) : log),
     });

@@ -108,3 +108,44 @@ test('a gift counts once for each of its players', () => {
   const gift = { gift: 1, players: 40, gold: 5, items: ['sword'], stacks: [{ kind: 'gems', count: 2 }] };
   assert.deepEqual(countedAgainstLimits('gifts.open', gift, true), { gold: 200, items: 120 });
 });
+
+test('giving back counts what the plan took, also beside a hand-written feature with goods', async (context) => {
+  const byHand: Feature<object> = {
+    name: 'tolls',
+    promise: 'linearizable',
+    version: 1,
+    needs: ['holdings'],
+    commands: {},
+    queries: {},
+    create: () => ({}),
+    advance() {},
+    save() {},
+    *load() {
+      return {};
+    },
+  };
+  const features = studioWorld({ shop }, { stock: [], newPlayers: { gold: 500 } }, byHand as Feature);
+  const world = await StaffedWorld.open(context, features as readonly Feature[], 1);
+  const players = [(await world.enter()).player, (await world.enter()).player];
+  const stacks = [{ kind: 'gems', count: 30 }];
+  const { plan } = await world.valueOf<{ plan: number }>('undo.open', { cause: 'an exploit', planned: 2 });
+  const loss = { verdict: 'guilty', items: [], stacks, refund: 0, evidence: '' };
+  const losses = players.map((player, place) => ({ ...loss, player, gold: 100 + place }));
+  await world.valueOf('undo.add', { plan, losses });
+  const [{ revision }] = await world.valueOf<[{ revision: number }]>('undo.plans', { after: 0 });
+  const key = await world.keyOf('lea', { role: 'lead', goldADay: 150, itemsADay: 100 });
+  const approval = await world.ask('undo.approve', { plan, revision, why: 'an exploit', text: '' });
+  assert.ok(approval.kind === 'waiting' && approval.staffCall !== undefined);
+  assert.equal(reasonOf(await world.ask('staff.confirm', null, { key, confirms: approval.staffCall })), 'done');
+  for (const { player, gold } of losses) {
+    await world.valueOf('holdings.give', { player, stacks });
+    await world.valueOf('undo.take', { plan, player, goldLeft: gold, itemsLeft: [], stacksLeft: stacks });
+  }
+
+  const giveBack = async (player?: number) => reasonOf(await world.ask('undo.giveBack', { plan, player }, { key }));
+  assert.deepEqual([await giveBack(players[1]), await giveBack(players[1])], ['done', 'nothing-taken']);
+  assert.partialDeepStrictEqual(await world.valueOf('staff.callers', { programs: false }), [
+    { name: 'lea', goldToday: 101, itemsToday: 30 },
+  ]);
+  assert.equal(await giveBack(players[0]), 'waiting');
+});
