@@ -67,6 +67,9 @@ import {
   transferTo,
 } from './transfer.ts';
 
+/** A full machine may pause a member all the time. Its group must still get a leader. */
+const POSTPONED_TIMEOUTS_MAX = 20;
+
 /** So many applied entries may stay unpacked for a spare follower. One that has stopped thus costs little memory. */
 const UNPACKED_MAX = 2_048;
 
@@ -212,14 +215,15 @@ export class RaftNode {
 
   /**
    * Reports that this process was paused, so the leader's silence proves nothing. The member then waits for at least
-   * the shortest election timeout before it campaigns.
+   * the shortest election timeout before it campaigns, unless pauses have kept it waiting for long.
    */
   stalled(nowMs: number): void {
     const s = this.#at(nowMs);
     s.stalledAtMs = nowMs;
-    if (s.role !== 'leader') {
+    if (s.role === 'leader') return;
+    s.postponedSinceMs ??= nowMs;
+    if (nowMs - s.postponedSinceMs < POSTPONED_TIMEOUTS_MAX * s.electionMsMin)
       s.electionDueMs = Math.max(s.electionDueMs, nowMs + s.electionMsMin);
-    }
   }
 
   /**

@@ -164,6 +164,8 @@ export class RaftState {
   nowMs: number;
   wallMs = 0;
   electionDueMs = 0;
+  /** Pauses have put the election off since this time. */
+  postponedSinceMs: number | undefined;
   /** When the leader of this term was last heard; -Infinity when it is known to be lost. */
   leaderHeardMs: number = Number.NEGATIVE_INFINITY;
   readonly lateness: Lateness = new Lateness();
@@ -316,6 +318,7 @@ export class RaftState {
 
   restartElectionTimer(): void {
     const { electionMsMin, electionMsMax } = this;
+    this.postponedSinceMs = undefined;
     this.electionDueMs = this.nowMs + this.options.random.integer(electionMsMin, electionMsMax);
   }
 
@@ -346,6 +349,7 @@ export class RaftState {
     this.leaderHeardMs = this.nowMs;
     this.lostLeader = undefined;
     this.campaigns = 0;
+    this.postponedSinceMs = undefined;
     this.electionDueMs = this.nowMs + this.patienceMs;
   }
 

@@ -147,11 +147,7 @@ test('3.4: a member votes once per term, also when it has stepped down, and afte
 test('3.4: a vote leaves only after it is on the disk', () => {
   const cluster = new Cluster({ size: 3, seed: 7, syncMsMax: 1 });
   const voter = cluster.member(1);
-  voter.node.receive(
-    nodeId(2),
-    { kind: 'vote', term: 3, lastIndex: 0, lastTerm: 0, transfer: false },
-    cluster.nowMs,
-  );
+  voter.node.receive(nodeId(2), { kind: 'vote', term: 3, lastIndex: 0, lastTerm: 0, transfer: false }, cluster.nowMs);
   const effects = voter.node.collect();
   assert.deepEqual(effects.write?.hardState, { term: 3, votedFor: 2 });
   assert.deepEqual(effects.sendNow, []);
@@ -212,11 +208,7 @@ test("3.6.1: a member whose log is behind can't be elected, a longer log of an o
   const answer = (lastIndex: number, lastTerm: number): boolean => {
     const before = cluster.sent.length;
     cluster.act(other, (node) => {
-      node.receive(
-        behind.id,
-        { kind: 'vote', term: term + 5, lastIndex, lastTerm, transfer: true },
-        cluster.nowMs,
-      );
+      node.receive(behind.id, { kind: 'vote', term: term + 5, lastIndex, lastTerm, transfer: true }, cluster.nowMs);
     });
     cluster.run(3);
     const reply = cluster.sent.slice(before).find((s) => s.message.kind === 'vote-reply')?.message;
@@ -271,11 +263,7 @@ test('9.6: a leader that is heard by some but hears nobody is replaced', () => {
   const cluster = new Cluster({ size: 5, seed: 13 });
   const deaf = cluster.elect();
   cluster.cut = (_, to) => to === deaf.id;
-  cluster.until(
-    () => cluster.leader !== undefined && cluster.leader.id !== deaf.id,
-    3_000,
-    'a leader that hears',
-  );
+  cluster.until(() => cluster.leader !== undefined && cluster.leader.id !== deaf.id, 3_000, 'a leader that hears');
 });
 
 test('a process that stood still listens before it campaigns', () => {
@@ -287,6 +275,15 @@ test('a process that stood still listens before it campaigns', () => {
   sleeper.node.stalled(nowMs + 5_000);
   sleeper.node.tick(nowMs + 5_001);
   assert.deepEqual(sleeper.node.collect().sendNow, []);
+});
+
+test('members that stand still again and again elect a leader all the same', () => {
+  const cluster = new Cluster({ size: 3, seed: 14 });
+  for (let stalls = 0; stalls < 100 && cluster.leader === undefined; stalls++) {
+    for (const { node } of cluster.live) node.stalled(cluster.nowMs);
+    cluster.run(100);
+  }
+  assert.ok(cluster.leader);
 });
 
 test('a group of one leads itself once its vote is on disk', () => {
