@@ -112,7 +112,7 @@ test('a realm whose nodes are killed or paused is absent, and one whose nodes ar
     const nodes = without('asia-1', 'asia-2').nodes.map((node) =>
       node.condition === 'up' ? node : { ...node, condition },
     );
-    return unreachedLogs(topology, { nodes } as WorldView);
+    return unreachedLogs(topology, { nodes } as unknown as WorldView);
   };
   assert.deepEqual(['down', 'failed', 'paused'].map(unreached), [ASIA, ASIA, ASIA]);
   assert.deepEqual(['silent', 'starting', 'restarting'].map(unreached), [[], [], []]);

@@ -98,7 +98,7 @@ test(
 
     // The machines of asia had only lost their power.
     for (const machine of SITES.asia) world.up(machine, '--players-port', '7480');
-    await world.until(4, ({ troubles }) => troubles.some(({ text }) => /replaced/.test(text)));
+    await world.until(4, ({ troubles }) => troubles.some(({ text }) => /lets nobody play/.test(text)));
     await untilBackedUp(1);
     assert.deepEqual(runbook.unused, []);
   },
