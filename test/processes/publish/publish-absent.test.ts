@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { etcd, startEtcd } from '../../../src/adapters/servers/etcd.ts';
+import { kafka } from '../../../src/adapters/servers/kafka.ts';
 import type { WorldView } from '../../../src/host/status/view.ts';
 import { isOfRules } from '../../../src/services/core/open-rules.ts';
 import { withLogsInEtcd } from '../../../src/services/topology/etcd-logs.ts';
@@ -17,12 +18,16 @@ import { isWhole } from '../../support/world-on-machines.ts';
 
 /** Each version also changes the arguments of a player's command. */
 const rules = (version: string): string => `
-import { feature, t, table, takes, world } from 'bluemarble';
+import { event, feature, t, table, takes, world } from 'bluemarble';
 const notes = feature('linearizable', { notes: table({ id: t.id, version: t.text(9) }) })
   .commands({ sign: takes({ ${version}: t.int }, () => null) })
   .commandsBy('operator', { write: ({ notes }) => notes.insert({ version: '${version}' }) });
-const signs = feature('regional', { signs: table({ id: t.id }) });
-export default world({ notes, signs });`;
+const bells = feature('regional', { rang: event({ ${version}: t.int.default(0) }) })
+  .commandsBy('operator', { ring: ({ send }) => void send('rang', { ${version}: 1 }, { region: 'east' }) });
+const signs = feature('regional', { signs: table({ id: t.id, text: t.text(9) }) })
+  .on(bells, 'rang', ({ signs }, sent) => void signs.insert({ text: '${version}' + sent.${version} }))
+  .queriesBy('operator', { all: ({ signs }) => signs.all().map(({ text }) => text).join() });
+export default world({ notes, bells, signs });`;
 
 const isSettled = (view: WorldView): boolean => isWhole(view) && !view.troubles.some(isOfRules);
 
@@ -37,6 +42,15 @@ async function write(machine: Computer): Promise<unknown> {
   const { code, out, err } = await machine.run('feature', 'call', 'notes.write');
   assert.equal(code, 0, err);
   return JSON.parse(out);
+}
+
+/** Sends an event from one region to the other, and waits until that has exactly these. */
+async function ring(machine: Computer, expected: string): Promise<void> {
+  const rung = await machine.run('feature', 'call', 'bells.ring', '--region', 'west');
+  assert.equal(rung.code, 0, rung.err);
+  await waitUntil(`the events ${expected} have arrived`, async () =>
+    (await machine.run('feature', 'call', 'signs.all', '--region', 'east')).out.includes(`"${expected}"`),
+  );
 }
 
 async function publishWithoutThird(t: TestContext, reshape?: (topology: Topology) => Topology): Promise<void> {
@@ -55,6 +69,7 @@ async function publishWithoutThird(t: TestContext, reshape?: (topology: Topology
   await until(first.world, isThirdAway);
   assert.match(await publish(first, 'b'), /These nodes get it when they return: global-3, spare/);
   assert.deepEqual(await write(first), { id: 1, version: 'b' });
+  await ring(first, 'b1');
   start(third);
 
   // These nodes wake up with the old code, and meet the others before their supervisor can help.
@@ -76,6 +91,7 @@ async function publishWithoutThird(t: TestContext, reshape?: (topology: Topology
   await first.stop();
   await until(third.world, ({ groups }) => groups.every(({ leader = 'global-1' }) => leader !== 'global-1'));
   assert.deepEqual(await write(third), { id: 3, version: 'c' });
+  await ring(third, 'b1,c1');
 }
 
 test('a publish goes on without a machine, which catches up later', { skip: whyNoLoopbackMachines }, (t) =>
@@ -93,4 +109,17 @@ test('so does a publish in a world whose logs are in etcd', { skip: whyNoEtcd },
     rmSync(folder, { recursive: true, force: true });
   });
   await publishWithoutThird(t, (topology) => withLogsInEtcd({ ...topology, engines: { log: server.address } }));
+});
+
+const whyNoKafka =
+  whyNoLoopbackMachines || untilNight || (kafka.find() === undefined && `Kafka is not installed: ${kafka.install}`);
+
+test('so does a publish in a world whose events pass Kafka', { skip: whyNoKafka }, async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'bm-kafka-'));
+  const server = await kafka.start(folder);
+  t.after(async () => {
+    await server.crash();
+    rmSync(folder, { recursive: true, force: true });
+  });
+  await publishWithoutThird(t, (topology) => ({ ...topology, engines: { events: server.address } }));
 });
