@@ -245,7 +245,7 @@ export interface PublishedCode {
   readonly described?: string | undefined;
   /** See `KnownPublish`. */
   readonly isFenced?: true;
-  /** It's absent if the code was tried on all logs. */
+  /** It's absent if the code was tried on all logs, and no events were held up between them. */
   readonly missed?: readonly MissedPublish[];
 }
 

@@ -35,22 +35,26 @@ export interface UntriedChange {
   readonly read: Pick<WorldFile, 'features' | 'digest'>;
   /** Whether the world has had this file. It then only hides values, and a log that can't take it changes nothing. */
   readonly isWayBack: boolean;
+  /** The answer of `whyHeldUp`. */
+  readonly heldUp?: string | undefined;
 }
 
-/** Throws `StartError` if the change needs a trial on the rows of these logs. */
+/** Throws `StartError` if the change needs a trial on the rows of these logs, or may not fit what is held up. */
 export function refuseUntried(
   untried: readonly string[],
-  { world, former, featuresOf, read, isWayBack }: UntriedChange,
+  { world, former, featuresOf, read, isWayBack, heldUp }: UntriedChange,
 ): void {
   const { missed = [] } = world.published ?? {};
-  if (untried.length === 0 || read.digest === world.own?.digest) return;
-  const away = `Nothing was published, because ${realmsWith(world.topology, untried)} can't be reached`;
+  const seesAllLogs = untried.length === 0;
+  const cause = seesAllLogs ? heldUp : `${realmsWith(world.topology, untried)} can't be reached`;
+  if (cause === undefined || read.digest === world.own?.digest) return;
+  const away = `Nothing was published, because ${cause}`;
   if (missed.length >= MISSED_MAX)
-    throw new StartError(`${away}, and has missed ${MISSED_MAX} publishes. Bring the realm back first.`);
+    throw new StartError(`${away}, and has missed ${MISSED_MAX} publishes. Bring it back first.`);
   // Shards take a catalogue without a look at their goods.
   const mayHaveIt = missed.some(({ digest }) => digest === read.digest);
-  const goods = mayHaveIt ? [] : catalogueObstacles(read.features, former);
-  const unfit = isWayBack ? [] : needsRows(former, read.features);
+  const goods = mayHaveIt || (seesAllLogs && isWayBack) ? [] : catalogueObstacles(read.features, former);
+  const unfit = isWayBack ? [] : needsRows(former, read.features, seesAllLogs);
   const earlier = isWayBack || unfit.length > 0 ? [] : passedCode(missed, world.own?.digest);
   const findings = [
     ...unfit,
@@ -59,9 +63,10 @@ export function refuseUntried(
   ];
   if (findings.length === 0) return;
   const lines = findings.slice(0, NAMED_MAX).map((finding) => `  ${finding}\n`);
+  const risk = seesAllLogs ? 'may not fit the events and rows that wait' : 'must be tried on the rows there';
   throw new StartError(
-    `${away}, and this change must be tried on the rows there:\n${lines.join('')}` +
-      'Publish the file without these changes now, and the rest when the realm is back.',
+    `${away}, and this change ${risk}:\n${lines.join('')}` +
+      `Publish the file without these changes now, and the rest when ${seesAllLogs ? 'the links are' : 'the realm is'} back.`,
   );
 }
 

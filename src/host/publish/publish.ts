@@ -45,6 +45,7 @@ import type { LogTrial, Rollback } from '../code/log-trial.ts';
 import { mapChanges, mapLines } from '../code/map-changes.ts';
 import type { WorldView } from '../status/view.ts';
 import { logEnds, withFetchedLogs } from './fetched-logs.ts';
+import { whyHeldUp } from './held-up-events.ts';
 import { planRollback, rollbackLines, triedRollback } from './rollback.ts';
 import { startLoadTimer } from '../../adapters/node/code/load-time.ts';
 import { hangText } from '../status/hanging-rules.ts';
@@ -127,7 +128,7 @@ async function publishRead(
   }
   const untried = unreachedLogs(world.topology, view);
   const featuresOf = (digest: string): WorldFile['features'] => keptFeatures(folder, digest);
-  refuseUntried(untried, { world, former, featuresOf, read, isWayBack });
+  refuseUntried(untried, { world, former, featuresOf, read, isWayBack, heldUp: whyHeldUp(world, view) });
   if (untried.length > 0) terminal.note(`${untriedLine(world.topology, untried)}\n`);
   const change = { world, read, topology, logs: logsToTry(world, changing, untried), untried, view, isWayBack };
   const { logs, rehearsed, rollback } = await runTrials(change, options, ports);

@@ -48,6 +48,7 @@ import { loadInTurns, QUICK_LOAD_MS_MAX } from './load-turns.ts';
 import type { Published } from '../supervisor/questions.ts';
 import { absentNodes, awaitedNodes, fenced, laterNote, mayFence, whyCutOff } from './absent-nodes.ts';
 import { reachText, unreachedLogs } from './absent-realms.ts';
+import { whyHeldUp } from './held-up-events.ts';
 import type { WorldView } from '../status/view.ts';
 
 /** These limits add up to less than the timeout of an operator's request. */
@@ -136,6 +137,8 @@ export async function publishCode(
     if (awaited !== undefined) return { kind: 'later', text: `Not published: ${awaited}.` };
     const unprepared = (await loadSlowCode(world, home, digest)) ?? (await prepareAll(world, home, digest));
     if (unprepared !== undefined) return unprepared;
+    // A cut may have begun during the trial.
+    const isHeldUp = whyHeldUp(home.world(), await world.view()) !== undefined;
     const restarted = startingAt(world, home);
     if (restarted.length > 0) return { kind: 'later', text: `Not published: ${restarted.join(', ')} is starting.` };
     // Another machine may have added these. Nobody has checked the code against them.
@@ -146,7 +149,7 @@ export async function publishCode(
     home.publish(topology, {
       own,
       stock: todaysStock(next.features),
-      published: publishedNow(world, home, own, untried),
+      published: publishedNow(world, home, own, { untried, isHeldUp }),
     });
     void notifyOthers(world, home, { step: 'take' });
     return (await giveToNodes(world, home, digest)) ?? (await inForce(world, home));
@@ -323,10 +326,11 @@ function publishedNow(
   world: ChangeableWorld,
   home: WorldHome,
   own: OwnFeatures,
-  untried: readonly string[],
+  { untried, isHeldUp }: { readonly untried: readonly string[]; readonly isHeldUp: boolean },
 ): PublishedCode | undefined {
-  // One machine needs the record only for the publishes that a realm misses.
-  if (world.machines === undefined && world.keepsPublished !== true && untried.length === 0) return undefined;
+  // One machine needs the record only for the publishes that a realm or its events miss.
+  if (world.machines === undefined && world.keepsPublished !== true && untried.length === 0 && !isHeldUp)
+    return undefined;
   const reports: Machines['reports'] = world.machines?.reports ?? new Map();
   const { own: before, published, topology } = home.world();
   const goBy = [
@@ -335,7 +339,7 @@ function publishedNow(
   ];
   const described = markOfDescription(home.folder, own.digest);
   const replaced = before?.digest === own.digest ? undefined : before?.digest;
-  const missed = missedAfter(published?.missed ?? [], untried, { topology, replaced }).slice(-MISSED_MAX);
+  const missed = missedAfter(published?.missed ?? [], untried, { topology, replaced, isHeldUp }).slice(-MISSED_MAX);
   const isRepeated =
     published?.own.digest === own.digest &&
     published.described === described &&

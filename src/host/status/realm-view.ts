@@ -3,9 +3,10 @@
 // `view.ts` calls it. It's pure.
 import { findRegion } from '../../services/topology/growth.ts';
 import { shardsOf } from '../../services/topology/homes.ts';
-import { leftBehindIn, realmOfLog, realmOfSite } from '../../services/topology/realms.ts';
+import { leftBehindIn, realmOfLog, realmOfNode, realmOfSite } from '../../services/topology/realms.ts';
 import { groupOfSite } from '../../services/topology/sites.ts';
 import type { Topology } from '../../services/topology/topology.ts';
+import type { NodeStatus } from '../../wire/status/status.ts';
 import type { RealmView, WorldView } from '../../wire/status/world-view.ts';
 import type { RealmPlan } from '../../wire/topology/realms.ts';
 
@@ -47,6 +48,12 @@ export function realmViews(given: Topology, realms: readonly RealmPlan[], view: 
       ],
     };
   });
+}
+
+/** Each gateway keeps links to the directory's relays in the first realm, even if it has nothing to say. */
+export function lacksHub(topology: Topology, { node, kind, peersConnected }: NodeStatus): boolean {
+  const isInFirst = (id: NodeStatus['node']): boolean => realmOfNode(topology, id) === topology.realms?.[0];
+  return kind === 'region' && !isInFirst(node) && !peersConnected.some(isInFirst);
 }
 
 /** A world that is one realm shows none. */

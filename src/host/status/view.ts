@@ -47,7 +47,7 @@ import { canHoldGroups } from '../../wire/topology/node-kinds.ts';
 import { homesIn, homeTroubles } from './homes-view.ts';
 import { hasOlderShards } from '../../services/topology/homes.ts';
 import { ordersView } from './orders-view.ts';
-import { withRealmViews } from './realm-view.ts';
+import { lacksHub, withRealmViews } from './realm-view.ts';
 import { lacksBackup } from './missing-backup.ts';
 import { isOfMergedRealm } from '../../services/topology/log-places.ts';
 
@@ -189,6 +189,7 @@ function nodeView(topology: Topology, facts: NodeFacts, now: Sample): NodeView {
     ...(plan?.isGateway === true && { isGateway: true }),
     ...(plan?.isCombined === true && { isCombined: true }),
     ...(plan?.isDraining === true && { isDraining: true }),
+    ...(status !== undefined && lacksHub(topology, status) && { lacksHub: true }),
   };
 }
 

@@ -1,7 +1,8 @@
 // Finds the parts of a change that only a look at a realm's rows could allow.
 //
-// `publish` asks if a realm is out of reach. The realm would refuse such a change on its return, or hide values that
-// nobody has given up. This goes by the code alone, and assumes that every table has rows and every event is under way.
+// `publish` asks if a realm is out of reach, or events are held up. The realm would refuse such a change on its return,
+// or hide values that nobody has given up.
+// This goes by the code alone, and assumes that every table has rows and every event is under way.
 import type { EventShape } from '../../wire/events/events.ts';
 import type { Form } from '../../wire/form.ts';
 import { formOf, type Schema } from '../../wire/schema.ts';
@@ -16,8 +17,15 @@ import type { Table } from '../../world/tables/table.ts';
 import { worldFeatures } from '../registry.ts';
 import { isGeneratedFeature } from './feature-change.ts';
 
-/** Takes a studio's features before and after the change. Returns a sentence for each finding. */
-export function needsRows(formerOwn: readonly Feature[], nextOwn: readonly Feature[]): readonly string[] {
+/**
+ * Takes a studio's features before and after the change. Returns a sentence for each finding. If the trial sees all logs,
+ * only events and owned rows count, because those may be under way.
+ */
+export function needsRows(
+  formerOwn: readonly Feature[],
+  nextOwn: readonly Feature[],
+  seesAllLogs: boolean,
+): readonly string[] {
   const [former, next] = [worldFeatures(formerOwn), worldFeatures(nextOwn)];
   const [before, after] = [emptyStates(former), emptyStates(next)];
   const ofFeature = (feature: Feature): readonly string[] => {
@@ -29,7 +37,7 @@ export function needsRows(formerOwn: readonly Feature[], nextOwn: readonly Featu
     }
     return isStudios(feature) && isHandedOver(feature, heir) ? tableFindings(before(feature), after(heir)) : [];
   };
-  const logged = former.filter((feature) => !isConvergent(feature));
+  const logged = former.filter((feature) => !isConvergent(feature) && !(seesAllLogs && feature.promise === 'regional'));
   return [...new Set([...logged.flatMap(ofFeature), ...eventFindings(former, next)])];
 }
 

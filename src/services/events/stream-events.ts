@@ -29,6 +29,8 @@ import { watchEngine } from '../core/watch-engine.ts';
 import { PeerEvents } from './event-outbox.ts';
 import { regionsOfRealm } from '../topology/realms.ts';
 
+/** A node reports a trouble with this subject while its events can't reach the streams. */
+export const KAFKA_TROUBLE = 'streams';
 /** Of the documented record; raised when a field changes its meaning or goes. */
 const RECORD_VERSION = 1;
 /** Then the batch is published again. */
@@ -218,7 +220,7 @@ export function openEvents(setting: NodeSetting, route: Pick<Route, 'ask'>): Ope
   const trouble = (): string | undefined =>
     streams.trouble &&
     `can't send events to Kafka: ${streams.trouble}. Events between regions wait, and other programs may miss some`;
-  const watch = watchEngine({ clock, troubles: setting.troubles, about: 'streams', trouble });
+  const watch = watchEngine({ clock, troubles: setting.troubles, about: KAFKA_TROUBLE, trouble });
   return {
     events,
     start() {

@@ -14,7 +14,7 @@ export const MISSED_MAX = 64;
 
 export interface MissedPublish {
   readonly digest: string;
-  /** The numbers of the logs that may lack it. */
+  /** The numbers of the logs that may lack it. If it's empty, only events or owned rows of this code may still wait. */
   readonly by: readonly number[];
   /** The names of the features by that code, for these logs and for those from which they get theirs. */
   readonly logs: readonly { readonly number: number; readonly features: readonly string[] }[];
@@ -37,12 +37,17 @@ export function parseMissed(value: unknown): readonly MissedPublish[] {
 
 /**
  * Returns the list for a publish that wasn't tried on the logs `untried`. All other logs go straight to its code.
- * `replaced` is the code before it, unless the publish only repeats that.
+ * `replaced` is the code before it, unless the publish only repeats that. While events are held up between logs, the
+ * list also keeps code that no log must pass. Later publishes must still read its events.
  */
 export function missedAfter(
   missed: readonly MissedPublish[],
   untried: readonly string[],
-  { topology, replaced }: { readonly topology: Topology; readonly replaced: string | undefined },
+  {
+    topology,
+    replaced,
+    isHeldUp = false,
+  }: { readonly topology: Topology; readonly replaced: string | undefined; readonly isHeldUp?: boolean },
 ): readonly MissedPublish[] {
   const all = [...topology.groups, ...topology.regions];
   const plans = all.filter(({ name }) => untried.includes(name));
@@ -53,5 +58,5 @@ export function missedAfter(
     .map(({ number, features }) => ({ number, features }));
   return [...missed, ...(replaced === undefined ? [] : [{ digest: replaced, by: numbers, logs }])]
     .map((each) => ({ ...each, by: each.by.filter((number) => numbers.includes(number)) }))
-    .filter(({ by }) => by.length > 0);
+    .filter(({ by }) => by.length > 0 || isHeldUp);
 }

@@ -51,6 +51,8 @@ export interface NodeView extends NodeFacts {
   /** Whether this region node also holds groups. */
   readonly isCombined?: boolean;
   readonly isDraining?: boolean;
+  /** This gateway of an added realm answers, but has no link to any node of the first realm. */
+  readonly lacksHub?: true;
 }
 
 export interface MemberView {

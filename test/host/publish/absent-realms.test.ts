@@ -2,7 +2,10 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { withPassedPublishes } from '../../../src/host/backup/passed-publishes.ts';
 import { reachText, refuseUntried, unreachedLogs } from '../../../src/host/publish/absent-realms.ts';
-import type { WorldView } from '../../../src/host/status/view.ts';
+import { whyHeldUp } from '../../../src/host/publish/held-up-events.ts';
+import { viewOf, type WorldView } from '../../../src/host/status/view.ts';
+import { KAFKA_TROUBLE } from '../../../src/services/events/stream-events.ts';
+import type { NodeStatus } from '../../../src/wire/status/status.ts';
 import { event, feature, holdings, removed, t, table, tilemaps, world } from '../../../src/index.ts';
 import { worldFeatures } from '../../../src/presets/registry.ts';
 import { firstTopology, withAllFeatures } from '../../../src/presets/world-topology.ts';
@@ -145,6 +148,82 @@ test('owned rows and events that are under way keep their former names until the
     assert.equal(after(part, plain, ['b', 'a']), 'goes on', 'a rollback has taken that file back');
   }
   assert.equal(after('regional', plain), 'goes on');
+});
+
+/** The supervisor hears all nodes but the `busy` ones. The nodes `apart` have links only among themselves. */
+function viewPast(apart: readonly string[], busy: readonly string[] = []): WorldView {
+  const statuses = topology.nodes
+    .filter(({ name }) => !busy.includes(name))
+    .map(({ id, name, kind }) => {
+      const near = topology.nodes.filter(
+        (other) => other.id !== id && apart.includes(other.name) === apart.includes(name),
+      );
+      const idle = { groups: [], copies: [], spaces: [], troubles: [] };
+      return [
+        name,
+        { ...idle, node: id, kind, peersConnected: near.map((other) => other.id) } as unknown as NodeStatus,
+      ] as const;
+    });
+  const facts = { condition: 'up', pid: 1, selfExits: 0, outsideEnds: 0, cause: undefined } as const;
+  const nodes = topology.nodes.map(({ name }) => ({ name, ...facts }));
+  const around = { upMs: 0, nodes, leaderChanges: 0, linkFaults: [], crowd: undefined };
+  return viewOf(topology, { atMs: 0, statuses: new Map(statuses), audits: new Map() }, undefined, around);
+}
+
+const ASIAN = ['asia-1', 'asia-2', 'asia-3'];
+
+/** Publishes each file after the first, and sees these links each time. Returns the last verdict. */
+function lastVerdict(files: readonly (readonly Feature[])[], views: readonly WorldView[]): string {
+  const featuresOf = (digest: string): readonly Feature[] => files[Number(digest)] ?? [];
+  let missed = parseMissed([]);
+  for (const [at, view] of views.entries()) {
+    const [replaced, digest] = [String(at), String(at + 1)];
+    const own = { file: 'world.ts', versions: {}, digest: replaced };
+    const stored = { topology, own, published: { number: 1, own, former: [], ...(missed.length > 0 && { missed }) } };
+    const heldUp = whyHeldUp(stored, view);
+    const read = { features: featuresOf(digest), digest };
+    try {
+      refuseUntried([], { world: stored, former: featuresOf(replaced), featuresOf, read, isWayBack: false, heldUp });
+    } catch (cause) {
+      return `${digest}: ${String(cause)}`;
+    }
+    missed = parseMissed(missedAfter(missed, [], { topology, replaced, isHeldUp: heldUp !== undefined }));
+    assert.deepEqual(
+      missed.flatMap(({ by }) => by),
+      [],
+      'each log goes straight to the file',
+    );
+  }
+  return 'goes on';
+}
+
+test('events are held up by a realm without its hub, by a silent shard and by Kafka, but not by one node', () => {
+  const why = (view: WorldView): string | undefined => whyHeldUp({ topology }, view);
+  const whole = viewPast([]);
+  assert.deepEqual([whole, viewPast(['asia-1']), viewPast([], ASIAN)].map(why), [undefined, undefined, undefined]);
+  assert.equal(why(viewPast(ASIAN)), 'the realm asia is cut off');
+  assert.equal(why(viewPast(ASIAN, ['asia-1', 'asia-2'])), 'the realm asia is cut off');
+  const home = { shard: 'economy', waiting: 0, late: 0, loans: 0, unfit: 0, inHub: [], repaired: [], unnamed: 0 };
+  const silent = ASIA.filter((log) => log.startsWith('economy'));
+  assert.equal(why({ ...whole, homes: [{ ...home, silent }] }), 'the realm asia is cut off');
+  const trouble = { node: 'eu-1', about: KAFKA_TROUBLE, text: '', times: 1, lastsMs: 0 };
+  assert.equal(why({ ...whole, troubles: [trouble] }), "Kafka doesn't take events");
+});
+
+test('a publish that reaches all logs keeps what waiting events and owned rows need, until the links are back', () => {
+  const [cut, whole, unheard] = [viewPast(ASIAN), viewPast([]), viewPast(ASIAN, ASIAN)];
+  const [renamed, plain] = [{ width: t.int(0, 9).default(0).was('size') }, { width: t.int(0, 9).default(0) }];
+  const narrower = { size: t.int(0, 3) };
+  for (const part of ['owned', 'sent']) {
+    const files = [SIZE, renamed, renamed, plain].map((columns) => game({ [part]: columns }));
+    assert.match(lastVerdict(files, [cut, cut, cut]), /^3: .*asia is cut off.*that wait:\n.*earlier file.*\.was/);
+    assert.match(lastVerdict(files, [cut, unheard, unheard]), /^3: .*\n.*earlier file/);
+    assert.equal(lastVerdict(files, [cut, cut, whole]), 'goes on');
+    assert.equal(lastVerdict(files, [whole, cut, cut]), 'goes on', 'the rename came before the cut');
+    assert.equal(lastVerdict(files, [cut, whole, cut]), 'goes on', 'those events have arrived between the cuts');
+    assert.match(lastVerdict([former, game({ [part]: narrower })], [cut]), /size.* bounds/);
+  }
+  assert.equal(lastVerdict([former, game({ regional: narrower }, {})], [cut]), 'goes on', 'the trial sees these rows');
 });
 
 test('a log must pass each publish since its last trial, and none after the next one', () => {

@@ -86,7 +86,20 @@ test('a publish on one machine goes on while a realm is killed, paused or cut of
 
   // The supervisor reaches all nodes past this cut.
   await run('fault', 'partition', 'realm:asia', '/', 'rest');
+  await until(world, ({ nodes }) => nodes.filter(({ lacksHub }) => lacksHub).length === asia.length);
   assert.match(await publish(rules('e')), /All logs are decided by the published file/);
   assert.deepEqual(await play(), ['e 7,7,7,7', 'e 4 3']);
+  const renamed = rules('e').replace('level: t.int.default(3)', "rank: t.int.default(3).was('level')");
+  await publish(renamed);
+  const plain = renamed.replace(".was('level')", '');
+  await assert.rejects(publish(plain), /the realm asia is cut off.*\n.*keep each `\.was`/);
+  await run('fault', 'heal');
+  await until(
+    world,
+    ({ nodes, homes = [] }) =>
+      !nodes.some(({ lacksHub }) => lacksHub) && homes.every(({ silent }) => silent.length === 0),
+  );
+  await publish(plain);
+  assert.equal(findWorld(machine.data)?.published, undefined);
   await machine.stop();
 });
