@@ -13,7 +13,7 @@ import { hasMachineAuthority } from '../../adapters/node/keys/machine-authority.
 import { callOrReport, worldIn } from './calls.ts';
 import { printResult } from '../core/lines.ts';
 import { toType } from '../core/refusals.ts';
-import { findWorld, KEY_FILE, livingNodes } from '../core/world-folder.ts';
+import { findWorld, KEY_FILE, livingNodes, type World } from '../core/world-folder.ts';
 import { GATEWAY_KEY_FILE, wholeKeyFiles } from '../machines/certs.ts';
 
 const AFTERWARDS = [
@@ -42,7 +42,7 @@ export async function replaceKey({ folder, certs, isJson }: KeyReplacement, term
   const files = certs === undefined ? [await keyOfStoppedWorld(folder)] : keysOfMachines(certs);
   const whole = certs === undefined ? files : wholeKeyFiles(certs);
   const all = certs === undefined ? files : [...files, `${certs}/${GATEWAY_KEY_FILE}`];
-  const backups = saveBackupKey(certs ?? folder);
+  const backups = saveBackupKey(whole[0] ?? '', certs === undefined ? findWorld(folder)?.topology : undefined);
   replaceWorldKeys(all, (file) => whole.includes(file));
   const start = `Start the world with ${toType('up', folder)}.`;
   const isInvited = certs === undefined && findWorld(folder)?.here !== undefined;
@@ -58,10 +58,9 @@ export async function replaceKey({ folder, certs, isJson }: KeyReplacement, term
 }
 
 /** A backup's key may derive from the old `world.key`, and must outlast it. Returns lines to print. */
-function saveBackupKey(folder: string): readonly string[] {
-  const topology = findWorld(folder)?.topology;
+function saveBackupKey(keyFile: string, topology: World['topology'] | undefined): readonly string[] {
   if (topology !== undefined && topology.backupId === undefined) return [];
-  const save = (): string => saveKey(topology?.world ?? 'world', derivedKey(loadWorldKey(`${folder}/${KEY_FILE}`)));
+  const save = (): string => saveKey(topology?.world ?? 'world', derivedKey(loadWorldKey(keyFile)));
   // An operator with a key of their own needs no writable home.
   const file = hasBackupKey() ? unlessUnusable(save) : save();
   return [
