@@ -22,7 +22,8 @@ export interface Outage {
 }
 
 export function lossFault(all: readonly Survivor[], outage: Outage): string | undefined {
-  for (const { player, deeds, books } of all.filter(({ isHeld }) => !isHeld)) {
+  for (const survivor of all.filter(({ isHeld }) => !isHeld)) {
+    const [{ player, deeds }, books] = [survivor, withWaitingLots(survivor, all)];
     const isDoubtful = doubtfulIn(deeds, outage);
     const told = deeds.map((deed) => (isDoubtful(deed) ? { ...deed, outcome: { kind: 'uncertain' } as const } : deed));
     const fault = deedFault(told, books) ?? goodsFault(books);
@@ -42,6 +43,19 @@ export function lostPlayMs(all: readonly Survivor[], outage: Outage): { there: n
   const oldest = (where: boolean): number =>
     Math.max(0, ...lost.map(({ agoMs, isThere }) => (isThere === where ? agoMs : 0)));
   return { there: oldest(true), elsewhere: oldest(false) };
+}
+
+/** A lot can't end while its seller or its bidder is held. It counts as if it had ended unsold. */
+function withWaitingLots({ player, books }: Survivor, all: readonly Survivor[]): HeroBooks {
+  const held = all.filter(({ isHeld }) => isHeld).map((each) => each.player);
+  const waiting = all
+    .flatMap((each) => each.books.lot ?? [])
+    .filter(({ seller, bidder }) => held.includes(seller) || held.includes(bidder ?? 0));
+  const gold = waiting.reduce((sum, { bidder, price }) => sum + (bidder === player ? price : 0), books.gold);
+  const ends = waiting
+    .filter(({ seller }) => seller === player)
+    .map(({ deed }) => ({ id: 0, player, deed: -deed, gold: 0, items: 0 }));
+  return { ...books, gold, items: books.items + ends.length, deeds: [...books.deeds, ...ends] };
 }
 
 /** A call may be lost if its player lived in the realm in those seconds, or was on their way there. */

@@ -104,13 +104,14 @@ const market = parts
   })
   .queries({ lots: ({ lots }) => lots.count }, PER_REALM)
   .queries({
-    books: ({ goods, heroes, deeds, trips, realms, player }) => ({
+    books: ({ goods, heroes, deeds, trips, lots, realms, player }) => ({
       realm: realms.of(player),
       gold: goods.of(player)?.gold ?? 0,
       items: goods.of(player)?.items.length ?? 0,
       links: heroes.get(player)?.links ?? 0,
       deeds: deeds.by('player', player),
       trips: trips.by('player', player),
+      lot: lots.get(player) ?? null,
     }),
   })
   .at('lots.endsAt', (call, { seller, deed, item, price, bidder }) => {

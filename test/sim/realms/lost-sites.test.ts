@@ -1,9 +1,11 @@
 // The seeds of `fault sim --lose-sites` restore each kind of site, and notice a restore that is wrong.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { lossFault } from '../../../src/sim/realms/loss-checks.ts';
 import { drawLossPlan } from '../../../src/sim/realms/realm-plan.ts';
 import type * as Runs from '../../../src/sim/realms/realm-run.ts';
 import { realmsUnderTest } from '../../../src/sim/realms/realm-run.ts';
+import { FIRST_GOLD } from '../../../src/sim/realms/travel-world.ts';
 import { runPlan } from '../../../src/sim/run.ts';
 import { withChangedSources } from '../../../tools/changed-sources.ts';
 import { plantedText } from '../../../tools/planted/load-planted.ts';
@@ -33,4 +35,14 @@ test('seeds notice if a restore tells the shards of no loss', { skip: untilNight
     if ((await new RealmRun(plan, plan.realms).verdict()).result !== 'ok') return;
   }
   assert.fail('no seed has noticed it');
+});
+
+test("gold may wait in a held player's lot, but in no other", () => {
+  const lot = { seller: 2, deed: 2_000, item: 1, price: 5, bidder: 1, endsAt: 0 };
+  const books = { realm: 'eu', gold: FIRST_GOLD, items: 0, links: 1, deeds: [], trips: [], lot: null };
+  const bidder = { player: 1, deeds: [], books: { ...books, gold: FIRST_GOLD - 5 }, isHeld: false };
+  const faultWith = (isHeld: boolean, open: typeof lot | null) =>
+    lossFault([bidder, { player: 2, deeds: [], books: { ...books, lot: open }, isHeld }], { realm: 'eu', lostMs: 0 });
+  assert.equal(faultWith(true, lot), undefined);
+  for (const fault of [faultWith(false, lot), faultWith(true, null)]) assert.match(String(fault), /995 gold/);
 });
