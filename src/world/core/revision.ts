@@ -60,6 +60,8 @@ export const FIRST_REVISIONS = {
   'unused-keys': 3,
   /** After an accepted loss, a shard or region skips the row numbers that lost entries may have given. */
   'skipped-ids': 3,
+  /** A shard doubts the goods of a player whose lost job it starts again. */
+  'doubted-jobs': 3,
 } as const;
 
 export type RevisedBehaviour = keyof typeof FIRST_REVISIONS;

@@ -3,6 +3,7 @@
 // A log asks about everything that is overdue. Letters keep their order, so the reply comes after any slot or answer
 // that was on its way. Thus a shard that has lost nothing never causes a repair, however slow it is.
 import type { LetterBody } from '../../wire/economy/home-letters.ts';
+import { isRevised } from '../core/revision.ts';
 import { noteRepair } from './doubts.ts';
 import { isSilent, post, SEARCH_MS } from './letters.ts';
 import { park } from './lines.ts';
@@ -70,6 +71,10 @@ export function takeMissing(shard: Shard, origin: number, { beforeMs, players, j
   }
   for (const id of jobs) {
     const job = state.jobs.get(id);
-    if (job?.sentTo === origin && job.sinceMs < beforeMs) park(shard, job, { sentTo: 0, sinceMs: nowMs, dueMs: 0 });
+    if (job?.sentTo !== origin || job.sinceMs >= beforeMs) continue;
+    const { player, rule } = job.work;
+    // This log may only have lost the job's answer.
+    if (player > 0 && isRevised(shard.here, 'doubted-jobs')) noteRepair(shard, player, `${rule} may have run twice`);
+    park(shard, job, { sentTo: 0, sinceMs: nowMs, dueMs: 0 });
   }
 }

@@ -46,3 +46,7 @@ test("gold may wait in a held player's lot, but in no other", () => {
   assert.equal(faultWith(true, lot), undefined);
   for (const fault of [faultWith(false, lot), faultWith(true, null)]) assert.match(String(fault), /995 gold/);
 });
+
+test('a player is held if their waiting call runs a second time', { skip: untilNight }, async () => {
+  assert.equal((await runPlan(drawLossPlan(2_001), realmsUnderTest())).what, '');
+});
