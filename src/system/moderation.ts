@@ -322,7 +322,7 @@ function imposing(kind: SanctionKind) {
 /** Imposes what a realm has imposed by itself, once. Staff elsewhere couldn't know of it, so only a longer sanction wins. */
 function adopt(state: Imposer, realm: string, own: Sanction): void {
   const { kind, player, session, reason, call: by, atMs, untilMs } = own;
-  if (!isRevised(state.here, 'realm-closings')) return;
+  if (by === '' || !isRevised(state.here, 'realm-closings')) return;
   if (state.list.by('player', player).some((each) => isCoveredBy(own, each))) return;
   const forMs = untilMs === null ? null : untilMs - state.now;
   const note = `Imposed in the realm ${realm}.`;

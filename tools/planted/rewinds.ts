@@ -30,6 +30,6 @@ export const inRewinds: readonly PlantedFault[] = [
   {
     name: 'token-of-first-restore',
     what: 'a token of the first restore of a backup works after the second',
-    changes: [{ file: 'services/log-ins/token.ts', from: 'fromMs: firstSessionMs(rewind)', to: 'fromMs: 0' }],
+    changes: [{ file: 'services/topology/rewind.ts', from: "rewind?.cause === 'backup' ? rewind.atMs : 0", to: '0' }],
   },
 ];

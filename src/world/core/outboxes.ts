@@ -39,7 +39,9 @@ export const LATEST_EVENTS_MAX = 512;
 /** What a batch spends on each event besides its body. */
 const NUMBER_BYTES = 16;
 /** No log has this number. The `lastNumber` of its box holds the skipped time, so an unrewound state is saved without it. */
-const SKIPPED = 0;
+const SKIPPED = 1_000_000;
+/** A number that is further ahead comes from an ill-formed entry. Skipping past it would leave no safe integers. */
+const AHEAD_MS_MAX: number = 100 * 365 * 86_400_000;
 
 interface Pending extends NumberedEvent {
   readonly keep: Keep;
@@ -104,7 +106,8 @@ export class Outboxes {
 
   /** A log that has taken a number which this state never gave would drop all events below it. */
   skipPast({ to, upTo }: EventAck, nowMs: number): void {
-    if (upTo > this.lastNumber(to)) this.skipTo(serialMs(upTo) + 1 - nowMs);
+    const aheadMs = serialMs(upTo) + 1 - nowMs;
+    if (upTo > this.lastNumber(to) && aheadMs <= AHEAD_MS_MAX) this.skipTo(aheadMs);
   }
 
   /** Whether fewer events that must arrive wait than this. */

@@ -6,6 +6,7 @@
 import type { NodeId } from '../../base/id.ts';
 import { COPIES_MAX, type PlacedRegion, type SoughtRegion } from '../../wire/topology/placement.ts';
 import { RECOUNT } from './copy-steps.ts';
+import { nextEpoch } from './next-epoch.ts';
 
 /** No copy is this many epochs ahead of another that runs. */
 const SKIPPED_EPOCHS = 1_000;
@@ -66,7 +67,7 @@ export function reminderOf(
 
 function withRecount(region: PlacedRegion, nodes: readonly NodeId[], epoch: number): PlacedRegion {
   const copies = [...new Set(nodes)].slice(-COPIES_MAX);
-  return { ...region, copies, epoch, fence: { ...RECOUNT, epoch: epoch + 1, promised: [] } };
+  return { ...region, copies, epoch, fence: { ...RECOUNT, epoch: nextEpoch(epoch), promised: [] } };
 }
 
 /** Returns whether the record has skipped epochs since its last appointment. Any copy may be the primary then. */
@@ -76,7 +77,11 @@ export function hasSkippedEpochs({ epoch, appointments }: History): boolean {
 
 /** Skips to this epoch, and elects a primary for the next one. */
 export function withElectionAfter(region: PlacedRegion, epoch: number): PlacedRegion {
-  return { ...region, epoch, fence: { cause: 'failed', to: null, ...region.fence, epoch: epoch + 1, promised: [] } };
+  return {
+    ...region,
+    epoch,
+    fence: { cause: 'failed', to: null, ...region.fence, epoch: nextEpoch(epoch), promised: [] },
+  };
 }
 
 function follows(later: History, earlier: History): boolean {

@@ -33,13 +33,14 @@ import {
 } from '../../wire/topology/placement.ts';
 import { copiesAgreed, copiesNeeded, isCopyStep, promisersOf } from './copy-steps.ts';
 import { hasSkippedEpochs } from './recall.ts';
+import { nextEpoch } from './next-epoch.ts';
 
 /** After so long a region that was meant for one copy goes to the freshest, whoever that is. */
 const PATIENCE_MS_MAX = 3_000;
 
 /** Begins a search, or turns the one under way into this one: its epoch and its promises stay good. */
 export function search(region: SoughtRegion, o: Pick<Search, 'cause' | 'to'>, nowMs: number): SoughtRegion {
-  const { epoch, promises } = region.search ?? { epoch: region.epoch + 1, promises: [] };
+  const { epoch, promises } = region.search ?? { epoch: nextEpoch(region.epoch), promises: [] };
   return { ...region, search: { ...o, epoch, promises, sinceMs: nowMs } };
 }
 
@@ -52,7 +53,7 @@ export function promised(region: SoughtRegion, promise: CopyPromise): SoughtRegi
   invariant(sought !== null, 'a promise is given to a search');
   const before = sought.promises.find(({ node }) => node === promise.node);
   if (before?.isBlank === true && !promise.isBlank) {
-    return { ...region, search: { ...sought, epoch: sought.epoch + 1, promises: [] } };
+    return { ...region, search: { ...sought, epoch: nextEpoch(sought.epoch), promises: [] } };
   }
   if (before !== undefined && (before.isBlank || !promise.isBlank)) return region;
   const others = sought.promises.filter(({ node }) => {

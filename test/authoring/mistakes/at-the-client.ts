@@ -7,7 +7,7 @@ const me = await connect<typeof world>('ws://127.0.0.1:7408').enter({ name: 'ann
 
 // There is no such call.
 await me.auction.bit({ lot: 1, gold: 5 });
-//! Property 'bit' does not exist on type '{ readonly outbid: Pushed<{ lot: number; gold: number; }>; readonly sold: Pushed<{ lot: number; gold: number; }>; readonly open: (args: { title: string; }) => Pending<Readonly<{ lot: number; title: string; seller: number; gold: number; bidder: number | null; endsAt: number; }>, "too-many-lots">; readonly bid: (args:...'.
+//! Property 'bit' does not exist on type '{ readonly outbid: Pushed<{ lot: number; gold: number; }>; readonly sold: Pushed<{ lot: number; gold: number; }>; readonly open: (args: { title: string; }) => Pending<Readonly<{ lot: number; title: string; seller: number; gold: number; bidder: number | null; endsAt: number; }>, "too-many-lots">; readonly bid: ...; r...'.
 
 // An argument has another type.
 await me.auction.bid({ lot: 1, gold: '5' });
@@ -29,13 +29,13 @@ if (bid.kind === 'rejected' && bid.reason === 'to-low') console.log('too low');
 
 // A push is handled that there is not.
 me.auction.outbit.on(() => {});
-//! Property 'outbit' does not exist on type '{ readonly outbid: Pushed<{ lot: number; gold: number; }>; readonly sold: Pushed<{ lot: number; gold: number; }>; readonly open: (args: { title: string; }) => Pending<Readonly<{ lot: number; title: string; seller: number; gold: number; bidder: number | null; endsAt: number; }>, "too-many-lots">; readonly bid: (args:...'. Did you mean 'outbid'?
+//! Property 'outbit' does not exist on type '{ readonly outbid: Pushed<{ lot: number; gold: number; }>; readonly sold: Pushed<{ lot: number; gold: number; }>; readonly open: (args: { title: string; }) => Pending<Readonly<{ lot: number; title: string; seller: number; gold: number; bidder: number | null; endsAt: number; }>, "too-many-lots">; readonly bid: ...; r...'. Did you mean 'outbid'?
 
 const mia = await connect<typeof chosen>().enter();
 
 // The world doesn't list this stock feature.
 await mia.guilds.leave();
-//! Property 'guilds' does not exist on type 'Player<World<{ chat: Feature<"linearizable", { lines: Table<{ line: number; words: string; }, "line", never, never, "auto:line">; said: Push<{ words: string; }>; }, None & { say: Call<{ ...; }, Readonly<...>>; }, None & { ...; }, unknown>; }, "mail">>'.
+//! Property 'guilds' does not exist on type 'Player<World<{ chat: Feature<"linearizable", { lines: Table<{ line: number; words: string; }, "line", never, never, "auto:line">; said: Push<{ words: string; }>; }, None & { say: Call<..., Readonly<...>>; }, None & ..., unknown>; }, "mail">>'.
 
 // The world has its own chat, and these are the arguments of the stock one.
 await mia.chat.say({ channel: 'world', text: 'hello' });

@@ -104,7 +104,7 @@ export const sending = feature('convergent', { shot: event({ gold: t.int }) });
 
 // A feature reads the tables of another log.
 export const reading = feature('regional', { looked });
-//! Type 'Feature<"linearizable", { lots: Table<{ lot: number; title: string; seller: number; gold: number; endsAt: number; }, "lot", never, "endsAt" | "seller", "auto:lot" | "time:endsAt">; }, None, None & { ...; }, unknown>' is not assignable to type '"looked is linearizable: a regional feature is in another log, and can't read it. Send an event"'.
+//! Type 'Feature<"linearizable", { lots: Table<{ lot: number; title: string; seller: number; gold: number; endsAt: number; }, "lot", never, "endsAt" | "seller", "auto:lot" | "time:endsAt">; }, None, None & ..., unknown>' is not assignable to type '"looked is linearizable: a regional feature is in another log, and can't read it. Send an event"'.
 
 // Copies that change apart take an event.
 feature('convergent', {}).on(feature('regional', { shot: event({ gold: t.int }) }), 'shot', () => {});
