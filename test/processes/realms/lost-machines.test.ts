@@ -100,6 +100,7 @@ test(
     for (const machine of SITES.asia) world.up(machine, '--players-port', '7480');
     await world.until(4, ({ troubles }) => troubles.some(({ text }) => /lets nobody play/.test(text)));
     await untilBackedUp(1);
-    assert.deepEqual(runbook.unused, []);
+    // This world has no archive.
+    assert.deepEqual(runbook.unused, ['world archive --rebuild']);
   },
 );
