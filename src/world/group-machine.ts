@@ -560,7 +560,8 @@ class FeatureMachine implements StateMachine {
   }
 
   dueMs(lastMs: number): number | undefined {
-    return this.dueToggle === undefined ? this.#reads.dueMs(lastMs) : undefined;
+    // A shard that has gone back must run no timer before it knows that.
+    return (this.dueToggle ?? this.#division.lossOpening()) === undefined ? this.#reads.dueMs(lastMs) : undefined;
   }
 
   query(request: Uint8Array, index: number, timeMs: number): Uint8Array {

@@ -154,7 +154,7 @@ export class LogDivision {
   /** Returns the command that tells the division of lost entries. */
   lossOpening(): Uint8Array | undefined {
     const { hooks } = this.#homes;
-    return hooks && lossOpening(hooks.shard.state, this.#rules.acceptedLoss?.());
+    return hooks && lossOpening(hooks.shard, this.#rules.acceptedLoss?.());
   }
 
   /** Whether a switch from the older shards to homes pauses the log, or the opening or merge of its realm does. */

@@ -20,6 +20,7 @@ import {
   LOGS_ARE_EMBEDDED,
   onOneMachine,
   restoredTopology,
+  silentLogsOf,
   withoutGateways,
   withUrlsOf,
 } from '../../services/restore/restored-topology.ts';
@@ -141,7 +142,7 @@ async function placedWorld(wanted: WantedMoment, { bucket, past, latest, ports }
   // The nodes take the bucket over with this ID, which keeps the old world out.
   const backupId = isSealed ? undefined : await successorId(bucket, today.backupId, id, ports.clock.wallMs());
   const owning = { ...withUrlsOf(latest.topology, today), ...(backupId && { backupId }) };
-  const times = { toMs: past.atMs, nowMs: ports.clock.wallMs(), hasLoss: past.cut.silent.length > 0 };
+  const times = { toMs: past.atMs, nowMs: ports.clock.wallMs(), silent: silentLogsOf(past.cut) };
   const topology = restoredTopology(owning, { id, isSealed, at, ...times });
   if (wanted.here !== undefined) return { ...world, topology: withoutGateways(topology) };
   if (!isSealed && isOnOneMachine(topology)) return { ...world, topology };

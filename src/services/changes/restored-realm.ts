@@ -131,7 +131,7 @@ function withRestore(now: Topology, change: RestoreRealm, ids: readonly NodeId[]
   const hasAccounts = lostLogs.some(({ features }) => features.includes('accounts'));
   const loss = {
     lost: [...new Set([...(now.lost ?? []), ...ids])],
-    rewind: rewindOfRealm(now.rewind, change.nowMs, hasAccounts ? atMs : undefined),
+    rewind: rewindOfRealm(now.rewind, { logs, fromMs: atMs, toMs: change.nowMs }, hasAccounts),
   };
   // Their etcd may be lost too, and a new member couldn't read its log without a saved state.
   const groups = replaced.groups.map((plan) => (logs.includes(plan.number) ? withPlacement(plan, {}) : plan));

@@ -14,7 +14,8 @@ import { worldRevision } from './releases.ts';
 import { logRules, type RulesListener } from '../topology/log-rules.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../topology/topology.ts';
 import { lastEntryOf, nearbyShards, openHomes, shardsOf, siteOfShard, wantsHomes } from '../topology/homes.ts';
-import { isLoss } from '../topology/rewind.ts';
+import { isLoss, isOfSite } from '../topology/rewind.ts';
+import type { AcceptedLoss } from '../../wire/economy/homes.ts';
 import type { HomeRegistry } from '../../world/homes/home-rules.ts';
 import { keepersOf } from '../topology/keepers.ts';
 import { ownerOf } from '../topology/log-places.ts';
@@ -132,7 +133,7 @@ function noteChange({ ports, troubles, reconciler }: NodeSetting, name: string, 
   reconciler?.wake();
 }
 
-/** A leader asks before each call, so `nearbyHomes` remembers its answer for each topology. */
+/** A leader asks before each call, so `nearbyHomes` and `acceptedLoss` remember their answers for each topology. */
 function engineGoals(
   setting: NodeSetting,
   log: number,
@@ -149,11 +150,23 @@ function engineGoals(
     nearby = shard && nearbyShards(known, siteOfShard(known, shard));
     return nearby;
   };
+  let loss: { readonly topology: Topology; readonly accepted: AcceptedLoss } | undefined;
   const acceptedLoss = () => {
-    const { topology } = setting;
-    return topology.rewind && isLoss(topology.rewind)
-      ? { atMs: topology.rewind.atMs, shards: openHomes(topology) }
-      : undefined;
+    const last = setting.topology.rewind;
+    if (last === undefined || !isLoss(last)) return undefined;
+    if (loss?.topology !== setting.topology) {
+      const { topology } = setting;
+      loss = {
+        topology,
+        accepted: {
+          atMs: last.atMs,
+          shards: openHomes(topology),
+          lostTimes: last.lostTimes ?? [],
+          isOfSite: isOfSite(last),
+        },
+      };
+    }
+    return loss.accepted;
   };
   const rewind = () => {
     const last = setting.topology.rewind;

@@ -2,10 +2,12 @@
 //
 // `host/backup` and the simulator call it. Changes that were under way stay in the topology, and the nodes finish them.
 import { isLoopback } from '../../base/host.ts';
+import type { WorldCut } from '../backup/reader.ts';
 import { withBackup } from '../topology/backup-plan.ts';
 import { withEmbeddedLogs } from '../topology/etcd-logs.ts';
 import { highestOf } from '../topology/growth.ts';
 import { withRestores } from '../topology/realm-restores.ts';
+import { realmHolding } from '../topology/realms.ts';
 import { replaceNode } from '../topology/replacement.ts';
 import { type MomentRestore, rewindToMoment } from '../topology/rewind.ts';
 import { lostIn, parseTopology, type Topology } from '../topology/topology.ts';
@@ -34,6 +36,15 @@ export function restoredTopology(atCut: Topology, restore: MomentRestore): Topol
     highest: highestOf(whole),
     rewind: rewindToMoment(restore, atCut.rewind),
   });
+}
+
+/** Returns the logs of each realm that a cut has at an earlier moment. */
+export function silentLogsOf({ silent, topology }: WorldCut): NonNullable<MomentRestore['silent']> {
+  const numbers = [...topology.groups, ...topology.regions].map(({ number }) => number);
+  return silent.map(({ realm, atMs }) => ({
+    logs: numbers.filter((log) => realmHolding(topology, log)?.name === realm),
+    fromMs: atMs,
+  }));
 }
 
 /** Embeds all logs, and gives each lost node a successor. */

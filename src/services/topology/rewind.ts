@@ -2,6 +2,7 @@
 //
 // The topology holds it, so every node and every machine that joins later knows it. Gateways then refuse lost tokens,
 // and have the numbers of players jump ahead (`log-ins/rewind-guard.ts`).
+import { LOST_TIMES_MAX, type LostTime, lostTimes } from '../../wire/economy/homes.ts';
 import { LOSS_PREFIX } from '../../wire/staff/outside-call.ts';
 import { boolean, integer, nullable, object, oneOf, type Schema, text } from '../../wire/schema.ts';
 
@@ -21,6 +22,8 @@ export interface Rewind {
   readonly restoredMs?: number;
   /** A lost realm without the accounts ends no session. Tokens then follow this rule, as they did before. */
   readonly tokens?: TokenRule;
+  /** Lists the realms that have gone back further than the others, the latest last. Later rewinds keep it. */
+  readonly lostTimes?: readonly LostTime[];
 }
 
 /** Says which tokens are valid. */
@@ -46,8 +49,8 @@ export interface MomentRestore extends Omit<Branch, 'at'> {
   /** The time that the world goes back to, in Unix ms. */
   readonly toMs: number;
   readonly nowMs: number;
-  /** Some realm goes back further than the others. */
-  readonly hasLoss?: boolean;
+  /** These realms go back further than the others. */
+  readonly silent?: readonly Omit<LostTime, 'toMs'>[];
 }
 
 export interface KeptSessions {
@@ -77,19 +80,24 @@ const withBranch = object({
   keepsKeys: boolean(),
   restoredMs: nullable(time),
   tokens: nullable(object({ signedFor: nullable(id), fromMs: time, kept: keptSessions })),
+  lostTimes: nullable(lostTimes),
   branch: nullable(object({ id: text(1, 16, /^[0-9a-z]+$/), isSealed: boolean(), at: nullable(text(1, 256)) })),
 });
 
-/** It leaves out a missing `branch`, `restoredMs` or `tokens`. */
+const MISSING = { branch: null, restoredMs: null, tokens: null, lostTimes: null };
+
+/** It leaves out the fields that are missing. */
 export const rewind: Schema<Rewind> = {
   ...withBranch,
   parse: (input, path) => withoutNull(withBranch.parse(input, path)),
-  encode: (writer, value) => withBranch.encode(writer, { branch: null, restoredMs: null, tokens: null, ...value }),
+  encode: (writer, value) => withBranch.encode(writer, { ...MISSING, ...value }),
   decode: (reader) => withoutNull(withBranch.decode(reader)),
 };
 
-function withoutNull({ branch, restoredMs, tokens, ...rest }: ReturnType<typeof withBranch.parse>): Rewind {
-  return { ...rest, ...(branch && { branch }), ...(restoredMs !== null && { restoredMs }), ...(tokens && { tokens }) };
+function withoutNull(read: ReturnType<typeof withBranch.parse>): Rewind {
+  const { branch, restoredMs, tokens, lostTimes: times, ...rest } = read;
+  const lasting = { ...(branch && { branch }), ...(restoredMs !== null && { restoredMs }) };
+  return { ...rest, ...lasting, ...(tokens && { tokens }), ...(times && { lostTimes: times }) };
 }
 
 /** Returns whether the world is a copy of another one's past. */
@@ -99,13 +107,13 @@ export function isSealed(topology: Rewound): boolean {
 
 /** Each restore must have a random `id`. */
 export function rewindToMoment(restore: MomentRestore, before: Rewind | undefined): Rewind {
-  const { toMs, nowMs, at, hasLoss = false, ...rest } = restore;
+  const { toMs, nowMs, at, silent = [], ...rest } = restore;
   const branch = { ...rest, at: at ?? null };
   const restored = { ...rewindToBackup(toMs, nowMs, before), id: `moment-${branch.id}`, branch };
-  if (!hasLoss) return restored;
+  if (silent.length === 0) return restored;
   // Nobody knows which sessions are left, so their times are empty. The end still names the restored time.
   return {
-    ...restored,
+    ...withLostTimes(restored, silent),
     id: LOSS_PREFIX + restored.id,
     kept: { signedFor: before?.id ?? null, fromMs: toMs + 1, toMs },
   };
@@ -116,8 +124,23 @@ export function isLoss(last: Rewind): boolean {
   return last.cause === 'loss' || last.id.startsWith(LOSS_PREFIX);
 }
 
-function inheritedFrom({ branch, restoredMs }: Partial<Rewind> = {}): Pick<Rewind, 'branch' | 'restoredMs'> {
-  return { ...(branch && { branch }), ...(restoredMs !== undefined && { restoredMs }) };
+function inheritedFrom(before: Partial<Rewind> = {}): Pick<Rewind, 'branch' | 'restoredMs' | 'lostTimes'> {
+  const { branch, restoredMs, lostTimes: times } = before;
+  return {
+    ...(branch && { branch }),
+    ...(restoredMs !== undefined && { restoredMs }),
+    ...(times && { lostTimes: times }),
+  };
+}
+
+function withLostTimes(last: Rewind, realms: readonly Omit<LostTime, 'toMs'>[]): Rewind {
+  const more = realms.map((realm) => ({ ...realm, toMs: last.atMs }));
+  return { ...last, lostTimes: [...(last.lostTimes ?? []), ...more].slice(-LOST_TIMES_MAX) };
+}
+
+/** Returns whether only one realm's site has gone back in this rewind. */
+export function isOfSite({ cause, atMs, lostTimes: times }: Rewind): boolean {
+  return cause === 'loss' && times?.at(-1)?.toMs === atMs;
 }
 
 /** `before` is the rewind that the backup itself has. */
@@ -146,12 +169,12 @@ export function rewindByLoss(before: Rewind | undefined, nowMs: number): Rewind 
   return { cause: 'loss', id: named, atMs, kept: null, keepsKeys: false, ...inheritedFrom(before) };
 }
 
-/** Returns the loss of a realm's site. `accountsMs` is the time that the accounts go back to, if the site had them. */
-export function rewindOfRealm(before: Rewind | undefined, nowMs: number, accountsMs: number | undefined): Rewind {
-  const loss = rewindByLoss(before, nowMs);
-  return accountsMs === undefined
-    ? { ...loss, keepsKeys: true, tokens: tokenRuleOf(before) }
-    : { ...loss, kept: sessionsUntil(accountsMs, before) };
+/** Returns the loss of a realm's site, whose logs go back to `fromMs`. */
+export function rewindOfRealm(before: Rewind | undefined, { toMs, ...site }: LostTime, hasAccounts: boolean): Rewind {
+  const loss = withLostTimes(rewindByLoss(before, toMs), [site]);
+  return hasAccounts
+    ? { ...loss, kept: sessionsUntil(site.fromMs, before) }
+    : { ...loss, keepsKeys: true, tokens: tokenRuleOf(before) };
 }
 
 interface Rewound {

@@ -40,7 +40,7 @@ export const slotSchema = object({
   player: count,
   /** Names the owned tables that the sender knows. */
   layout: count,
-  /** The home gives each journey a higher ticket. It's 0 for a slot that starts in the hub. */
+  /** Each journey has a higher ticket than the one before. The home gives it, or the hub if the player moves. */
   ticket: count,
   goods,
   /** Holds the player's rows of other features. */
@@ -112,6 +112,8 @@ export type GoodsOrder = Infer<typeof order>;
 
 const search = object({ beforeMs: count, players: list(count, MANY), jobs: list(count, MANY) });
 
+const movedColumns = { player: count, log: count, deal: nullable(dealSchema) };
+
 const BODIES = {
   ping: nothing,
   pong: nothing,
@@ -119,7 +121,7 @@ const BODIES = {
   want: count,
   slot: counted,
   /** The hub tells a home that its player lives elsewhere now. */
-  moved: object({ player: count, log: count, deal: nullable(dealSchema) }),
+  moved: object(movedColumns),
   /** The hub gathers the slots for this work. Any other log tries it once. */
   job: object({ job: count, work: workSchema, guest: nullable(counted) }),
   answer,
@@ -138,16 +140,21 @@ const BODIES = {
   pledge: object({ seed: name, view: slotSchema, features, stake: counted }),
   /** The hub returns the remains of a stake, and all that the rule has given. */
   redeem: object({ stake: counted, order }),
+  /** After a loss, this log has the player's slot with this ticket. It travels as a longer `moved`. */
+  claim: object({ ...movedColumns, ticket: count }),
 };
 export type LetterKind = keyof typeof BODIES;
 export type LetterBody<Kind extends LetterKind> = Infer<(typeof BODIES)[Kind]>;
 export type Letter = { [Kind in LetterKind]: { readonly kind: Kind; readonly body: LetterBody<Kind> } }[LetterKind];
 
 const kinds = oneOf(Object.keys(BODIES) as LetterKind[]);
+/** The previous release reads only the beginning of these letters. */
+const SHORTER: Partial<Record<LetterKind, LetterKind>> = { stake: 'want', claim: 'moved' };
+const LONGER: Partial<Record<LetterKind, LetterKind>> = { want: 'stake', moved: 'claim' };
 
 export function encodeLetter({ kind, body }: Letter): Uint8Array {
   const writer = new ByteWriter(256);
-  kinds.encode(writer, kind === 'stake' ? 'want' : kind);
+  kinds.encode(writer, SHORTER[kind] ?? kind);
   (BODIES[kind] as Schema<unknown>).encode(writer, body);
   return writer.finish();
 }
@@ -156,8 +163,9 @@ export function decodeLetter(letter: Uint8Array): Letter {
   const reader = new ByteReader(letter);
   const kind = kinds.decode(reader);
   const body = BODIES[kind].decode(reader);
-  if (kind !== 'want' || reader.remaining === 0) return { kind, body } as Letter;
-  return { kind: 'stake', body: BODIES.stake.decode(new ByteReader(letter.subarray(1))) };
+  const longer = reader.remaining === 0 ? undefined : LONGER[kind];
+  if (longer === undefined) return { kind, body } as Letter;
+  return { kind: longer, body: BODIES[longer].decode(new ByteReader(letter.subarray(1))) } as Letter;
 }
 
 /** Returns the goods that a letter moves, if it moves any. */

@@ -5,6 +5,7 @@ import { ByteReader, ByteWriter, startsWith } from '../../base/bytes.ts';
 import { shape } from '../calls/call-shape.ts';
 import { EVENT_BYTES_MAX, EVENT_NAME_MAX, type EventShape } from '../events/events.ts';
 import { boolean, type Infer, integer, list, nothing, nullable, object, octets, text } from '../schema.ts';
+import { REALMS_MAX } from '../topology/realms.ts';
 import { SHARDS_MAX } from './journeys.ts';
 
 export const HOMES = '$homes';
@@ -29,11 +30,22 @@ export const gatherSlots = shape(
   [],
 );
 
-const loss = object({ atMs: count, shards: list(count, SHARDS_MAX) });
+/** A world remembers this many lost times, for the shards that were cut off meanwhile. */
+export const LOST_TIMES_MAX: number = REALMS_MAX;
+export const lostTimeColumns = { logs: list(count, MANY), fromMs: count, toMs: count };
+export const lostTimes = list(object(lostTimeColumns), LOST_TIMES_MAX);
+/** These logs have lost their entries between these times, and all other logs have kept theirs. */
+export type LostTime = Infer<typeof lostTimes>[number];
+
+const lossColumns = { atMs: count, shards: list(count, SHARDS_MAX) };
+/** `isOfSite` says that only the logs of the last lost time have gone back. Otherwise any log may have. */
+const loss = object({ ...lossColumns, lostTimes, isOfSite: boolean() });
 /** An operator has last accepted a loss at this time, and the world has these shards. */
 export type AcceptedLoss = Infer<typeof loss>;
 /** Has a shard compare its deals with those of all others. */
-export const COMPARE_DEALS = { name: `${HOMES}.compare`, shape: shape(loss, nothing, []) };
+export const ACCEPT_LOSS = { name: `${HOMES}.accept`, shape: shape(loss, nothing, []) };
+/** Takes its place until the log has the gate `lost-moves`. */
+export const COMPARE_DEALS = { name: `${HOMES}.compare`, shape: shape(object(lossColumns), nothing, []) };
 export const DOUBTS_AT_ONCE = 64;
 /** Ends these doubts, because their players' goods are held. */
 export const CLOSE_DOUBTS = { name: `${HOMES}.close`, shape: shape(list(count, DOUBTS_AT_ONCE), nothing, []) };

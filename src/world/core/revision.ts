@@ -60,8 +60,10 @@ export const FIRST_REVISIONS = {
   'unused-keys': 3,
   /** After an accepted loss, a shard or region skips the row numbers that lost entries may have given. */
   'skipped-ids': 3,
-  /** A shard doubts the goods of a player whose lost job it starts again. */
+  /** A shard doubts the goods of a player whose job may run twice after a loss. */
   'doubted-jobs': 3,
+  /** After an accepted loss, a player who has moved keeps their latest slot. */
+  'lost-moves': 3,
 } as const;
 
 export type RevisedBehaviour = keyof typeof FIRST_REVISIONS;

@@ -10,7 +10,8 @@ import type { AcceptedLoss } from '../../wire/economy/homes.ts';
 import { countUnnamed, doubt } from './doubts.ts';
 import { AWAY_MS, post } from './letters.ts';
 import type { Shard } from './shard.ts';
-import { undoMoveToHub } from './moved-slots.ts';
+import { claim } from './moved-slots.ts';
+import { isRevised } from '../core/revision.ts';
 
 /** Two shards remember this many deals of each direction. A member that takes over rarely lags further. */
 export const DEALS_MAX = 8_192;
@@ -35,13 +36,22 @@ export function withPartners(
 /** Describes a slot's stay in this log. `before` is `null` if the slot leaves for a new home. */
 export function termsOf(before: Slot | null, after: Slot, partners: readonly number[]): Terms | null {
   const { player } = after;
+  if (before === null) return { player, partners, what: `moved with ${goodsText(after)}` };
+  const changes = changesOf(before, after);
+  if (!hasSameRows(before, after)) changes.push('changed rows');
+  return changes.length === 0 ? null : { player, partners, what: listed(changes) };
+}
+
+/** Lists a slot's goods for staff. */
+export function goodsText(slot: Slot): string {
+  return listed(changesOf(null, slot)) || 'no goods';
+}
+
+function changesOf(before: Slot | null, after: Slot): string[] {
   const amounts = new Map<string | number, number>();
   addAmounts(amounts, after.goods, 1);
   if (before !== null) addAmounts(amounts, before.goods, -1);
-  const changes = [...amounts].filter(([, amount]) => amount !== 0).map(changeText);
-  if (before === null) return { player, partners, what: `moved with ${listed(changes) || 'no goods'}` };
-  if (!hasSameRows(before, after)) changes.push('changed rows');
-  return changes.length === 0 ? null : { player, partners, what: listed(changes) };
+  return [...amounts].filter(([, amount]) => amount !== 0).map(changeText);
 }
 
 /** Items count under their numbers. */
@@ -77,18 +87,29 @@ export function takeDeal(shard: Shard, origin: number, deal: Deal | null): void 
   keep(shard, origin, 'taken', deal);
 }
 
-/** Pauses the log's players, and asks every other shard for its count. */
-export function beginComparing(shard: Shard, { atMs, shards }: AcceptedLoss): void {
+/** Asks every other shard for its count. The log pauses meanwhile, unless only another site has gone back. */
+export function beginComparing(shard: Shard, { atMs, shards, lostTimes, isOfSite }: AcceptedLoss): void {
+  const { loss } = shard.state;
   const awaited = shards.filter((log) => log !== shard.number);
-  shard.state.loss.update({ atMs, awaited, pauseEndMs: shard.nowMs + AWAY_MS });
+  const wentBack = lostTimes.some(({ logs, toMs }) => toMs > loss.get().atMs && logs.includes(shard.number));
+  loss.update({ atMs, awaited, pauseEndMs: shard.nowMs + (wentBack || !isOfSite ? AWAY_MS : 0) });
   for (const log of awaited) postCount(shard, log, COMPARING_LETTERS - 1);
 }
 
 export function compare(shard: Shard, origin: number, { made, lettersLeft }: LetterBody<'count'>): void {
-  const { loss } = shard.state;
   align(shard, origin, made);
-  if (lettersLeft > 0) postCount(shard, origin, lettersLeft - 1);
-  else loss.update({ awaited: loss.get().awaited.filter((log) => log !== origin) });
+  if (lettersLeft === 0) return endComparing(shard, origin);
+  // A home that has gone back with the hub must first hear of the other homes' claims.
+  if (lettersLeft > 1 || !shard.isHub || !shard.isComparing) postCount(shard, origin, lettersLeft - 1);
+}
+
+function endComparing(shard: Shard, origin: number): void {
+  const { loss, peers, head } = shard.state;
+  const before = loss.get().awaited;
+  loss.update({ awaited: before.filter((log) => log !== origin) });
+  if (!before.includes(origin) || !isRevised(shard.here, 'lost-moves')) return;
+  if (origin === shard.hub) head.update({ searchMs: shard.nowMs });
+  if (shard.isHub && before.length === 1) for (const { log } of Array.from(peers)) postCount(shard, log, 0);
 }
 
 function postCount(shard: Shard, to: number, lettersLeft: number): void {
@@ -105,8 +126,8 @@ function align(shard: Shard, origin: number, made: number): void {
   shard.state.dealCounts.put({ ...counts, taken: made });
 }
 
-/** Doubts the deals that the other shard has lost, and tells it of them. */
-export function reportLost(shard: Shard, log: number, way: Way, { after, upTo }: LetterBody<'gap'>): void {
+/** Doubts the deals that the other shard has lost, tells it of them, and returns them. */
+export function reportLost(shard: Shard, log: number, way: Way, { after, upTo }: LetterBody<'gap'>): readonly Deal[] {
   const lost: Deal[] = [];
   for (let number = Math.max(after, upTo - DEALS_MAX) + 1; number <= upTo; number++) {
     const deal = shard.state.deals.get(placeOf(log, way, number))?.deal;
@@ -114,8 +135,9 @@ export function reportLost(shard: Shard, log: number, way: Way, { after, upTo }:
   }
   countUnnamed(shard, upTo - after - lost.length);
   for (const deal of lost) doubt(shard, deal);
-  if (log === shard.hub) for (const { player } of lost) undoMoveToHub(shard, player);
+  if (log === shard.hub) for (const player of new Set(lost.map((deal) => deal.player))) claim(shard, player);
   post(shard, log, { kind: 'lost', body: lost });
+  return lost;
 }
 
 function keep(shard: Shard, log: number, way: Way, deal: Deal): void {

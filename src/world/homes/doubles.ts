@@ -7,6 +7,9 @@ import { serialMs } from '../core/serials.ts';
 import type { Shard } from './shard.ts';
 import { takeSlot } from './slots.ts';
 import { noteRepair } from './doubts.ts';
+import { postClaim } from './moved-slots.ts';
+import { goodsText } from './deals.ts';
+import { isRevised } from '../core/revision.ts';
 import { isBagNumber, logOfBag } from '../../wire/economy/bags.ts';
 
 /** Returns whether an arriving slot counts. If so, the log has no other copy of it any more. */
@@ -23,11 +26,19 @@ function admitsHome(shard: Shard, { player, ticket }: Slot): boolean {
   noteRepair(shard, player);
   // A home remembers no ticket of a bag. Its own copy agrees with its players' goods.
   if (isBagNumber(player) && awaited === undefined) return false;
-  if (ticket > known && awaited === undefined) takeSlot(shard, player, known);
+  if (ticket > known && awaited === undefined) dropOlderCopy(shard, player);
   return ticket > known;
 }
 
-/** The hub's directory and the hub's copy win, because the shared rows agree with them. */
+/** Removes a slot that a later one replaces. The doubt tells staff of its goods. */
+export function dropOlderCopy(shard: Shard, player: number): void {
+  const slot = takeSlot(shard, player, 0);
+  if (!isRevised(shard.here, 'lost-moves')) return;
+  shard.state.pledged.delete(player);
+  noteRepair(shard, player, `an older copy with ${goodsText(slot)} was dropped`);
+}
+
+/** The hub's directory and the hub's copy win, until a home claims the player (`lost-moves.ts`). */
 function admitsToHub(shard: Shard, origin: number, slot: Slot): boolean {
   const { player, ticket } = slot;
   const { shards, state } = shard;
@@ -46,8 +57,10 @@ function admitsToHub(shard: Shard, origin: number, slot: Slot): boolean {
   // If the hub has lost a move, this is the only copy. The hub keeps it until it has asked the home that it knows.
   if (!shard.has(player) && slot.goods.isOpen)
     state.moved.put({ player, copy: slot, madeMs: serialMs(ticket), dueMs: shard.nowMs });
-  if (home !== origin) post(shard, origin, { kind: 'moved', body: { player, log: home, deal: null } });
-  else state.loans.update(player, { ticket });
+  if (home === origin) state.loans.update(player, { ticket });
+  // The home may be about to claim the player for this very slot.
+  else if (isRevised(shard.here, 'lost-moves')) postClaim(shard, origin, { player, log: home, ticket: ticket - 1 });
+  else post(shard, origin, { kind: 'moved', body: { player, log: home, deal: null } });
   return false;
 }
 

@@ -5,7 +5,7 @@ import { type Decision, done, InvalidInputError, rejected, invariant } from '../
 import { type CommandEnvelope, encodeReply, type QueryEnvelope } from '../../wire/calls/command.ts';
 import { RELEASE_GOODS } from '../../wire/economy/held-goods.ts';
 import type { Work } from '../../wire/economy/home-letters.ts';
-import { HOMES, type RoutedEvent, SHARD_AWAY } from '../../wire/economy/homes.ts';
+import { ACCEPT_LOSS, HOMES, type RoutedEvent, SHARD_AWAY } from '../../wire/economy/homes.ts';
 import { RESTRICTIONS } from '../../wire/economy/restriction-calls.ts';
 import { LATER } from '../../wire/economy/journeys.ts';
 import { type Request, requested } from '../../wire/events/requests.ts';
@@ -14,7 +14,7 @@ import type { Command, Feature } from '../core/feature.ts';
 import type { NestedCommand } from '../core/nested-context.ts';
 import { isRevised } from '../core/revision.ts';
 import type { LocatedCall, Step } from '../core/rollback-scope.ts';
-import { numbersLostAt } from '../rewinds/lost-numbers.ts';
+import { numbersLostAt, REWOUND } from '../rewinds/lost-numbers.ts';
 import { finish } from './answers.ts';
 import { runsAtHome } from './home-features.ts';
 import type { DueTimer, HomeHooks, HomeTraffic, TakenEvent } from '../division/home-hooks.ts';
@@ -98,6 +98,7 @@ export class HomeLog implements HomeHooks {
     this.shard.guest = 0;
     this.shard.shown.clear();
     this.shard.hasSentSlot = false;
+    this.shard.hearsOfRewind = step.command?.call === REWOUND || step.command?.call === ACCEPT_LOSS.name;
     this.#begun = 0;
     this.#serial = 0;
   }

@@ -3,12 +3,21 @@
 // `log-division.ts` calls it. The leader appends each step as an entry, so replays and late members need no topology.
 // A home gets the studio's features only after the guard is on. Otherwise their timers would run in every shard.
 import { serviceCommand } from '../../wire/calls/command.ts';
-import { type AcceptedLoss, BEGIN_HOMES, COMPARE_DEALS, HOMES, learnShards } from '../../wire/economy/homes.ts';
+import {
+  ACCEPT_LOSS,
+  type AcceptedLoss,
+  BEGIN_HOMES,
+  COMPARE_DEALS,
+  HOMES,
+  learnShards,
+} from '../../wire/economy/homes.ts';
 import { HUB_MARK } from '../../wire/economy/journeys.ts';
 import type { Feature, Surroundings } from '../core/feature.ts';
 import { type RunningFeature, type RunningFeatures, RulesRefused } from '../core/running-features.ts';
 import { guardedFeatures, unguardedAdvice, unguardedFeatures } from './home-features.ts';
 import type { HomeState } from './home-state.ts';
+import type { Shard } from './shard.ts';
+import { isRevised } from '../core/revision.ts';
 import { type FeatureRegistry, JOIN } from '../core/feature-versions.ts';
 import type { RealmRegistry } from '../realms/realm-lessons.ts';
 import type { Keeper } from '../../wire/economy/realm-bags.ts';
@@ -44,8 +53,10 @@ export function homesOpening(
 }
 
 /** Returns the command that tells a log with homes of an accepted loss, unless the log knows of it. */
-export function lossOpening({ loss: known }: HomeState, loss: AcceptedLoss | undefined): Uint8Array | undefined {
-  return loss === undefined || loss.atMs === known.get().atMs ? undefined : serviceCommand(COMPARE_DEALS, loss);
+export function lossOpening({ state, here }: Shard, loss: AcceptedLoss | undefined): Uint8Array | undefined {
+  if (loss === undefined || loss.atMs === state.loss.get().atMs) return undefined;
+  if (isRevised(here, 'lost-moves')) return serviceCommand(ACCEPT_LOSS, loss);
+  return serviceCommand(COMPARE_DEALS, { atMs: loss.atMs, shards: loss.shards });
 }
 
 /** Throws `RulesRefused` if a log with `$homes` can't take the next features. */

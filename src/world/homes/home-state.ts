@@ -10,6 +10,7 @@ import type { Table } from '../tables/table.ts';
 import { UndoLog } from '../tables/undo-log.ts';
 import { RowChanges } from '../tables/row-changes.ts';
 import { drains } from '../../wire/economy/home-changes.ts';
+import { lostTimeColumns } from '../../wire/economy/homes.ts';
 import { serialAfter } from '../core/serials.ts';
 import { keeperColumns } from '../../wire/economy/realm-bags.ts';
 import { linesOfOrder } from './order-lines.ts';
@@ -68,7 +69,7 @@ const sweepColumns = {
 const lossColumns = {
   /** The log knows of the loss that an operator accepted at this time. It's 0 before the first one. */
   atMs: count,
-  /** The log has yet to compare its deals with these shards. Its players wait for that, until `pauseEndMs` at most. */
+  /** The log has yet to compare its deals with these shards. Its work waits for that, until `pauseEndMs` at most. */
   awaited: list(count, MANY),
   pauseEndMs: count,
   /** Counts the lost deals that have raised no doubt, and has the time of the last one. */
@@ -261,6 +262,26 @@ function dealTables(undoLog: UndoLog) {
   };
 }
 
+const receiptColumns = { place: name, origin: count, arrivedMs: count, rule: name, players: list(count, MANY) };
+/** A receipt says that work of another log has touched these players. */
+export type Receipt = RowOf<typeof receiptColumns>;
+
+/** They take no saved bytes while they're empty. */
+function lossTables(undoLog: UndoLog) {
+  return {
+    /** A home lists its claims, and the hub the highest of each player (`lost-moves.ts`). */
+    claims: createTable({ ...OF_PLAYERS, name: 'claims', columns: { player: count, ticket: count } }, undoLog),
+    receipts: createTable(
+      { ...OWN, name: 'receipts', columns: receiptColumns, key: 'place', isOrdered: true, by: ['origin'] },
+      undoLog,
+    ),
+    lostTimes: createTable(
+      { ...OWN, name: 'lostTimes', columns: { id: count, ...lostTimeColumns }, key: 'id' },
+      undoLog,
+    ),
+  };
+}
+
 function create() {
   const undoLog = new UndoLog();
   const first = { isOn: false, serial: 0, rules: 0, layout: 0, layouts: 0, nearby: [], bookedMs: 0, searchMs: null };
@@ -284,6 +305,7 @@ function create() {
     /** It takes no saved bytes while it's empty (`kept-bags.ts`). */
     keepers: createTable({ ...OWN, name: 'keepers', columns: keeperColumns, key: 'log' }, undoLog),
     ...pledgeTables(undoLog),
+    ...lossTables(undoLog),
     singles: [head, switching, sweep, loss],
     tables,
     facts: new RowChanges(undoLog),

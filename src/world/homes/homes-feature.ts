@@ -21,6 +21,7 @@ import { beginAttempt, leadSwitch, needsSwitch, takeReport, takeStep } from './s
 import { DRAIN_SHARDS, SWITCH_SHARDS, switchReport, switchStep } from '../../wire/economy/home-changes.ts';
 import { beginComparing } from './deals.ts';
 import { closeDoubts } from './doubts.ts';
+import { takeLostTimes } from './receipts.ts';
 import { guardedFeatures } from './home-features.ts';
 import { LOCATE_PLAYERS } from '../../wire/accounts/travel.ts';
 import { locate } from './realm-moves.ts';
@@ -30,7 +31,7 @@ import { learnKeepers } from './kept-bags.ts';
 const withKeepers = withLaterTables(ofTables(createHomeState), ({ keepers }) => [keepers]);
 const { create, save, slices, load, undoLog } = withLaterTables(
   withKeepers,
-  ({ pledged, pledges, stakedRules }) => [pledged, pledges, stakedRules],
+  (state) => [state.pledged, state.pledges, state.stakedRules, state.claims, state.receipts, state.lostTimes],
   2,
 );
 
@@ -70,7 +71,14 @@ export const homesFeature: Feature<HomeState> = {
     }),
     compare: command('service', calls.COMPARE_DEALS.shape, (_state, loss, context) => {
       const shard = logOf(context)?.shard;
-      if (shard !== undefined) beginComparing(shard, loss);
+      if (shard !== undefined) beginComparing(shard, { ...loss, lostTimes: [], isOfSite: false });
+      return done(null);
+    }),
+    accept: command('service', calls.ACCEPT_LOSS.shape, (_state, loss, context) => {
+      const shard = logOf(context)?.shard;
+      if (shard === undefined) return done(null);
+      beginComparing(shard, loss);
+      takeLostTimes(shard, loss.lostTimes);
       return done(null);
     }),
     close: command('service', calls.CLOSE_DOUBTS.shape, (_state, ids, context) => {

@@ -17,6 +17,7 @@ import { countTaken, dueOwners, putSlot, takeSlot } from './slots.ts';
 import { NO_REPLY, type Try, tryJob } from './tries.ts';
 import { bookArrival } from './books.ts';
 import { answerSearch, takeMissing } from './losses.ts';
+import { repeatMoves, takeClaim } from './lost-moves.ts';
 import { underNewRules, withDraw } from './draws.ts';
 import { compare, reportLost, takeDeal, termsOf, withPartners } from './deals.ts';
 import { doubt } from './doubts.ts';
@@ -71,6 +72,9 @@ function read(shard: Shard, origin: number, { kind, body }: Letter): void {
       return shard.isHub
         ? followMove(shard, origin, body.player, body.log)
         : forgetResident(shard, body.player, body.log);
+    case 'claim':
+      takeDeal(shard, origin, body.deal);
+      return takeClaim(shard, origin, body);
     case 'job':
       return takeJob(shard, origin, body);
     case 'overdue':
@@ -80,7 +84,7 @@ function read(shard: Shard, origin: number, { kind, body }: Letter): void {
     case 'count':
       return compare(shard, origin, body);
     case 'gap':
-      return reportLost(shard, origin, 'made', body);
+      return repeatMoves(shard, origin, reportLost(shard, origin, 'made', body));
     case 'lost':
       return body.forEach((deal) => doubt(shard, deal));
     case 'answer':
@@ -107,7 +111,7 @@ function host(shard: Shard, job: Job, guest: LetterBody<'job'>['guest']): Outcom
   const isAlike = job.work.rules === shard.rules && (slot === null || slot.layout === shard.layout);
   if (isAlike && (slot === null || (!shard.holds(slot.player) && putSlot(shard, slot) === undefined))) {
     shard.guest = slot?.player ?? 0;
-    if (dueOwners(shard).length === 0) outcome = tryVisit(shard, job);
+    if (dueOwners(shard).length === 0 && !shard.isComparing) outcome = tryVisit(shard, job);
     slot &&= takeSlot(shard, slot.player, slot.ticket);
     shard.guest = 0;
   }

@@ -12,7 +12,7 @@ import { ACROSS_SHARDS } from '../findings/rule-reach.ts';
 import { ALWAYS_EVENTS_MAX } from '../core/outboxes.ts';
 import { refused } from '../shards/state.ts';
 import { firstIn, type Job } from './home-state.ts';
-import { AWAY_MS, post, reach } from './letters.ts';
+import { AWAY_MS, COMPARING_LOOK_MS, post, reach } from './letters.ts';
 import { isCall, isBehind, NEW_JOB, park, timerBefore, waitingTimers } from './lines.ts';
 import { borrow, lend, notePartners, noteWanted, OVERDUE_MS, sendAway } from './loans.ts';
 import type { Shard } from './shard.ts';
@@ -62,6 +62,7 @@ export function pursue(shard: Shard, job: Job, run?: () => void): Outcome | unde
   const isRefused = job.id === NEW_JOB && isCall(work) && shard.state.jobs.size >= JOBS_MAX;
   if (isBehind(shard, job)) return isRefused ? UNDONE : waitInLine(shard, job, run);
   if (followsLateHandler(shard, job)) return void park(shard, job, lateIn(job, work.player));
+  if (shard.isComparing) return void park(shard, job, { dueMs: shard.nowMs + COMPARING_LOOK_MS });
   if (!shard.canDecide) return void park(shard, job, { dueMs: 0 });
   if (shard.perRealm.has(work.rule) && !shard.isResident(work.player)) return isRefused ? UNDONE : sendHome(shard, job);
   if (shard.isHub && !job.needs.every((player) => shard.has(player) || isShown(shard, job, player)))

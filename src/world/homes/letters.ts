@@ -16,6 +16,8 @@ const FRESH_MS = 2_000;
 export const AWAY_MS = 10_000;
 /** A log that writes letters looks this often for those that were lost. */
 export const SEARCH_MS = 30_000;
+/** Work and slots that wait for the end of comparing look this often. */
+export const COMPARING_LOOK_MS = 250;
 
 export function post(shard: Shard, to: number, letter: Letter): void {
   const { state, rules, nowMs, events, step } = shard;

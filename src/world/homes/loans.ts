@@ -4,20 +4,21 @@
 // 2. The hub keeps a slot while a job needs it.
 // 3. A player gets another home only while the hub has their slot. So the hub's directory is always right.
 import { invariant } from '../../base/errors.ts';
-import type { Deal, Slot } from '../../wire/economy/home-letters.ts';
+import type { Deal, LetterBody, Slot } from '../../wire/economy/home-letters.ts';
 import { HOMES } from '../../wire/economy/homes.ts';
 import { firstDue, firstIn, nextSerial } from './home-state.ts';
-import { AWAY_MS, post, reach } from './letters.ts';
+import { AWAY_MS, COMPARING_LOOK_MS, post, reach } from './letters.ts';
 import { park, waitingTimers, wakeAll } from './lines.ts';
 import type { Shard } from './shard.ts';
 import { countSent, putSlot, takeSlot } from './slots.ts';
-import { admits, withoutDoubles } from './doubles.ts';
+import { admits, dropOlderCopy, withoutDoubles } from './doubles.ts';
 import { firstHomeOf } from '../../wire/economy/journeys.ts';
-import { keepIfInHub, noteDeparture, orCopyIfLost, reviewCopy } from './moved-slots.ts';
+import { keepFormerSlot, noteDeparture, orCopyIfLost, reviewCopy } from './moved-slots.ts';
 import { makeDeal, type Terms, termsOf, withPartners } from './deals.ts';
 import { doubt, noteRepair } from './doubts.ts';
 import { announceMove, noteResident } from './realm-moves.ts';
 import { isBagNumber, logOfBag } from '../../wire/economy/bags.ts';
+import { isRevised } from '../core/revision.ts';
 import { noteArrival } from './online-marks.ts';
 
 /** A home that answers may still be unable to lend, because the slot visits a shard that is away. */
@@ -180,7 +181,7 @@ export function move(shard: Shard, player: number, wanted: number): void {
   const { arrived = null, partners = [] } = state.loans.get(player) ?? {};
   const terms = (arrived && termsOf(null, arrived, partners)) ?? { player, partners, what: 'moved' };
   if (from === hub) keepInHub(shard, player, null);
-  else post(shard, from, { kind: 'moved', body: { player, log: to, deal: makeDeal(shard, from, terms) } });
+  else tellFormerHome(shard, from, { player, log: to, deal: makeDeal(shard, from, terms) }, arrived?.ticket ?? 0);
   state.loans.update(player, { ticket: 0, arrived: null });
   invariant(shard.has(player), 'a player gets another home only while the hub has their slot');
   announceMove(shard, player, [from, to]);
@@ -191,11 +192,23 @@ export function move(shard: Shard, player: number, wanted: number): void {
   for (const part of shard.owning) part.feature.slots?.adopt?.(part.state, player);
 }
 
+/** A home that the hub has yet to compare with may have a later slot than the one that moves. */
+function tellFormerHome(shard: Shard, from: number, body: LetterBody<'moved'>, ticket: number): void {
+  const { loss, claims } = shard.state;
+  if (!loss.get().awaited.includes(from) || !isRevised(shard.here, 'lost-moves'))
+    return post(shard, from, { kind: 'moved', body });
+  if (ticket > 0) claims.put({ player: body.player, ticket });
+  post(shard, from, { kind: 'claim', body: { ...body, ticket } });
+}
+
 export function forgetResident(shard: Shard, player: number, home: number): void {
   const { state, shards } = shard;
   // The slot is here only if a log has lost entries.
-  if (shard.holds(player)) noteRepair(shard, takeSlot(shard, player, 0).player);
-  keepIfInHub(shard, player, home);
+  if (shard.holds(player)) {
+    dropOlderCopy(shard, player);
+    noteRepair(shard, player);
+  }
+  keepFormerSlot(shard, player, home);
   state.wanted.delete(player);
   state.residents.delete(player);
   state.away.delete(player);
@@ -207,6 +220,8 @@ export function forgetResident(shard: Shard, player: number, home: number): void
 /** Corrects the directory of a hub that has lost a move. */
 export function followMove(shard: Shard, origin: number, player: number, home: number): void {
   if (shard.homeOf(player) !== origin || shard.has(player)) return;
+  // The hub remembers the move, so the home has lost it.
+  if (shard.state.moved.has(player) && isRevised(shard.here, 'lost-moves')) return;
   noteRepair(shard, player);
   shard.shards.livesIn(player, home);
   post(shard, home, { kind: 'want', body: player });
@@ -224,19 +239,24 @@ export function settleLoans(shard: Shard): void {
   for (let row; (row = firstDue(unfit, nowMs)) && shard.takesStep();) receive(shard, row.origin, row.slot);
   for (let row; (row = firstDue(wanted, nowMs)) && shard.takesStep();) {
     if (state.pledged.has(row.player)) wanted.update(row.player, { dueMs: null });
+    else if (shard.isComparing) wanted.update(row.player, { dueMs: nowMs + COMPARING_LOOK_MS });
     else lend(shard, row.player);
   }
   for (let row; (row = firstDue(loans, nowMs)) && shard.takesStep();) giveBack(shard, row.player);
 }
 
 function giveBack(shard: Shard, player: number): void {
-  const { loans, jobs } = shard.state;
+  const { loans, jobs, loss } = shard.state;
   if (jobs.count('needing', player) > 0) return void loans.update(player, { dueMs: null });
   const loan = loans.get(player);
   invariant(loan?.isHere === true, 'the hub returns only a slot that it has');
-  const { ticket, arrived, partners } = loan;
-  const slot = takeSlot(shard, player, ticket);
+  const [{ ticket, arrived, partners }, home] = [loan, shard.homeOf(player)];
+  const getsTicket = ticket === 0 && isRevised(shard.here, 'lost-moves');
+  // The hub may repeat a move that it has lost. The new ticket must not beat the slot that has arrived already.
+  if (shard.isComparing || (getsTicket && loss.get().awaited.includes(home)))
+    return void loans.update(player, { dueMs: shard.nowMs + COMPARING_LOOK_MS });
+  const slot = takeSlot(shard, player, getsTicket ? nextSerial(shard.state, shard.nowMs) : ticket);
   loans.delete(player);
-  if (!isBagNumber(player)) noteDeparture(shard, slot);
-  postSlot(shard, shard.homeOf(player), slot, termsOf(arrived, slot, partners));
+  if (!isBagNumber(player)) noteDeparture(shard, slot, ticket === 0);
+  postSlot(shard, home, slot, termsOf(arrived, slot, partners));
 }

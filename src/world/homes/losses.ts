@@ -47,6 +47,8 @@ export function searchOverdue(shard: Shard): void {
 
 export function answerSearch(shard: Shard, origin: number, { beforeMs, players, jobs }: Search): void {
   const { state } = shard;
+  // Another home may yet claim these players. The sender asks again after the hub's last count.
+  if (shard.isHub && shard.isComparing) return;
   const known = new Set([...state.jobs].flatMap(({ sender, sendersJob }) => (sender === origin ? [sendersJob] : [])));
   const isHere = (player: number): boolean =>
     state.loans.get(player)?.isHere === true || state.unfit.has(player) || Boolean(state.pledges.get(player)?.arrived);

@@ -1,42 +1,57 @@
-// Keeps a copy of each slot that the hub has sent to a new home, in case that home loses its last entries.
+// Keeps copies of each slot that has moved to a new home, in case that home or the hub loses its last entries.
 //
-// The former home forgets the player at once. So the player would lose all their goods, and not just their last calls.
+// The player would otherwise lose all their goods, and not just their last calls. Both the hub and the former home keep
+// a copy, because the hub may share a site with the new home. `lost-moves.ts` decides which slot counts after a loss.
 // `loans.ts` borrows the slot once more after a while. A home that has lost the player then lends an empty one.
-// If the new home is the hub itself, the former home keeps the copy.
-import type { Slot } from '../../wire/economy/home-letters.ts';
+import type { LetterBody, Slot } from '../../wire/economy/home-letters.ts';
 import { noteRepair } from './doubts.ts';
 import type { Shard } from './shard.ts';
 import { serialMs } from '../core/serials.ts';
-import { reach } from './letters.ts';
+import { post, reach } from './letters.ts';
+import { isRevised } from '../core/revision.ts';
+import { realmsIn } from '../realms/realms-feature.ts';
+import { isBagNumber } from '../../wire/economy/bags.ts';
 
 /** A member that takes over rarely lags this far. A drain moves at most 77,000 slots in this time. */
 const COPY_MS = 60_000;
+/** A realm that comes back from the backup lacks up to two minutes, if its world has the highest `--max-loss`. */
+const REALM_COPY_MS = 180_000;
 /** A home looks for the hub's answer this soon, because its copy may hold an erased player's texts. */
 const ANSWER_MS = 2_000;
 /** `bluemarble player erasures` waits a day longer than it must, which covers all younger copies. */
 export const OLD_COPY_MS: number = 6 * 3_600_000;
 
+function copyMs({ here }: Shard): number {
+  return realmsIn(here).length > 0 && isRevised(here, 'lost-moves') ? REALM_COPY_MS : COPY_MS;
+}
+
 /** Notes a slot that leaves the hub. A copy without a time has had its last loan. */
-export function noteDeparture({ state: { moved, unopened }, nowMs }: Shard, copy: Slot): void {
-  const { player, ticket, goods } = copy;
-  const isForNewHome = ticket === 0;
-  const dueMs = isForNewHome ? nowMs + COPY_MS : (moved.get(player)?.dueMs ?? null);
+export function noteDeparture(shard: Shard, copy: Slot, isForNewHome: boolean): void {
+  const [{ moved, unopened }, { nowMs }, { player, goods }] = [shard.state, shard, copy];
+  const dueMs = isForNewHome ? nowMs + copyMs(shard) : (moved.get(player)?.dueMs ?? null);
   if (goods.isOpen && dueMs !== null) moved.put({ player, copy, madeMs: nowMs, dueMs });
   else moved.delete(player);
   if (!goods.isOpen) unopened.put({ player });
 }
 
 /** Call it before a home forgets a player who has moved. */
-export function keepIfInHub({ state: { away, moved }, hub, nowMs }: Shard, player: number, home: number): void {
-  const copy = home === hub ? away.get(player)?.copy : undefined;
-  if (copy === undefined) moved.delete(player);
-  else moved.put({ player, copy, madeMs: serialMs(copy.ticket), dueMs: nowMs + COPY_MS });
+export function keepFormerSlot(shard: Shard, player: number, home: number): void {
+  const { away, moved } = shard.state;
+  const keepsAll = isRevised(shard.here, 'lost-moves');
+  const copy = keepsAll || home === shard.hub ? away.get(player)?.copy : undefined;
+  if (copy !== undefined)
+    moved.put({ player, copy, madeMs: serialMs(copy.ticket), dueMs: shard.nowMs + copyMs(shard) });
+  else if (!keepsAll) moved.delete(player);
 }
 
 /** A home drops its copy only once the hub has outlived the move, however long an outage takes. */
 export function reviewCopy(shard: Shard, { player, ticket }: Slot): void {
   const { state, hub, nowMs } = shard;
-  if ((state.peers.get(hub)?.heardMs ?? 0) >= serialMs(ticket) + COPY_MS) return void state.moved.delete(player);
+  const { atMs, awaited } = state.loss.get();
+  // The hub that writes now may be a restored one.
+  const mayBeLost = awaited.includes(hub) && serialMs(ticket) < atMs && isRevised(shard.here, 'lost-moves');
+  const hasOutlived = (state.peers.get(hub)?.heardMs ?? 0) >= serialMs(ticket) + copyMs(shard);
+  if (hasOutlived && !mayBeLost) return void state.moved.delete(player);
   const waitMs = reach(shard, hub) === 'away' ? COPY_MS : ANSWER_MS;
   state.moved.update(player, { dueMs: nowMs + waitMs });
 }
@@ -56,8 +71,22 @@ export function noteOldCopy(shard: Shard): void {
   if (nowMs - (oldestCopyMs(shard) ?? nowMs) >= OLD_COPY_MS) state.loss.update({ oldCopyMs: nowMs });
 }
 
-/** The hub has lost a player's move to itself. So the slot is lent again, and `losses.ts` asks about it at once. */
-export function undoMoveToHub(shard: Shard, player: number): void {
+/** Tells the hub of the slot that this home has for a player, because the hub has lost a deal of theirs. */
+export function claim(shard: Shard, player: number): void {
+  const { away, residents, claims } = shard.state;
+  undoMove(shard, player);
+  const ticket = away.get(player)?.copy.ticket ?? residents.get(player)?.ticket;
+  if (ticket === undefined || isBagNumber(player) || !isRevised(shard.here, 'lost-moves')) return;
+  claims.put({ player, ticket });
+  postClaim(shard, shard.hub, { player, log: shard.number, ticket });
+}
+
+export function postClaim(shard: Shard, to: number, body: Omit<LetterBody<'claim'>, 'deal'>): void {
+  post(shard, to, { kind: 'claim', body: { ...body, deal: null } });
+}
+
+/** The slot of a player who has left is lent again, and `losses.ts` asks about it at once. */
+function undoMove(shard: Shard, player: number): void {
   const { state, hub, nowMs } = shard;
   const copy = state.moved.get(player)?.copy;
   if (copy === undefined || shard.isResident(player)) return;

@@ -71,6 +71,7 @@ export function grantStake(shard: Shard, { player, seed, rule, stake }: LetterBo
 function canPledge(shard: Shard, player: number): boolean {
   const { pledged, wanted } = shard.state;
   if (isBagNumber(player) || pledged.has(player) || wanted.has(player) || !shard.has(player)) return false;
+  if (shard.isComparing) return false;
   return shard.shards.hasHoldings(player) && waitingTimers(shard, player).length === 0;
 }
 

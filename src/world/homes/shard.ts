@@ -6,6 +6,7 @@ import { firstHomeOf, SHARDS } from '../../wire/economy/journeys.ts';
 import { EVENTS, type EventsFeature, type EventState } from '../core/events.ts';
 import { describedVersion } from '../core/feature-versions.ts';
 import type { Feature, Surroundings } from '../core/feature.ts';
+import { isRevised } from '../core/revision.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import type { Step } from '../core/rollback-scope.ts';
 import type { RunningFeature } from '../core/running-features.ts';
@@ -63,6 +64,8 @@ export class Shard {
   readonly shown: Set<number> = new Set();
   /** A slot has left in this entry, so the time of its audit line can't change any more. */
   hasSentSlot = false;
+  /** The entry tells the log that it may have gone back. */
+  hearsOfRewind = false;
   /** The log has learned all that it needs of this list. */
   knownKeepers: unknown;
 
@@ -115,6 +118,14 @@ export class Shard {
 
   get knowsOfLoss(): boolean {
     return this.state.loss.get().atMs > 0;
+  }
+
+  /** It's true while the log may have outdated slots, and compares its deals. No rule runs then, and no slot leaves. */
+  get isComparing(): boolean {
+    const { pauseEndMs, awaited } = this.state.loss.get();
+    return (
+      (this.hearsOfRewind || (this.nowMs < pauseEndMs && awaited.length > 0)) && isRevised(this.here, 'lost-moves')
+    );
   }
 
   /** It's false once the entry can't number another command, or has changed many rows. */

@@ -7,7 +7,7 @@ import { findLogsAt } from '../../../src/services/backup/logs-at-moment.ts';
 import { findCut, listBackup, lostPlay, lostRealms } from '../../../src/services/backup/reader.ts';
 import { withTimeline } from '../../../src/services/backup/timeline.ts';
 import { findRealmMoment } from '../../../src/services/restore/realm-moment.ts';
-import { restoredTopology } from '../../../src/services/restore/restored-topology.ts';
+import { restoredTopology, silentLogsOf } from '../../../src/services/restore/restored-topology.ts';
 import { findRealm } from '../../../src/services/topology/realms.ts';
 import { parseTopology } from '../../../src/services/topology/topology.ts';
 import { type Realm, RealmWorld } from './realm-world.ts';
@@ -76,7 +76,12 @@ test('a realm that is cut off uploads to the former timeline, and the newest mom
 
   // A restored world must not get the play that its restore has given up.
   const times = { toMs: timeOfMoment(earlier.moment), nowMs: world.seed.clock.wallMs() };
-  const restored = restoredTopology(earlier.topology, { id: 'abc', isSealed: false, hasLoss: true, ...times });
+  const restored = restoredTopology(earlier.topology, {
+    id: 'abc',
+    isSealed: false,
+    silent: silentLogsOf(earlier),
+    ...times,
+  });
   const { timeline } = parseTopology(withTimeline(restored, cut.moment, { bytes: (count) => new Uint8Array(count) }));
   assert.deepEqual(
     timeline?.continues,

@@ -7,7 +7,7 @@ import { worldFeatures } from '../../../src/presets/registry.ts';
 import { firstTopology, withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { findCut } from '../../../src/services/backup/reader.ts';
 import { withFirstRealms } from '../../../src/services/changes/first-realms.ts';
-import { restoredTopology } from '../../../src/services/restore/restored-topology.ts';
+import { restoredTopology, silentLogsOf } from '../../../src/services/restore/restored-topology.ts';
 import { realmOfNode } from '../../../src/services/topology/realms.ts';
 import type { Topology } from '../../../src/services/topology/topology.ts';
 import { MemoryBucket } from '../../../src/sim/machine/bucket.ts';
@@ -89,7 +89,7 @@ for (const [silent, other] of [
     );
     const times = { toMs: timeOfMoment(cut.moment), nowMs: timeOfMoment(cut.moment) + 600_000 };
     const game = gameOf(
-      restoredTopology(cut.topology, { id: 'abc', isSealed: false, hasLoss: true, ...times }),
+      restoredTopology(cut.topology, { id: 'abc', isSealed: false, silent: silentLogsOf(cut), ...times }),
       times.nowMs,
     );
     context.after(() => game.end());

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Random } from '../../../src/base/random.ts';
 import { WALL_START_MS } from '../../../src/sim/machine/queue.ts';
-import { SEARCH_MS } from '../../../src/world/homes/letters.ts';
 import { forgeHomes, PLAYERS, stir, totalsOf } from '../../support/home-books.ts';
 import { LinkedHomes, type Loose, type WatchedLog } from '../../support/linked-homes.ts';
+import { accept, closeDoubts, doubtsOf, loses, namedIn, recover } from '../../support/lost-shards.ts';
 import { DEALS_MAX } from '../../../src/world/homes/deals.ts';
 import { reasonOf } from '../../support/asked-group.ts';
 import { untilNight } from '../../support/nightly.ts';
@@ -13,44 +13,6 @@ import { feature, holdings, t, table, world } from '../../../src/index.ts';
 
 const SEEDS = Number(process.env['LOSS_SEEDS'] ?? 6);
 const gift = { to: 2, gold: 3, items: [], stacks: [] };
-
-function loses(log: WatchedLog, play: () => unknown) {
-  const before = log.machine.snapshot();
-  play();
-  log.restore(before);
-}
-
-function recover(homes: LinkedHomes) {
-  for (let round = 0; round < 5; round++) {
-    homes.pass(1_000);
-    homes.wait(SEARCH_MS);
-  }
-  return namedIn(homes);
-}
-
-function namedIn({ shards }: LinkedHomes): number[] {
-  return [...new Set<number>(shards.flatMap((log) => log.query(0, '$homes.audit').value.repaired))].sort();
-}
-
-/** Tells each shard of the loss, as its leader does. */
-function accept(homes: LinkedHomes) {
-  homes.wait(1_000);
-  const loss = { atMs: homes.hub.timeMs, shards: homes.shards.map(({ number }) => number) };
-  for (const log of homes.shards) log.serve('$homes.compare', loss);
-}
-
-const doubtsOf = (log: WatchedLog): Loose[] => [...log.stateOf('$homes').doubts];
-
-function closeDoubts(homes: LinkedHomes) {
-  for (homes.settle(); homes.shards.some((log) => doubtsOf(log).length > 0); homes.settle())
-    for (const log of homes.shards)
-      log.serve(
-        '$homes.close',
-        doubtsOf(log)
-          .slice(0, 64)
-          .map(({ id }) => id),
-      );
-}
 
 function beforeVisit() {
   const homes = forgeHomes();
@@ -217,6 +179,16 @@ for (const [loser, to] of [
     );
   });
 }
+
+test("a home that has lost a job's answer starts the job again, and names its player", () => {
+  const { homes, home, host } = beforeVisit();
+  const answer = homes.ask(1, 'forge.look', { at: 2 });
+  homes.acknowledge(home.number, host.number, homes.deliver(homes.pending(home.number, host.number) as Loose));
+  loses(home, () => homes.settle());
+  assert.equal(answer().value, 10);
+  assert.deepEqual(recover(homes), [1]);
+  assert.partialDeepStrictEqual(doubtsOf(home), [{ player: 1, what: 'forge.look may have run twice' }]);
+});
 
 test('a shard counts the lost deals that it no longer remembers', () => {
   const { homes, home, host } = beforeVisit();

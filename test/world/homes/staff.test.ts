@@ -189,10 +189,10 @@ test('an erasure stays unfinished while a new home is away and the hub keeps an 
   homes.pass(1_000);
   const atMs = hub.timeMs;
   homes.stopped.add(home);
-  for (const ms of [1_000, 180_000]) {
-    homes.pass(ms);
-    assert.deepEqual(reportOf(homes, atMs), ['erasing', hub.here.name]);
-  }
+  homes.pass(1_000);
+  assert.deepEqual(reportOf(homes, atMs), ['erasing', hub.here.name, homes.shards[2].here.name]);
+  homes.pass(180_000);
+  assert.deepEqual(reportOf(homes, atMs), ['erasing', hub.here.name]);
   homes.stopped.clear();
   homes.pass(5_000);
   assert.deepEqual(reportOf(homes, atMs), ['done']);
@@ -223,7 +223,7 @@ test("the hub's own outage doesn't make its copy of a moved slot look newer than
   const atMs = hub.timeMs;
   homes.stopped.add(home);
   homes.wait(180_000);
-  homes.pass(1_000);
+  homes.pass(5_000);
   assert.deepEqual(reportOf(homes, atMs), ['erasing', hub.here.name]);
 });
 

@@ -1,0 +1,61 @@
+// Lets the hub settle a player's home, after it or a home has lost a move.
+//
+// `inbox.ts` calls it. Such a player has two slots, or none. The slot with the highest ticket wins, because a log that
+// has gone back has only older tickets. So the logs that have lost nothing keep all their play.
+// 1. A home claims each of its players that the hub's lost deals name (`moved-slots.ts`).
+// 2. The hub repeats the last move of each player that a home's lost deals name.
+// 3. A log that may have gone back pauses meanwhile, so that an old slot gets no new ticket.
+import { isBagNumber } from '../../wire/economy/bags.ts';
+import type { Deal, LetterBody } from '../../wire/economy/home-letters.ts';
+import { isRevised } from '../core/revision.ts';
+import { dropOlderCopy } from './doubles.ts';
+import { post } from './letters.ts';
+import { wakeAll } from './lines.ts';
+import { borrow, followMove, forgetResident, postSlot } from './loans.ts';
+import { postClaim } from './moved-slots.ts';
+import type { Shard } from './shard.ts';
+
+export function takeClaim(shard: Shard, origin: number, claim: LetterBody<'claim'>): void {
+  const { player, log, ticket } = claim;
+  const isKnown = isRevised(shard.here, 'lost-moves');
+  if (shard.isHub) return isKnown ? judgeClaim(shard, origin, claim) : followMove(shard, origin, player, log);
+  // This home's own claim has crossed the letter, and will win.
+  if (!isKnown || (shard.state.claims.get(player)?.ticket ?? 0) <= ticket) forgetResident(shard, player, log);
+}
+
+/** Corrects the hub's directory, unless the hub knows of a later slot. */
+function judgeClaim(shard: Shard, origin: number, { player, ticket }: LetterBody<'claim'>): void {
+  const { shards, state } = shard;
+  const [home, loan] = [shard.homeOf(player), state.loans.get(player)];
+  const known = state.claims.get(player)?.ticket ?? 0;
+  if (ticket <= known)
+    return home === origin ? undefined : postClaim(shard, origin, { player, log: home, ticket: known });
+  state.claims.put({ player, ticket });
+  if (home === origin && (loan?.isHere !== true || loan.arrived?.ticket === ticket)) return;
+  if (shard.has(player) && shards.hasHoldings(player)) dropOlderCopy(shard, player);
+  if (home !== origin && home !== shard.hub) postClaim(shard, home, { player, log: origin, ticket });
+  shards.livesIn(player, origin);
+  // A drain must reach this player, too.
+  if (player > state.sweep.get().highest) state.sweep.update({ highest: player });
+  if (!state.loans.delete(player)) return;
+  borrow(shard, player);
+  wakeAll(shard, 'needing', player);
+}
+
+/** Tells a home of the moves among the deals that it has lost. */
+export function repeatMoves(shard: Shard, home: number, lost: readonly Deal[]): void {
+  if (!shard.isHub || !isRevised(shard.here, 'lost-moves')) return;
+  const { loans, moved } = shard.state;
+  for (const player of new Set(lost.map((deal) => deal.player))) {
+    if (isBagNumber(player)) continue;
+    const [loan, copy] = [loans.get(player), moved.get(player)?.copy];
+    if (shard.homeOf(player) !== home) sendMoved(shard, home, player, shard.homeOf(player));
+    // The player has come back, and their slot will follow.
+    else if (loan?.isHere === true && loan.ticket === 0) sendMoved(shard, home, player, shard.hub);
+    else if (loan?.isHere !== true && copy !== undefined) postSlot(shard, home, copy);
+  }
+}
+
+function sendMoved(shard: Shard, to: number, player: number, log: number): void {
+  post(shard, to, { kind: 'moved', body: { player, log, deal: null } });
+}

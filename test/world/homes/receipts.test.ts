@@ -1,0 +1,77 @@
+// A restored region sends its events a second time, and another realm's player may be paid twice.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { RECEIPTS_MAX } from '../../../src/world/homes/receipts.ts';
+import { alone, LinkedFarm } from '../../support/farm-world.ts';
+import { accept, doubtsOf, losesSite, namedIn } from '../../support/lost-shards.ts';
+
+/** The region sends to the second shard, which shares its site. Player 4 lives there, 2 in the third, and 3 in the hub. */
+function realms() {
+  const farm = new LinkedFarm();
+  farm.teachRoutes([farm.shards[1]]);
+  for (const player of [2, 3, 4, 5]) farm.hire(player);
+  farm.spreadOverRealms().pass(2_000);
+  const dig = (player: number) => farm.play(4, 'field.dig', alone(player), farm.region);
+  return { farm, dig, site: [farm.region, farm.shards[1]] };
+}
+
+for (const [where, player] of [
+  ['another home', 2],
+  ['the hub', 3],
+] as const) {
+  test(`an event of a realm's lost seconds names the player in ${where} that it has paid`, () => {
+    const { farm, dig, site } = realms();
+    dig(5);
+    farm.pass(2_000);
+    accept(
+      farm,
+      losesSite(farm, site, () => [dig(player), dig(4)]),
+    );
+    farm.settle();
+    assert.deepEqual(namedIn(farm), [player]);
+    assert.partialDeepStrictEqual(farm.shards.flatMap(doubtsOf), [{ what: 'farm on field.dug may have run twice' }]);
+  });
+}
+
+test('an event after the restore names nobody, and neither does a later loss of another site', () => {
+  const { farm, dig, site } = realms();
+  const first = losesSite(farm, site, () => {});
+  accept(farm, first);
+  farm.pass(1_000);
+  dig(3);
+  const second = losesSite(farm, [farm.shards[2]], () => {});
+  accept(farm, { ...second, lostTimes: [...first.lostTimes, ...second.lostTimes] });
+  farm.pass(1_000);
+  assert.deepEqual([namedIn(farm), farm.told('farm.worked').length], [[], 1]);
+});
+
+test('an event of the lost seconds that waits beyond the restore names its player when it runs', () => {
+  const { farm, site } = realms();
+  const [, , third] = farm.shards;
+  const deed = { ...alone(3), other: 2 };
+  farm.stopped.add(third);
+  accept(
+    farm,
+    losesSite(farm, site, () => [farm.play(4, 'field.dig', deed, farm.region), farm.pass(1_000)]),
+  );
+  farm.pass(15_000);
+  assert.deepEqual(namedIn(farm), []);
+  farm.stopped.clear();
+  farm.pass(2_000);
+  assert.partialDeepStrictEqual(namedIn(farm), [3]);
+});
+
+test('a shard keeps a limited number of receipts, and counts a loss that goes beyond them', () => {
+  const { farm, dig, site } = realms();
+  const { receipts, undoLog } = farm.hub.stateOf('$homes');
+  const loss = losesSite(farm, site, () => {
+    dig(3);
+    const [first] = receipts;
+    for (let more = 1; more < RECEIPTS_MAX; more++) receipts.insert({ ...first, place: `${first.place} ${more}` });
+    undoLog.commit();
+    dig(3);
+  });
+  assert.equal(receipts.size, RECEIPTS_MAX);
+  accept(farm, loss);
+  assert.equal(farm.hub.query(0, '$homes.audit').value.unnamed, 1);
+});
