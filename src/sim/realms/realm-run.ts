@@ -105,7 +105,8 @@ export class RealmRun {
     this.#endMs = this.#nowMs + this.#plan.chaosMs;
     game.judged.nemesis.schedule(this.#nowMs);
     const underWay = [this.#orBroken(this.#operate(steps.filter(({ atMs }) => atMs > 0)))];
-    const restored = this.#loss && this.#orBroken(this.#loss.happen());
+    const players = this.#travellers.map(({ hero }) => hero.session.player);
+    const restored = this.#loss && this.#orBroken(this.#loss.happen(players));
     while (this.#nowMs < this.#endMs) {
       for (const traveller of this.#travellers)
         if (random.chance(2 * LOOK_MS, this.#plan.thinkMsMax)) underWay.push(this.#act(traveller));

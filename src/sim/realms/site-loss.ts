@@ -9,9 +9,11 @@ import { type RestoreRealm, siteNodes } from '../../services/changes/restored-re
 import { editWithoutLog } from '../../services/changes/without-log.ts';
 import { writeRealmDisks } from '../../services/restore/realm-disks.ts';
 import { findRealmMoment } from '../../services/restore/realm-moment.ts';
+import { shardsOf } from '../../services/topology/homes.ts';
 import { restoreAwaiting, restoresIn } from '../../services/topology/realm-restores.ts';
 import { findRealm } from '../../services/topology/realms.ts';
 import type { Topology } from '../../services/topology/topology.ts';
+import { decodeReply, encodeQuery } from '../../wire/calls/command.ts';
 import { MemoryBucket } from '../machine/bucket.ts';
 import type { SiteLossPlan } from '../plan/plan.ts';
 import type { SimulatedGame } from '../simulate/game.ts';
@@ -26,6 +28,8 @@ export class SiteLoss {
   /** The virtual times at which the site was lost, and at which all its new nodes had been ready. */
   lostMs = Infinity;
   backMs = Infinity;
+  /** Lists the players whose slots no other realm had, if the site had the hub. */
+  inHub: readonly number[] = [];
   readonly realm: string;
   readonly #game: SimulatedGame;
   readonly #plan: SiteLossPlan;
@@ -48,7 +52,7 @@ export class SiteLoss {
   }
 
   /** The plan's times count from this call. */
-  async happen(): Promise<void> {
+  async happen(players: readonly number[]): Promise<void> {
     const [game, { atMs, forMs, bootMs }] = [this.#game, this.#plan];
     const { cluster, queue } = game.judged;
     await game.wait(atMs);
@@ -56,6 +60,7 @@ export class SiteLoss {
     this.#note(`the site of ${this.realm} is lost`);
     this.lostMs = queue.nowMs;
     for (const { id } of lost) cluster.remove(id, true);
+    if (this.#realm.site === null) this.inHub = players.filter((player) => !this.#isAtHome(player));
     game.relink();
     await game.wait(forMs);
     await this.#until('the restore begins', () => this.#begin(lost.map(({ id, host }) => ({ id, host }))));
@@ -64,6 +69,15 @@ export class SiteLoss {
     await this.#until('the realm is back', async () => restoresIn(this.#now).length === 0);
     this.backMs = queue.nowMs;
     this.#note(`${this.realm} is back`);
+  }
+
+  #isAtHome(player: number): boolean {
+    const query = encodeQuery({ player, call: 'market.books', args: new Uint8Array(0) });
+    const { cluster } = this.#game.judged;
+    return shardsOf(this.#now).some(({ number }) => {
+      const machine = cluster.globals.get(cluster.leaderOf(number) ?? 0)?.machines.get(number);
+      return machine !== undefined && decodeReply(machine.query(query, 0, wallMsOf(cluster))).kind === 'done';
+    });
   }
 
   async #begin(nodes: RestoreRealm['nodes']): Promise<boolean> {

@@ -39,7 +39,7 @@ test('the hub comes back with an empty shard that was added in its last seconds'
   await game.wait(3_000);
   bucket.trouble = 'no route';
   const shard = await game.addShard({ name: 'economy-4' });
-  const restored = loss.happen();
+  const restored = loss.happen([]);
   while (loss.lostMs === Infinity) await game.wait(10);
   bucket.trouble = undefined;
   await restored;

@@ -42,11 +42,33 @@ test("gold may wait in a held player's lot, but in no other", () => {
   const books = { realm: 'eu', gold: FIRST_GOLD, items: 0, links: 1, deeds: [], trips: [], lot: null };
   const bidder = { player: 1, deeds: [], books: { ...books, gold: FIRST_GOLD - 5 }, isHeld: false };
   const faultWith = (isHeld: boolean, open: typeof lot | null) =>
-    lossFault([bidder, { player: 2, deeds: [], books: { ...books, lot: open }, isHeld }], { realm: 'eu', lostMs: 0 });
+    lossFault([bidder, { player: 2, deeds: [], books: { ...books, lot: open }, isHeld }], {
+      realm: 'eu',
+      lostMs: 0,
+      inHub: [],
+    });
   assert.equal(faultWith(true, lot), undefined);
   for (const fault of [faultWith(false, lot), faultWith(true, null)]) assert.match(String(fault), /995 gold/);
 });
 
-test('a player is held if their waiting call runs a second time', { skip: untilNight }, async () => {
-  assert.equal((await runPlan(drawLossPlan(2_001), realmsUnderTest())).what, '');
+test('a hold excuses no lost call of another realm, unless the lost hub has decided it', () => {
+  const books = { realm: 'asia', gold: FIRST_GOLD, items: 0, links: 1, deeds: [], trips: [], lot: null };
+  const outcome = { kind: 'done', value: null, order: 1 } as const;
+  const faultAt = (askedMs: number, inHub: number[]) => {
+    const deed = { number: 1_000, kind: 'sale', realm: 'asia', askedMs, answeredMs: askedMs, outcome } as const;
+    return lossFault([{ player: 1, deeds: [deed], books, isHeld: true }], { realm: 'eu', lostMs: 5_000, inHub });
+  };
+  assert.equal(faultAt(4_000, [1]), undefined);
+  for (const fault of [faultAt(4_000, []), faultAt(6_000, [1])]) assert.match(String(fault), /has lost the sale 1000/);
 });
+
+for (const [seed, what] of [
+  [2_001, 'a player is held if their waiting call runs a second time'],
+  [2_015, "a traveller into the hub's lost realm keeps their goods"],
+  [2_085, 'a traveller who returns as the restore ends keeps their play'],
+  [2_117, "a player is held if a restored region's timer pays them again"],
+] as const) {
+  test(what, { skip: untilNight }, async () => {
+    assert.equal((await runPlan(drawLossPlan(seed), realmsUnderTest())).what, '');
+  });
+}
