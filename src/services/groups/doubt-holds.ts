@@ -26,6 +26,8 @@ const LIST = { name: `${MODERATION}.list`, shape: moderation.queries['list'] } a
   readonly Listed[]
 >;
 const HOLD = { name: `${MODERATION}.hold`, shape: moderation.commands['hold'] } as ServiceCall<object, unknown>;
+/** More would leave a note no room for what has happened. */
+const NAMED_PARTNERS_MAX = 8;
 const BY = 'accepted loss';
 const REASON = 'A server failure has interrupted one of your trades. Staff will check your goods.';
 const WAITING =
@@ -101,13 +103,15 @@ export class DoubtHolds implements TaskSource {
   }
 }
 
+function partnersText(partners: readonly number[]): string {
+  if (partners.length > NAMED_PARTNERS_MAX) return ` with ${partners.length} others`;
+  return partners.length > 0 ? ` with ${partners.join(', ')}` : '';
+}
+
 /** The note keeps that of an earlier hold, so that staff don't release a suspect by mistake. */
 function noteOf(known: Listed | undefined, doubts: readonly Doubt[]): string {
   const before = known === undefined ? '' : known.by === BY ? known.note : `Also held by ${known.by}: ${known.note}`;
-  const lines = doubts.map(
-    ({ player, partners, what }) =>
-      `Player ${player}${partners.length > 0 ? ` with ${partners.join(', ')}` : ''}: ${what}.`,
-  );
+  const lines = doubts.map(({ player, partners, what }) => `Player ${player}${partnersText(partners)}: ${what}.`);
   const note = [before, ...lines.filter((line) => !before.includes(line))].join(' ').trim();
   return note.length <= NOTE_MAX ? note : `${note.slice(0, NOTE_MAX - 3).toWellFormed()}...`;
 }

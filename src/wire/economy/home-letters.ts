@@ -114,6 +114,8 @@ const search = object({ beforeMs: count, players: list(count, MANY), jobs: list(
 
 const movedColumns = { player: count, log: count, deal: nullable(dealSchema) };
 
+const countColumns = { made: count, lettersLeft: count };
+
 const BODIES = {
   ping: nothing,
   pong: nothing,
@@ -129,7 +131,7 @@ const BODIES = {
   overdue: search,
   missing: search,
   /** The sender has made this many deals for the receiver. */
-  count: object({ made: count, lettersLeft: count }),
+  count: object(countColumns),
   /** The sender has lost these of the receiver's deals. */
   gap: object({ after: count, upTo: count }),
   /** The receiver has lost these deals. */
@@ -142,6 +144,8 @@ const BODIES = {
   redeem: object({ stake: counted, order }),
   /** After a loss, this log has the player's slot with this ticket. It travels as a longer `moved`. */
   claim: object({ ...movedColumns, ticket: count }),
+  /** A hub that may have gone back has these slots of the receiver. It travels as a longer `count`. */
+  rewound: object({ ...countColumns, loans: list(object({ player: count, ticket: count }), MANY) }),
 };
 export type LetterKind = keyof typeof BODIES;
 export type LetterBody<Kind extends LetterKind> = Infer<(typeof BODIES)[Kind]>;
@@ -149,8 +153,8 @@ export type Letter = { [Kind in LetterKind]: { readonly kind: Kind; readonly bod
 
 const kinds = oneOf(Object.keys(BODIES) as LetterKind[]);
 /** The previous release reads only the beginning of these letters. */
-const SHORTER: Partial<Record<LetterKind, LetterKind>> = { stake: 'want', claim: 'moved' };
-const LONGER: Partial<Record<LetterKind, LetterKind>> = { want: 'stake', moved: 'claim' };
+const SHORTER: Partial<Record<LetterKind, LetterKind>> = { stake: 'want', claim: 'moved', rewound: 'count' };
+const LONGER: Partial<Record<LetterKind, LetterKind>> = { want: 'stake', moved: 'claim', count: 'rewound' };
 
 export function encodeLetter({ kind, body }: Letter): Uint8Array {
   const writer = new ByteWriter(256);

@@ -64,6 +64,8 @@ export const FIRST_REVISIONS = {
   'doubted-jobs': 3,
   /** After an accepted loss, a player who has moved keeps their latest slot. */
   'lost-moves': 3,
+  /** A late job keeps no slot in the hub while it waits behind another one. */
+  'late-lines': 3,
 } as const;
 
 export type RevisedBehaviour = keyof typeof FIRST_REVISIONS;

@@ -10,7 +10,7 @@ import type { AcceptedLoss } from '../../wire/economy/homes.ts';
 import { countUnnamed, doubt } from './doubts.ts';
 import { AWAY_MS, post } from './letters.ts';
 import type { Shard } from './shard.ts';
-import { claim } from './moved-slots.ts';
+import { claim, claimAfterRewind, type HubLoans } from './moved-slots.ts';
 import { isRevised } from '../core/revision.ts';
 
 /** Two shards remember this many deals of each direction. A member that takes over rarely lags further. */
@@ -92,14 +92,27 @@ export function beginComparing(shard: Shard, { atMs, shards, lostTimes, isOfSite
   const { loss } = shard.state;
   const awaited = shards.filter((log) => log !== shard.number);
   const wentBack = lostTimes.some(({ logs, toMs }) => toMs > loss.get().atMs && logs.includes(shard.number));
-  loss.update({ atMs, awaited, pauseEndMs: shard.nowMs + (wentBack || !isOfSite ? AWAY_MS : 0) });
+  loss.update({ atMs, awaited, pauseEndMs: wentBack || !isOfSite ? shard.nowMs + AWAY_MS : 0 });
   for (const log of awaited) postCount(shard, log, COMPARING_LETTERS - 1);
 }
 
-export function compare(shard: Shard, origin: number, { made, lettersLeft }: LetterBody<'count'>): void {
+/** A slot that has returned unchanged has made no deal. So the hub names those that it still seems to have. */
+function loansOf(shard: Shard, home: number): HubLoans {
+  return [...shard.state.loans].flatMap(({ player, arrived }) =>
+    arrived !== null && shard.homeOf(player) === home ? { player, ticket: arrived.ticket } : [],
+  );
+}
+
+export function compare(
+  shard: Shard,
+  origin: number,
+  { made, lettersLeft }: LetterBody<'count'>,
+  loans?: HubLoans,
+): void {
   align(shard, origin, made);
+  if (loans !== undefined && isRevised(shard.here, 'lost-moves')) claimAfterRewind(shard, loans);
   if (lettersLeft === 0) return endComparing(shard, origin);
-  // A home that has gone back with the hub must first hear of the other homes' claims.
+  // The last letter ends a home's pause. The hub sends it once all homes have made their claims.
   if (lettersLeft > 1 || !shard.isHub || !shard.isComparing) postCount(shard, origin, lettersLeft - 1);
 }
 
@@ -113,7 +126,11 @@ function endComparing(shard: Shard, origin: number): void {
 }
 
 function postCount(shard: Shard, to: number, lettersLeft: number): void {
-  post(shard, to, { kind: 'count', body: { made: countsWith(shard, to).made, lettersLeft } });
+  const body = { made: countsWith(shard, to).made, lettersLeft };
+  // The hub has read all older letters of the home by now, and the home will answer once more.
+  if (lettersLeft === 1 && shard.isHub && shard.mayLagBehind(to))
+    post(shard, to, { kind: 'rewound', body: { ...body, loans: loansOf(shard, to) } });
+  else post(shard, to, { kind: 'count', body });
 }
 
 /** The other shard says that it has made this many deals. Whichever shard counts fewer has lost the rest. */

@@ -48,6 +48,10 @@ function admitsToHub(shard: Shard, origin: number, slot: Slot): boolean {
   const loan = state.loans.get(player);
   if (home === origin && loan?.isHere !== true) return true;
   noteRepair(shard, player);
+  if (home === origin && ticket > (loan?.ticket ?? 0) && shard.mayLagBehind(origin)) {
+    dropOlderCopy(shard, player);
+    return true;
+  }
   if (!shards.isKnown(player) && !isBagNumber(player)) {
     shards.livesIn(player, origin);
     // A drain must reach this player, too.
@@ -58,7 +62,7 @@ function admitsToHub(shard: Shard, origin: number, slot: Slot): boolean {
   if (!shard.has(player) && slot.goods.isOpen)
     state.moved.put({ player, copy: slot, madeMs: serialMs(ticket), dueMs: shard.nowMs });
   if (home === origin) state.loans.update(player, { ticket });
-  // The home may be about to claim the player for this very slot.
+  // The home may be about to claim the player for this very slot. The lower ticket lets that claim stand.
   else if (isRevised(shard.here, 'lost-moves')) postClaim(shard, origin, { player, log: home, ticket: ticket - 1 });
   else post(shard, origin, { kind: 'moved', body: { player, log: home, deal: null } });
   return false;

@@ -2,6 +2,7 @@
 //
 // `deals.ts` and each repair of a slot add doubts. The log's leader holds the goods (`services/groups/doubt-holds.ts`).
 import { noteLimit } from '../../base/reached-limits.ts';
+import { isRevised } from '../core/revision.ts';
 import { type Doubt, nextSerial } from './home-state.ts';
 import type { Shard } from './shard.ts';
 
@@ -35,6 +36,12 @@ export function awaitsHold({ state: { loss, doubts }, nowMs }: Shard, player: nu
   const { pauseEndMs, awaited } = loss.get();
   if (nowMs < pauseEndMs && awaited.length + doubts.size > 0) return true;
   return doubts.size > 0 && doubts.by('naming', player).some(({ atMs }) => nowMs - atMs < HOLD_WAIT_MS);
+}
+
+/** Returns whether a rule must wait, because it may pass doubted goods on to another player. */
+export function spreadsDoubt(shard: Shard, players: ReadonlySet<number>): boolean {
+  if (shard.state.doubts.size === 0 || players.size < 2 || !isRevised(shard.here, 'doubted-jobs')) return false;
+  return players.values().some((player) => awaitsHold(shard, player));
 }
 
 /** Ends doubts whose players' goods are held now. `status` goes on naming these players. */

@@ -71,6 +71,7 @@ const lossColumns = {
   atMs: count,
   /** The log has yet to compare its deals with these shards. Its work waits for that, until `pauseEndMs` at most. */
   awaited: list(count, MANY),
+  /** It's 0 if only another site has gone back. */
   pauseEndMs: count,
   /** Counts the lost deals that have raised no doubt, and has the time of the last one. */
   unnamed: count,
@@ -140,6 +141,7 @@ const loanColumns = {
   partners: list(count, MANY),
   dueMs,
 };
+export type Loan = RowOf<typeof loanColumns>;
 
 const awayColumns = { player: count, log: count, sinceMs: count, copy: ownSlot };
 const movedColumns = { player: count, copy: ownSlot, madeMs: count, dueMs };

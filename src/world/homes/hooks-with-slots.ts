@@ -4,7 +4,7 @@
 import type { Work } from '../../wire/economy/home-letters.ts';
 import type { Job } from './home-state.ts';
 import { crowdFault, gather, KEEP_MS } from './jobs.ts';
-import { newJob, park, remove } from './lines.ts';
+import { NEW_JOB, newJob, park, remove } from './lines.ts';
 import { borrow } from './loans.ts';
 import type { Shard } from './shard.ts';
 import { tryJob } from './tries.ts';
@@ -17,6 +17,7 @@ export function isHookWaiting(shard: Shard, rule: string): boolean {
 /** A hook that has waited first runs for the time of its first try. Otherwise it might need ever more slots. */
 export function runHook(shard: Shard, work: Work, run: (nowMs: number) => void): void {
   const [job = newJob(shard, work, work.rule)] = shard.state.jobs.by('row', work.rule);
+  if (job.id === NEW_JOB && shard.isComparing) return void gather(shard, { ...job, triesLeft: 1 }, []);
   if (lacksSlots(shard, job)) return;
   const { isKept, players } = tryJob(shard, job, { run: () => run(job.isLate ? shard.nowMs : job.sinceMs) });
   const fault = isKept ? undefined : crowdFault(shard, [...players]);
@@ -35,5 +36,5 @@ export function pursueHook(shard: Shard, job: Job): void {
 }
 
 function lacksSlots(shard: Shard, { needs }: Job): boolean {
-  return needs.some((player) => !shard.has(player));
+  return shard.isComparing || needs.some((player) => !shard.has(player));
 }

@@ -83,6 +83,8 @@ function read(shard: Shard, origin: number, { kind, body }: Letter): void {
       return takeMissing(shard, origin, body);
     case 'count':
       return compare(shard, origin, body);
+    case 'rewound':
+      return compare(shard, origin, body, body.loans);
     case 'gap':
       return repeatMoves(shard, origin, reportLost(shard, origin, 'made', body));
     case 'lost':

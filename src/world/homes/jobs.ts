@@ -14,15 +14,16 @@ import { refused } from '../shards/state.ts';
 import { firstIn, type Job } from './home-state.ts';
 import { AWAY_MS, COMPARING_LOOK_MS, post, reach } from './letters.ts';
 import { isCall, isBehind, NEW_JOB, park, timerBefore, waitingTimers } from './lines.ts';
-import { borrow, lend, notePartners, noteWanted, OVERDUE_MS, sendAway } from './loans.ts';
+import { borrow, isMoving, lend, notePartners, noteWanted, OVERDUE_MS, sendAway } from './loans.ts';
 import type { Shard } from './shard.ts';
 import { pledgeAlong } from './pledges.ts';
 import { isShown, raiseStakes, redeemShown, seeksPledge } from './shown-slots.ts';
 import { countSent } from './slots.ts';
 import { NO_REPLY, type Try, tryJob } from './tries.ts';
+import { isRevised } from '../core/revision.ts';
 import { isOwnFeature } from '../core/stock-mark.ts';
 import { followsLateDraw, underNewRules, withDraw } from './draws.ts';
-import { awaitsHold } from './doubts.ts';
+import { awaitsHold, spreadsDoubt } from './doubts.ts';
 import { isRealmsOrder } from './kept-bags.ts';
 import { isMarked, lateLineOf } from './online-marks.ts';
 
@@ -84,6 +85,8 @@ function mustAskAgain(shard: Shard, job: Job): boolean {
 
 /** Lets a job wait for what its try has lacked, or sends it there. */
 function seekMissing(shard: Shard, job: Job, tried: Try): Outcome | undefined {
+  if (spreadsDoubt(shard, tried.players))
+    return isRefusable(job) ? UNDONE : void park(shard, job, { dueMs: shard.nowMs + CHECK_MS });
   const timer = timerBefore(shard, job, tried);
   const needs = shard.isHub ? [...new Set([...job.needs, ...tried.players])] : [];
   const fault = crowdFault(shard, needs);
@@ -117,7 +120,7 @@ function sendHome(shard: Shard, job: Job): Outcome | undefined {
   if (!shard.isHub) return job.sender === 0 ? sendOff(shard, job, { players: new Set() }, shard.hub) : LACKING;
   const loan = shard.state.loans.get(player);
   // A new home knows nothing of the player until their slot has arrived.
-  if (loan?.isHere === true && loan.ticket === 0) return lookAgain(shard, job);
+  if (loan !== undefined && isMoving(shard, loan)) return lookAgain(shard, job);
   return sendOff(
     shard,
     job.needs.length > 0 ? park(shard, job, { needs: [] }) : job,
@@ -208,6 +211,8 @@ function severalHomes(shard: Shard, players: ReadonlySet<number>): string | unde
 
 /** The hub asks early for the slots of events and timers, so that a long line doesn't wait for each in turn. */
 function waitInLine(shard: Shard, job: Job, run: (() => void) | undefined): undefined {
+  // The job in front may wait for the same slot, in its player's home.
+  if (job.isLate && shard.isHub && isRevised(shard.here, 'late-lines')) return void park(shard, job, { needs: [] });
   if (job.id !== NEW_JOB || !shard.isHub || job.work.player !== 0 || !shard.canDecide) return void park(shard, job, {});
   const { players, absent } = tryJob(shard, job, { run, isEarly: true });
   if (players.size > LOANS_MAX) return void park(shard, job, {});

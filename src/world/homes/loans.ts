@@ -6,7 +6,7 @@
 import { invariant } from '../../base/errors.ts';
 import type { Deal, LetterBody, Slot } from '../../wire/economy/home-letters.ts';
 import { HOMES } from '../../wire/economy/homes.ts';
-import { firstDue, firstIn, nextSerial } from './home-state.ts';
+import { firstDue, firstIn, type Loan, nextSerial } from './home-state.ts';
 import { AWAY_MS, COMPARING_LOOK_MS, post, reach } from './letters.ts';
 import { park, waitingTimers, wakeAll } from './lines.ts';
 import type { Shard } from './shard.ts';
@@ -96,9 +96,20 @@ export function seek(shard: Shard, player: number): number | undefined {
 /** Takes a resident's slot out for another log. */
 export function sendAway(shard: Shard, player: number, log: number): Slot {
   invariant(!shard.state.pledged.has(player), 'a pledged slot stays at home');
-  const slot = takeSlot(shard, player, nextSerial(shard.state, shard.nowMs));
+  const slot = takeSlot(shard, player, ticketAfter(shard, shard.state.residents.get(player)?.ticket ?? 0));
   shard.state.away.insert({ player, log, sinceMs: shard.nowMs, copy: slot });
   return slot;
+}
+
+/** A slot's tickets rise although the clocks of its logs differ. */
+function ticketAfter({ state, nowMs, here }: Shard, last: number): number {
+  const serial = nextSerial(state, nowMs);
+  return isRevised(here, 'lost-moves') ? Math.max(serial, last + 1) : serial;
+}
+
+/** Returns whether the hub has a slot that will leave for a new home. */
+export function isMoving({ here }: Shard, { isHere, arrived, ticket }: Loan): boolean {
+  return isHere && (isRevised(here, 'lost-moves') ? arrived === null : ticket === 0);
 }
 
 export function lend(shard: Shard, player: number): void {
@@ -178,11 +189,11 @@ export function move(shard: Shard, player: number, wanted: number): void {
     shards.leavesFor(player, to);
     return void borrow(shard, player);
   }
-  const { arrived = null, partners = [] } = state.loans.get(player) ?? {};
+  const { arrived = null, partners = [], ticket = 0 } = state.loans.get(player) ?? {};
   const terms = (arrived && termsOf(null, arrived, partners)) ?? { player, partners, what: 'moved' };
   if (from === hub) keepInHub(shard, player, null);
-  else tellFormerHome(shard, from, { player, log: to, deal: makeDeal(shard, from, terms) }, arrived?.ticket ?? 0);
-  state.loans.update(player, { ticket: 0, arrived: null });
+  else tellFormerHome(shard, from, { player, log: to, deal: makeDeal(shard, from, terms) }, ticket);
+  state.loans.update(player, isRevised(shard.here, 'lost-moves') ? { arrived: null } : { ticket: 0, arrived: null });
   invariant(shard.has(player), 'a player gets another home only while the hub has their slot');
   announceMove(shard, player, [from, to]);
   if (to !== hub) return shards.livesIn(player, to);
@@ -194,10 +205,8 @@ export function move(shard: Shard, player: number, wanted: number): void {
 
 /** A home that the hub has yet to compare with may have a later slot than the one that moves. */
 function tellFormerHome(shard: Shard, from: number, body: LetterBody<'moved'>, ticket: number): void {
-  const { loss, claims } = shard.state;
-  if (!loss.get().awaited.includes(from) || !isRevised(shard.here, 'lost-moves'))
-    return post(shard, from, { kind: 'moved', body });
-  if (ticket > 0) claims.put({ player: body.player, ticket });
+  if (!shard.mayLagBehind(from)) return post(shard, from, { kind: 'moved', body });
+  if (ticket > 0) shard.state.claims.put({ player: body.player, ticket });
   post(shard, from, { kind: 'claim', body: { ...body, ticket } });
 }
 
@@ -246,17 +255,18 @@ export function settleLoans(shard: Shard): void {
 }
 
 function giveBack(shard: Shard, player: number): void {
-  const { loans, jobs, loss } = shard.state;
+  const { loans, jobs } = shard.state;
   if (jobs.count('needing', player) > 0) return void loans.update(player, { dueMs: null });
   const loan = loans.get(player);
   invariant(loan?.isHere === true, 'the hub returns only a slot that it has');
   const [{ ticket, arrived, partners }, home] = [loan, shard.homeOf(player)];
-  const getsTicket = ticket === 0 && isRevised(shard.here, 'lost-moves');
+  const isForNewHome = isMoving(shard, loan);
+  const getsTicket = isForNewHome && isRevised(shard.here, 'lost-moves');
   // The hub may repeat a move that it has lost. The new ticket must not beat the slot that has arrived already.
-  if (shard.isComparing || (getsTicket && loss.get().awaited.includes(home)))
+  if (shard.isComparing || (isForNewHome && shard.mayLagBehind(home)))
     return void loans.update(player, { dueMs: shard.nowMs + COMPARING_LOOK_MS });
-  const slot = takeSlot(shard, player, getsTicket ? nextSerial(shard.state, shard.nowMs) : ticket);
+  const slot = takeSlot(shard, player, getsTicket ? ticketAfter(shard, ticket) : ticket);
   loans.delete(player);
-  if (!isBagNumber(player)) noteDeparture(shard, slot, ticket === 0);
+  if (!isBagNumber(player)) noteDeparture(shard, slot, isForNewHome);
   postSlot(shard, home, slot, termsOf(arrived, slot, partners));
 }

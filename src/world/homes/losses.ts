@@ -23,7 +23,9 @@ export function searchOverdue(shard: Shard): void {
   if ((head.get().searchMs ?? Infinity) > nowMs) return;
   // A slot whose rows don't fit stays away although all shards answer.
   if (!shard.isHub && away.size > 0) noteOldCopy(shard);
-  const beforeMs = nowMs - OVERDUE_MS;
+  // Players needn't wait any longer for what has left before an accepted loss.
+  const lossMs = isRevised(shard.here, 'lost-moves') ? Math.min(nowMs, state.loss.get().atMs) : 0;
+  const beforeMs = Math.max(nowMs - OVERDUE_MS, lossMs);
   const overdue = <Row extends { readonly sinceMs: number }>(rows: Iterable<Row>, matches: (row: Row) => boolean) =>
     [...rows].filter((row) => row.sinceMs < beforeMs && matches(row)).slice(0, SEARCHED_MAX);
   for (const peer of Array.from(peers)) {

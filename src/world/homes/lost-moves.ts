@@ -2,7 +2,7 @@
 //
 // `inbox.ts` calls it. Such a player has two slots, or none. The slot with the highest ticket wins, because a log that
 // has gone back has only older tickets. So the logs that have lost nothing keep all their play.
-// 1. A home claims each of its players that the hub's lost deals name (`moved-slots.ts`).
+// 1. A home claims each of its players that the hub's lost deals name, or whose loan has ended (`moved-slots.ts`).
 // 2. The hub repeats the last move of each player that a home's lost deals name.
 // 3. A log that may have gone back pauses meanwhile, so that an old slot gets no new ticket.
 import { isBagNumber } from '../../wire/economy/bags.ts';
@@ -11,15 +11,16 @@ import { isRevised } from '../core/revision.ts';
 import { dropOlderCopy } from './doubles.ts';
 import { post } from './letters.ts';
 import { wakeAll } from './lines.ts';
-import { borrow, followMove, forgetResident, postSlot } from './loans.ts';
-import { postClaim } from './moved-slots.ts';
+import { borrow, followMove, forgetResident, isMoving, postSlot } from './loans.ts';
+import { claimIfLater, postClaim } from './moved-slots.ts';
 import type { Shard } from './shard.ts';
 
 export function takeClaim(shard: Shard, origin: number, claim: LetterBody<'claim'>): void {
-  const { player, log, ticket } = claim;
+  const { player, log, ticket, deal } = claim;
   const isKnown = isRevised(shard.here, 'lost-moves');
   if (shard.isHub) return isKnown ? judgeClaim(shard, origin, claim) : followMove(shard, origin, player, log);
-  // This home's own claim has crossed the letter, and will win.
+  if (isKnown && deal !== null) claimIfLater(shard, player, ticket);
+  // The hub has named another home. If this one has claimed a later slot meanwhile, the hub will correct that.
   if (!isKnown || (shard.state.claims.get(player)?.ticket ?? 0) <= ticket) forgetResident(shard, player, log);
 }
 
@@ -51,7 +52,7 @@ export function repeatMoves(shard: Shard, home: number, lost: readonly Deal[]): 
     const [loan, copy] = [loans.get(player), moved.get(player)?.copy];
     if (shard.homeOf(player) !== home) sendMoved(shard, home, player, shard.homeOf(player));
     // The player has come back, and their slot will follow.
-    else if (loan?.isHere === true && loan.ticket === 0) sendMoved(shard, home, player, shard.hub);
+    else if (loan !== undefined && isMoving(shard, loan)) sendMoved(shard, home, player, shard.hub);
     else if (loan?.isHere !== true && copy !== undefined) postSlot(shard, home, copy);
   }
 }

@@ -16,6 +16,8 @@ import type { Shard } from './shard.ts';
 export const RECEIPTS_MAX = 8_192;
 /** Work with more players pays a crowd, and its receipt names none of them. */
 const PLAYERS_MAX = 256;
+/** One entry doubts this many receipts, which leaves it room for its other work. It only counts the rest. */
+const DOUBTED_MAX = 16_384;
 /** The clocks of two logs differ by less than this. */
 const MARGIN_MS = 1_000;
 
@@ -35,7 +37,7 @@ export function noteReceipt(shard: Shard, { id, sender, work }: Job, touched: Re
     rule: work.rule,
     players: players.size > PLAYERS_MAX ? [] : [...players],
   };
-  if (isLost(shard, receipt)) return doubtReceipt(shard, receipt);
+  if (isLost(state.lostTimes, receipt)) return doubtReceipt(shard, receipt);
   state.receipts.insert(receipt);
   if (state.receipts.count('origin', origin) > RECEIPTS_MAX)
     state.receipts.delete((firstIn<Receipt>(state.receipts, origin) ?? receipt).place);
@@ -52,23 +54,23 @@ function isOfOtherRealm({ here, number }: Shard, log: number): boolean {
 /** Doubts the work that has come from lost entries. The shard keeps the times for the work that still waits. */
 export function takeLostTimes(shard: Shard, times: readonly LostTime[]): void {
   const { lostTimes, receipts } = shard.state;
-  for (const { id } of Array.from(lostTimes)) lostTimes.delete(id);
+  const known = [...lostTimes];
+  for (const { id } of known) lostTimes.delete(id);
   // A shard that has gone back with those logs has lost the effects too.
   const others = times.filter(({ logs }) => !logs.includes(shard.number));
   for (const [id, time] of others.entries()) lostTimes.insert({ ...time, id });
+  const doubted = new Map<string, Receipt>();
   for (const origin of new Set(others.flatMap(({ logs }) => logs))) {
-    const all = receipts.by('origin', origin);
-    const lost = all.filter((receipt) => isLost(shard, receipt));
+    const lost = receipts.by('origin', origin).filter((each) => isLost(others, each) && !isLost(known, each));
     if (lost.length === RECEIPTS_MAX) countUnnamed(shard, 1);
-    for (const receipt of lost) {
-      receipts.delete(receipt.place);
-      doubtReceipt(shard, receipt);
-    }
+    for (const receipt of lost) doubted.set(`${receipt.rule} ${receipt.players.join()}`, receipt);
   }
+  for (const receipt of doubted.values().take(DOUBTED_MAX)) doubtReceipt(shard, receipt);
+  countUnnamed(shard, doubted.size - DOUBTED_MAX);
 }
 
-function isLost({ state: { lostTimes } }: Shard, { origin, arrivedMs }: Receipt): boolean {
-  return Iterator.from(lostTimes).some(
+function isLost(times: Iterable<LostTime>, { origin, arrivedMs }: Receipt): boolean {
+  return Iterator.from(times).some(
     ({ logs, fromMs, toMs }) => arrivedMs > fromMs - MARGIN_MS && arrivedMs <= toMs && logs.includes(origin),
   );
 }

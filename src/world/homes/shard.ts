@@ -128,6 +128,12 @@ export class Shard {
     );
   }
 
+  /** Returns whether this log may have gone back, and has yet to compare its deals with the other one. */
+  mayLagBehind(log: number): boolean {
+    const { pauseEndMs, awaited } = this.state.loss.get();
+    return pauseEndMs > 0 && awaited.includes(log) && isRevised(this.here, 'lost-moves');
+  }
+
   /** It's false once the entry can't number another command, or has changed many rows. */
   get canDecide(): boolean {
     return this.means.decided() < COMMANDS_PER_ENTRY_MAX && this.means.changed() < CHANGES_BEFORE_A_STEP_MAX;

@@ -9,6 +9,7 @@ import { visitor } from '../../wire/accounts/visit-calls.ts';
 import type { Work } from '../../wire/economy/home-letters.ts';
 import { encodeWith } from '../../wire/schema.ts';
 import { refusal } from '../core/replies.ts';
+import { spreadsDoubt } from './doubts.ts';
 import { runsAtHome } from './home-features.ts';
 import type { Job } from './home-state.ts';
 import { timerBefore } from './lines.ts';
@@ -94,7 +95,10 @@ function noteStakes(shard: Shard, { job: { work }, shown, players, absent }: Try
 /** Returns whether a run with these needs will be taken back. */
 export function isDoomed(shard: Shard, needs: Needs): boolean {
   if (shard.watch.lacks(needs)) return true;
-  return needs instanceof Try && (needs.isEarly || timerBefore(shard, needs.job, needs) !== undefined);
+  return (
+    needs instanceof Try &&
+    (needs.isEarly || spreadsDoubt(shard, needs.players) || timerBefore(shard, needs.job, needs) !== undefined)
+  );
 }
 
 function runWork(shard: Shard, work: Work, tried: Try): void {

@@ -51,7 +51,9 @@ test('a hub that has lost a move or a new player finds their home again', () => 
   });
   homes.pass(1_000);
   // Player 3 lives in the hub, so the hub must borrow both slots.
-  homes.play(7, 'forge.rob', { from: [1, 3] });
+  const rob = () => reasonOf(homes.play(7, 'forge.rob', { from: [1, 3] }));
+  assert.equal(rob(), 'too-many-outstanding', 'no goods pass before the hold');
+  for (let left = 3; left > 0 && (closeDoubts(homes), rob() !== 'done');) left--;
   assert.deepEqual([recover(homes).sort(), homes.goodsOf(7).gold], [[1, 7], 30]);
 });
 
@@ -268,10 +270,16 @@ test('after any shard has lost entries, each player has one slot, and plays on',
     closeDoubts(homes);
     for (const player of PLAYERS) {
       assert.equal(homes.holderOf(player).number, homes.routes.get(player).number, `seed ${seed}`);
-      const answer = homes.ask(player, 'forge.rob', { from: [1 + (player % 6)] });
-      homes.pass(1_000);
-      closeDoubts(homes);
-      assert.equal(answer()?.kind, 'done', `seed ${seed}`);
+      const rob = () => {
+        const answer = homes.ask(player, 'forge.rob', { from: [1 + (player % 6)] });
+        homes.pass(1_000);
+        const hasDoubts = homes.shards.some((log) => doubtsOf(log).length > 0);
+        closeDoubts(homes);
+        return { kind: answer()?.kind, hasDoubts };
+      };
+      const first = rob();
+      // The call itself may bring up a doubt, and then waits for the hold.
+      assert.equal(first.hasDoubts ? rob().kind : first.kind, 'done', `seed ${seed}`);
     }
     for (const log of homes.shards) assert.equal(log.query(0, '$homes.standing').value.waiting, 0, `seed ${seed}`);
     assert.deepEqual(homes.faults, []);

@@ -99,6 +99,56 @@ test('a player whose move was under way at the restored moment keeps their play 
   assert.ok(itemsOf().includes(item));
 });
 
+for (const leadMs of [100, 2_000]) {
+  test(`a traveller keeps their later play although their former home's clock leads by ${leadMs} ms`, () => {
+    const { homes, hub, eu, asia, us, move, make, itemsOf } = planet('us');
+    us.timeMs += leadMs;
+    let item = 0;
+    accept(
+      homes,
+      losesSite(homes, [hub, eu], () => [move(asia), (item = make())]),
+    );
+    recover(homes);
+    assert.deepEqual([homes.holderOf(1).number, itemsOf().includes(item)], [asia.number, true]);
+  });
+}
+
+for (const next of ['lends it again', 'moves it'] as const) {
+  test(`a restored hub's old loan replaces no later slot, if the world ${next}`, () => {
+    const { homes, hub, eu, asia, us, depart, make, itemsOf } = planet('asia');
+    const borrow = () => hub.serve('$homes.gather', { players: [1], forMs: 500 });
+    borrow();
+    homes.settle();
+    let item = 0;
+    const loss = losesSite(homes, [hub, eu], () => {
+      homes.pass(2_000);
+      item = make();
+      if (next === 'moves it') return;
+      borrow();
+      homes.send(hub.number, asia.number);
+    });
+    accept(homes, loss);
+    if (next === 'moves it') depart(us);
+    recover(homes);
+    assert.ok(itemsOf().includes(item));
+  });
+}
+
+test("a traveller keeps their later play if the hub's site is restored twice from one moment", () => {
+  const { homes, hub, eu, asia, move, make, itemsOf } = planet('eu');
+  let item = 0;
+  const second = losesSite(homes, [hub, eu], () => {
+    accept(
+      homes,
+      losesSite(homes, [hub, eu], () => [move(asia), (item = make())]),
+    );
+    closeDoubts(homes);
+  });
+  accept(homes, second);
+  recover(homes);
+  assert.deepEqual([homes.holderOf(1).number, itemsOf().includes(item)], [asia.number, true]);
+});
+
 test('the other realms play on while they wait for the restored one', () => {
   const { homes, us } = planet();
   const loss = losesSite(homes, [us], () => {});
@@ -114,6 +164,7 @@ test('after the loss of any site, each player has one slot with all that they ha
   for (let seed = 0; seed < SEEDS; seed++) {
     const [{ homes, hub, eu, asia, us, depart, itemsOf }, random] = [planet(), new Random(seed)];
     const site = [[hub, eu], [hub, eu], [asia], [us]][seed % 4] as WatchedLog[];
+    (random.pick(homes.shards) as WatchedLog).timeMs += random.pick([0, 0, 100, 400]) ?? 0;
     const kept = new Map(PLAYERS.map((player) => [player, itemsOf(player)]));
     const stir = (steps: number) => {
       for (let left = steps; left > 0; left--) {
@@ -122,7 +173,9 @@ test('after the loss of any site, each player has one slot with all that they ha
         const player = random.integer(1, 3);
         homes.wait(random.integer(1, 20));
         if (from === hub && random.chance(1, 3)) depart(to, player);
-        if (!site.includes(from) && from.query(player, 'forge.streak').kind === 'done') {
+        if (from === hub && random.chance(1, 6)) hub.serve('$homes.gather', { players: [player], forMs: 200 });
+        const isAtHome = !site.includes(from) && !from.stateOf('$homes').loans.has(player);
+        if (isAtHome && from.query(player, 'forge.streak').kind === 'done') {
           const answer = homes.ask(player, 'forge.make', {}, from)();
           if (answer?.kind === 'done') kept.get(player)?.push(answer.value);
         }
@@ -142,6 +195,7 @@ test('after the loss of any site, each player has one slot with all that they ha
     recover(homes);
     closeDoubts(homes);
     recover(homes);
+    homes.pass(5_000);
     for (const [player, items] of kept)
       assert.deepEqual(
         items.filter((id) => !itemsOf(player).includes(id)),

@@ -155,6 +155,33 @@ test('an event that has waited long for a lent slot follows its player to anothe
   assert.equal(america.query(1, 'market.mine').value.note, 'poked 3');
 });
 
+test('after a cut, an event that needs a slot in the hub keeps it from no earlier event in its realm', () => {
+  const target = { player: t.player };
+  const parts = feature('linearizable', {
+    holdings,
+    paid: table({ player: t.player.key, times: t.counter }).ownedBy('player'),
+    news: table({ id: t.id }),
+    local: event(target),
+    shared: event(target),
+  });
+  const pay = ({ paid }: Loose, { player }: Loose) => void paid.add(player, { times: 1 });
+  const post = parts
+    .commands({ local: takes(target, ({ send }, to) => send('local', to)) })
+    .commands({ shared: takes(target, ({ send }, to) => send('shared', to)) })
+    .on(parts, 'local', pay, { owner: 'player', ...PER_REALM })
+    .on(parts, 'shared', (call, to) => void (call.news.insert({}) && pay(call, to)), { owner: 'player' })
+    .queries({ times: ({ paid, player }) => paid.get(player)?.times ?? 0 });
+  const homes = new LinkedHomes(world({ post }, OPTIONS));
+  for (const player of [1, 3]) homes.enter(player);
+  homes.pass(3_000);
+  homes.stopped.add(homes.shards[1]);
+  for (const call of ['shared', 'local', 'shared']) homes.play(3, `post.${call}`, { player: 1 });
+  homes.pass(15_000);
+  homes.stopped.clear();
+  homes.pass(30_000);
+  assert.equal(homes.shards[1].query(1, 'post.times').value, 3);
+});
+
 test('.changed runs in the realm of its player, once that realm knows of the ban', () => {
   const { homes, hub, asia } = opened();
   const times = { atMs: 1, untilMs: null, forgottenAtMs: null };

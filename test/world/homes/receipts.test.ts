@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { RECEIPTS_MAX } from '../../../src/world/homes/receipts.ts';
 import { alone, LinkedFarm } from '../../support/farm-world.ts';
-import { accept, doubtsOf, losesSite, namedIn } from '../../support/lost-shards.ts';
+import { accept, closeDoubts, doubtsOf, losesSite, namedIn } from '../../support/lost-shards.ts';
 
 /** The region sends to the second shard, which shares its site. Player 4 lives there, 2 in the third, and 3 in the hub. */
 function realms() {
@@ -33,6 +33,20 @@ for (const [where, player] of [
   });
 }
 
+test('no timer passes goods on from a named player before their hold', () => {
+  const { farm, dig, site } = realms();
+  farm.play(3, 'farm.sow', { ...alone(3), other: 2, inMs: 3_000 });
+  accept(
+    farm,
+    losesSite(farm, site, () => dig(3)),
+  );
+  farm.pass(5_000);
+  assert.equal(farm.told('farm.worked').length, 1);
+  closeDoubts(farm);
+  farm.pass(2_000);
+  assert.equal(farm.told('farm.worked').length, 2);
+});
+
 test('an event after the restore names nobody, and neither does a later loss of another site', () => {
   const { farm, dig, site } = realms();
   const first = losesSite(farm, site, () => {});
@@ -59,6 +73,21 @@ test('an event of the lost seconds that waits beyond the restore names its playe
   farm.stopped.clear();
   farm.pass(2_000);
   assert.partialDeepStrictEqual(namedIn(farm), [3]);
+});
+
+test('a shard accepts the loss of many busy zones, and counts the receipts that one entry has no room for', () => {
+  const { farm, site } = realms();
+  const { receipts, undoLog } = farm.hub.stateOf('$homes');
+  const loss = losesSite(farm, site, () => {});
+  for (let origin = 900; origin < 913; origin++) {
+    loss.lostTimes[0]?.logs.push(origin);
+    for (let at = 1; at < RECEIPTS_MAX; at++)
+      receipts.insert({ place: `${origin} ${at}`, origin, arrivedMs: loss.atMs, rule: `rule${origin}`, players: [at] });
+    undoLog.commit();
+  }
+  accept(farm, loss);
+  assert.deepEqual(farm.faults, []);
+  assert.equal(doubtsOf(farm.hub).length + farm.hub.query(0, '$homes.audit').value.unnamed, 13 * (RECEIPTS_MAX - 1));
 });
 
 test('a shard keeps a limited number of receipts, and counts a loss that goes beyond them', () => {
