@@ -14,6 +14,7 @@ export interface Survivor {
   readonly player: number;
   readonly deeds: readonly Deed[];
   readonly books: HeroBooks;
+  readonly goldLocked: number;
   readonly isHeld: boolean;
 }
 
@@ -66,12 +67,14 @@ export function lostPlayMs(all: readonly Survivor[], outage: Outage): { there: n
 }
 
 /** A lot can't end while its seller or its bidder is held. It counts as if it had ended unsold. */
-function withWaitingLots({ player, books }: Survivor, all: readonly Survivor[]): HeroBooks {
+function withWaitingLots({ player, books, goldLocked }: Survivor, all: readonly Survivor[]): HeroBooks {
   const held = all.filter(({ isHeld }) => isHeld).map((each) => each.player);
   const waiting = all
     .flatMap((each) => each.books.lot ?? [])
     .filter(({ seller, bidder }) => held.includes(seller) || held.includes(bidder ?? 0));
-  const gold = waiting.reduce((sum, { bidder, price }) => sum + (bidder === player ? price : 0), books.gold);
+  const bids = waiting.reduce((sum, { bidder, price }) => sum + (bidder === player ? price : 0), 0);
+  // A held traveller's lot may name a bidder who has lost that bid with their realm.
+  const gold = books.gold + Math.min(bids, goldLocked);
   const ends = waiting
     .filter(({ seller }) => seller === player)
     .map(({ deed }) => ({ id: 0, player, deed: -deed, gold: 0, items: 0 }));

@@ -184,13 +184,13 @@ export class RealmRun {
   async #survivorOf({ hero, deeds }: Traveller): Promise<Survivor | string> {
     const { player, realm } = hero.session;
     const asked = [hero.market.books(), hero.field.seen(), this.#game.call('moderation.list', { player })] as const;
-    const [read, seen, listed] = await Promise.all(asked);
-    if (read.kind !== 'done' || seen.kind !== 'done' || listed.kind !== 'done')
-      return `player ${player} can't play: ${JSON.stringify([read, seen, listed].find(({ kind }) => kind !== 'done'))}`;
+    const [read, seen, listed, goods] = await Promise.all([...asked, hero.holdings.mine()]);
+    if (read.kind !== 'done' || seen.kind !== 'done' || listed.kind !== 'done' || goods.kind !== 'done')
+      return `player ${player} can't play: ${JSON.stringify([read, seen, listed, goods].find(({ kind }) => kind !== 'done'))}`;
     if (read.value.realm !== realm || seen.value.realm !== realm)
       return `player ${player} lives in ${read.value.realm}, and plays in ${realm}`;
     const isHeld = (listed.value as readonly Sanction[]).some(({ kind }) => kind === 'hold');
-    return { player, deeds, books: read.value, isHeld };
+    return { player, deeds, books: read.value, goldLocked: goods.value.goldLocked, isHeld };
   }
 
   /** Lots end, loot drops and players leave regions late. So a difference counts only if it stays. */

@@ -40,15 +40,22 @@ test('seeds notice if a restore tells the shards of no loss', { skip: untilNight
 test("gold may wait in a held player's lot, but in no other", () => {
   const lot = { seller: 2, deed: 2_000, item: 1, price: 5, bidder: 1, endsAt: 0 };
   const books = { realm: 'eu', gold: FIRST_GOLD, items: 0, links: 1, deeds: [], trips: [], lot: null };
-  const bidder = { player: 1, deeds: [], books: { ...books, gold: FIRST_GOLD - 5 }, isHeld: false };
-  const faultWith = (isHeld: boolean, open: typeof lot | null) =>
-    lossFault([bidder, { player: 2, deeds: [], books: { ...books, lot: open }, isHeld }], {
+  const bidder = (goldLocked: number) => ({
+    player: 1,
+    deeds: [],
+    books: { ...books, gold: FIRST_GOLD - 5 },
+    goldLocked,
+    isHeld: false,
+  });
+  const faultWith = (isHeld: boolean, open: typeof lot | null, locked = 5) =>
+    lossFault([bidder(locked), { player: 2, deeds: [], books: { ...books, lot: open }, goldLocked: 0, isHeld }], {
       realm: 'eu',
       lostMs: 0,
       inHub: [],
     });
   assert.equal(faultWith(true, lot), undefined);
-  for (const fault of [faultWith(false, lot), faultWith(true, null)]) assert.match(String(fault), /995 gold/);
+  for (const fault of [faultWith(false, lot), faultWith(true, null), faultWith(true, lot, 0)])
+    assert.match(String(fault), /995 gold/);
 });
 
 test('a hold excuses no lost call of another realm, unless the lost hub has decided it', () => {
@@ -56,7 +63,11 @@ test('a hold excuses no lost call of another realm, unless the lost hub has deci
   const outcome = { kind: 'done', value: null, order: 1 } as const;
   const faultAt = (askedMs: number, inHub: number[]) => {
     const deed = { number: 1_000, kind: 'sale', realm: 'asia', askedMs, answeredMs: askedMs, outcome } as const;
-    return lossFault([{ player: 1, deeds: [deed], books, isHeld: true }], { realm: 'eu', lostMs: 5_000, inHub });
+    return lossFault([{ player: 1, deeds: [deed], books, goldLocked: 0, isHeld: true }], {
+      realm: 'eu',
+      lostMs: 5_000,
+      inHub,
+    });
   };
   assert.equal(faultAt(4_000, [1]), undefined);
   for (const fault of [faultAt(4_000, []), faultAt(6_000, [1])]) assert.match(String(fault), /has lost the sale 1000/);
