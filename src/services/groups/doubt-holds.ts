@@ -29,7 +29,7 @@ const HOLD = { name: `${MODERATION}.hold`, shape: moderation.commands['hold'] } 
 /** More would leave a note no room for what has happened. */
 const NAMED_PARTNERS_MAX = 8;
 const BY = 'accepted loss';
-const REASON = 'A server failure has interrupted one of your trades. Staff will check your goods.';
+const REASON = 'A server failure may have changed your goods. Staff will check them.';
 const WAITING =
   "Goods that a loss may have doubled aren't held yet. That needs a leader for the accounts: see `bluemarble status`";
 
@@ -112,6 +112,6 @@ function partnersText(partners: readonly number[]): string {
 function noteOf(known: Listed | undefined, doubts: readonly Doubt[]): string {
   const before = known === undefined ? '' : known.by === BY ? known.note : `Also held by ${known.by}: ${known.note}`;
   const lines = doubts.map(({ player, partners, what }) => `Player ${player}${partnersText(partners)}: ${what}.`);
-  const note = [before, ...lines.filter((line) => !before.includes(line))].join(' ').trim();
+  const note = [before, ...[...new Set(lines)].filter((line) => !before.includes(line))].join(' ').trim();
   return note.length <= NOTE_MAX ? note : `${note.slice(0, NOTE_MAX - 3).toWellFormed()}...`;
 }

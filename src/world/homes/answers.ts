@@ -12,7 +12,7 @@ import { isOutdated, type Outcome } from './jobs.ts';
 import { post } from './letters.ts';
 import { isCall, NEW_JOB, remove } from './lines.ts';
 import type { Shard } from './shard.ts';
-import { noteReceipt } from './receipts.ts';
+import { noteReceipts } from './receipts.ts';
 import { keepSeed } from './draws.ts';
 import { isBagNumber } from '../../wire/economy/bags.ts';
 
@@ -28,7 +28,7 @@ export function finish(shard: Shard, job: Job, outcome: Outcome): void {
     'only work that somebody repeats is undone',
   );
   remove(shard, job);
-  if (outcome.result === 'decided') noteReceipt(shard, job, outcome.players);
+  if (outcome.result === 'decided') noteReceipts(shard, job, outcome.players);
   if (job.sender !== 0) return answerShard(shard, job, outcome);
   invariant(
     outcome.result === 'decided' || outcome.result === 'undone',

@@ -264,8 +264,15 @@ function dealTables(undoLog: UndoLog) {
   };
 }
 
-const receiptColumns = { place: name, origin: count, arrivedMs: count, rule: name, players: list(count, MANY) };
-/** A receipt says that work of another log has touched these players. */
+const receiptColumns = {
+  place: name,
+  log: count,
+  atMs: count,
+  rule: name,
+  isSent: boolean(),
+  players: list(count, MANY),
+};
+/** A receipt names the players of work that came from another realm's log, or was sent there. */
 export type Receipt = RowOf<typeof receiptColumns>;
 
 /** They take no saved bytes while they're empty. */
@@ -274,7 +281,7 @@ function lossTables(undoLog: UndoLog) {
     /** A home lists its claims, and the hub the highest of each player (`lost-moves.ts`). */
     claims: createTable({ ...OF_PLAYERS, name: 'claims', columns: { player: count, ticket: count } }, undoLog),
     receipts: createTable(
-      { ...OWN, name: 'receipts', columns: receiptColumns, key: 'place', isOrdered: true, by: ['origin'] },
+      { ...OWN, name: 'receipts', columns: receiptColumns, key: 'place', isOrdered: true, by: ['log'] },
       undoLog,
     ),
     lostTimes: createTable(

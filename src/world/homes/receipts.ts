@@ -1,7 +1,8 @@
-// Remembers whom the work of other realms has touched, and doubts those players if such a realm goes back.
+// Remembers the players of work that has passed between realms, and doubts them if the other realm goes back.
 //
-// A restored realm runs its timers again, and sends their events a second time. No deal shows that, because no slot of
-// that realm has left it. `answers.ts` notes each job that ends, and an accepted loss names the lost times.
+// A restored realm runs its timers again, and sends their events a second time. It also lacks the events that it took
+// in its lost seconds. No deal shows either, because no slot has travelled.
+// `answers.ts` notes each job that ends, and an accepted loss names the lost times.
 import type { LostTime } from '../../wire/economy/homes.ts';
 import { realmWithLog } from '../../wire/topology/realms.ts';
 import { isRevised } from '../core/revision.ts';
@@ -22,25 +23,29 @@ const DOUBTED_MAX = 16_384;
 const MARGIN_MS = 1_000;
 
 /** Call it for each decided job. `touched` is missing if another log has decided it. */
-export function noteReceipt(shard: Shard, { id, sender, work }: Job, touched: ReadonlySet<number> | undefined): void {
+export function noteReceipts(shard: Shard, job: Job, touched: ReadonlySet<number> | undefined): void {
+  const { id, sender, sentTo, work } = job;
+  const { player, rule } = work;
   // A home gets its own work only from its own realm. Nobody repeats a call that has an answer.
-  if ((sender === 0 && !shard.isHub) || isCall(work)) return;
-  const origin = work.origin || sender;
-  if (!isOfOtherRealm(shard, origin)) return;
-  const players = new Set([work.player, ...(touched ?? [])].filter((player) => player > 0));
-  if (players.size === 0) return;
+  if ((sender !== 0 || shard.isHub) && !isCall(work) && isOfOtherRealm(shard, work.origin || sender)) {
+    const players = [...new Set([player, ...(touched ?? [])])].filter((each) => each > 0);
+    const atMs = id === NEW_JOB ? shard.nowMs : serialMs(id);
+    if (players.length > 0) keep(shard, { log: work.origin || sender, atMs, rule, isSent: false, players });
+  }
+  // A resident's slot has deals instead.
+  if (work.kind === 'event' && player > 0 && isOfOtherRealm(shard, sentTo) && !shard.isResident(player))
+    keep(shard, { log: sentTo, atMs: shard.nowMs, rule, isSent: true, players: [player] });
+}
+
+function keep(shard: Shard, made: Omit<Receipt, 'place'>): void {
   const { nowMs, state } = shard;
-  const receipt = {
-    place: placeIn(origin, nextSerial(state, nowMs)),
-    origin,
-    arrivedMs: id === NEW_JOB ? nowMs : serialMs(id),
-    rule: work.rule,
-    players: players.size > PLAYERS_MAX ? [] : [...players],
-  };
-  if (isLost(state.lostTimes, receipt)) return doubtReceipt(shard, receipt);
+  const { log, players } = made;
+  const place = placeIn(log, nextSerial(state, nowMs));
+  const receipt = { ...made, place, players: players.length > PLAYERS_MAX ? [] : players };
+  if (isLost(state.lostTimes, receipt)) return doubtAll(shard, [receipt]);
   state.receipts.insert(receipt);
-  if (state.receipts.count('origin', origin) > RECEIPTS_MAX)
-    state.receipts.delete((firstIn<Receipt>(state.receipts, origin) ?? receipt).place);
+  if (state.receipts.count('log', log) > RECEIPTS_MAX)
+    state.receipts.delete((firstIn<Receipt>(state.receipts, log) ?? receipt).place);
 }
 
 function isOfOtherRealm({ here, number }: Shard, log: number): boolean {
@@ -59,24 +64,26 @@ export function takeLostTimes(shard: Shard, times: readonly LostTime[]): void {
   // A shard that has gone back with those logs has lost the effects too.
   const others = times.filter(({ logs }) => !logs.includes(shard.number));
   for (const [id, time] of others.entries()) lostTimes.insert({ ...time, id });
-  const doubted = new Map<string, Receipt>();
-  for (const origin of new Set(others.flatMap(({ logs }) => logs))) {
-    const lost = receipts.by('origin', origin).filter((each) => isLost(others, each) && !isLost(known, each));
-    if (lost.length === RECEIPTS_MAX) countUnnamed(shard, 1);
-    for (const receipt of lost) doubted.set(`${receipt.rule} ${receipt.players.join()}`, receipt);
-  }
-  for (const receipt of doubted.values().take(DOUBTED_MAX)) doubtReceipt(shard, receipt);
-  countUnnamed(shard, doubted.size - DOUBTED_MAX);
+  const lost = [...new Set(others.flatMap(({ logs }) => logs))].flatMap((log) => {
+    const found = receipts.by('log', log).filter((each) => isLost(others, each) && !isLost(known, each));
+    if (found.length === RECEIPTS_MAX) countUnnamed(shard, 1);
+    return found;
+  });
+  const groups = Map.groupBy(lost, ({ rule, isSent, players }) => `${rule} ${isSent} ${players.join()}`);
+  for (const alike of groups.values().take(DOUBTED_MAX)) doubtAll(shard, alike);
+  countUnnamed(shard, groups.size - DOUBTED_MAX);
 }
 
-function isLost(times: Iterable<LostTime>, { origin, arrivedMs }: Receipt): boolean {
+function isLost(times: Iterable<LostTime>, { log, atMs }: Receipt): boolean {
   return Iterator.from(times).some(
-    ({ logs, fromMs, toMs }) => arrivedMs > fromMs - MARGIN_MS && arrivedMs <= toMs && logs.includes(origin),
+    ({ logs, fromMs, toMs }) => atMs > fromMs - MARGIN_MS && atMs <= toMs && logs.includes(log),
   );
 }
 
-function doubtReceipt(shard: Shard, { players, rule }: Receipt): void {
-  const [player, ...partners] = players;
+/** The receipts differ only in their times and logs. */
+function doubtAll(shard: Shard, alike: readonly Receipt[]): void {
+  const [{ players: [player, ...partners] = [], rule = '', isSent = false } = {}] = alike;
   if (player === undefined) return countUnnamed(shard, 1);
-  doubt(shard, { player, partners, what: `${rule} may have run twice` });
+  const runs = alike.length === 1 ? `a run of ${rule}` : `${alike.length} runs of ${rule}`;
+  doubt(shard, { player, partners, what: `${runs} may ${isSent ? 'be lost' : 'count twice'}` });
 }

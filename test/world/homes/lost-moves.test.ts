@@ -149,6 +149,26 @@ test("a traveller keeps their later play if the hub's site is restored twice fro
   assert.deepEqual([homes.holderOf(1).number, itemsOf().includes(item)], [asia.number, true]);
 });
 
+test('a later loss of any site raises none of the doubts that staff have settled', () => {
+  const { homes, hub, eu, asia, us, move } = planet('eu');
+  accept(
+    homes,
+    losesSite(homes, [hub, eu], () => move(asia)),
+  );
+  recover(homes);
+  closeDoubts(homes);
+  for (const site of [[hub, eu], [asia], [us]]) {
+    recover(homes);
+    homes.pass(1_000);
+    accept(
+      homes,
+      losesSite(homes, site, () => {}),
+    );
+    recover(homes);
+    assert.deepEqual(homes.shards.flatMap(doubtsOf), []);
+  }
+});
+
 test('the other realms play on while they wait for the restored one', () => {
   const { homes, us } = planet();
   const loss = losesSite(homes, [us], () => {});

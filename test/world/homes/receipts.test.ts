@@ -29,9 +29,22 @@ for (const [where, player] of [
     );
     farm.settle();
     assert.deepEqual(namedIn(farm), [player]);
-    assert.partialDeepStrictEqual(farm.shards.flatMap(doubtsOf), [{ what: 'farm on field.dug may have run twice' }]);
+    assert.partialDeepStrictEqual(farm.shards.flatMap(doubtsOf), [
+      { what: 'a run of farm on field.dug may count twice' },
+    ]);
   });
 }
+
+test('a realm names the traveller whose events another realm has taken, and then lost', () => {
+  const { farm, dig } = realms();
+  accept(
+    farm,
+    losesSite(farm, [farm.shards[2]], () => [farm.ask(4, 'field.dig', alone(2), farm.region), dig(2), dig(3), dig(4)]),
+  );
+  farm.settle();
+  assert.deepEqual(namedIn(farm), [2]);
+  assert.partialDeepStrictEqual(farm.shards.flatMap(doubtsOf), [{ what: '2 runs of farm on field.dug may be lost' }]);
+});
 
 test('no timer passes goods on from a named player before their hold', () => {
   const { farm, dig, site } = realms();
@@ -82,7 +95,14 @@ test('a shard accepts the loss of many busy zones, and counts the receipts that 
   for (let origin = 900; origin < 913; origin++) {
     loss.lostTimes[0]?.logs.push(origin);
     for (let at = 1; at < RECEIPTS_MAX; at++)
-      receipts.insert({ place: `${origin} ${at}`, origin, arrivedMs: loss.atMs, rule: `rule${origin}`, players: [at] });
+      receipts.insert({
+        place: `${origin} ${at}`,
+        log: origin,
+        atMs: loss.atMs,
+        isSent: false,
+        rule: `rule${origin}`,
+        players: [at],
+      });
     undoLog.commit();
   }
   accept(farm, loss);
