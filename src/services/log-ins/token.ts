@@ -8,7 +8,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import type { Secrets } from '../../runtime/ports.ts';
 import type { OpenedSession } from '../../wire/calls/calls.ts';
 import { SESSION_OPEN_MS } from '../../system/accounts.ts';
-import { type KeptSessions, type Rewind, tokenRuleOf } from '../topology/rewind.ts';
+import { bySignature, type Rewind, tokenRuleOf } from '../topology/rewind.ts';
 
 const TOKEN_VERSION = 1;
 /** With the shard of the economy in which the player lived at log-in. */
@@ -79,13 +79,23 @@ function signingFor(secrets: Signer, rewind: string | null): Signer {
 
 /** As `readToken`, and `undefined` also for a token whose session the rewind has lost. */
 export function readTokenSince(secrets: Signer, token: string, rewind: Rewind | undefined): TokenFacts | undefined {
-  const read = ({ signedFor, fromMs, toMs }: KeptSessions): TokenFacts | undefined => {
-    const facts = readToken(signingFor(secrets, signedFor), token);
-    const openedMs = Math.max(0, (facts?.expiresAtMs ?? 0) + (facts?.shorterByMs ?? 0) - SESSION_OPEN_MS);
-    return openedMs >= fromMs && openedMs <= toMs ? facts : undefined;
-  };
+  return readWithSigner(secrets, token, rewind)?.facts;
+}
+
+function readWithSigner(
+  secrets: Signer,
+  token: string,
+  rewind: Rewind | undefined,
+): { readonly facts: TokenFacts; readonly signer: Signer } | undefined {
   const { kept, ...since } = tokenRuleOf(rewind);
-  return read({ ...since, toMs: Infinity }) ?? (kept ? read(kept) : undefined);
+  for (const { signedFor, fromMs, toMs } of [{ ...since, toMs: Infinity }, ...bySignature(kept)]) {
+    const signer = signingFor(secrets, signedFor);
+    const facts = readToken(signer, token);
+    if (facts === undefined) continue;
+    const openedMs = Math.max(0, facts.expiresAtMs + (facts.shorterByMs ?? 0) - SESSION_OPEN_MS);
+    if (openedMs >= fromMs && openedMs <= toMs) return { facts, signer };
+  }
+  return undefined;
 }
 
 /** Text that only this world can have made; the first byte of the facts says what it is. */
@@ -127,11 +137,8 @@ export function withHome(
   rewind: Rewind | undefined,
   shard: number,
 ): string | undefined {
-  const facts = readTokenSince(secrets, token, rewind);
-  const { signedFor, kept } = tokenRuleOf(rewind);
-  const signers = [signedFor, kept?.signedFor ?? null].map((id) => signingFor(secrets, id));
-  const signer = signers.find((each) => readToken(each, token) !== undefined);
-  return facts && signer && issueToken(signer, { ...facts, shard, isHome: true, isUnplaced: false });
+  const read = readWithSigner(secrets, token, rewind);
+  return read && issueToken(read.signer, { ...read.facts, shard, isHome: true, isUnplaced: false });
 }
 
 function readFacts(bytes: Uint8Array): TokenFacts | undefined {

@@ -2,9 +2,10 @@
 //
 // The topology holds it, so every node and every machine that joins later knows it. Gateways then refuse lost tokens,
 // and have the numbers of players jump ahead (`log-ins/rewind-guard.ts`).
+import { SESSION_OPEN_MS } from '../../system/accounts.ts';
 import { LOST_TIMES_MAX, type LostTime, lostTimes } from '../../wire/economy/homes.ts';
 import { LOSS_PREFIX } from '../../wire/staff/outside-call.ts';
-import { boolean, integer, nullable, object, oneOf, type Schema, text } from '../../wire/schema.ts';
+import { boolean, integer, list, nullable, object, oneOf, type Schema, text } from '../../wire/schema.ts';
 
 export interface Rewind {
   readonly cause: 'backup' | 'loss';
@@ -53,7 +54,8 @@ export interface MomentRestore extends Omit<Branch, 'at'> {
   readonly silent?: readonly Omit<LostTime, 'toMs'>[];
 }
 
-export interface KeptSessions {
+/** The sessions whose tokens have one signature. */
+export interface SignedSessions {
   /** The rewind that their tokens were signed for. `null` if the world had none. */
   readonly signedFor: string | null;
   /** They were opened between these times, in Unix ms. */
@@ -61,6 +63,17 @@ export interface KeptSessions {
   readonly toMs: number;
 }
 
+/** The sessions that a restore keeps. Its own fields describe those since the rewind before. */
+export interface KeptSessions extends SignedSessions {
+  /** Earlier restores have kept these, the latest first. A token keeps its signature for as long as its session lasts. */
+  readonly earlier?: readonly SignedSessions[];
+}
+
+/**
+ * A session outlives this many restores of the accounts. Then its player logs in again. Only the restores of one day
+ * count, and each costs a forged token one more check of its signature.
+ */
+export const RESTORES_OUTLIVED_MAX = 32;
 /** Clocks differ, so a backup's last entry may seem this much later than the backup. */
 const SKEW_MS_MAX = 5_000;
 /** The ID of a loss names the last restore, behind this mark. */
@@ -70,7 +83,19 @@ const FOUNDING = 'founding';
 const id = text(1, 64);
 const time = integer(0, Number.MAX_SAFE_INTEGER);
 
-const keptSessions = nullable(object({ signedFor: nullable(id), fromMs: time, toMs: time }));
+const signed = { signedFor: nullable(id), fromMs: time, toMs: time };
+const withEarlier = object({ ...signed, earlier: nullable(list(object(signed), RESTORES_OUTLIVED_MAX - 1)) });
+
+const keptSessions = nullable<KeptSessions>({
+  ...withEarlier,
+  parse: (input, path) => withoutEmptyEarlier(withEarlier.parse(input, path)),
+  encode: (writer, value) => withEarlier.encode(writer, { earlier: null, ...value }),
+  decode: (reader) => withoutEmptyEarlier(withEarlier.decode(reader)),
+});
+
+function withoutEmptyEarlier({ earlier, ...latest }: ReturnType<typeof withEarlier.parse>): KeptSessions {
+  return earlier === null || earlier.length === 0 ? latest : { ...latest, earlier };
+}
 
 const withBranch = object({
   cause: oneOf(['backup', 'loss']),
@@ -150,9 +175,23 @@ export function rewindToBackup(takenAtMs: number, nowMs: number, before?: Rewind
   return { cause: 'backup', id: `backup-${takenAtMs}`, atMs: nowMs, kept, keepsKeys: false, ...lasting };
 }
 
+/** Returns the sessions that were valid under `before`, and opened by `toMs`. So no ended session comes back. */
 function sessionsUntil(toMs: number, before: Rewind | undefined): KeptSessions {
-  const { signedFor, fromMs } = tokenRuleOf(before);
-  return { signedFor, fromMs, toMs };
+  const { signedFor, fromMs, kept } = tokenRuleOf(before);
+  const earlier = bySignature(kept)
+    // This restore may go back further than an earlier one.
+    .map((sessions) => ({ ...sessions, toMs: Math.min(sessions.toMs, toMs) }))
+    // The restored time decides which have expired, because all machines agree on it.
+    .filter((sessions) => sessions.fromMs <= sessions.toMs && sessions.toMs + SESSION_OPEN_MS >= toMs)
+    .slice(0, RESTORES_OUTLIVED_MAX - 1);
+  return withoutEmptyEarlier({ signedFor, fromMs, toMs, earlier });
+}
+
+/** Lists the kept sessions of each signature, the latest first. */
+export function bySignature(kept: KeptSessions | null): readonly SignedSessions[] {
+  if (kept === null) return [];
+  const { earlier = [], ...latest } = kept;
+  return [latest, ...earlier];
 }
 
 export function tokenRuleOf(rewind: Rewind | undefined): TokenRule {

@@ -3,6 +3,7 @@
 // `realm-run.ts` calls it. The world ships its backup to a bucket in memory, and each new node fetches from there.
 import { invariant } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
+import type { Bucket } from '../../runtime/ports.ts';
 import { findLogsAt } from '../../services/backup/logs-at-moment.ts';
 import { listBackup } from '../../services/backup/reader.ts';
 import { type RestoreRealm, siteNodes } from '../../services/changes/restored-realm.ts';
@@ -34,12 +35,14 @@ export class SiteLoss {
   readonly #game: SimulatedGame;
   readonly #plan: SiteLossPlan;
   readonly #note: (what: string) => void;
-  readonly #bucket = new MemoryBucket();
+  readonly #bucket: Bucket;
 
-  /** Call it before the game starts. */
+  /** Call it before the game starts. The losses of one game share a bucket. */
   constructor(game: SimulatedGame, plan: SiteLossPlan, note: (what: string) => void) {
     [this.#game, this.#plan, this.#note, this.realm] = [game, plan, note, plan.realm];
-    game.judged.cluster.world.backup = { bucket: this.#bucket, limits: undefined };
+    const { world } = game.judged.cluster;
+    this.#bucket = world.backup?.bucket ?? new MemoryBucket();
+    world.backup = { bucket: this.#bucket, limits: undefined };
   }
 
   /** Resolves once the bucket has a moment. */
