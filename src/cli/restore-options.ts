@@ -15,6 +15,7 @@ import { startTogether } from '../host/backup/start-together.ts';
 import { UnusableMoment } from '../host/backup/world-versions.ts';
 import { startFirstBackup } from '../host/growth/first-backup.ts';
 import type { PastTime } from '../host/core/past-time.ts';
+import { checkRestoredStart, type RestoredStart } from '../host/restored-start.ts';
 import type { RunPorts } from '../host/run.ts';
 import { runUp, type UpOptions } from '../host/up.ts';
 import { findWorld } from '../host/core/world-folder.ts';
@@ -31,6 +32,8 @@ export interface BackupOptions extends Pick<UpOptions, 'folder' | 'only' | 'topo
   readonly isExisting: boolean;
   readonly isDryRun: boolean;
   readonly isTogether: boolean;
+  /** The start that follows the restore. */
+  readonly start: RestoredStart;
 }
 
 /** Says how the start goes on. */
@@ -106,7 +109,8 @@ async function beginFrom(address: string, options: BackupOptions, ports: RunPort
   }
   if (at !== undefined || options.isSealed)
     throw new StartError(`${address} has no continuous backup, which --at and --trial need. Check the address.`);
-  ports.terminal.note(`${await beginFromBackup({ backup: address, folder, only, again }, ports)}\n`);
+  const checkStart = (draft: string): Promise<void> => checkRestoredStart(draft, options.start, ports);
+  ports.terminal.note(`${await beginFromBackup({ backup: address, folder, only, again, checkStart }, ports)}\n`);
   return undefined;
 }
 

@@ -190,11 +190,6 @@ async function start(options: UpOptions, script: string): Promise<void> {
   const { at, again, trial: isSealed, replace: replaces, existing: isExisting, together: isTogether } = options;
   const from = { ...settings, address: backup, at, again, isSealed, replaces, isExisting, isDryRun, isTogether };
   const { fillFolder, runFilled } = await import('./restore-options.ts');
-  const filled = await fillFolder({ ...from, revertsAccess: options.revertAccess }, ports);
-  if (isDryRun) {
-    process.exitCode = await dryRun(settings, ports);
-    return;
-  }
   const run = {
     ...settings,
     bots,
@@ -209,7 +204,14 @@ async function start(options: UpOptions, script: string): Promise<void> {
     acceptsLossOf: options.acceptLoss,
     keepsPublished: options.keepPublished,
   };
-  process.exitCode = await besidePage(options, (servePage) => runFilled({ ...run, servePage }, filled, ports));
+  const tryPage = (basePort: number | undefined): Promise<number> =>
+    besidePage(options, async (servePage) => {
+      await servePage?.(basePort);
+      return 0;
+    });
+  const filled = await fillFolder({ ...from, revertsAccess: options.revertAccess, start: { ...run, tryPage } }, ports);
+  if (isDryRun) process.exitCode = await dryRun(settings, ports);
+  else process.exitCode = await besidePage(options, (servePage) => runFilled({ ...run, servePage }, filled, ports));
 }
 
 async function checkNewFile(read: WorldFile): Promise<void> {

@@ -92,7 +92,8 @@ async function waitForLeftovers(world: World, clock: Clock): Promise<void> {
   );
 }
 
-async function checkPorts({ topology, basePort, here }: World): Promise<void> {
+/** Throws `StartError` if a local node can't open its ports. */
+export async function checkPorts({ topology, basePort, here }: World): Promise<void> {
   // A spare node reports a taken port by itself, and the world starts without it.
   for (const { name, host, peerPort, httpPort } of topology.nodes.filter((node) => !isSpare(topology, node))) {
     // Those of a node on another machine are none of ours.

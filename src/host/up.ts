@@ -2,7 +2,7 @@
 //
 // The CLI calls `runUp`. In order: wait for what a booting machine lacks (`booting.ts`), claim the folder (`claim.ts`),
 // try what changes in the world (`change-trial.ts`), start the nodes, let the crowd in, watch, and end everything the
-// other way round (`run.ts`).
+// other way round (`run.ts`). `restored-start.ts` tries the same steps before a restore closes the old world.
 import { supervisorOf } from '../adapters/node/processes/control.ts';
 import { hasFile } from '../adapters/node/files/process-files.ts';
 import { StartError } from '../adapters/node/start-error.ts';
@@ -166,7 +166,7 @@ function whyPassedOver({ here, topology }: World): string {
 }
 
 /** Throws `StartError` for members that can't be given up by a start. */
-function refuseLoss({ here, topology }: World, names: readonly string[] = []): void {
+export function refuseLoss({ here, topology }: World, names: readonly string[] = []): void {
   refuseUnknown(topology, names);
   const isNamed = (id: NodeId): boolean => topology.nodes.some((node) => node.id === id && names.includes(node.name));
   const emptied = topology.groups.find(({ members }) => members.every(isNamed));

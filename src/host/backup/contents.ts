@@ -26,7 +26,7 @@ import { copiedWorld, noteRewind, restoreIdOf } from './backup-rewind.ts';
 import { OWNER } from './bucket-files.ts';
 import { unpackCopy } from './from-copy.ts';
 import { incarnationsIn, renewIncarnations } from './old-incarnations.ts';
-import { replaceOldWorld } from './old-world.ts';
+import { type Replacement, replaceOldWorld } from './old-world.ts';
 import type { RestorePorts } from './write-moment.ts';
 import { COPY_KNOWS_NO_WORK } from './lost-work-lines.ts';
 import { orRefuse } from '../core/refusals.ts';
@@ -143,7 +143,7 @@ const KEYS_GO_ON =
   'A release before 0.2.0 made this backup, so keys that were revoked since then work again. ' +
   'Look at `bluemarble access keys` and `bluemarble access staff`, and revoke them again.';
 
-export interface BeginOptions {
+export interface BeginOptions extends Pick<Replacement, 'checkStart'> {
   readonly backup: string;
   /** The world's folder. */
   readonly folder: string;
@@ -164,7 +164,8 @@ export interface BeginOptions {
  * 3. The nodes turn away one that was started with its folder of the old world, which remembers a future that the others
  *    never had.
  * Returns the warnings for the operator.
- * Throws `StartError` for a folder that has a world, a backup that is not whole, and an old world that still runs.
+ * Throws `StartError` for a folder that has a world, a backup that is not whole, an old world that still runs,
+ * and a start that `checkStart` refuses.
  */
 export async function beginFromBackup(options: BeginOptions, ports: RestorePorts): Promise<string> {
   const { backup, folder } = options;
@@ -201,7 +202,7 @@ async function writeDraft(
   options: BeginOptions,
   ports: RestorePorts,
 ): Promise<void> {
-  const { backup, only, again, replace = replaceOldWorld } = options;
+  const { backup, only, again, checkStart, replace = replaceOldWorld } = options;
   const { takenAtMs, takenIn } = contents;
   const hasNodeFiles = contents.format === NODE_FILES_FORMAT;
   removeFolder(draft);
@@ -220,7 +221,8 @@ async function writeDraft(
     for (const node of contents.nodes) if (!others.includes(node)) renewIncarnations(`${draft}/${node}`, name, former);
   }
   const copy = copiedWorld(draft);
-  const oldId = await replace({ copy, takenIn: takenIn ?? undefined, restore: restoreIdOf(takenAtMs, suffix) }, ports);
+  const replacement = { copy, takenIn: takenIn ?? undefined, restore: restoreIdOf(takenAtMs, suffix), checkStart };
+  const oldId = await replace(replacement, ports);
   // Several machines would each choose another rank, and clients would then refuse some of this world's gateways.
   const backupId = isSingle && oldId !== undefined ? restoredId(oldId, branch, ports.clock.wallMs()) : undefined;
   // Today's nodes begin without incarnations. So only a branch keeps them apart from the old world until they have met.

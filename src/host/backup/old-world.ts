@@ -2,7 +2,7 @@
 //
 // `contents.ts` calls it when the draft is whole. It looks in the world's former folder, at its nodes' addresses, and in
 // its buckets. A copy is the last resort, so a bucket that fails only causes a warning.
-// Invariant: no bucket gets another owner until all places have been asked.
+// Invariant: no bucket gets another owner until all places have been asked, and the copy is known to start.
 import { openBucket, type OpenedBucket } from '../../adapters/buckets/open.ts';
 import { hasFile } from '../../adapters/node/files/process-files.ts';
 import { loadWorldKey, markOfKey } from '../../adapters/node/keys/world-key.ts';
@@ -38,6 +38,8 @@ export interface Replacement {
   readonly takenIn: string | undefined;
   /** Other machines may already run the world of this restore. Its rewind has this ID. */
   readonly restore: string;
+  /** Throws `StartError` if the copy couldn't start. */
+  readonly checkStart?: ((draft: string) => Promise<void>) | undefined;
 }
 
 /**
@@ -50,6 +52,8 @@ export async function replaceOldWorld(replacement: Replacement, ports: RestorePo
   if (former !== undefined) await refuseRunningFolder(former);
   const known = [copy.topology, ...(former === undefined ? [] : [former.topology])];
   await refuseAnsweringNodes(known, restore);
+  // An old world that runs here has the same ports, and its own refusal says more.
+  await replacement.checkStart?.(copy.folder);
   const owners = await takeBuckets(known, keyIn(copy.folder), ports);
   const ids = [...owners, ...known.flatMap(({ backupId }) => backupId ?? [])];
   return ids.toSorted((a, b) => (rankForClients(a) ?? -1) - (rankForClients(b) ?? -1)).at(-1);

@@ -91,13 +91,15 @@ export function lacksWholeKey(key: Uint8Array, { nodes }: Topology, names: reado
  */
 export function loadNodeCredentials(o: {
   readonly folder: string;
+  /** A restore's draft may have the key that is about to move into the folder. */
+  readonly keyFile?: string;
   readonly topology: Topology;
   readonly name: string;
   readonly letsPlain: boolean;
 }): NodeCredentials {
   const { folder, topology, name } = o;
   const { world } = topology;
-  const file = `${folder}/world.key`;
+  const file = o.keyFile ?? `${folder}/world.key`;
   // Links that leave this machine can be intercepted.
   const isFar = topology.nodes.some(({ host }) => !isLoopback(host));
   const key = isFar ? loadWorldKey(file) : loadOrCreateWorldKey(file);

@@ -34,7 +34,9 @@ async function refusalOf(t: TestContext, address: string, own: Partial<BackupOpt
   const ports = { clock: new VirtualClock(), terminal: { note() {} } } as unknown as RunPorts;
   const absent = { at: undefined, again: undefined, only: undefined, topologyFile: undefined };
   const off = { isSealed: false, isExisting: false, isDryRun: false, isTogether: false };
-  const line = { ...absent, ...off, address, folder: join(studioFolder(t), 'world'), isService: true, ...own };
+  // Only the restore of a one-time copy tries the start.
+  const start = {} as BackupOptions['start'];
+  const line = { ...absent, ...off, start, address, folder: join(studioFolder(t), 'world'), isService: true, ...own };
   const error: unknown = await fillFolder(line, ports).catch((cause: unknown) => cause);
   assert.ok(error instanceof StartError, String(error));
   return error.message;

@@ -1,7 +1,7 @@
 // The restore of a one-time backup looks for the old world in its folder, at its nodes, and in its buckets.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
@@ -17,6 +17,8 @@ import { markLeft } from '../../../src/host/backup/left-backup.ts';
 import { replaceOldWorld } from '../../../src/host/backup/old-world.ts';
 import { withBackupAt } from '../../../src/host/backup/past-world.ts';
 import { findWorld, saveWorld } from '../../../src/host/core/world-folder.ts';
+import { checkRestoredStart } from '../../../src/host/restored-start.ts';
+import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { isSuperseded, mayWrite, worldRankOf } from '../../../src/services/backup/backup-id.ts';
 import { rewindToMoment } from '../../../src/services/topology/rewind.ts';
 import { parseTopology, type Topology } from '../../../src/services/topology/topology.ts';
@@ -129,6 +131,62 @@ test('only a copy on one machine outranks the old world for clients, and none ma
     assert.deepEqual(worldRankOf(restored), only ? undefined : { origin: 'a', rank: 9_000_000_001 });
     assert.deepEqual([restored.backup, mayWrite(restored.backupId, await ownerOf(address))], [undefined, false]);
   }
+});
+
+/** Returns a copy without logs, and a check that its restore is refused with the bucket and the folder as they were. */
+async function unstartable(t: TestContext) {
+  const [address, basePort, folder] = [await bucketOf(t, 'a'), await freeBasePort(), folderOf(t)];
+  const whole = withAllFeatures(parseTopology(smallTopology({ basePort, gateways: 0 })), []);
+  const { folder: backup, topology } = await worldOf(t, { ...whole, operatorPort: basePort, ...backupTo(address) });
+  const files = [withChecksum(backup, 'world.json')];
+  const contents = { format: 1, world: topology.world, takenAtMs: 5, heldMs: 0, nodes: [], away: [], files };
+  writeFileSync(join(backup, 'backup.json'), JSON.stringify(contents));
+  const refuses = async (why: RegExp, ...words: string[]): Promise<void> => {
+    const before = readdirSync(address, { recursive: true });
+    const { code, err } = await runCommand(['up', '--backup', backup, '--replace', '--data', folder, ...words]);
+    assert.deepEqual([code, await ownerOf(address), readdirSync(address, { recursive: true })], [2, 'a', before], err);
+    assert.match(err, why);
+    assert.ok(!existsSync(join(folder, 'world.json')), 'the same command can be repeated');
+  };
+  const occupy = async (port: number): Promise<void> => {
+    const server = createServer((_, answer) => answer.end('{}')).listen(port, '127.0.0.1');
+    t.after(() => server.close().closeAllConnections());
+    await once(server, 'listening');
+  };
+  return { basePort, folder, refuses, occupy };
+}
+
+test("a copy that can't start on its machine is refused before it closes the old world", async (t) => {
+  const { basePort, folder, refuses, occupy } = await unstartable(t);
+  await refuses(/nowhere/, '--only', 'nowhere');
+  await refuses(/nowhere/, '--accept-loss', 'nowhere');
+  await refuses(/missing\.ts/, '--world', `${folder}-missing.ts`);
+  await refuses(/missing-page/, '--page', `${folder}-missing-page`);
+  await refuses(/doesn't have the world's key/, '--only', 'west');
+  await occupy(basePort + 21);
+  await refuses(/east can't let players in .*--players-port/, '--players-port', String(basePort + 20));
+  await occupy(basePort + 54);
+  await refuses(new RegExp(`Port ${basePort + 54} is in use`));
+});
+
+test("a machine of several is refused before it closes the old world, if the supervisor's port is taken", async (t) => {
+  const { basePort, folder, refuses, occupy } = await unstartable(t);
+  mkdirSync(folder, { recursive: true });
+  loadOrCreateWorldKey(join(folder, 'world.key'));
+  await occupy(basePort);
+  await refuses(/supervisor can't listen/, '--only', 'west');
+});
+
+test('a copy with nodes on other machines names --only, and the continuous backup', async (t) => {
+  // The check only tries to listen at this address, which is reserved for documents.
+  const { folder, topology } = await worldOf(t, backupTo('/backups/live'));
+  const nodes = topology.nodes.map((node) => ({ ...node, host: '192.0.2.1' }));
+  saveWorld({ folder, basePort: 7400, topology: withAllFeatures({ ...topology, nodes }, []) });
+  const unset = { topologyFile: undefined, worldFile: undefined, basePort: undefined, trialMs: undefined };
+  await assert.rejects(
+    checkRestoredStart(folder, { ...unset, folder: folderOf(t), tryPage: async () => {} }, PORTS),
+    /other machines: 192\.0\.2\.1.*--only global-1,.*up --backup \/backups\/live --replace/,
+  );
 });
 
 test(
