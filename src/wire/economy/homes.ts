@@ -77,7 +77,7 @@ const audit = object({
   /** `holdings.audit` counts both as minted: the items that a home has numbered, and those that have come back or in. */
   itemsMade: count,
   itemsArrived: count,
-  /** A log has lost entries within the last week, so these players may have lost or gained goods. */
+  /** A log has lost entries within the last week, so these players may have lost or gained goods. A release ends that. */
   repaired: list(count, MANY),
   /** Counts the lost deals whose players no shard remembers. It's 0 again a week later. */
   unnamed: count,

@@ -241,6 +241,7 @@ export interface HoldingsTotals {
 export interface HomeView extends Pick<HomesStanding, 'waiting' | 'late' | 'loans' | 'unfit' | 'inHub'> {
   readonly shard: string;
   readonly silent: readonly string[];
+  /** A loss has put these players in doubt, and staff haven't released them yet. */
   readonly repaired: readonly number[];
   readonly unnamed: number;
 }

@@ -5,6 +5,8 @@
 import { invariant } from '../../base/errors.ts';
 import { countedIn, type Letter } from '../../wire/economy/home-letters.ts';
 import { HOMES_FACT, type HomesAudit } from '../../wire/economy/homes.ts';
+import { isInForce, SANCTIONS } from '../../wire/staff/sanction-calls.ts';
+import type { SanctionList } from '../core/sanctions.ts';
 import type { HomeTraffic } from '../division/home-hooks.ts';
 import type { Shard } from './shard.ts';
 import { playersOf, REPAIRS_MAX } from './doubts.ts';
@@ -59,7 +61,14 @@ export function countsOf(shard: Shard, nowMs: number): Omit<HomesAudit, 'standin
   const { made, arrived } = shard.ledger.slots.counts.get();
   const { repaired, doubts, loss } = shard.state;
   const { unnamed, unnamedMs, oldCopyMs } = loss.get();
-  const held = [...repaired].filter(({ atMs }) => nowMs - atMs < REPORTED_MS).map(({ player }) => player);
+  const sanctions = shard.parts.find(({ feature }) => feature.name === SANCTIONS)?.state as SanctionList | undefined;
+  // A hold without an end keeps its record after the release. A doubt that nobody could hold has only this report.
+  const isReleased = (player: number): boolean => {
+    const holds = sanctions?.of(player).filter(({ kind }) => kind === 'hold') ?? [];
+    return holds.length > 0 && !holds.some((hold) => isInForce(hold, nowMs));
+  };
+  const recent = [...repaired].filter(({ atMs }) => nowMs - atMs < REPORTED_MS);
+  const held = recent.map(({ player }) => player).filter((player) => !isReleased(player));
   return {
     log: shard.number,
     players: shard.isHub ? playersInAll(shard) : 0,

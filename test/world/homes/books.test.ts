@@ -16,6 +16,7 @@ import {
   playedWithSkew,
   totalsOf,
 } from '../../support/home-books.ts';
+import { accept, closeDoubts, loses, recover } from '../../support/lost-shards.ts';
 import { LinkedHomes, type Loose } from '../../support/linked-homes.ts';
 
 function staff(homes: LinkedHomes, call: string, args: object) {
@@ -112,6 +113,33 @@ test('status names a rule that needs the hub, and a shard that is silent', () =>
   const view = homesIn([audit], { groups: homes.shards.map(({ here }): Loose => here) });
   assert.equal(view[0]?.inHub.find(({ rule }) => rule === 'forge.rob')?.count, 1);
   assert.match(homeTroubles(view)[0]?.text ?? '', /^economy-3 doesn't answer/);
+});
+
+test('status names a player in doubt until staff release them', () => {
+  const homes = forgeHomes();
+  loses(homes.shards[1], () => homes.play(1, 'forge.rob', { from: [2] }));
+  accept(homes);
+  const [player = 0, ...others] = recover(homes);
+  const named = (): readonly number[] => {
+    const audits = homes.shards.map((log): Loose => {
+      return { group: log.here.name, applied: 1, facts: { '$homes.audit': log.query(0, '$homes.audit').value } };
+    });
+    return [...new Set(homesIn(audits, { groups: [] }).flatMap(({ repaired }) => repaired))].toSorted((a, b) => a - b);
+  };
+  let change = 0;
+  const hold = (held: number, untilMs: number | null): void => {
+    const times = { atMs: 1, untilMs, forgottenAtMs: null };
+    const list = [{ kind: 'hold', player: held, session: 0, call: '', reason: '', change: ++change, ...times }];
+    for (const log of homes.shards) log.serve('sanctions.learn', { list });
+  };
+  assert.deepEqual(named(), [player, ...others], 'they wait for their holds');
+  for (const each of named()) hold(each, null);
+  closeDoubts(homes);
+  assert.deepEqual(named(), [player, ...others]);
+  hold(player, 0);
+  assert.deepEqual(named(), others);
+  for (const each of others) hold(each, 0);
+  assert.deepEqual(named(), []);
 });
 
 function gatherings(): readonly string[] {
