@@ -48,3 +48,23 @@ test('a repeat restarts the new nodes that have failed, and a mere check does no
   assert.deepEqual((await ask([after])).restarted, ['asia-2']);
   assert.deepEqual((await ask([after], { acceptsLoss: false })).restarted, []);
 });
+
+test("a url with a lost machine's address moves to its successor, and any other stays", () => {
+  const written = ['ws://10.0.0.1:80/play', 'wss://[FD00::2]', 'wss://10.0.0.1.example.com'];
+  const [lost, successors] = [
+    ['10.0.0.1', 'fd00::2', '10.0.0.3'],
+    ['fd00::7', '10.0.0.8', '10.0.0.9'],
+  ];
+  const placed = before.nodes.map((node) => {
+    const at = nodes.indexOf(node);
+    return at < 0 ? node : { ...node, host: lost[at] ?? '', url: written[at] ?? '' };
+  });
+  const moved = nodes.map(({ id }, at) => ({ id, host: successors[at] ?? '' }));
+  const change = { kind: 'restore-realm', realm: 'asia', nodes: moved, ...moment } as const;
+  const restored = restoreRealm.edit({ ...before, nodes: placed }, change, { running: [] });
+  assert.deepEqual(typeof restored === 'string' ? restored : restored.nodes.flatMap(({ url }) => url ?? []), [
+    'ws://[fd00::7]:80/play',
+    'wss://10.0.0.8',
+    'wss://10.0.0.1.example.com',
+  ]);
+});

@@ -296,7 +296,7 @@ function nodePieces(node: NodeView, name: string): readonly Piece[] {
 function addressLines(nodes: readonly NodeView[], columns: number): readonly Line[] {
   const gateways = nodes.filter(({ playersAt }) => playersAt !== undefined);
   const nameWidth = Math.max(0, ...gateways.map(({ name }) => name.length));
-  const texts = gateways.map(({ name, playersAt }) => `${name.padEnd(nameWidth)} ${playersAt}`);
+  const texts = gateways.map(({ name, url, playersAt }) => `${name.padEnd(nameWidth)} ${url ?? playersAt}`);
   const width = Math.max(0, ...texts.map(({ length }) => length)) + 2;
   const perLine = Math.max(1, Math.floor((columns + 2) / width));
   const lines: Line[] = texts.length === 0 ? [] : [[piece('PLAYERS CONNECT TO', 'faint')]];

@@ -182,6 +182,7 @@ function nodeView(topology: Topology, facts: NodeFacts, now: Sample): NodeView {
       plan?.kind === 'region'
         ? playersAddress({ host: plan.host, httpPort: status?.playersPort ?? plan.httpPort })
         : undefined,
+    ...(plan?.url !== undefined && { url: plan.url }),
     residentBytes: status?.residentBytes,
     loopLateMsMax: status?.loopLateMsMax,
     standing: standingOf(topology, facts, now.statuses),

@@ -4,6 +4,7 @@
 // used again, so a repeat changes nothing.
 import { type NodeId, nodeId } from '../../base/id.ts';
 import { listed } from '../../base/listed.ts';
+import { ADDRESS_MAX, GATEWAY_URL } from '../../wire/clients/gateway-list.ts';
 import { integer, list, nullable, object, oneOf, text } from '../../wire/schema.ts';
 import type { RealmPlan } from '../../wire/topology/realms.ts';
 import { NODES_MAX } from '../../wire/topology/topology-calls.ts';
@@ -24,6 +25,8 @@ import { noSuchRealm } from './merged-realm.ts';
 import { type LogPlan, logsOf, restoreClauses } from './unfinished-changes.ts';
 
 const ZONES_BYTES_MAX: number = 16 * 1024 * 1024;
+/** Splits a gateway's `url` before and after its host. `URL` would also rewrite the port and the path. */
+const URL_PARTS = /^(wss?:\/\/)(\[[^\]]+\]|[^:/]+)(.*)$/;
 
 export interface RestoreRealm extends Pick<RealmRestore, 'realm' | 'timeline' | 'atMs'> {
   readonly kind: 'restore-realm';
@@ -126,7 +129,8 @@ function withRestore(now: Topology, change: RestoreRealm, ids: readonly NodeId[]
   const { realm, timeline, atMs } = change;
   const lostLogs = logsOnlyAt(now, ids);
   const logs = lostLogs.map(({ number }) => number);
-  const replaced = change.nodes.reduce((next, { id, host }) => replaceNode(next, nodeId(id), host).topology, now);
+  const moved = withUrlsMoved(now, change.nodes);
+  const replaced = change.nodes.reduce((next, { id, host }) => replaceNode(next, nodeId(id), host).topology, moved);
   const fresh = replaced.nodes.filter(({ id }) => findNode(now, id) === undefined);
   const hasAccounts = lostLogs.some(({ features }) => features.includes('accounts'));
   const loss = {
@@ -138,6 +142,22 @@ function withRestore(now: Topology, change: RestoreRealm, ids: readonly NodeId[]
   const restore = { realm, timeline, atMs, logs, awaited: fresh.map(({ id }) => id), isBack: false, ...loss };
   const next = withoutOldMachines(now, { ...replaced, groups, ...loss }, fresh);
   return withRestores(next, [...restoresIn(next), restore]);
+}
+
+/** A `url` with a lost machine's address gets its successor's. Any other name is the operator's to point elsewhere. */
+function withUrlsMoved(now: Topology, lost: RestoreRealm['nodes']): Topology {
+  const successors = new Map(lost.map(({ id, host }) => [findNode(now, nodeId(id))?.host.toLowerCase(), host]));
+  const nodes = now.nodes.map((node) => {
+    const [, scheme, written = '', rest] = URL_PARTS.exec(node.url ?? '') ?? [];
+    const former = written.replaceAll(/[[\]]/g, '').toLowerCase();
+    const host = successors.get(former);
+    // Several realms may share one address, as on a developer's machine.
+    const staysThere = node.host.toLowerCase() === former && lost.every(({ id }) => id !== node.id);
+    if (host === undefined || staysThere) return node;
+    const url = `${scheme}${host.includes(':') ? `[${host}]` : host}${rest}`;
+    return GATEWAY_URL.test(url) && url.length <= ADDRESS_MAX ? { ...node, url } : node;
+  });
+  return { ...now, nodes };
 }
 
 /** Nobody trusts the lost machines any more. Without invitations, a machine at the same address keeps its certificate. */

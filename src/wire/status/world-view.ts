@@ -41,6 +41,8 @@ export interface NodeView extends NodeFacts {
   readonly kind: NodeStatus['kind'];
   /** Where players connect; `undefined` where none are served. */
   readonly playersAt: string | undefined;
+  /** The gateway's `--url`. Clients are sent there, and not to `playersAt`. */
+  readonly url?: string;
   readonly residentBytes: number | undefined;
   readonly loopLateMsMax: number | undefined;
   /** Of region nodes, by the witnesses. */

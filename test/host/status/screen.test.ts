@@ -365,3 +365,11 @@ test("status names the studio's rules in the hub, sums up those of regions, and 
       "IN THE HUB If the rows of market.orders belong to players and have no bag, add .ownedBy('player')",
   );
 });
+
+test('a gateway with a url is listed with it, because clients are sent there', () => {
+  const nodes = topology.nodes.map((node) => (node.name === 'eu' ? { ...node, url: 'wss://eu.example.com' } : node));
+  const around = { upMs: 1, nodes: factsOf(), leaderChanges: 0, linkFaults: [], crowd: undefined };
+  const view = viewOf({ ...topology, nodes }, sampleOf({}), undefined, around);
+  const screen = textOf(renderScreen(view, [], { columns: 120, rows: 200 })).join('\n');
+  assert.match(screen, /PLAYERS CONNECT TO[^]*\beu +wss:\/\/eu\.example\.com/);
+});
