@@ -32,6 +32,7 @@ import {
   networkOf,
   trustedMachines,
 } from '../../services/topology/network.ts';
+import { awaitedHosts, restoreAwaiting } from '../../services/topology/realm-restores.ts';
 import { OPERATOR_PORT, type Topology } from '../../services/topology/topology.ts';
 import { integer, list, nullable, object, oneOf, type Schema, text } from '../../wire/schema.ts';
 import { answerChange, type ChangeAnswer, type GrowingWorld } from '../growth/change-desk.ts';
@@ -126,7 +127,7 @@ export async function answerApplicant(world: GrowingWorld, folder: string, appli
     nowMs: world.clock.wallMs(),
   };
   const invitation = invitationFor(world.topology(), change);
-  if (invitation === undefined) return { kind: 'refused', sentence: INVALID_TOKEN };
+  if (invitation === undefined) return { kind: 'refused', sentence: invalidToken(world.topology(), applicant) };
   const { host, replaces, isAccepted } = invitation;
   if (!applicant.isAt(host)) return { kind: 'refused', sentence: `This token works only from the address ${host}.` };
   const hindrance = isAccepted ? undefined : await whyNotReplace(world, replaces);
@@ -138,6 +139,17 @@ export async function answerApplicant(world: GrowingWorld, folder: string, appli
     return { kind: 'later', sentence: `${invitation.inviter} doesn't have the new topology yet.` };
   if (!isAccepted) world.event(`${host} has joined the world`);
   return { kind: 'admitted', topology, key: Buffer.from(loadWorldKey(`${folder}/${KEY_FILE}`)).toString('base64') };
+}
+
+/** A machine that a realm's restore awaits got its token from that command. */
+function invalidToken(topology: Topology, { isAt }: Applicant): string {
+  const hosts = awaitedHosts(topology).filter((host) => isAt(host));
+  const awaited = topology.nodes.filter(({ host }) => hosts.includes(host));
+  const realms = new Set(awaited.flatMap(({ id }) => restoreAwaiting(topology, id)?.realm ?? []));
+  if (realms.size === 0) return INVALID_TOKEN;
+  // A machine with a DNS name could be at any address, so several restores may fit.
+  const realm = realms.size === 1 ? [...realms].join() : 'REALM';
+  return `This token is wrong, used or expired. Run \`bluemarble realm restore ${realm} --accept-loss\` again on a machine of the world, and use its new lines.`;
 }
 
 /** Returns a sentence if a later attempt may succeed. */

@@ -88,5 +88,5 @@ async function askInviter(
     throw new StartError(
       `${join.join(', ')} didn't make this token, so it wasn't sent there. Check --join and the token.`,
     );
-  return `Nobody takes tokens at ${tried.join(', ')}. If yours is used or has expired, run \`bluemarble world invite\` again.`;
+  return `Nobody takes tokens at ${tried.join(', ')}. If yours is used or has expired, repeat the command that has printed it: \`bluemarble world invite\` or \`bluemarble realm restore\`.`;
 }
