@@ -42,6 +42,8 @@ test('a one-time copy keeps the play of all realms and zones', { skip: untilNigh
   await first.bao.camp.store({ id: chests[1], gold: 40 }).orThrow();
   await run(folder, 'backup', running);
   await first.ann.camp.store({ id: chests[0], gold: 5 }).orThrow();
+  // Their sessions outlast the restore, so they would reconnect and replace the new ones.
+  for (const player of [first.ann, first.bao]) player.session.close();
   assert.equal(await end(first.world, 'SIGTERM'), 0);
 
   const { world, ann, bao } = await start(t, '--backup', running, '--replace');
