@@ -10,7 +10,7 @@ import type { AcceptedLoss } from '../../wire/economy/homes.ts';
 import { countUnnamed, doubt } from './doubts.ts';
 import { AWAY_MS, post } from './letters.ts';
 import type { Shard } from './shard.ts';
-import { claim, claimAfterRewind, type HubLoans } from './moved-slots.ts';
+import { claim, claimAfterRewind, type HubLoans } from './claims.ts';
 import { isRevised } from '../core/revision.ts';
 
 /** Two shards remember this many deals of each direction. A member that takes over rarely lags further. */

@@ -7,7 +7,7 @@ import { serialMs } from '../core/serials.ts';
 import type { Shard } from './shard.ts';
 import { takeSlot } from './slots.ts';
 import { noteRepair } from './doubts.ts';
-import { postClaim } from './moved-slots.ts';
+import { postClaim } from './claims.ts';
 import { goodsText } from './deals.ts';
 import { isRevised } from '../core/revision.ts';
 import { isBagNumber, logOfBag } from '../../wire/economy/bags.ts';

@@ -2,17 +2,18 @@
 //
 // `inbox.ts` calls it. Such a player has two slots, or none. The slot with the highest ticket wins, because a log that
 // has gone back has only older tickets. So the logs that have lost nothing keep all their play.
-// 1. A home claims each of its players that the hub's lost deals name, or whose loan has ended (`moved-slots.ts`).
+// 1. A home claims each of its players that the hub's lost deals name, or whose loan has ended (`claims.ts`).
 // 2. The hub repeats the last move of each player that a home's lost deals name.
 // 3. A log that may have gone back pauses meanwhile, so that an old slot gets no new ticket.
 import { isBagNumber } from '../../wire/economy/bags.ts';
 import type { Deal, LetterBody } from '../../wire/economy/home-letters.ts';
 import { isRevised } from '../core/revision.ts';
+import { serialMs } from '../core/serials.ts';
 import { dropOlderCopy } from './doubles.ts';
 import { post } from './letters.ts';
 import { wakeAll } from './lines.ts';
 import { borrow, followMove, forgetResident, isMoving, postSlot } from './loans.ts';
-import { claimIfLater, postClaim } from './moved-slots.ts';
+import { claimIfLater, postClaim } from './claims.ts';
 import type { Shard } from './shard.ts';
 
 export function takeClaim(shard: Shard, origin: number, claim: LetterBody<'claim'>): void {
@@ -28,7 +29,7 @@ export function takeClaim(shard: Shard, origin: number, claim: LetterBody<'claim
 function judgeClaim(shard: Shard, origin: number, { player, ticket }: LetterBody<'claim'>): void {
   const { shards, state } = shard;
   const [home, loan] = [shard.homeOf(player), state.loans.get(player)];
-  const known = state.claims.get(player)?.ticket ?? 0;
+  const known = knownTicket(shard, player);
   if (ticket <= known)
     return home === origin ? undefined : postClaim(shard, origin, { player, log: home, ticket: known });
   state.claims.put({ player, ticket });
@@ -41,6 +42,13 @@ function judgeClaim(shard: Shard, origin: number, { player, ticket }: LetterBody
   if (!state.loans.delete(player)) return;
   borrow(shard, player);
   wakeAll(shard, 'needing', player);
+}
+
+/** Returns the ticket that a claim must beat. One from after the loss doesn't count, since an old slot may have got it. */
+function knownTicket({ state: { claims, moved, loss } }: Shard, player: number): number {
+  // The hub's copy may be the claimed slot itself, so an equal ticket wins.
+  const below = (moved.get(player)?.copy.ticket ?? 0) - 1;
+  return Math.max(claims.get(player)?.ticket ?? 0, serialMs(below) < loss.get().atMs ? below : 0);
 }
 
 /** Tells a home of the moves among the deals that it has lost. */

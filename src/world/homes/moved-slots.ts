@@ -3,14 +3,13 @@
 // The player would otherwise lose all their goods, and not just their last calls. Both the hub and the former home keep
 // a copy, because the hub may share a site with the new home. `lost-moves.ts` decides which slot counts after a loss.
 // `loans.ts` borrows the slot once more after a while. A home that has lost the player then lends an empty one.
-import type { LetterBody, Slot } from '../../wire/economy/home-letters.ts';
+import type { Slot } from '../../wire/economy/home-letters.ts';
 import { noteRepair } from './doubts.ts';
 import type { Shard } from './shard.ts';
 import { serialMs } from '../core/serials.ts';
-import { post, reach } from './letters.ts';
+import { reach } from './letters.ts';
 import { isRevised } from '../core/revision.ts';
 import { realmsIn } from '../realms/realms-feature.ts';
-import { isBagNumber } from '../../wire/economy/bags.ts';
 
 /** A member that takes over rarely lags this far. A drain moves at most 77,000 slots in this time. */
 const COPY_MS = 60_000;
@@ -71,45 +70,8 @@ export function noteOldCopy(shard: Shard): void {
   if (nowMs - (oldestCopyMs(shard) ?? nowMs) >= OLD_COPY_MS) state.loss.update({ oldCopyMs: nowMs });
 }
 
-/** Tells the hub of the slot that this home has for a player, because the hub has lost a deal of theirs. */
-export function claim(shard: Shard, player: number): void {
-  undoMove(shard, player);
-  const ticket = lastTicket(shard, player);
-  if (ticket !== undefined && isRevised(shard.here, 'lost-moves')) makeClaim(shard, player, ticket);
-}
-
-export type HubLoans = LetterBody<'rewound'>['loans'];
-
-/** Repeats the claims that the hub may have lost, and claims each slot that has returned since the hub had it. */
-export function claimAfterRewind(shard: Shard, loans: HubLoans): void {
-  for (const { player, ticket } of Array.from(shard.state.claims))
-    if (shard.isResident(player)) postClaim(shard, shard.hub, { player, log: shard.number, ticket });
-  for (const { player, ticket } of loans) claimIfLater(shard, player, ticket);
-}
-
-/** The hub has a copy with this ticket. */
-export function claimIfLater(shard: Shard, player: number, ticket: number): void {
-  const own = lastTicket(shard, player);
-  if (own !== undefined && (own > ticket || (own === ticket && shard.holds(player)))) makeClaim(shard, player, own);
-}
-
-/** A slot at home is later than the hub's copy from its last journey, so it counts one higher. */
-function makeClaim(shard: Shard, player: number, last: number): void {
-  const ticket = last + Number(shard.holds(player));
-  shard.state.claims.put({ player, ticket });
-  postClaim(shard, shard.hub, { player, log: shard.number, ticket });
-}
-
-function lastTicket({ state: { away, residents } }: Shard, player: number): number | undefined {
-  return isBagNumber(player) ? undefined : (away.get(player)?.copy.ticket ?? residents.get(player)?.ticket);
-}
-
-export function postClaim(shard: Shard, to: number, body: Omit<LetterBody<'claim'>, 'deal'>): void {
-  post(shard, to, { kind: 'claim', body: { ...body, deal: null } });
-}
-
 /** The slot of a player who has left is lent again, and `losses.ts` asks about it at once. */
-function undoMove(shard: Shard, player: number): void {
+export function undoMove(shard: Shard, player: number): void {
   const { state, hub, nowMs } = shard;
   const copy = state.moved.get(player)?.copy;
   if (copy === undefined || shard.isResident(player)) return;

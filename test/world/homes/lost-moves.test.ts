@@ -149,6 +149,23 @@ test("a traveller keeps their later play if the hub's site is restored twice fro
   assert.deepEqual([homes.holderOf(1).number, itemsOf().includes(item)], [asia.number, true]);
 });
 
+test('a home with a copy from before the restored moment claims no player in its place', () => {
+  const { homes, hub, eu, asia, us, depart, move, make, itemsOf } = planet('us');
+  move(eu);
+  const item = make();
+  const loss = losesSite(homes, [hub, eu], () => {
+    hub.serve('$homes.gather', { players: [1], forMs: 5_000 });
+    homes.settle();
+    // The slot stays in the hub, so neither home gets it.
+    for (const to of [us, asia]) depart(to);
+    homes.settle();
+  });
+  accept(homes, loss);
+  recover(homes);
+  homes.pass(1_000);
+  assert.deepEqual([homes.holderOf(1).number, itemsOf().includes(item)], [eu.number, true]);
+});
+
 test('a later loss of any site raises none of the doubts that staff have settled', () => {
   const { homes, hub, eu, asia, us, move } = planet('eu');
   accept(
