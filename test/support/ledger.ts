@@ -86,6 +86,15 @@ export async function playLedger(urls: readonly string[], realms: readonly strin
 
 /** Only a lost realm's last seconds may be missing. All other goods are there once, or staff have their players held. */
 export function assertAgrees(accounts: readonly Account[], fires: readonly Fire[], held: readonly number[]): void {
+  // A hold excuses no lost call.
+  for (const account of accounts) {
+    const done = account.deeds.filter(({ kind, outcome }) => kind !== 'travel' && outcome === 'done');
+    const lost = done.filter((deed) => timesOf(account, deed) === 0);
+    assert.deepEqual(
+      lost.filter((deed) => !fires.some((fire) => mayBeLost(account, deed, fire))),
+      [],
+    );
+  }
   for (const account of accounts.filter(({ player }) => !held.includes(player))) {
     const { player, deeds, gold, lines } = account;
     assert.equal(
@@ -123,7 +132,8 @@ export function costOf(accounts: readonly Account[], fire: Fire) {
   const lost = done.filter(
     (deed) => timesOf(deed.account, deed) === 0 && Math.abs(deed.askedMs - fire.atMs) < 2 * LOST_MS_MAX,
   );
-  const oldest = (deeds: typeof lost) => Math.max(0, ...deeds.map(({ answeredMs }) => fire.atMs - answeredMs)) / 1_000;
+  const oldest = (deeds: typeof lost) =>
+    Math.max(0, ...deeds.map(({ answeredMs }) => Math.abs(fire.atMs - answeredMs))) / 1_000;
   const later = done.filter(({ askedMs }) => askedMs > fire.atMs);
   const backMs = Math.min(...later.filter(({ realm }) => realm === fire.realm).map(({ answeredMs }) => answeredMs));
   return {

@@ -80,7 +80,6 @@ test(
       await restore();
       const lines = await restore();
       for (const [place, machine] of successors.entries()) world.up(machine, ...(lines[place] ?? []));
-      if (realm !== 'eu') await publishAddresses(world, at, successors);
       await world.until(at, isSettled);
     }
     const { holdings } = await untilBackedUp(1);
