@@ -127,7 +127,7 @@ test('nodes without a supervisor take only signed orders, and back up the code o
   assert.match(await run(folder, 'backup', '--to', to), /keeps 7d\. Its newest moment/);
   assert.match(await page('/metrics'), /^bluemarble_backup_gaps_total 0/m);
   await Promise.all(nodes.map((node) => node.kill('SIGKILL') && once(node, 'exit')));
-  assert.equal(readdirSync(join(to, 'files/code')).filter((name) => !name.startsWith('engine.')).length, 1);
+  assert.equal(readdirSync(join(to, 'files/code')).length, 2, "the bucket has the game's code and the engine");
 
   await t.test('a supervisor restores them', { skip: untilNight }, async () => {
     rmSync(file);

@@ -12,7 +12,7 @@ const OFFERS = [
   ['player un', 'unban unmute unlink'],
   ['region zone ', 'split merge auto'],
   ['help fault k', 'kill'],
-  ['player ban ada --re', '--reason --report'],
+  ['player ban ada --re', '--reason --report --realm'],
   ['zone s', ''],
   ['completion ', 'bash zsh'],
   ['fault sim --topology sm', 'small'],

@@ -53,7 +53,10 @@ for (const [shape, options] of Object.entries({ founded: { realms: ['eu', 'asia'
     await chen.market.open({ price: 3 }).orThrow();
     const dan = await played.player('dan', 'asia');
     await played.call('moderation.ban', { player: c, ...BAN }).orThrow();
-    await played.pass('65 s');
+    // A long span is skipped, and the gateway would report the banned player's leaving only afterwards.
+    for (let left = 8; left > 0; left--) await played.pass('1 s');
+    assert.deepEqual(await dan.market.notes().orThrow(), ['left 1']);
+    await played.pass('55 s');
     assert.deepEqual(await dan.market.notes().orThrow(), ['active 1']);
     played.check();
   });
