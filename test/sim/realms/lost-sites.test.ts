@@ -23,8 +23,8 @@ for (const realm of ['eu', 'asia']) {
 }
 
 test('seeds notice if a restore tells the shards of no loss', { skip: untilNight }, async () => {
-  const from = 'return loss === undefined || loss.atMs';
-  const changes = [{ file: 'world/homes/home-rules.ts', from, to: 'return loss === undefined || 1 || loss.atMs' }];
+  const from = 'if (loss === undefined || loss.atMs';
+  const changes = [{ file: 'world/homes/home-rules.ts', from, to: 'if (loss === undefined || 1 || loss.atMs' }];
   const fault = { name: 'no-comparing', what: 'shards compare no trades', changes };
   const textOf = (path: string) => (path.startsWith('src/') ? plantedText(path.slice(4), fault) : undefined);
   const { RealmRun } = await withChangedSources({ mark: `planted=${fault.name}`, textOf }, (load) =>

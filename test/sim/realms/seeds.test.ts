@@ -50,8 +50,8 @@ const PLANTED = [
     changes: [
       {
         file: 'world/homes/loans.ts',
-        from: 'takeSlot(shard, player, ticket);',
-        to: '{ ...takeSlot(shard, player, ticket), ...(ticket === 0 && { parts: [] }) };',
+        from: 'postSlot(shard, home, slot,',
+        to: 'postSlot(shard, home, { ...slot, ...(isForNewHome && { parts: [] }) },',
       },
     ],
     found: /happened 0 times|their deeds make|threw/,
