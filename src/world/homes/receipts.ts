@@ -85,5 +85,6 @@ function doubtAll(shard: Shard, alike: readonly Receipt[]): void {
   const [{ players: [player, ...partners] = [], rule = '', isSent = false } = {}] = alike;
   if (player === undefined) return countUnnamed(shard, 1);
   const runs = alike.length === 1 ? `a run of ${rule}` : `${alike.length} runs of ${rule}`;
-  doubt(shard, { player, partners, what: `${runs} may ${isSent ? 'be lost' : 'count twice'}` });
+  const risk = isSent ? 'may be lost' : 'may count twice';
+  doubt(shard, { player, partners, what: `${runs} ${risk}` });
 }
