@@ -38,6 +38,8 @@ const BEAT_MS = 200;
 const MEET_MS = 1_000;
 /** Some seconds of a processor. */
 const STOPS_MAX = 10_000;
+/** A second in which a log runs timers without a break costs about as much as this many stops. */
+const BACKLOG_STOPS = 50;
 /** Thinned creatures get this many more turns, evenly spread. */
 const THINNED_TURNS = 50;
 /** They get every turn again for the end of the span, so that the test finds them in their usual rhythm. */
@@ -61,6 +63,12 @@ export interface PassingWorld {
   readonly time: VirtualTime;
   readonly erasures: ErasureWatch;
   readonly space: Pick<FaithfulSpace, 'holdsTurns' | 'lingerMs'>;
+}
+
+interface LeadingCopy {
+  readonly log: number;
+  readonly machine: StateMachine;
+  applied(): number | undefined;
 }
 
 /** Creatures got every turn for `afterMs`, and then one in `everyMs`. */
@@ -192,22 +200,27 @@ class Passage {
     return { afterMs: fromMs - this.#beganMs, everyMs };
   }
 
-  /** Waits for work that is due now. Sagas get more time while they advance, because a jump would make them expire. */
+  /**
+   * Waits for work that is due now. Sagas get more time while they advance, because a jump would make them expire.
+   * So does a log that works through many timers, because its overdue time hides the later ones.
+   */
   async #untilQuiet(lastMs: number): Promise<void> {
     const { cluster, time } = this.#world;
-    const steps = (): string => openSteps(cluster, this.#nowMs).join();
+    const progress = (): string => [...openSteps(cluster, this.#nowMs), ...backlogsOf(cluster, this.#nowMs)].join();
     const overdue = (): readonly number[] => duesOf(this.#world).filter((dueMs) => dueMs <= this.#nowMs);
     const stuck = overdue();
-    for (let before = steps(); ; before = steps()) {
+    for (let before = progress(); ; before = progress()) {
       if (await time.untilTrue(() => !isBusy(this.#world, this.#nowMs), DO_MS_MAX, LOOK_MS)) return;
-      if (steps() === before || this.#nowMs >= lastMs) break;
+      if (progress() === before || this.#nowMs >= lastMs) break;
+      if (backlogsOf(cluster, this.#nowMs).length > 0) this.#countStop(BACKLOG_STOPS);
     }
     // Events behind a cut keep the world busy. Work that became due at the end of that wait must still run on time.
     await time.untilTrue(() => overdue().every((dueMs) => stuck.includes(dueMs)), DO_MS_MAX, LOOK_MS);
   }
 
-  #countStop(): void {
-    if (++this.#stops > STOPS_MAX) throw tooMuchWork(this.#endMs - this.#nowMs);
+  #countStop(stops: number = 1): void {
+    this.#stops += stops;
+    if (this.#stops > STOPS_MAX) throw tooMuchWork(this.#endMs - this.#nowMs);
   }
 
   #runUntil(atMs: number): Promise<boolean> {
@@ -251,6 +264,13 @@ function openSteps(cluster: Cluster, nowMs: number): readonly string[] {
   });
 }
 
+/** Names each log that has overdue work, with its last applied entry. */
+function backlogsOf(cluster: Cluster, nowMs: number): readonly string[] {
+  return leadingCopiesOf(cluster)
+    .filter(({ machine }) => (machine.dueMs?.(FAR_MS) ?? FAR_MS) <= nowMs)
+    .map(({ log, applied }) => `${log}:${applied()}`);
+}
+
 /** Whether work is due now, or an event or a saga's step is on its way. */
 function isBusy(world: PassingWorld, nowMs: number): boolean {
   const { cluster } = world;
@@ -282,11 +302,22 @@ function outlookOf(world: PassingWorld): string {
 
 /** The state machine of each log that has a leader. */
 function leadersOf(cluster: Cluster): readonly StateMachine[] {
+  return leadingCopiesOf(cluster).map(({ machine }) => machine);
+}
+
+function leadingCopiesOf(cluster: Cluster): readonly LeadingCopy[] {
   const { groups, regions } = cluster.world.topology;
-  return [
-    ...groups.flatMap(({ number }) => cluster.globals.get(cluster.leaderOf(number) ?? 0)?.machines.get(number) ?? []),
-    ...regions.flatMap(({ number }) => cluster.regions.get(cluster.primaryOf(number) ?? 0)?.machines.get(number) ?? []),
-  ];
+  const ofGroups = groups.flatMap(({ number: log }) => {
+    const host = cluster.globals.get(cluster.leaderOf(log) ?? 0);
+    const machine = host?.machines.get(log);
+    return machine === undefined ? [] : { log, machine, applied: () => host?.groups.get(log)?.applied };
+  });
+  const ofRegions = regions.flatMap(({ number: log }) => {
+    const host = cluster.regions.get(cluster.primaryOf(log) ?? 0);
+    const machine = host?.machines.get(log);
+    return machine === undefined ? [] : { log, machine, applied: () => host?.sets.get(log)?.status().applied };
+  });
+  return [...ofGroups, ...ofRegions];
 }
 
 /** Of each region that has a primary. */

@@ -202,3 +202,32 @@ test('a test can ask for every turn of a long span', { skip: untilNight }, async
   const { turns, isThinned } = await snakeAfter(200, '11 min', { exact: true });
   assert.deepEqual([turns, isThinned], [3_300, false]);
 });
+
+const HOUR_MS = 3_600_000;
+
+function farmOf(guarantee: 'linearizable' | 'regional', apartMs: number) {
+  return feature(guarantee, { crops: table({ id: t.id, ripeAt: t.time }) })
+    .commands({
+      sow({ crops, now }) {
+        for (let made = 0; made < 1_000; made++) crops.insert({ ripeAt: now + HOUR_MS + crops.count * apartMs });
+      },
+      sowLast: ({ crops, now }) => void crops.insert({ ripeAt: now + 2 * HOUR_MS }),
+    })
+    .at('crops.ripeAt', ({ crops }, { id }) => void crops.delete(id))
+    .queries({ left: ({ crops }) => crops.count });
+}
+
+for (const [guarantee, apartMs] of [
+  ['linearizable', 0],
+  ['linearizable', 1],
+  ['regional', 0],
+] as const) {
+  test(`one long pass runs more timers than a log does in a second: ${guarantee}, ${apartMs} ms apart`, () =>
+    simulate(world({ farm: farmOf(guarantee, apartMs) }), {}, async (game) => {
+      const ann = await game.player('ann', 'eu');
+      for (let sown = 0; sown < 20; sown++) await ann.farm.sow().orThrow();
+      await ann.farm.sowLast().orThrow();
+      await game.pass('90 min');
+      assert.equal(await ann.farm.left().orThrow(), 1);
+    }));
+}
