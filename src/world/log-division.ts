@@ -1,7 +1,7 @@
 // Chooses the division of one log, and does what its protocol needs between entries: openings, pauses and checks.
 //
-// `group-machine.ts` has one, and so needs no branch for zones or homes. A region's log may have `$zones`, and a shard of the
-// economy may have `$homes`. No log has both.
+// `feature-machine.ts` has one, and so needs no branch for zones or homes. A region's log may have `$zones`, and a
+// shard of the economy may have `$homes`. No log has both.
 import type { CommandEnvelope } from '../wire/calls/command.ts';
 import { HOLDINGS } from '../wire/economy/goods.ts';
 import { LANE, SHARDS } from '../wire/economy/journeys.ts';

@@ -1,7 +1,7 @@
 // Tracks which rules the world wants for one log, and leads the log to them.
 //
-// `group-machine.ts` has one. It writes the leader's command for a change, and holds back requests for the wanted rules.
-// A log whose realm was cut off takes the publishes that it has missed one by one.
+// `feature-machine.ts` has one. It writes the leader's command for a change, and holds back requests for the wanted
+// rules. A log whose realm was cut off takes the publishes that it has missed one by one.
 // Nothing here is stored, because copies learn what the world wants at different entries.
 import {
   type CommandEnvelope,

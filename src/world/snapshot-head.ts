@@ -1,6 +1,6 @@
 // Saves and reads the start of a log's snapshot: its revision, budget, rewinds and secret, its recent faults and moves, and its players' shares.
 //
-// `group-machine.ts` calls it. A section that the log doesn't use takes no bytes.
+// `feature-machine.ts` calls it. A section that the log doesn't use takes no bytes.
 import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { BYTES_MAX } from '../base/rule-memory.ts';
 import { Faults } from './core/faults.ts';

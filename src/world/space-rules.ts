@@ -1,6 +1,6 @@
 // What the features of a log see and show of space: the region's primary asks, and writes into each entry what its rules may see.
 //
-// `group-machine.ts` has one for all features of its log.
+// `feature-machine.ts` has one for all features of its log.
 import { InvalidInputError } from '../base/errors.ts';
 import type { TileOwners } from '../base/zone-tiles.ts';
 import { type CommandEnvelope, decodeCommand } from '../wire/calls/command.ts';

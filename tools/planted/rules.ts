@@ -20,39 +20,37 @@ export const inRules: readonly PlantedFault[] = [
     what: 'some copies take new rules one entry behind the one that brings them',
     changes: [
       {
-        file: 'world/group-machine.ts',
-        from: `const NO_EVENTS: ReadonlySet<number> = new Set();`,
-        to: `const NO_EVENTS: ReadonlySet<number> = new Set();
-let copies = 0;`,
+        file: 'world/rules-change.ts',
+        from: `export class RulesChange {`,
+        to: `let copies = 0;
+export class RulesChange {`,
       },
       {
-        file: 'world/group-machine.ts',
-        from: `  #faults = new Faults();
-`,
-        to: `  #faults = new Faults();
-  readonly #isLate = copies++ % 4 === 0;
-  #late: (() => void) | undefined;
-`,
-      },
-      {
-        file: 'world/group-machine.ts',
+        file: 'world/feature-machine.ts',
         from: `    this.#work.effects.begin();
 `,
         to: `    this.#work.effects.begin();
-    this.#late?.();
-    this.#late = undefined;
+    this.#change.late?.();
+    this.#change.late = undefined;
 `,
       },
       {
-        file: 'world/group-machine.ts',
-        from: `    if (areSameVersions(to, this.featureVersions) || this.#isOutdated(to))
-      return`,
-        to: `    if (this.#isLate && this.#late === undefined) {
-      this.#late = () => void this.#change(command, order);
+        file: 'world/rules-change.ts',
+        from: `  readonly #o: RulesChangeOptions;
+`,
+        to: `  readonly #o: RulesChangeOptions;
+  readonly #isLate = copies++ % 4 === 0;
+  late: (() => void) | undefined;
+`,
+      },
+      {
+        file: 'world/rules-change.ts',
+        from: `    if (areSameVersions(to, before.featureVersions)`,
+        to: `    if (this.#isLate && this.late === undefined) {
+      this.late = () => void this.apply(command, order, atMs);
       return valueReply(changeRules.value, done({ isChanged: true }), order);
     }
-    if (areSameVersions(to, this.featureVersions) || this.#isOutdated(to))
-      return`,
+    if (areSameVersions(to, before.featureVersions)`,
       },
     ],
   },
@@ -138,7 +136,7 @@ let copies = 0;`,
     what: 'a repeat gets the answer that was remembered, though other rules described its value',
     changes: [
       {
-        file: 'world/group-machine.ts',
+        file: 'world/feature-machine.ts',
         from: `    if (since === 0) return given;`,
         to: `    if (since >= 0) return given;`,
       },

@@ -31,7 +31,7 @@ export const inSanctions: readonly PlantedFault[] = [
     what: 'a copy that was given another state goes by the list that it had',
     changes: [
       {
-        file: 'world/group-machine.ts',
+        file: 'world/feature-machine.ts',
         from: `this.#sanctions = this.#parts.all.find(`,
         to: `this.#sanctions ??= this.#parts.all.find(`,
       },

@@ -1,6 +1,6 @@
 // Builds the features that a log begins with, and those that it goes on with after a change of rules.
 //
-// `group-machine.ts` calls it. Each state is carried over as its kind needs: tables by `handed-over.ts`, other states by
+// `rules-change.ts` calls it. Each state is carried over as its kind needs: tables by `handed-over.ts`, other states by
 // their bytes. The ledger, bags and sagas get what they must keep across the change.
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';

@@ -1,6 +1,6 @@
 // Refuses a change of rules after which no player could reach the goods in a bag, though its row stays.
 //
-// `group-machine.ts` asks in the entry that changes the rules, so no order comes between the check and the change.
+// `rules-change.ts` asks in the entry that changes the rules, so no order comes between the check and the change.
 // A change that deletes rows has other checks: `ledger/bag-changes.ts` for tables, and the bags' heirs for maps.
 import { bagNumber, isBag } from '../../wire/economy/bags.ts';
 import { losesTiles } from '../maps/map-edits.ts';

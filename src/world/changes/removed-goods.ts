@@ -1,6 +1,6 @@
 // Finds and releases the gold and items that removed features still hold.
 //
-// `feature-reads.ts` asks what they hold, and `group-machine.ts` applies a release.
+// `feature-reads.ts` asks what they hold, and `feature-machine.ts` applies a release.
 // 1. A release frees nothing that another feature has set aside. Gold that may be another's stays on record.
 // 2. A release deletes the feature's rows. Else they would claim the goods again when the feature returns.
 // 3. One entry looks at a limited number of rows. Rows that stay move to the end, so the next entry doesn't meet them.

@@ -1,6 +1,6 @@
 // Checks a change of rules that removes a stock feature, or gives its name to another feature.
 //
-// `group-machine.ts` asks in the entry that changes the rules. So no command can come between the check and the removal.
+// `rules-change.ts` asks in the entry that changes the rules. So no command can come between the check and the removal.
 // 1. A stock feature stays while it holds players' gold or items. It has no record by which an operator could free them.
 // 2. A stock feature and a studio's feature never take over each other's state.
 import { type FeatureRegistry, type FeatureVersion, type FeatureVersions } from '../core/feature-versions.ts';

@@ -1,7 +1,7 @@
 // Carries the engine's services to code that has only a rule's `here`, in one object under one symbol.
 //
-// `group-machine.ts` lists all services as `EngineServices`. Each subject declares its own, and a function that reads it.
-// Surroundings that no log has made lack some or all of them, so each such function has an answer for that.
+// `feature-machine.ts` lists all services as `EngineServices`. Each subject declares its own, and a function that reads
+// it. Surroundings that no log has made lack some or all of them, so each such function has an answer for that.
 
 /** A symbol keeps the services out of the types that studios see. The package doesn't export it. */
 export const SERVICES: unique symbol = Symbol('engine services');

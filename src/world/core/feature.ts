@@ -1,7 +1,7 @@
 // Declares a feature as a log sees it: a name, a guarantee, a state, and the calls that change or read that state.
 //
 // `authoring` makes one from a studio's tables and rules. A studio may also write one by hand, with its own bytes.
-// `group-machine.ts` runs the `linearizable` features in a group's log, and the `regional` ones in a region's.
+// `feature-machine.ts` runs the `linearizable` features in a group's log, and the `regional` ones in a region's.
 // 1. Every copy of a log runs each rule, so a rule must not depend on its machine's clock, chance or locale.
 // 2. Features of different logs reach each other only by events.
 import type { LatLon } from '../../base/earth.ts';

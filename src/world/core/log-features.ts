@@ -1,8 +1,8 @@
 // Lets a system feature read a feature that its log may lack. `needs` can't do that, because it makes a feature
 // mandatory.
 //
-// `group-machine.ts` attaches the log's features to the surroundings of commands and queries. They are the features in
-// force at the current entry, so every copy and every replay sees the same.
+// `feature-machine.ts` attaches the log's features to the surroundings of commands and queries. They are the features
+// in force at the current entry, so every copy and every replay sees the same.
 import type { Surroundings } from './feature.ts';
 import type { RunningFeature } from './running-features.ts';
 import { type Served, SERVICES } from './engine-services.ts';

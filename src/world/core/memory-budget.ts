@@ -1,6 +1,6 @@
 // The commands by which a leader records how much memory one rule of its log may take, and whether memory is short.
 //
-// `group-machine.ts` calls it. The heap of a node can't decide an entry, because heaps differ between copies. So the
+// `log-settings.ts` calls it. The heap of a node can't decide an entry, because heaps differ between copies. So the
 // leader writes the budget that fits the smallest heap into the log, and every copy goes by that figure.
 import { InvalidInputError } from '../../base/errors.ts';
 import { BYTES_MAX } from '../../base/rule-memory.ts';

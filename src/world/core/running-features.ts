@@ -1,7 +1,7 @@
 // Holds the running features of one log: their code and their states at one position.
 //
-// `group-machine.ts` has one set in force. After a change of rules, it goes on with the set that `next-features.ts` builds.
-// The saved bytes have one of two formats:
+// `feature-machine.ts` has one set in force. After a change of rules, it goes on with the set that `next-features.ts`
+// builds. The saved bytes have one of two formats:
 // 1. `FOUNDED`, until the first change of rules: each feature's name, version, length and state, in the log's order.
 // 2. `CHANGED` adds each feature's code and `since`, and ends with the disabled features.
 import { ByteReader, ByteWriter, readList } from '../../base/bytes.ts';

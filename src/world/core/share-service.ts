@@ -1,6 +1,6 @@
 // Lets a rule reach the players' shares of its log.
 //
-// `authoring/core/rule-shares.ts` calls it after a rule that has taken something. `group-machine.ts` serves it.
+// `authoring/core/rule-shares.ts` calls it after a rule that has taken something. `feature-machine.ts` serves it.
 import { type Decision, rejected } from '../../base/errors.ts';
 import type { GroupRefusal } from '../../wire/calls/command.ts';
 import type { EventShape } from '../../wire/events/events.ts';

@@ -1,7 +1,7 @@
 // Applies the world's skips to the entries of one log. A skipped rule throws instead of running.
 //
-// `group-machine.ts` asks it at each entry. A skip names one entry. All later effects go through the log's `Faults`, so a
-// copy that begins with a later snapshot decides alike.
+// `feature-machine.ts` asks it at each entry. A skip names one entry. All later effects go through the log's `Faults`,
+// so a copy that begins with a later snapshot decides alike.
 // A region's primary runs an entry before other copies have it, so a skip's entry may be lost. The timer is then still due,
 // and a sender repeats its call or event. So the leader turns the rule off by an entry of its own, before any other.
 // The row that hung may move to another zone or shard, so their leaders do the same.

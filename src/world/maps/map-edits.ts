@@ -1,6 +1,6 @@
 // Refuses an edit of a map that would leave stored places at other spots, or rows beyond the map's edge.
 //
-// `group-machine.ts` asks in the entry that changes the rules, so `publish`, `dev` and `up` refuse the same files.
+// `rules-change.ts` asks in the entry that changes the rules, so `publish`, `dev` and `up` refuse the same files.
 // `maps-change.ts` has checked the names of the maps by then. A studio can accept each edit under `acceptedEdits`.
 import { objectLabel, type Point } from '../../base/tile-grid.ts';
 import type { FeatureRegistry } from '../core/feature-versions.ts';

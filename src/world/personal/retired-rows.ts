@@ -1,7 +1,7 @@
 // Reads and edits the rows of features that were removed from a log. Those rows wait for the feature's return.
 //
-// `find-rows.ts` reads them like any others, by the code that the feature had last. `group-machine.ts` applies the edits.
-// An edit names such a table with `RETIRED` in front.
+// `find-rows.ts` reads them like any others, by the code that the feature had last. `feature-machine.ts` applies the
+// edits. An edit names such a table with `RETIRED` in front.
 // The first use after a start loads the feature's rows, which then stay in memory.
 import { ForeignDataError } from '../../base/errors.ts';
 import type { Fact } from '../../wire/staff/audit-log.ts';

@@ -1,7 +1,7 @@
 // Lets a log leave out the numbers that its lost entries may have given out.
 //
 // After a restore or an accepted loss, other logs, waiting staff calls and people's notes still have those numbers. So
-// the leader appends the rewind's time before any other command, and `group-machine.ts` keeps it in the snapshot's head.
+// the leader appends the rewind's time before any other command, and `log-settings.ts` keeps it in the snapshot's head.
 // Invariant: each new rewind raises that time, whatever its clock says. A repeated or outdated entry changes nothing.
 import { InvalidInputError } from '../../base/errors.ts';
 import { type CommandEnvelope, encodeCommand, OF_A_SERVICE } from '../../wire/calls/command.ts';
