@@ -37,6 +37,24 @@ export function formOf(schema: Pick<Schema<unknown>, 'form'>): Form {
   return schema.form ?? { kind: 'any' };
 }
 
+/** Returns whether each value is one whole number, text, word or flag. */
+export function isScalarForm(form: Form): form is Extract<Form, { kind: 'integer' | 'text' | 'flag' | 'word' }> {
+  switch (form.kind) {
+    case 'integer':
+    case 'text':
+    case 'flag':
+    case 'word':
+      return true;
+    case 'decimal':
+    case 'nothing':
+    case 'list':
+    case 'optional':
+    case 'object':
+    case 'any':
+      return false;
+  }
+}
+
 /** Returns the forms of the values that lie directly inside a value. */
 export function innerForms(form: Form): readonly Form[] {
   switch (form.kind) {

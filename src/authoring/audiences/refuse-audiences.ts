@@ -4,7 +4,7 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import type { AnyColumn, Trait } from '../../wire/columns.ts';
 import { namesPlayers } from '../../wire/personal-marks.ts';
-import { formOf } from '../../wire/schema.ts';
+import { formOf, isScalarForm } from '../../wire/schema.ts';
 import { GROUP_BYTES_MAX, GROUPS_MAX } from '../../wire/space/audiences.ts';
 import type { FeaturePlan, SomeFeature } from '../core/plan.ts';
 import { type Table, isTable } from '../core/table.ts';
@@ -46,6 +46,7 @@ function holdsAudience({ '~column': { schema, personal } }: AnyColumn): boolean 
   let form = formOf(schema);
   if (form.kind === 'optional') form = form.of;
   if (form.kind === 'list' && form.max <= GROUPS_MAX) form = form.of;
+  if (!isScalarForm(form)) return false;
   switch (form.kind) {
     case 'integer':
       return personal !== undefined && namesPlayers(personal);
@@ -53,13 +54,7 @@ function holdsAudience({ '~column': { schema, personal } }: AnyColumn): boolean 
       return form.words.every((word) => word.length <= GROUP_BYTES_MAX);
     case 'text':
       return form.max <= GROUP_BYTES_MAX;
-    case 'decimal':
     case 'flag':
-    case 'nothing':
-    case 'list':
-    case 'optional':
-    case 'object':
-    case 'any':
       return false;
   }
 }

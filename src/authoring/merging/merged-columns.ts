@@ -6,7 +6,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import { refuseNewCode } from '../../base/former-code.ts';
 import { type Key, TEXT_LENGTH_MAX } from '../../protocols/crdt/scalars.ts';
 import type { AnyColumn, ColumnFacts, Columns, Trait } from '../../wire/columns.ts';
-import { type Form, formOf, innerForms } from '../../wire/schema.ts';
+import { type Form, formOf, innerForms, isScalarForm } from '../../wire/schema.ts';
 
 /** The store's key for the value of a key column, or for a member of a set. */
 export function storedKey(value: unknown): Key {
@@ -38,24 +38,10 @@ export function hasTrait(column: AnyColumn | undefined, trait: Trait): boolean {
   return column?.['~column'].traits.includes(trait) === true;
 }
 
-/** What a register holds as it is; anything else lies in it as JSON. */
+/** Returns whether a register stores this column's values unchanged. It stores all others as JSON. */
 export function isScalar({ '~column': { kept } }: AnyColumn): boolean {
   const form = formOf(kept);
-  const { kind } = form.kind === 'optional' ? form.of : form;
-  switch (kind) {
-    case 'integer':
-    case 'text':
-    case 'flag':
-    case 'word':
-      return true;
-    case 'decimal':
-    case 'nothing':
-    case 'list':
-    case 'optional':
-    case 'object':
-    case 'any':
-      return false;
-  }
+  return isScalarForm(form.kind === 'optional' ? form.of : form);
 }
 
 /** Throws `InvalidInputError` for a text that the store can't hold. `path` names its column. */
