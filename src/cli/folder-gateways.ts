@@ -20,7 +20,7 @@ export function gatewaysOf(data: string): string {
       .map(playersAddress)
       .join();
   } catch (cause) {
-    // Of a later release, or damaged: `up` says so, and a program that names its world runs all the same.
+    // `up` reports a topology that is damaged or too new. A program that names its world can still run.
     if (cause instanceof InvalidInputError) return '';
     throw cause;
   }

@@ -127,7 +127,7 @@ function mergeOf(one: LinkFault, other: LinkFault): LinkFault {
   };
 }
 
-/** What befalls the frames, in a few words. */
+/** Describes a link's fault in a few words. */
 export function describeFault({ cut, delayMs, jitterMs, lossPerMille }: LinkFault): string {
   if (cut !== 'no') return cut === 'reset' ? 'links broken' : 'frames vanish';
   const words: string[] = [];

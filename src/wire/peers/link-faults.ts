@@ -12,7 +12,7 @@ export const DELAY_MS_MAX = 10_000;
 export const LOSS_MAX = 1_000;
 
 /**
- * What befalls the frames on one link in one direction.
+ * A fault cuts, delays or drops the frames on one link in one direction.
  *
  * - `cut: 'silent'`: they vanish, as behind a firewall that drops. The connection stands until one end gives
  *   it up as silent; no new one comes up in either direction meanwhile.

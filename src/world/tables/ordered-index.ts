@@ -1,7 +1,7 @@
 // An index in the order of a value, equal values by key: sorted runs, each of a bounded length.
 //
 // Texts are compared by UTF-16 units, never by a locale. Rows without a value, `null`, are not in it.
-// What it answers depends on its entries alone. Runs, gaps and hints may differ between copies.
+// Its answers depend only on its entries. Runs, gaps and hints may differ between copies.
 //
 // A postponed timer is the common change. It needs no search: a hint finds its run, and its new time mostly comes last.
 import { GAP, IndexRun } from './index-run.ts';
@@ -186,7 +186,7 @@ export class OrderedIndex {
     return slots;
   }
 
-  /** Of the first row that isn't before this value and key. */
+  /** Returns the position of the first row that isn't before this value and key. */
   #placeOf(value: Value, key?: Value): IndexPosition {
     const run = this.#runOf(value, key);
     return { run, at: this.#runs[run]?.placeOf(value, key) ?? 0 };

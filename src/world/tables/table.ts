@@ -41,9 +41,9 @@ export interface TableSnapshot<Row> {
   end(): void;
 }
 
-/** Of the rows with a value. An index of `by` or `many` finds them without a look at the others. */
+/** Selects a page of the rows with one value. An index of `by` or `many` reads no other rows. */
 export interface PartOfRows<Row> {
-  /** True of the first row that is wanted and of all that follow. */
+  /** Returns `true` for the page's first row and for all later rows. */
   readonly from?: (row: Row) => boolean;
   readonly max: number;
 }

@@ -1,7 +1,7 @@
 // What all secondary indexes by value have in common. An index holds slots and is never saved.
 //
-// How one lies in memory is its own business. What it answers depends on the rows alone, so it is the same on every copy,
-// whether its rows were loaded or inserted.
+// Each index chooses its own layout in memory. Its answers depend only on the rows. So all copies answer alike, whether
+// they have loaded or inserted those rows.
 import { Slots, type Value } from './slots.ts';
 
 /** The place of a slot's row among all rows, in the order of insertion. */
