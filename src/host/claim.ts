@@ -15,6 +15,7 @@ import { atHost } from '../base/host.ts';
 import type { Clock } from '../runtime/ports.ts';
 import { isSpare } from '../services/changes/unfinished-changes.ts';
 import { settleRestores } from './checkpoints/restoring.ts';
+import { lostKeyError } from './core/lost-key.ts';
 import { toType } from './core/refusals.ts';
 import { pauseUntil } from './core/waits.ts';
 import {
@@ -78,14 +79,10 @@ export async function claimWorld(
   return { release: () => control.close() };
 }
 
-/** A new key would end all sessions and keys without a word. A node's file of last words shows that it has run here. */
+/** Only a world that has never run may get a new key. A node's `.stderr` file shows that the node has run here. */
 function refuseLostKey({ folder, topology, here }: World): void {
   if (here !== undefined || hasFile(`${folder}/${KEY_FILE}`)) return;
-  if (!topology.nodes.some(({ name }) => hasFile(`${folder}/${name}.stderr`))) return;
-  throw new StartError(
-    `The world in ${folder} has lost its ${KEY_FILE}. Put that file back, or restore the backup into a new folder. ` +
-      `To end all sessions and keys instead, run ${toType('access replace-key', folder)}.`,
-  );
+  if (topology.nodes.some(({ name }) => hasFile(`${folder}/${name}.stderr`))) throw lostKeyError(folder);
 }
 
 /**

@@ -29,7 +29,7 @@ import type { ProcessEvent } from './supervisor/node-process.ts';
 import { answerOperator } from './operator.ts';
 import { hasStockFeature } from './core/stock-in-world.ts';
 import { kindOf } from './page/happenings.ts';
-import { openCopies, type OpenedPage, openPage, statusAuthorization } from './page/open-page.ts';
+import { keyIn, openCopies, type OpenedPage, openPage, statusAuthorization } from './page/open-page.ts';
 import { type Findings, type Report, reportOf } from './status/report.ts';
 import { MachineKeeper } from './invites/machine-keeper.ts';
 import { withLost } from './repair/promoting.ts';
@@ -121,6 +121,8 @@ export class Run {
   readonly #realmRestores = new RealmRestoreDesk();
   readonly #pace = new PollPace();
   #watch: Watch | undefined;
+  /** The supervisor reads it once, at its start. A later read would replace a lost key. */
+  #key: Uint8Array | undefined;
   #looks: { stop(): Promise<void> } | undefined;
   #crowd: CrowdProcess | undefined;
   #stopBots: (() => void) | undefined;
@@ -211,6 +213,7 @@ export class Run {
 
   /** Starts, runs and ends everything; the exit code. Throws `StartError` when a node can't start. */
   async toItsEnd(): Promise<number> {
+    this.#key = keyIn(this.#world.folder);
     this.#stops.onSecond(() => this.#abort());
     this.#backup.start();
     this.#hangs.start();
@@ -264,7 +267,7 @@ export class Run {
         clock: this.#ports.clock,
         view: (options) => (options ? this.#look(watch, false, options) : this.#lookAfresh(watch)),
         counted: () => watch.count(),
-        copies: openCopies(() => this.#world),
+        copies: openCopies(() => this.#world, this.#key),
         hasStock: (feature) => hasStockFeature(this.#world, feature),
         nodeControl: (name) => this.#nodeControl(name),
         network: this.#network,

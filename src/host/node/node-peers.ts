@@ -1,6 +1,7 @@
 // Loads a node's credentials, and opens its links to the other nodes.
 import { systemClock } from '../../adapters/node/clock.ts';
 import { folderOf } from '../../adapters/node/files/paths.ts';
+import { hasFile } from '../../adapters/node/files/process-files.ts';
 import { linkKeyOf } from '../../adapters/node/keys/world-key.ts';
 import type { OwnedLogger } from '../../adapters/node/log.ts';
 import { FaultGate } from '../../adapters/node/peers/fault-gate.ts';
@@ -9,6 +10,9 @@ import { writeError } from '../../adapters/node/processes/own-process.ts';
 import { Incarnations } from '../../services/topology/incarnations.ts';
 import { validGeneration } from '../../services/topology/revocations.ts';
 import type { NodePlan, Topology } from '../../services/topology/topology.ts';
+import { lostKeyError } from '../core/lost-key.ts';
+import { KEY_FILE } from '../core/world-folder.ts';
+import { WORLD_FILE } from '../core/world-format.ts';
 import { NodeSkips } from '../hangs/node-skips.ts';
 import { onceBooted, loadNodeCredentials, type NodeCredentials, requireHosts } from '../machines/booting.ts';
 import type { NodeOptions } from './node-options.ts';
@@ -21,6 +25,9 @@ export function proofsOf(
 ): Promise<NodeCredentials> {
   const folder = folderOf(o.topologyFile);
   const prove = async (): Promise<NodeCredentials> => {
+    // `up` has made the key of a world's folder before any node starts there. So a missing key is lost.
+    if (o.isSupervised && hasFile(`${folder}/${WORLD_FILE}`) && !hasFile(`${folder}/${KEY_FILE}`))
+      throw lostKeyError(folder);
     await requireHosts([plan]);
     return loadNodeCredentials({ folder, topology, name: plan.name, letsPlain: o.letsOpenLinks });
   };

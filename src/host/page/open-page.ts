@@ -79,9 +79,8 @@ function featuresNow({ folder, file, own }: World): readonly Feature[] {
   return isPublished ? keptFeatures(folder, own.digest) : (file?.features ?? []);
 }
 
-/** What is in the copies of a running world, for its operator. Throws `StartError` where its key can't be read. */
-export function openCopies(world: () => World): CopyReader {
-  const key = keyIn(world().folder);
+/** Reads the copies of a running world for its operator. Throws `StartError` if the world's key can't be read. */
+export function openCopies(world: () => World, key: Uint8Array = keyIn(world().folder)): CopyReader {
   return new CopyReader({
     topology: () => world().topology,
     authorization: () => bearer(supervisorToken(key, world().topology.salts?.tokens)),
@@ -94,7 +93,8 @@ export function statusAuthorization(world: () => World): () => string {
   return () => bearer(statusToken(key, world().topology));
 }
 
-function keyIn(folder: string): Uint8Array {
+/** Makes a key if the folder has none, so a supervisor calls it only at its start. Throws `StartError`. */
+export function keyIn(folder: string): Uint8Array {
   return loadOrCreateWorldKey(`${folder}/${KEY_FILE}`);
 }
 

@@ -1,6 +1,6 @@
 // A world on one real node: it keeps all that it has confirmed through a kill, and needs its backup after damage.
 import assert from 'node:assert/strict';
-import { cpSync, readdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { isBalanced } from '../../../src/wire/status/troubles.ts';
@@ -9,6 +9,7 @@ import { freeBasePort } from '../../support/free-base-port.ts';
 import { runCommand, statusOf } from '../../support/program.ts';
 import { allUp, end, exitOf, folderOf, pidsOf, reportOf, traded, until, up } from '../../support/real-world.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
+import { waitUntil } from '../../support/wait-until.ts';
 
 function journalsIn(folder: string): readonly string[] {
   return readdirSync(folder)
@@ -66,6 +67,20 @@ test('one node survives a kill, refuses a damaged disk, and returns from its bac
   assert.equal(nodes.length, 1);
   assert.ok(holdings !== undefined && isBalanced(holdings));
   assert.equal(await end(restored, 'SIGINT'), 0);
+});
+
+test('neither status nor a restarting node replaces a key that was lost during play', async (t) => {
+  const world = up(t, folderOf(t), '--topology', 'one', '--port', String(await freeBasePort()));
+  const [pid = 0] = pidsOf(await until(world, allUp));
+  const hasKey = (): boolean => readdirSync(world.folder).includes('world.key');
+  rmSync(join(world.folder, 'world.key'));
+  await statusOf(world.folder);
+  assert.ok(!hasKey(), 'status has made a key');
+
+  process.kill(pid, 'SIGKILL');
+  const said = (): string => readFileSync(join(world.folder, 'node-1.stderr'), 'utf8');
+  await waitUntil('the node has started again', () => hasKey() || said().includes('has lost its world.key'));
+  assert.ok(!hasKey(), 'the node has made a key');
 });
 
 test('the trial before a publish restarts the only node, and finds no fault in that', async (t) => {
