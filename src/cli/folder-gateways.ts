@@ -6,10 +6,10 @@ import { InvalidInputError } from '../base/errors.ts';
 import { playersAddress } from '../crowd/gateways.ts';
 import { parseTopology } from '../services/topology/topology.ts';
 
-/** As `host/core/world-folder.ts` writes it; that would load the whole world. */
+/** It repeats a name of `host/core/world-folder.ts`, because an import of that file would load the engine. */
 const TOPOLOGY_FILE = 'topology.json';
 
-/** Empty where no world is: the program may need none. */
+/** Returns an empty text if the folder has no world, because the program may need none. */
 export function gatewaysOf(data: string): string {
   const found = readJson(data, TOPOLOGY_FILE);
   if (found.kind !== 'json') return '';

@@ -221,7 +221,7 @@ async function checkNewFile(read: WorldFile): Promise<void> {
   if (found !== undefined) openTerminal().note(`${found.text}\n`);
 }
 
-/** A file that is called like a topology counts more than the name. */
+/** If a file has a topology's name, such as `small`, the option means that file. */
 function topologyOf(given: string | undefined): { topologyFile: string | undefined; topologyName?: TopologyName } {
   const isName = isTopologyName(given) && statSync(given, { throwIfNoEntry: false })?.isFile() !== true;
   return isName ? { topologyFile: undefined, topologyName: given } : { topologyFile: given };

@@ -44,7 +44,7 @@ export class MergedIndex {
   readonly #unplaced = new Set<Key>();
   readonly #changed = new Set<Key>();
   #isTorn = true;
-  /** The rows when the latest build began. An unfinished build still has their marks. */
+  /** Counts the rows at the start of the latest build. An unfinished build still has their marks. */
   #rowsAtStart = 0;
 
   constructor(name: string) {
@@ -66,7 +66,7 @@ export class MergedIndex {
   mark(id: Key): void {
     if (this.#isTorn) return;
     this.#changed.add(id);
-    // Nobody may ever read it again, and deleted rows must not pile up. A new build costs no more by now.
+    // The next read may never come, so marks must not pile up. A new build now costs no more than these marks.
     if (this.#changed.size > 2 * Math.max(this.#slots.size, this.#rowsAtStart) + SPARE_MARKS_MAX) this.#isTorn = true;
   }
 

@@ -16,7 +16,7 @@ import { LINE_KEYS } from './line-keys.ts';
 const LOOK_MS = 60_000;
 /** A damaged file or a full disk would fail again at each look. */
 const AFTER_FAILURE_MS = 3_600_000;
-/** A search indexes fewer new bytes itself, in a fraction of a second. */
+/** Below this many new bytes, a search indexes them itself in a fraction of a second. */
 const UNINDEXED_BYTES_MAX: number = 8 * 1024 * 1024;
 /** The game gets the disks and processors between two files. */
 const REST_MS = 500;

@@ -21,7 +21,7 @@ interface GuardedJournal {
   /** Names it for an operator. */
   readonly name: string;
   readonly isOnlyCopy: boolean;
-  /** These logs have other copies. They may heal, and so does a group that the node has left. */
+  /** Other nodes have copies of these logs, so they may heal. That includes each group that this node has left. */
   readonly shared?: readonly number[];
   /** A log that has to heal beyond this entry has lost some. */
   readonly healsUntilMax: number;

@@ -80,7 +80,7 @@ export class LiveQuery {
   readonly #watches = new Set<Watch>();
   readonly #behind = new Set<Watch>();
   #result: Result | undefined;
-  /** Each of the two stays shorter than the result. */
+  /** Each of these two histories stays shorter than the result. */
   readonly #changes = new RecentChanges();
   readonly #nestedEdits = new RecentChanges();
   #kept = 0;
@@ -126,7 +126,7 @@ export class LiveQuery {
   /** To be called once a result has been sent: it's kept if it has at most `room` characters, with all that belongs to it. */
   keep(room: number): void {
     const { state, whole = '' } = this.#result ?? { state: '' };
-    // Twice: once as a text, and once row by row. The long changes are shorter.
+    // The query keeps the result as one text and row by row. Its long changes take at most that length again.
     this.#kept = 3 * whole.length + this.#nestedEdits.length;
     if (this.#kept <= room) return;
     this.#kept = 0;

@@ -187,7 +187,7 @@ export class PlayerSession implements Viewer {
     return this.#link.sendText(frame);
   }
 
-  /** Otherwise a client on a slow link would give up, reconnect, and never get the frame. A push has the `id` 0. */
+  /** Without this notice, a client on a slow link would reconnect, and never get the frame. A push has the `id` 0. */
   #announceIfLong(id: number, bytes: number): void {
     if (bytes >= LONG_ANSWER_BYTES) this.#link.sendText(formatPush(LONG_ANSWER_PUSH, JSON.stringify({ id, bytes })));
   }

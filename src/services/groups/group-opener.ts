@@ -74,7 +74,7 @@ export class GroupOpener {
     return this.#machines.get(number)?.parts() ?? [];
   }
 
-  /** A founder that has left joins again like a new node. After a restore, it has no log that holds it back. */
+  /** A founder that has left returns without voters. After a restore, no stored log keeps it from electing itself. */
   #firstVoters({ members, founders = members }: GroupPlan): GroupPlan['members'] {
     return members.includes(this.#setting.node) ? founders : [];
   }

@@ -1,6 +1,6 @@
 // Says which worlds may keep a log in one copy, and which logs have only one.
 //
-// Only a world that was founded on one node may, and only until its logs have grown. Rules, changes and nodes ask here.
+// A world that was founded on one node may keep one copy until its logs have grown. Rules, changes and nodes ask here.
 // Invariant: no command lowers a group or a region to one copy, and none rests at two.
 import type { NodeId } from '../../base/id.ts';
 import { worldGroupOf } from './sites.ts';

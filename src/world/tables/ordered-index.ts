@@ -25,7 +25,7 @@ export interface Bounds {
   readonly isDescending?: boolean | undefined;
 }
 
-/** Before a row of the index: its run, and its place there. */
+/** Points before a row of the index, by the row's run and its place there. */
 interface IndexPosition {
   readonly run: number;
   readonly at: number;

@@ -16,7 +16,7 @@ import { encodePart, indexLines, type LineKeys, type ReadAt, searchPart } from '
 
 /** Raise it when the bytes of a part change. */
 const FORMAT = 1;
-/** A search reads a shorter rest of the file, which takes less time than a new part. */
+/** If fewer bytes lack an index, a search reads them. That takes less time than building a part. */
 const PART_BYTES_MIN: number = 32 * 1024;
 /** A file that still grows gets a single new part once it has more than these. */
 const PARTS_MAX = 16;
