@@ -128,8 +128,8 @@ type StockOffer<Name extends keyof StockWorld, P> = [P] extends [never]
     ? CatalogueWorld<P>[Name]
     : StockWorld[Name];
 
-/** Players can watch their holdings. */
-type IsStockLive<Name> = Name extends 'holdings' ? true : false;
+/** These are written by hand, and have no live queries. */
+type IsStockLive<Name> = Name extends 'chat' | 'shards' | 'trade' ? false : true;
 
 /**
  * All calls and pushes of a world, as `feature.call`: your own, the system's, and those of the listed stock features.

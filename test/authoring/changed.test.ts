@@ -140,7 +140,6 @@ test("a deleted character leaves its friends' lists, and a restored one is back"
   await game.pass('2 s');
   assert.deepEqual((await ann.friends.sent({ after: 0 }).orThrow()).players, []);
   const watched: number[] = [];
-  // @ts-expect-error -- only untyped clients can watch this stock query
   ann.friends.sent.watch({ after: 0 }, ({ players }) => void watched.push(players.length));
   await game.pass('1 s');
   assert.deepEqual(watched, [0]);

@@ -72,7 +72,7 @@ export function watchedQueries(me: Player<OfferedWorld>): void {
   me.auction.find.watch((lot) => void lot);
   // @ts-expect-error: a command changes something each time.
   void me.auction.bid.watch;
-  // @ts-expect-error: most queries of stock features can't be watched.
+  // @ts-expect-error: a feature without tables has no live queries.
   void me.trade.offers.watch;
   const sent = me.holdings.open();
   void sent.optimistic(me.holdings.mine, (mine) => ({ ...mine, gold: mine.gold - 5 })).orThrow();

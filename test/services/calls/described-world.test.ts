@@ -177,3 +177,13 @@ test('a pose is described, also in a feature without calls', () => {
   const fields = { aim: { kind: 'integer', min: 0, max: 359 }, animation: { kind: 'word', words: ['idle', 'draw'] } };
   assert.deepEqual(features.archers.pose, { kind: 'object', fields });
 });
+
+test("players can watch all stock queries but those that the client's types leave out", () => {
+  const { features } = described([...stockFeatures, ...world({ shop })]);
+  const calls = Object.entries<{ calls: Record<string, { kind: string; isWatchable?: boolean }> }>(features);
+  const unwatchable = calls.filter(([, each]) =>
+    Object.values(each.calls).some(({ kind, isWatchable }) => kind === 'query' && isWatchable !== true),
+  );
+  // `IsStockLive` in `src/client/world-calls.ts` has these names, and `shards`, which this world lacks.
+  assert.deepEqual(unwatchable.map(([name]) => name).sort(), ['chat', 'trade']);
+});
