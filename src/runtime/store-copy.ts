@@ -331,6 +331,16 @@ export class StoreCopy implements Group {
     this.#state.onAdvance = listener;
   }
 
+  /**
+   * Call it when queries may answer differently without a write. Gateways tell results apart by their positions, and get
+   * news only when the position moves.
+   */
+  advance(): void {
+    if (!this.#isOpen || this.#loop.isStopped) return;
+    this.#loop.guarded(() => this.#stageEmptyRecord());
+    this.#loop.wake();
+  }
+
   read(request: Uint8Array): Uint8Array {
     return this.#state.query(request).asked.reply;
   }
@@ -474,6 +484,11 @@ export class StoreCopy implements Group {
     this.#append('command', record);
   }
 
+  /** The record says nothing new. */
+  #stageEmptyRecord(): void {
+    this.#stage(this.#o.states.did({ kind: 'level', isLevel: this.#o.states.isLevel }));
+  }
+
   #append(kind: Entry['kind'], data: Uint8Array): true {
     const entry: Entry = { ...this.#next, term: TERM, kind, data };
     const hardState = { term: TERM, votedFor: undefined };
@@ -525,8 +540,8 @@ export class StoreCopy implements Group {
 
   #tick(): void {
     const nowMs = this.#nowMs;
-    // The record says nothing new. It has the state saved again where nothing else changes.
-    if (this.#state.wasQuiet()) this.#stage(this.#o.states.did({ kind: 'level', isLevel: this.#o.states.isLevel }));
+    // The record has the state saved again where nothing else changes.
+    if (this.#state.wasQuiet()) this.#stageEmptyRecord();
     this.#markers?.tick(TERM);
     this.#gossip.tick(nowMs);
     this.#reportRoom();

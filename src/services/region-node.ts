@@ -160,6 +160,7 @@ function openParts(setting: LinkedSetting, probe: RegionProbe): RegionParts {
   const isLand = groundOf(topology, ports.loadLand());
   const spaces = openSpaces(setting, { sender, isLand, copies }, probe);
   const { gateway, fromOutside, identities } = openGateway(setting, { asked, calls, spaces, store, isLand }, probe);
+  gateway.parts.sanctions.onTombstonesChanged = () => store.copy?.advance();
   const appointments = openAppointments(setting, {
     sender,
     calls,

@@ -69,6 +69,8 @@ export class Sanctions {
   onChanged: (players: ReadonlySet<number>) => void = () => {};
   /** Called when `refusalOf` may have other answers, except when a sanction ends at its time. */
   onBarsChanged: () => void = () => {};
+  /** Called when a player was deleted, restored or erased. */
+  onTombstonesChanged: () => void = () => {};
 
   constructor(options: SanctionsOptions) {
     this.#o = options;
@@ -289,6 +291,7 @@ export class Sanctions {
 
   #take(list: readonly Sanction[]): void {
     const taken = list.filter((each) => !isOwnSanction(each) && this.#known.take(each));
+    if (taken.some(isTombstone)) this.onTombstonesChanged();
     if (taken.length > 0) this.onBarsChanged();
     const news = taken.filter((each) => ['ban', 'signed-out', 'ended'].includes(each.kind));
     if (news.length > 0) this.onChanged(new Set(news.map(({ player }) => player)));

@@ -356,9 +356,14 @@ function openFolder(
     unlisted: (call) => targets.unlisted(call),
     takesDecimals: (call) => targets.takesDecimals(call),
   });
-  studio?.live?.watch(opening.whileOpen(() => states.become(storeFeatures(featuresNow(setting)))));
+  let copy: StoreCopy | undefined;
+  const adoptFeatures = (): void => {
+    states.become(storeFeatures(featuresNow(setting)));
+    copy?.advance();
+  };
+  studio?.live?.watch(opening.whileOpen(adoptFeatures));
   tuning.watched?.(states);
-  return new StoreCopy({
+  copy = new StoreCopy({
     number: STORE,
     name: STORE_NAME,
     moment: setting.moment,
@@ -385,6 +390,7 @@ function openFolder(
       end: (about) => setting.troubles.end(about),
     },
   });
+  return copy;
 }
 
 /** Returns what convergent rules know of their world. */

@@ -26,15 +26,6 @@ function overhear({ mock }: TestContext) {
   return heard;
 }
 
-/** The types of stock queries lack `watch`, although gateways serve it. */
-function watch<Value>(
-  query: (args: never) => { orThrow(): Promise<Value> },
-  args: object,
-  show: (value: Value) => unknown = () => {},
-): void {
-  (query as unknown as { watch(args: object, listener: typeof show): unknown }).watch(args, show);
-}
-
 /** A longer span would jump, and leave out the gateways' timers. */
 async function pass(game: Pick<Game<unknown>, 'pass'>, seconds: number): Promise<void> {
   for (let left = 2 * seconds; left > 0; left--) await game.pass('500 ms');
@@ -54,26 +45,26 @@ test("a write runs only its player's watch again, and each copy answers with an 
     assert.ok(heard.epochs.size === 2 && !heard.epochs.has(undefined), [...heard.epochs].join());
   }));
 
-test('a watched list of friends hides a deleted character, and shows them again once restored', () =>
+test('a watched list of friends hides a deleted character without a write, and shows a restored one', () =>
   simulate(world({}, { stock: [stock.friends], characters: 2 }), {}, async (game) => {
-    const [ann, bob] = [await game.player('ann'), await game.player('bob')];
+    const [ann, bob, cyd] = [await game.player('ann'), await game.player('bob'), await game.player('cyd', 'asia')];
     const { characters } = bob.account;
     const hero = await characters.play(await characters.create().orThrow()).orThrow();
     const { player } = hero.session;
     await ann.friends.add({ player }).orThrow();
-    let sent: readonly number[] = [];
-    watch(ann.friends.sent, { after: 0 }, ({ players }) => (sent = players.map((each) => each.player)));
-    const afterStrangersWrite = async (): Promise<readonly number[]> => {
-      await pass(game, 2);
-      await bob.friends.note({ player: 99, note: 'a stranger' }).orThrow();
-      await pass(game, 1);
-      return sent;
-    };
-    assert.deepEqual(await afterStrangersWrite(), [player]);
-    await characters.delete({ player }).orThrow();
-    assert.deepEqual(await afterStrangersWrite(), []);
-    await game.call('$characters.restore', { player }).orThrow();
-    assert.deepEqual(await afterStrangersWrite(), [player]);
+    await hero.friends.add({ player: cyd.session.player }).orThrow();
+    await pass(game, 2);
+    const shown = [-1, -1];
+    ann.friends.sent.watch({ after: 0 }, ({ players }) => (shown[0] = players.length));
+    cyd.friends.received.watch({ after: 0 }, ({ players }) => (shown[1] = players.length));
+    const shownSoon = (): Promise<readonly number[]> => pass(game, 1).then(() => shown);
+    assert.deepEqual(await shownSoon(), [1, 1]);
+    for (let round = 0; round < 2; round++) {
+      await characters.delete({ player }).orThrow();
+      assert.deepEqual(await shownSoon(), [0, 0]);
+      await game.call('$characters.restore', { player }).orThrow();
+      assert.deepEqual(await shownSoon(), [1, 1]);
+    }
   }));
 
 test('no stock watch runs while nothing changes and nothing can expire', (context) => {
@@ -84,13 +75,13 @@ test('no stock watch runs while nothing changes and nothing can expire', (contex
     await ann.locks.acquire({ names: ['boss'], forMs: 60_000 }).orThrow();
     const { auctions, friends, guilds, locks, mail, moderation, roster } = ann;
     const plain = [auctions.mine, guilds.invitations, locks.mine, mail.mine];
-    for (const query of plain) watch<unknown>(query, {});
-    watch(mail.list, { after: 0 });
-    watch(moderation.mine, {});
-    watch(roster.wishes, {});
-    watch(friends.list, { after: 0 });
-    watch(roster.pending, { guild: 1 });
-    watch(roster.members, { guild: 1, after: 0 });
+    for (const query of plain) query.watch(() => {});
+    mail.list.watch({ after: 0 }, () => {});
+    moderation.mine.watch(() => {});
+    roster.wishes.watch(() => {});
+    friends.list.watch({ after: 0 }, () => {});
+    roster.pending.watch({ guild: 1 }, () => {});
+    roster.members.watch({ guild: 1, after: 0 }, () => {});
     await pass(game, 1);
     assert.equal(new Set(runs.splice(0)).size, 10);
     await pass(game, 4);
