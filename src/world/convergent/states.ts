@@ -97,8 +97,8 @@ export class ConvergentStates implements StateMachine {
   readonly #sessions: SessionMachine;
   readonly #holdings: Holdings;
   readonly #formerLimit: FormerReplicaLimit;
-  readonly #faults = new Faults();
-  readonly #limits = new LocalLimits();
+  #faults = new Faults();
+  #limits = new LocalLimits();
   readonly #shares = new PlayerShares(STORE_SHARE_BYTES);
   readonly #taskOutbox: TaskOutbox;
   #replica = 0;
@@ -139,6 +139,9 @@ export class ConvergentStates implements StateMachine {
   /** The world has these features from now on, while this copy goes on. */
   become(features: readonly ConvergentFeature[]): void {
     this.#holdings.become(features);
+    // The new code may have fixed the rules that threw or ran out of steps.
+    this.#faults = new Faults();
+    this.#limits = new LocalLimits();
   }
 
   /** Returns the features with their states, for reading only. */
