@@ -15,6 +15,7 @@ import type { Value } from '../../world/tables/slots.ts';
 import type { PartOfRows, Table } from '../../world/tables/table.ts';
 import { watching } from '../../world/tables/table-reader.ts';
 import { rowsNear } from './near-rows.ts';
+import { mustFitColumn } from './range-bounds.ts';
 import { needsRanking, type RangeOptions, Ranking, type RankOptions } from './ranking.ts';
 import { reading } from './read-watch.ts';
 import type { IsGone } from './sight.ts';
@@ -106,6 +107,7 @@ export class ReadRows {
     reading.watch?.searches(this.table);
     if (after === undefined) return this.read(rows, undefined, { max });
     const from = this.keyOf(after, false);
+    if (this.keys.length === 1) this.#mustFit(this.keys[0] as string, 'after', from);
     return this.read(rows, undefined, { from, afterKey: from, max });
   }
 
@@ -135,6 +137,8 @@ export class ReadRows {
       const ranking = new Ranking(rows, column);
       return this.read(rows, ranking.index, ranking.bounds(options));
     }
+    if (from !== undefined) this.#mustFit(column, 'from', from);
+    if (below !== undefined) this.#mustFit(column, 'below', below);
     return this.read(rows, column, { from, below, max, isDescending: descending });
   }
 
@@ -244,6 +248,10 @@ export class ReadRows {
   protected noKey(key: Key): InvalidInputError {
     const form = this.keys.length === 1 ? `its ${this.keys[0]}` : `{ ${this.keys.join(', ')} }`;
     return new InvalidInputError(`a row of ${this.table.name} is found by ${form}, and not by ${JSON.stringify(key)}`);
+  }
+
+  #mustFit(column: string, option: string, bound: unknown): void {
+    mustFitColumn({ table: this.table.name, column, schema: this.table.plan.columns[column] }, option, bound);
   }
 
   #sought<Given>(column: string, value: Given): Given | number {

@@ -1,6 +1,6 @@
 // Finds the rows of a convergent table by its indexes, and reports each read to a watched query.
 //
-// `merged-table.ts` calls it. If an index can't answer, such as for a bound of the wrong type, it scans all rows.
+// `merged-table.ts` calls it. If an index can't answer, such as for values of several types, it scans all rows.
 // Invariant: an index and a scan give the same answer.
 import type { Key } from '../../protocols/crdt/scalars.ts';
 import { soughtIn } from '../../wire/decimals.ts';

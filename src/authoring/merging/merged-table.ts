@@ -8,6 +8,7 @@ import type { FollowedTable } from './followed-tables.ts';
 import { hasTrait, isScalar, mustFitStore, storedKey } from './merged-columns.ts';
 import { MergedSearch } from './merged-search.ts';
 import { type Row, type Rows, StoredRows } from './stored-rows.ts';
+import { mustFitColumn } from '../core/range-bounds.ts';
 import { needsRanking, type RangeOptions } from '../core/ranking.ts';
 import { nullKeyError, type PartOfRows, type Table } from '../core/table.ts';
 import { declaredMarks, erasedMarks } from '../core/written-texts.ts';
@@ -97,6 +98,9 @@ export class MergedTable {
   }
 
   all(after?: unknown, max: number = Infinity): readonly Row[] {
+    const [key, second] = this.#keys;
+    if (after !== undefined && key !== undefined && second === undefined)
+      this.#mustFit(key, 'after', this.#stored.keyRow(after)[key]);
     return this.#search.all(after, max);
   }
 
@@ -136,6 +140,8 @@ export class MergedTable {
 
   range(column: string, o: RangeOptions = {}): readonly Row[] {
     if (needsRanking(o)) this.#refuseRanking();
+    this.#mustFit(column, 'from', o.from);
+    this.#mustFit(column, 'below', o.below);
     return this.#search.range(column, o);
   }
 
@@ -231,6 +237,10 @@ export class MergedTable {
 
   get #marks(): PersonalMarks {
     return this.#isStock ? declaredMarks(this.#columns) : erasedMarks({ columns: this.#columns });
+  }
+
+  #mustFit(column: string, option: string, bound: unknown): void {
+    mustFitColumn({ table: this.#name, column, schema: this.#columns[column]?.['~column'].kept }, option, bound);
   }
 
   #refuseRanking(): never {

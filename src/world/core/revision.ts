@@ -42,7 +42,10 @@ export const FIRST_REVISIONS = {
   'player-shares': 3,
   /** Saved places, houses and looted chests outlast closings and edits, and each player has a share of the instances. */
   'lasting-places': 3,
-  /** A rule's patterns and large values count, its log has a budget of memory, and a skip holds for a player or a row. */
+  /**
+   * A rule's patterns and large values count, its log has a budget of memory, and a skip holds for a player or a row.
+   * A table refuses a bound of the wrong type.
+   */
   'bounded-rules': 3,
   /** A change of rules hides the values of a missing column. It's refused if it can neither hide nor delete them. */
   'hidden-values': 3,

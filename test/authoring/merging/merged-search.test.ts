@@ -112,7 +112,11 @@ test('rows whose columns had other types break no merge, and give the results of
       .queries({
         read: (c) => {
           try {
-            return [c.rows.range('value', { from: 1 }), c.rows.by('value', 5), c.rows.all(undefined, 2)];
+            return [
+              c.rows.range('value', { from: (edition === 3 ? '1' : 1) as never }),
+              c.rows.by('value', 5),
+              c.rows.all(undefined, 2),
+            ];
           } catch (cause) {
             return String(cause);
           }

@@ -66,10 +66,10 @@ export function mergedScores(edition: number) {
       texts: takes(id, (c, args) => c.rows.range('name', { from: NAMES[args.id] ?? 'e', max: 1 })),
       flags: takes(id, (c, args) => c.rows.range('isEven', { from: args.id % 2 === 0, max: 2 })),
       mistyped: takes(id, (c, args) => [
-        c.rows.range('points', { from: String(args.id) as never }),
+        c.rows.range('points', { from: null as never, max: args.id }),
         c.rows.range('team', { below: null, max: -1 }),
         c.rows.by('points', String(args.id) as never),
-        c.rows.all(String(args.id) as never, 1.5),
+        c.rows.all(args.id, 1.5),
         c.pairs.all({ id: 0 } as never, 2),
       ]),
     });
