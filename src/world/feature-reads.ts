@@ -30,7 +30,7 @@ import { holdersIn } from './personal/retired-rows.ts';
 import { movedGoodsReply } from './rows/moved-goods.ts';
 import { previewOf } from './rows/preview.ts';
 import { goodsOfRemoved } from './changes/removed-goods.ts';
-import { argsOf, mayAsk, readable, refusal, replyOf, valueReply } from './core/replies.ts';
+import { argsOf, mayAsk, readable, refusal, replyOf, thrownQueryReply, valueReply } from './core/replies.ts';
 import { LocalLimits } from './core/step-limits.ts';
 import { beginRun, duringCall, endRun, enterCall } from '../base/running-rule.ts';
 import { noteCall } from '../base/rule-call.ts';
@@ -106,7 +106,7 @@ export class FeatureReads {
       if (this.#o.division.current.queryGuard?.isLacking === true) return refusal('faulty-call', index);
       this.#report(callerOf(query).call, cause, this.#o.parts().query(query.call)?.part);
       const lacksCode = [FIND_PERSONAL, FIND_PLAYED].includes(query.call) && cause instanceof ForeignDataError;
-      return refusal('faulty-call', index, lacksCode ? cause.message : undefined);
+      return lacksCode ? refusal('faulty-call', index, cause.message) : thrownQueryReply(cause, index);
     } finally {
       endRun();
       useStepLimits(outerLimits);

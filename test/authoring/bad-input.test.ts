@@ -123,7 +123,7 @@ test('more rows than an answer can have are refused before they cost much', () =
   const group = new AuthoredGroup(world({ wrong }));
   const ask = group.player(1);
   for (let count = 0; count < 1_000; count++) ask('wrong.write', { text: 'ten letter' });
-  assert.equal(ask('wrong.all'), 'faulty-call');
+  assert.equal(ask('wrong.all'), 'answer-too-long');
   assert.match(
     group.faults.pop() ?? '',
     /an answer has more than 60000 characters: return a part of it, as all\(after, max\) does/,

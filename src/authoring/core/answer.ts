@@ -3,6 +3,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import { exact } from '../../wire/exact-schemas.ts';
 import type { Schema } from '../../wire/schema.ts';
 import { ANSWER_CHARACTERS_MAX } from '../../wire/calls/world-description.ts';
+import { LongAnswerError } from '../../world/core/replies.ts';
 
 /** A copy as JSON has it: what is iterable becomes a list, what is absent `null`. Stops as soon as there is too much. */
 export function plain(value: unknown): unknown {
@@ -45,8 +46,8 @@ class Copying {
   }
 }
 
-function tooLong(): InvalidInputError {
-  return new InvalidInputError(
+function tooLong(): LongAnswerError {
+  return new LongAnswerError(
     `an answer has more than ${ANSWER_CHARACTERS_MAX} characters: return a part of it, as all(after, max) does`,
   );
 }

@@ -7,7 +7,7 @@ import { ANY_READ, type News, news, type NewsQuestion, run, type RunResult } fro
 import { ELSEWHERE } from '../../wire/economy/journeys.ts';
 import { type CallAsk, type GroupCalls, isOfStore } from '../calls/group-calls.ts';
 import { isRedirect } from '../calls/zone-calls.ts';
-import { TOO_LONG } from './live-refusals.ts';
+import { TOO_LONG } from './long-answers.ts';
 import type { AskedRequest } from './live-requests.ts';
 import { type LiveSource } from './live-source.ts';
 import type { Watch } from './live-query.ts';
@@ -52,7 +52,7 @@ export function shownOf(outcome: Outcome<RunResult>): RunResult | undefined {
   const { reason } = outcome;
   if (reason === ELSEWHERE || reason === ('unknown-call' satisfies GroupRefusal) || isRedirect(outcome))
     return undefined;
-  const refused = reason === TOO_LONG.reason ? TOO_LONG : { reason, detail: null };
+  const refused = { reason, detail: reason === TOO_LONG.reason ? (outcome.detail ?? null) : null };
   return { ...UNTRACKED, isOwn: true, isTimed: false, refused, isList: false, rows: [] };
 }
 

@@ -3,19 +3,14 @@
 // `live-frames.ts` asks for each result. Such a frame would end the connection, again after each reconnect. A refusal is
 // an ordinary result, so the watch goes on when the result fits again.
 import type { LookResult, WatchRefusal } from '../../wire/clients/live-queries.ts';
+import { ANSWER_BYTES_MAX, TOO_LONG } from './long-answers.ts';
 
-/** A gateway cuts off a connection with 1 MiB unread. This leaves room for the frames that wait before the result. */
-const RESULT_BYTES_MAX = 1_000_000;
 /** The C# client reads 200 levels, and a frame takes some. */
 const RESULT_DEPTH_MAX = 192;
 const [QUOTE, BACKSLASH, LIST_START, LIST_END, OBJECT_START, OBJECT_END] = [0x22, 0x5c, 0x5b, 0x5d, 0x7b, 0x7d];
 
 type Refusal = NonNullable<LookResult['refused']> & { readonly reason: WatchRefusal };
 
-export const TOO_LONG: Refusal = {
-  reason: 'answer-too-long',
-  detail: `a watched result may have ${RESULT_BYTES_MAX} bytes as JSON: return it in pages`,
-};
 const TOO_DEEP: Refusal = {
   reason: 'answer-too-deep',
   detail: `a watched result may nest ${RESULT_DEPTH_MAX} lists and objects: return a flat list`,
@@ -23,7 +18,7 @@ const TOO_DEEP: Refusal = {
 
 /** `bytes` is the size of the result's JSON. Returns `undefined` if the result fits. */
 export function refusalOf({ isList, rows }: Pick<LookResult, 'isList' | 'rows'>, bytes: number): Refusal | undefined {
-  if (bytes > RESULT_BYTES_MAX) return TOO_LONG;
+  if (bytes > ANSWER_BYTES_MAX) return TOO_LONG;
   const depthMax = RESULT_DEPTH_MAX - (isList ? 1 : 0);
   // Each level takes two brackets.
   return rows.some((row) => row.length > 2 * depthMax && isDeeper(row, depthMax)) ? TOO_DEEP : undefined;

@@ -46,6 +46,7 @@ import { commandBody, type GroupCall, isOfStore, misplacedIn, refusedToPlayers }
 import { type AppointedRegion, LostNotices } from './lost-notices.ts';
 import type { Viewer } from '../space/presences.ts';
 import type { OwnCall } from '../log-ins/own-account.ts';
+import { IN_PLACE_OF_LONG, isTooLong } from './long-answers.ts';
 import { answerPositionCall } from './position-calls.ts';
 import { NAMING_CALLS } from './profiles.ts';
 import { SeenPlaces } from '../calls/region-calls.ts';
@@ -407,7 +408,9 @@ export class PlayerSession implements Viewer {
     const { live, profiles } = this.#gateway.parts;
     this.#paid(call, outcome);
     if (NAMING_CALLS.has(call.name)) profiles.named(this.player, outcome);
-    this.#answer(id, outcome, atOne);
+    const text = formatOutcome(id, outcome, atOne);
+    if (isTooLong(text)) this.#answer(id, IN_PLACE_OF_LONG[call.mode]);
+    else this.#answer(id, outcome, text);
     if (atOne !== undefined) this.#ackedAtOne([atOne]);
     if (live.isWatched && outcome.kind === 'done') live.decided(call);
   }
@@ -697,7 +700,12 @@ export class PlayerSession implements Viewer {
     this.#answer(id, rejected(reason, detail));
   }
 
-  #answer(id: number, outcome: Outcome<unknown>, atOne?: PlaceAtOne, mayWait: boolean = false): void {
+  #answer(
+    id: number,
+    outcome: Outcome<unknown>,
+    text: string = formatOutcome(id, outcome),
+    mayWait: boolean = false,
+  ): void {
     this.#outstanding -= 1;
     this.#gateway.counted(outcome);
     if (id === this.#timed) {
@@ -706,7 +714,6 @@ export class PlayerSession implements Viewer {
     }
     if (this.#isEnded) return;
     if (this.#link.queuedBytes() > UNREAD_BYTES_MAX) return this.close('too-slow');
-    const text = formatOutcome(id, outcome, atOne);
     const bytes = text.length;
     this.#announceIfLong(id, bytes);
     this.#gateway.sent(bytes);

@@ -40,7 +40,17 @@ import { EntryChance } from '../core/chance.ts';
 import type { Fault } from '../core/entry-work.ts';
 import { Faults } from '../core/faults.ts';
 import type { Command, Surroundings } from '../core/feature.ts';
-import { argsOf, mayAsk, mayCommand, readable, refusal, replyOf, sendable, valueReply } from '../core/replies.ts';
+import {
+  argsOf,
+  mayAsk,
+  mayCommand,
+  readable,
+  refusal,
+  replyOf,
+  sendable,
+  thrownQueryReply,
+  valueReply,
+} from '../core/replies.ts';
 import { type Attempt, barredBy, mutedBy, type SanctionList } from '../core/sanctions.ts';
 import { longAnswerBytesMax, withoutValue } from '../core/long-answers.ts';
 import { STORAGE_FULL, STORAGE_USED_UP } from '../core/share-service.ts';
@@ -205,7 +215,7 @@ export class ConvergentStates implements StateMachine {
       return replyOf(found, decision, index);
     } catch (cause) {
       this.#o.failed({ log: this.#o.here.name, at: callerOf(query).call, cause });
-      return refusal('faulty-call', index);
+      return thrownQueryReply(cause, index);
     } finally {
       endRun();
       part.state.rollback();

@@ -23,6 +23,9 @@ export { readable } from '../../base/errors.ts';
 /** Leaves room in a frame for its head, and for the reply of `shards.carry` around a command's own. */
 const COMMAND_REPLY_BYTES_MAX: number = FRAME_BYTES_MAX - 96;
 
+/** An answer without a described shape has more characters than it may. */
+export class LongAnswerError extends InvalidInputError {}
+
 export function mayAsk(by: Caller, isPlayer: boolean): boolean {
   return (by === 'player' || by === 'gateway') === isPlayer;
 }
@@ -71,6 +74,12 @@ export function sendable(reply: Uint8Array): Uint8Array {
   throw new InvalidInputError(
     `its answer has ${reply.length} bytes, and may have ${COMMAND_REPLY_BYTES_MAX}: return less`,
   );
+}
+
+/** Returns the refusal of a query that has thrown. */
+export function thrownQueryReply(cause: unknown, order: number): Uint8Array {
+  if (!(cause instanceof LongAnswerError)) return refusal('faulty-call', order);
+  return encodeReply({ ...rejected('answer-too-long', cause.message), order });
 }
 
 function mustBeDecision(decision: unknown): void {

@@ -59,7 +59,7 @@ test('a query counts, filters and pages a large table, and its players get a pag
     });
   const ann = new AuthoredGroup(world({ notes }) as readonly Feature[]).player(1);
   ann('notes.fill');
-  assert.equal(ann('notes.all'), 'faulty-call');
+  assert.equal(ann('notes.all'), 'answer-too-long');
   assert.deepEqual(ann('notes.counts'), [10_040, 10_040, 10_040, 9]);
   assert.deepEqual(ann('notes.richest', { max: 2 }), [10_039, 10_038]);
   assert.deepEqual(ann('notes.last'), [

@@ -192,7 +192,7 @@ test('a result that is too large for an answer is refused as the query itself is
   await watch(ann.link, 'notes.all');
   for (let page = 0; page < 31; page++) await ann.write('x'.repeat(2_000));
   await tiny.clock.live(SEEN_MS);
-  assert.equal(watched(ann.link).at(-1)?.refused?.reason, 'faulty-call');
+  assert.equal(watched(ann.link).at(-1)?.refused?.reason, 'answer-too-long');
 });
 
 test('a link that watches one query twice gets each change under two numbers, and the query runs once', async () => {
@@ -228,7 +228,7 @@ test('a watched result has only the fields that the query describes, and the lim
   );
   assert.deepEqual(
     [quotes?.refused?.reason, (await ann.link.call('notes.quotes', null))['reason']],
-    ['faulty-call', 'faulty-call'],
+    ['answer-too-long', 'answer-too-long'],
   );
 });
 

@@ -35,7 +35,7 @@ const CASES: readonly (readonly [query: keyof typeof RESULTS | 'detail' | 'reaso
     ['deep', 192],
     ['deep', 193, 'answer-too-deep'],
     ['deep', 500, 'answer-too-deep'],
-    ['plain', 61_000, 'faulty-call'],
+    ['plain', 61_000, 'answer-too-long'],
     ['detail', 3_000, 'no'],
     ['reason', 300, 'faulty-call'],
   ];
