@@ -27,12 +27,13 @@ export async function openDevPage(
   world: DevWorld,
   { kept, clock }: { kept(): World; readonly clock: Clock },
 ): Promise<DevPage> {
+  const copies = openCopies(kept);
   const answer = async (question: unknown): Promise<Answer | ChangeAnswer> => {
     const asked: Readonly<Record<string, unknown>> = { ...(question as object | null) };
     const { kind } = asked;
     const read = READINGS.get(String(kind));
     const hasStock = (feature: string): boolean => hasStockFeature(kept(), feature);
-    if (read !== undefined) return read({ counted: () => watch.count(), copies: openCopies(kept), hasStock }, asked);
+    if (read !== undefined) return read({ counted: () => watch.count(), copies, hasStock }, asked);
     if (kind === 'page') return { kind, address: page.operatorAddress };
     if (kind === 'wish' || kind === 'wish-progress') return answerDevChange(world, kind, asked['wish']);
     if (kind !== 'status' && kind !== 'realms') return { kind: 'refused', sentence: ONE_PROCESS };

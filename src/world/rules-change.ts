@@ -85,11 +85,18 @@ export class RulesChange {
     }
     this.#noteNewRows(before, change);
     const formerCodes = before.featureVersions.filter(isStudiosCode).map(({ code }) => code);
-    if (to.some((each) => isStudiosCode(each) && !formerCodes.includes(each.code))) this.#o.faults().turnAllOn();
+    if (to.some((each) => isStudiosCode(each) && !formerCodes.includes(each.code))) this.#forgiveFaults();
     rules.changed?.(order);
     this.#o.settle();
     this.#o.changed();
     return valueReply(changeRules.value, done({ isChanged: true }), order);
+  }
+
+  /** The new code may have fixed the rules that hung, threw or ran out of steps. */
+  #forgiveFaults(): void {
+    const faults = this.#o.faults();
+    faults.turnAllOn();
+    if (revisionHas(this.#o.settings.revision, 'bounded-rules')) faults.forgetFailedCalls();
   }
 
   /**

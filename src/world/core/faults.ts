@@ -83,6 +83,11 @@ export class Faults {
     for (const key of this.#idleUntilMs.keys()) if (key.startsWith(SKIPPED)) this.#idleUntilMs.delete(key);
   }
 
+  /** Ends the pauses of calls that threw, and the reduced budgets of rules that ran out of steps. */
+  forgetFailedCalls(): void {
+    this.#paidAtMs.clear();
+  }
+
   isTooOften(asked: FailedCall, nowMs: number): boolean {
     if (this.#paidAtMs.size === 0) return false;
     return earlyMs(FAULT_PACE, this.#paidAtMs.get(keyOf(asked)) ?? 0, nowMs) > 0;

@@ -44,7 +44,7 @@ export const FIRST_REVISIONS = {
   'lasting-places': 3,
   /**
    * A rule's patterns and large values count, its log has a budget of memory, and a skip holds for a player or a row.
-   * A table refuses a bound of the wrong type.
+   * A table refuses a bound of the wrong type. New code ends the pauses of calls that threw.
    */
   'bounded-rules': 3,
   /** A change of rules hides the values of a missing column. It's refused if it can neither hide nor delete them. */
