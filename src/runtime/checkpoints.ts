@@ -38,6 +38,8 @@ export interface CheckpointsOptions {
   readonly world?: string;
   /** Called for each damaged file that is skipped. The text names the file. */
   readonly damaged?: (text: string) => void;
+  /** A draft is written only after this has resolved. Use it to sync files that only a replay could write again. */
+  readonly beforePublish?: (group: string) => Promise<void>;
 }
 
 /** A file as an operator sees it. `foreign`: whole, and of another world or program. */
@@ -68,6 +70,7 @@ export class Checkpoints {
   readonly #keep: number;
   readonly #world: string;
   readonly #damaged: (text: string) => void;
+  readonly #beforePublish: CheckpointsOptions['beforePublish'];
   /** Names of files that were damaged when they were last read. */
   readonly #damagedNames = new Set<string>();
   /** By the name of a file: the log's time of its state. */
@@ -80,6 +83,7 @@ export class Checkpoints {
     this.#keep = options.keep ?? CHECKPOINTS_KEPT;
     this.#world = options.world ?? '';
     this.#damaged = options.damaged ?? (() => undefined);
+    this.#beforePublish = options.beforePublish;
   }
 
   /**
@@ -103,10 +107,13 @@ export class Checkpoints {
         crc = sum(part, crc);
       },
       publishSoon: (published) => {
-        this.#disk.publishSoon(checkpointName(group, mark), [...parts, footer(crc)], () => {
-          this.#published(group, mark);
-          published();
-        });
+        const publish = (): void =>
+          this.#disk.publishSoon(checkpointName(group, mark), [...parts, footer(crc)], () => {
+            this.#published(group, mark);
+            published();
+          });
+        if (this.#beforePublish === undefined) publish();
+        else void this.#beforePublish(group).then(publish);
       },
     };
   }

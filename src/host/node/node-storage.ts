@@ -7,7 +7,7 @@ import { pathIn } from '../../adapters/node/files/paths.ts';
 import type { OwnedLogger } from '../../adapters/node/log.ts';
 import { endBroken } from '../../adapters/node/processes/node-exit.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
-import { Checkpoints } from '../../runtime/checkpoints.ts';
+import { Checkpoints, type CheckpointsOptions } from '../../runtime/checkpoints.ts';
 import {
   COPIES_FOLDER,
   COPY_CHECKPOINTS_KEPT,
@@ -41,16 +41,19 @@ interface DataFolder {
   readonly logger: OwnedLogger;
 }
 
+type LogsFolder = DataFolder & Pick<CheckpointsOptions, 'beforePublish'>;
+
 /** Opens the files and folders in a node's data folder. */
 export function foldersOf(
   { folder, world, logger }: DataFolder,
   plan: NodePlan,
   history: AuditHistoryFiles,
 ): Pick<NodePorts, FolderPorts> {
+  const beforePublish = (log: string): Promise<void> => history.synced(log);
   return {
     history,
-    openStorage: () => openStorage({ folder, world, logger }, plan),
-    openCopy: (region) => openCopy({ folder, world, logger }, region),
+    openStorage: () => openStorage({ folder, world, logger, beforePublish }, plan),
+    openCopy: (region) => openCopy({ folder, world, logger, beforePublish }, region),
     openBooks: (group) =>
       history.open(group, (cause) => logger.log('error', 'books-not-written', { group, cause: String(cause) })),
     openOutcomes: () => openFolder(pathIn(folder, OUTCOMES_FOLDER), (sentence) => endBroken(logger, sentence)),
@@ -64,17 +67,17 @@ export function foldersOf(
 }
 
 /** A node that serves players leaves its syncs to the thread pool, so that a slow disk doesn't stop their steps. */
-function openStorage({ folder, world, logger }: DataFolder, { kind }: NodePlan): Storage {
+function openStorage({ folder, logger, ...options }: LogsFolder, { kind }: NodePlan): Storage {
   const open = kind === 'global' ? openDisk : openFolder;
   const disk = open(folder, (sentence) => endBroken(logger, sentence));
   const { journal, recovered } = Journal.open(disk);
   if (journal.wasCut) logger.log('warn', 'journal-end-dropped', { folder });
   const damaged = (cause: string): void => logger.log('error', 'checkpoint-damaged', { cause });
-  return { journal, recovered, checkpoints: new Checkpoints(disk, { world, damaged }) };
+  return { journal, recovered, checkpoints: new Checkpoints(disk, { ...options, damaged }) };
 }
 
 /** Its syncs are left to the thread pool: a region must not stand still for the disk of a copy. */
-function openCopy({ folder, world, logger }: DataFolder, region: string): CopyStorage {
+function openCopy({ folder, ...rest }: LogsFolder, region: string): CopyStorage {
   const copy = pathIn(folder, COPIES_FOLDER, region);
   if (lookInto(copy + RESTORED).names().length > 0) {
     throw new StartError(
@@ -82,14 +85,14 @@ function openCopy({ folder, world, logger }: DataFolder, region: string): CopySt
         '`bluemarble up` finishes it, and so does `bluemarble region restore`, or put all copies in their places.',
     );
   }
-  return openCopyFolder(copy, region, { world, logger });
+  return openCopyFolder(copy, region, rest);
 }
 
-function openCopyFolder(folder: string, region: string, { world, logger }: Omit<DataFolder, 'folder'>): CopyStorage {
+function openCopyFolder(folder: string, region: string, { logger, ...rest }: Omit<LogsFolder, 'folder'>): CopyStorage {
   const disk = openFolder(folder, (sentence) => endBroken(logger, sentence));
   const { journal, recovered } = Journal.open(disk, { segmentBytes: COPY_SEGMENT_BYTES });
   if (journal.wasCut) logger.log('warn', 'journal-end-dropped', { folder });
   const damaged = (cause: string): void => logger.log('error', 'checkpoint-damaged', { region, cause });
-  const options = { keep: COPY_CHECKPOINTS_KEPT, world, damaged };
+  const options = { ...rest, keep: COPY_CHECKPOINTS_KEPT, damaged };
   return { disk, journal, recovered, checkpoints: new Checkpoints(disk, options) };
 }

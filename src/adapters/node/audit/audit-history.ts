@@ -77,6 +77,11 @@ export class AuditHistoryFiles implements AuditHistory {
     return (await this.#writers.get(log)?.written()) ?? false;
   }
 
+  /** Makes the node's own lines of a log durable. A checkpoint waits for this, because no replay brings them back. */
+  async synced(log: string): Promise<void> {
+    await this.#writers.get(log)?.synced();
+  }
+
   /** Closes the files of all logs, and resolves to whether all their lines are durable. */
   async closeAll(): Promise<boolean> {
     for (const writer of this.#writers.values()) writer.close?.();

@@ -70,20 +70,20 @@ export class AuditLogAppender {
     return this.#hasAllLines();
   }
 
-  /** Begins at once to make all lines durable. */
-  sync(): void {
+  /** Begins at once to make all lines durable. Resolves when that has succeeded or failed. */
+  sync(): Promise<void> {
     this.#synced = Promise.all([this.written(), this.#synced])
       .then(() => promisify(fdatasync)(this.#fd))
       .catch((cause: unknown) => {
         this.#hasSyncFailed = true;
         this.#failed(cause);
       });
+    return this.#synced;
   }
 
   /** Makes the lines durable, and closes the file. Resolves to whether the file has them. */
   async end(): Promise<boolean> {
-    this.sync();
-    await this.#synced;
+    await this.sync();
     this.#out.end();
     return this.#hasAllLines();
   }

@@ -55,6 +55,8 @@ export interface OpenAuditLog extends AuditLogWriter {
   standing(): { readonly file: string | undefined; readonly last: number };
   /** Writes all lines so far, and resolves to whether the files have them. */
   written(): Promise<boolean>;
+  /** Resolves when all lines so far are durable, or when `failed` has heard why they aren't. */
+  synced(): Promise<unknown>;
 }
 
 /** Names the file whose first line has this position. */
@@ -75,7 +77,8 @@ export function auditFilesOf(folder: string, log: string): readonly Pick<FullAud
 /** Writes lines in the order of the log; one that is there already is left out. `failed`: some may be missing. */
 export function openAuditLog(folder: string, group: string, failed: (cause: unknown) => void): OpenAuditLog {
   let { last, file, bytes, endsAtMs } = recoverDespiteDamage(folder, group, failed);
-  let out: AuditLogAppender | undefined;
+  // The last process may have left lines that aren't durable yet, so the file is open even if no line follows.
+  let out = file === undefined ? undefined : new AuditLogAppender(file, failed);
   /** Resolves to whether the closed files have all their lines. */
   let closed = Promise.resolve(true);
   const areAllWritten = async (isOpenFileWritten?: Promise<boolean>): Promise<boolean> =>
@@ -85,15 +88,16 @@ export function openAuditLog(folder: string, group: string, failed: (cause: unkn
     closed = areAllWritten(out?.end());
     [out, file] = [undefined, undefined];
   };
-  /** Opens the file for this line, which follows the position `before`. */
+  /** Begins a file with this line, which follows the position `before`. */
   const open = ({ order, atMs }: AuditLine, before: number): AuditLogAppender => {
-    if (file !== undefined) return new AuditLogAppender(file, failed);
     [file, bytes, endsAtMs] = [auditFileOf(folder, group, order), 0, Infinity];
     const next = new AuditLogAppender(file, failed);
     if (before > 0) bytes = next.append(followingMark(before, atMs));
     return next;
   };
   const write = (line: AuditLine): void => {
+    // A region may pass this mark on after its checkpoint. The mark often has the position of the last line.
+    if (line.call === COVERED && line.order === last) void out?.sync();
     if (line.order <= last) return;
     // How all was then matters where the books begin: later on others have the lines.
     const written = line.call === RESUMED && last > 0 ? markOf(RESUMED, line.order, line.atMs) : line;
@@ -106,14 +110,14 @@ export function openAuditLog(folder: string, group: string, failed: (cause: unkn
     if (bytes > FILE_BYTES_MAX || line.atMs >= endsAtMs) close();
     out ??= open(line, before);
     bytes += out.append(written);
-    // A checkpoint begins, and after it no replay brings these lines back.
-    if (line.call === COVERED) out.sync();
+    if (line.call === COVERED) void out.sync();
     if (endsAtMs === Infinity && line.facts?.some(isErasure) === true) endsAtMs = line.atMs + ERASED_MS;
   };
   return Object.assign(write, {
     close,
     standing: () => ({ file, last }),
     written: () => areAllWritten(out?.written()),
+    synced: () => Promise.all([closed, out?.sync()]),
   });
 }
 
