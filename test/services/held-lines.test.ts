@@ -119,3 +119,19 @@ test("a former primary learns which of its entries the new primary's state conta
   assert.deepEqual(shared, [committed]);
   copies.healthy();
 });
+
+test("a checkpoint's held lines survive a power cut while the next checkpoint is being written", () => {
+  for (const committed of [1, 2, 3]) {
+    const disk = new VirtualDisk();
+    const before = new HeldLines(() => {}, disk);
+    for (const each of [line(1), line(2), markOf(COVERED, 2, 2), line(3)]) before.hold(each);
+    before.release(() => ({ role: 'primary', committed }));
+    before.hold(markOf(COVERED, 3, 3));
+    const written: AuditLine[] = [];
+    // An audit log drops a line whose position it has reached.
+    const after = new HeldLines((each) => each.order > (written.at(-1)?.order ?? 0) && written.push(each), disk);
+    after.resume(markOf(RESUMED, 2, 2));
+    after.release(() => ({ role: 'primary', committed: 3 }));
+    assert.deepEqual(written, [line(1), line(2)]);
+  }
+});

@@ -21,6 +21,8 @@ export class HeldLines {
   readonly #disk: Pick<Disk, 'names' | 'read' | 'publish'>;
   #held: AuditLine[] = [];
   #written: AuditLine | undefined;
+  /** The lines that were saved for the latest checkpoint. */
+  #covered: readonly AuditLine[] = [];
 
   /** `disk` is the copy's folder. */
   constructor(write: (line: AuditLine) => void, disk: Pick<Disk, 'names' | 'read' | 'publish'>) {
@@ -48,12 +50,13 @@ export class HeldLines {
     // After a crash the copy starts from either state, so the file still has the undone lines.
     this.#save([...this.#held, markOf(RESUMED, state.sequence, state.timeMs)]);
     this.#held = withoutUndone(this.#held);
+    this.#covered = [];
   }
 
   hold(line: AuditLine): void {
     if (this.#held.length >= HELD_MAX) this.#held = [markOf(RESUMED, line.order, line.atMs)];
     else this.#held.push(line);
-    if (line.call === COVERED) this.#save(this.#held);
+    if (line.call === COVERED) this.#covered = this.#save(this.#held);
   }
 
   /** Writes the lines whose entries are committed by now. */
@@ -68,12 +71,16 @@ export class HeldLines {
     this.#written = ready.at(-1);
   }
 
-  #save(lines: readonly AuditLine[]): void {
+  /** Returns the lines with the mark before them. */
+  #save(lines: readonly AuditLine[]): readonly AuditLine[] {
     // A crash may lose the lines before the held ones. This mark then shows the gap, and is dropped otherwise.
     const before = this.#written === undefined ? [] : [markOf(RESUMED, this.#written.order, this.#written.atMs)];
-    const parts = [...before, ...lines].map((line) => encodeLine(line));
+    // The copy starts from the earlier checkpoint until the new one is durable, and only then are these lines synced.
+    const released = this.#covered.filter(({ order }) => order <= (this.#written?.order ?? 0));
+    const parts = [...released, ...before, ...lines].map((line) => encodeLine(line));
     const sum = parts.reduce((sofar, part) => crc32c(part, 0, part.length, sofar), 0);
     this.#disk.publish(FILE, [new ByteWriter().u32(sum).finish(), ...parts]);
+    return [...before, ...lines];
   }
 
   /** A damaged file leaves a gap, which other copies fill. */
