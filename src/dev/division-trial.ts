@@ -9,6 +9,7 @@ import { findWorld } from '../host/core/world-folder.ts';
 import { WORLD_FILE } from '../host/core/world-format.ts';
 import { formerFeaturesOf } from '../host/publish/publishing.ts';
 import { dividesEconomy, type TopologyChange, withRealmsRegion } from '../services/changes/changes.ts';
+import { onlyCopyHindrance } from '../services/changes/only-copy-hindrance.ts';
 import { zoneOfSplit } from '../services/changes/zone-edits.ts';
 import { isZone } from '../services/topology/growth.ts';
 import { hasHomes } from '../services/topology/homes.ts';
@@ -80,7 +81,8 @@ export async function tryChange(
   if (world?.own === undefined) return undefined;
   const { topology, own } = world;
   const change = withRealmsRegion(topology, given);
-  // The world refuses this realm at once, and says why.
+  // The world refuses these changes at once, and says why.
+  if (onlyCopyHindrance(topology, change) !== undefined) return undefined;
   if (change.kind === 'add-realm' && !allowsRealms(formerFeaturesOf(world))) return undefined;
   const hasShards = dividesEconomy(topology, change);
   const optsIn = change.kind === 'zones-by-load' && change.isOn && topology.zonesByLoad !== true;

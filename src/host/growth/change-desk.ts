@@ -13,6 +13,7 @@ import {
   type TopologyChange,
   parseChange,
 } from '../../services/changes/changes.ts';
+import { onlyCopyHindrance } from '../../services/changes/only-copy-hindrance.ts';
 import { editWithoutLog } from '../../services/changes/without-log.ts';
 import type { EditResult } from '../../services/core/topology-edits.ts';
 import { findRealm } from '../../services/topology/realms.ts';
@@ -101,6 +102,8 @@ export async function answerChange(world: GrowingWorld, question: ChangeQuestion
     const now = await world.view();
     return progressOf(world.topology(), { ...question, wish: change }, now, world.latest?.().statuses);
   }
+  const tooFew = onlyCopyHindrance(world.topology(), change);
+  if (tooFew !== undefined) return { kind: 'refused', sentence: tooFew };
   const { view } = await askUntilClear(world, (now) => startingNode(change, now), START_MS_MAX);
   const busy = hindranceOf(world, change, view) ?? emptySplit(world, change, view);
   if (busy !== undefined)

@@ -25,7 +25,7 @@ import type { ChangeFacts, ChangeKind } from './change-kind.ts';
 import { plainName, plainNames } from './log-members.ts';
 import { goalOf, realmClauses } from './unfinished-changes.ts';
 import { noSuchRealm } from './merged-realm.ts';
-import { GROW_TO_THREE, hasOnlyCopy } from '../topology/one-copy.ts';
+import { onlyCopyHindrance } from './only-copy-hindrance.ts';
 
 export const NAME_TOO_LONG: string = `A realm's name has ${REALM_NAME_MAX} characters at most.`;
 
@@ -78,8 +78,9 @@ export const setRealm: ChangeKind<SetRealm> = {
 
 /** Says why a world with these features can't have a further realm, if it can't. */
 export function realmsRefusal(now: Topology, features: readonly Feature[]): string | undefined {
+  const hindrance = onlyCopyHindrance(now, { kind: 'add-realm' });
+  if (hindrance !== undefined) return hindrance;
   if (!allowsRealms(features)) return `${NO_REALMS_OPTION}, and publish it first.`;
-  if (hasOnlyCopy(now)) return `This world has one copy, and realms need three. ${GROW_TO_THREE}`;
   if (hasOlderShards(now)) return 'Realms need shards with homes. Run `bluemarble shard switch` first.';
   const against = featuresAgainstHomes(now, features);
   return against.length > 0

@@ -14,7 +14,6 @@ import type { Topology } from '../topology/topology.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import { unguardedAdvice } from '../../world/homes/home-features.ts';
 import { groupOfSite } from '../topology/sites.ts';
-import { GROW_TO_THREE, hasOnlyCopy } from '../topology/one-copy.ts';
 
 export interface AddShard {
   readonly kind: 'add-shard';
@@ -57,7 +56,6 @@ export const addShard: ChangeKind<AddShard> = {
     }
     if (typeof now.realms?.[0]?.shard === 'number')
       return 'No shard was added, because each realm of this world has its own. Grow with `bluemarble realm add`.';
-    if (hasOnlyCopy(now)) return `No shard was added, because one node gains nothing from it. ${GROW_TO_THREE}`;
     const forbidden = code && shardsForbidden(featuresNow(code));
     if (forbidden !== undefined) return forbidden;
     const features = code === undefined ? [] : featuresNow(code);

@@ -14,7 +14,6 @@ import { plainName, plainNames } from './log-members.ts';
 import { changeOf, noSuchNode } from './unfinished-changes.ts';
 import type { ChangeFacts, ChangeKind } from './change-kind.ts';
 import { canHoldGroups } from '../../wire/topology/node-kinds.ts';
-import { GROW_TO_THREE, hasOnlyCopy } from '../topology/one-copy.ts';
 
 /** The group's name has five characters more. */
 const SITE_NAME_MAX = 27;
@@ -91,7 +90,6 @@ function withSite(topology: Topology, site: AddSite, { running, code }: ChangeFa
 }
 
 function refusalOf(topology: Topology, site: AddSite): string | undefined {
-  if (hasOnlyCopy(topology)) return `This world has one copy, and sites need three. ${GROW_TO_THREE}`;
   if (site.name.length > SITE_NAME_MAX) return `A site's name has ${SITE_NAME_MAX} characters at most.`;
   for (const name of site.nodes) {
     const node = topology.nodes.find((each) => each.name === name);

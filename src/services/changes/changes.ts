@@ -32,6 +32,7 @@ import { findRegion } from '../topology/growth.ts';
 import { hasOlderShards } from '../topology/homes.ts';
 import { findRealm, realmsOf } from '../topology/realms.ts';
 import { SPLIT_SERIALS, splitNonce } from './split-nonce.ts';
+import { onlyCopyHindrance } from './only-copy-hindrance.ts';
 
 export type TopologyChange =
   | AddNodes
@@ -92,7 +93,7 @@ export function parseChange(input: unknown): TopologyChange {
 }
 
 export function withChange(now: Topology, change: TopologyChange, facts: ChangeFacts): Topology | string {
-  return kindOf(change.kind).edit(withoutLeftMachines(now), change, facts);
+  return onlyCopyHindrance(now, change) ?? kindOf(change.kind).edit(withoutLeftMachines(now), change, facts);
 }
 
 /** See `ChangeKind.warnings`. */

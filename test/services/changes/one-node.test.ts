@@ -97,7 +97,14 @@ test('a change that needs three copies names the step that helps', () => {
     { kind: 'add-site', name: 'north', nodes: ['node-1'] },
     { kind: 'add-shard', shard: 'economy-2' },
     { kind: 'split-zone', from: 'eu', nonce: 1 },
+    { kind: 'zones-by-load', isOn: true },
+    // These have a second fault, whose cure wouldn't help.
+    { kind: 'add-shard', shard: 'economy-2', nodes: ['node-7'] },
+    { kind: 'add-realm-nodes', name: 'asia' },
+    { kind: 'add-realm', name: 'asia', nodes: [] },
   ];
+  assert.match(refusal(changed(ONE, add(2), add(3), SPREAD), needingThree[2] ?? {}), /one copy.* Wait until/);
+  assert.equal(refusal(ONE, { kind: 'zones-by-load', isOn: false }), 'accepted');
   for (const change of needingThree) assert.match(refusal(ONE, change), /Grow to three machines first/);
   assert.match(refusal(ONE, { kind: 'replace-node', id: 1 }), /only copy.*--backup ADDRESS --replace/);
   assert.throws(() => withFirstRealms(founded('one'), ['eu', 'asia'], stockFeatures), /--topology small/);
