@@ -4,6 +4,7 @@
 import { cellOf, PARCEL_RESOLUTION } from '../adapters/earth/land.ts';
 import { openIssuers } from '../adapters/issuers/open-issuers.ts';
 import { AuditHistoryFiles } from '../adapters/node/audit/audit-history.ts';
+import { hasLostAuditEnd, recordAuditEnds } from '../adapters/node/audit/audit-log-ends.ts';
 import { systemClock } from '../adapters/node/clock.ts';
 import {
   claimDataFolder,
@@ -117,7 +118,7 @@ export async function startNode(options: NodeOptions, parent: ParentLink | undef
     const isReplayed = replay.end();
     await node.stop();
     await ports.close();
-    if ((await history.closeAll()) && isReplayed) markAuditFinished(options.data);
+    if ((await history.closeAll()) && isReplayed) finishAudit(options.data);
     folder.release();
   });
   await awaitOwedErasures(worldFolder, { node, clock: systemClock, logger, report: (why) => reportWait(why, parent) });
@@ -126,6 +127,11 @@ export async function startNode(options: NodeOptions, parent: ParentLink | undef
   await ports.open();
   startAuditUpkeep(options, node, nodePorts, history);
   await reportReady(node, replay, logger, parent);
+}
+
+function finishAudit(folder: string): void {
+  recordAuditEnds(folder);
+  markAuditFinished(folder);
 }
 
 function reportWait(sentence: string, parent: ParentLink | undefined): void {
@@ -164,7 +170,7 @@ async function claimFolder(
   for (const line of notes) writeError(`${line}\n`);
   const plan = planOf(topology, options);
   const folder = claimDataFolder({ folder: options.data, world: topology.world, node: plan.id });
-  const replay = new ReplayWatch({ isNeeded: isAuditUnfinished(options.data) });
+  const replay = new ReplayWatch({ isNeeded: isAuditUnfinished(options.data) || hasLostAuditEnd(options.data) });
   markAuditUnfinished(options.data);
   noteBackupHere(folderOf(options.topologyFile), topology);
   if (parent === undefined) keepFolderOutOfGit(options.data);

@@ -66,6 +66,12 @@ function mayLack(logs: readonly AwaitedLog[]): string {
 }
 
 function sentenceOn(lacking: readonly AwaitedLog[]): string {
+  const damaged = [...new Set(lacking.flatMap((log) => log.damaged))];
+  if (damaged.length > 0)
+    return (
+      `${mayLack(lacking)} An audit file of ${listed(damaged)} was cut or deleted. Start the world with ` +
+      '`bluemarble up` and the same `--data`, so that it writes again what it can. Then try again.'
+    );
   const nodes = [...new Set(lacking.flatMap(({ absent }) => absent))];
   const why = nodes.length === 0 ? 'No copy has written them in time.' : `No answer came from ${listed(nodes)}.`;
   const cure =
@@ -82,6 +88,8 @@ class AwaitedLog {
   verdict: 'awaited' | 'whole' | 'down' = 'awaited';
   /** The holders that didn't answer in the latest round. */
   absent: readonly string[] = [];
+  /** The stopped holders that have lost the end of an audit file. */
+  damaged: readonly string[] = [];
   /** While the members change, either set may have committed an entry. */
   readonly #voterSets: readonly (readonly string[])[];
   /** No call that was answered before the first round has a higher position. */
@@ -109,6 +117,7 @@ class AwaitedLog {
     // A leader that has crashed may have been alone in knowing that its last entry was committed.
     const isStopped = holdersThat('stopped').length === this.holders.length;
     this.absent = holdersThat('silent', 'stopped', 'crashed');
+    this.damaged = this.holders.filter((name) => answers.some((each) => each.node === name && 'isDamaged' in each));
     if (isStopped || copies.some(({ written }) => written >= this.#needed)) this.verdict = 'whole';
     else if (!this.#areEnough(holdersThat('answered', 'silent'))) this.verdict = 'down';
   }

@@ -2,6 +2,7 @@
 //
 // `newest-lines.ts` asks, also through the supervisors of other machines. `node-http.ts` serves the route.
 import type { AuditHistoryFiles } from '../../adapters/node/audit/audit-history.ts';
+import { hasLostAuditEnd } from '../../adapters/node/audit/audit-log-ends.ts';
 import { hasEndedInOrder, holderOf } from '../../adapters/node/files/data-folder.ts';
 import { bearer } from '../../adapters/node/http/bearer.ts';
 import type { SupervisorRoutes } from '../../adapters/node/http/http.ts';
@@ -36,7 +37,10 @@ export async function askNodesToWrite(
 
 async function askToWrite({ folder, topology }: World, plan: NodePlan, answerMs: number): Promise<NodeWriting> {
   const node = plan.name;
-  if (hasEndedInOrder(`${folder}/${node}`)) return { node, state: 'stopped' };
+  if (hasEndedInOrder(`${folder}/${node}`))
+    return hasLostAuditEnd(`${folder}/${node}`)
+      ? { node, state: 'crashed', isDamaged: true }
+      : { node, state: 'stopped' };
   // A node in another container looks dead from here, so it's asked all the same.
   const token = supervisorToken(loadWorldKey(`${folder}/${KEY_FILE}`), topology.salts?.tokens);
   const reply = await replyOfNode(plan, WRITTEN_PATH, bearer(token), answerMs);

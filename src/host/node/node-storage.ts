@@ -7,6 +7,7 @@ import { pathIn } from '../../adapters/node/files/paths.ts';
 import type { OwnedLogger } from '../../adapters/node/log.ts';
 import { endBroken } from '../../adapters/node/processes/node-exit.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
+import { CorruptionError } from '../../base/errors.ts';
 import { Checkpoints, type CheckpointsOptions } from '../../runtime/checkpoints.ts';
 import {
   COPIES_FOLDER,
@@ -55,7 +56,11 @@ export function foldersOf(
     openStorage: () => openStorage({ folder, world, logger, beforePublish }, plan),
     openCopy: (region) => openCopy({ folder, world, logger, beforePublish }, region),
     openBooks: (group) =>
-      history.open(group, (cause) => logger.log('error', 'books-not-written', { group, cause: String(cause) })),
+      history.open(group, (cause) => {
+        // The next start writes the lines since the checkpoint again, and marks the rest as a gap.
+        if (cause instanceof CorruptionError) endBroken(logger, cause.message);
+        logger.log('error', 'books-not-written', { group, cause: String(cause) });
+      }),
     openOutcomes: () => openFolder(pathIn(folder, OUTCOMES_FOLDER), (sentence) => endBroken(logger, sentence)),
     openReach: () => openFolder(pathIn(folder, REACH_FOLDER), (sentence) => endBroken(logger, sentence)),
     keepFailedCall: openFailedCalls(folder, (cause) => logger.log('warn', 'call-not-kept', { cause: String(cause) })),

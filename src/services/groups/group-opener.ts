@@ -18,7 +18,7 @@ import { surroundingsOf } from '../topology/surroundings.ts';
 import type { GroupPlan } from '../topology/topology.ts';
 import { lostMembers } from '../../protocols/raft/rescue.ts';
 import { LostLogError } from '../../runtime/journal-recovery.ts';
-import { isOnlyNode } from '../topology/one-copy.ts';
+import { isOnlyNode, wasFoundedOnOneNode } from '../topology/one-copy.ts';
 
 export interface GroupOpenerOptions {
   readonly groupLoop: GroupLoop;
@@ -59,6 +59,8 @@ export class GroupOpener {
     this.#machines.set(number, versioned);
     const raft = leaseDriftPerMille === 0 ? {} : { leaseDriftPerMille };
     const { begun, notify } = lateAuditLog(auditLog, versioned);
+    // Such a world has had audit logs from its start. A checkpoint without one means a loss, which must show as a gap.
+    if (wasFoundedOnOneNode(topology)) begun();
     const group =
       home === 'etcd'
         ? logged.add(plan, machine, notify)

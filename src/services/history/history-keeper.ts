@@ -91,7 +91,7 @@ export class HistoryKeeper {
     let isDone = true;
     const steps = [
       () => this.#recordLosses(),
-      () => this.#fillGaps(),
+      () => this.#fillGaps(problems),
       () => this.#handOver(),
       () => this.#releaseSilent(problems),
     ];
@@ -115,7 +115,7 @@ export class HistoryKeeper {
     return (await topologyLog.change(withLossesMarked, { by: 'operator', change: 'accept-loss' })).kind === 'done';
   }
 
-  async #fillGaps(): Promise<boolean> {
+  async #fillGaps(problems: string[]): Promise<boolean> {
     const [held, whole] = [this.#logsAt(this.#setting.node), this.#whole];
     for (const plan of held.filter(({ name }) => !whole.has(name))) {
       const { name } = plan;
@@ -124,6 +124,7 @@ export class HistoryKeeper {
         continue;
       }
       const others = new Set([...holdersOf(plan), ...(this.#formers.get(name) ?? [])]);
+      if (others.size === 1) problems.push(lostLinesIn(name));
       const reports = await this.#reports(
         name,
         [...others].filter((node) => node !== this.#setting.node),
@@ -222,6 +223,13 @@ export class HistoryKeeper {
 export function auditedUpTo({ role, applied, committed, checkpoint }: CopyStatus): number {
   const isWriting = (role === 'primary' || role === 'replica') && committed >= checkpoint;
   return isWriting ? Math.min(applied, committed) : 0;
+}
+
+function lostLinesIn(log: string): string {
+  return (
+    `its disk has lost a part of the audit log of ${log}, and no other node has a copy. Players lose nothing, but ` +
+    'staff can\'t trace or undo that part. See "The only audit log is damaged" in docs/operate/runbook.md'
+  );
 }
 
 function withLossesMarked(now: Topology): Topology {

@@ -19,6 +19,6 @@ export type NodeWriting =
   /**
    * - `silent`: it may be running, and didn't answer in time.
    * - `stopped`: it ended in order, so it has written its lines.
-   * - `crashed`: it has ended, maybe without writing its lines.
+   * - `crashed`: it has ended, maybe without writing its lines. With `isDamaged`, it wrote them, and a file has lost some.
    */
-  | { readonly node: string; readonly state: 'silent' | 'stopped' | 'crashed' };
+  | { readonly node: string; readonly state: 'silent' | 'stopped' | 'crashed'; readonly isDamaged?: true };

@@ -6,7 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { AuditHistoryFiles } from '../../../src/adapters/node/audit/audit-history.ts';
-import { auditFileOf } from '../../../src/adapters/node/audit/audit-log-file.ts';
+import { auditFileOf, sizeOf } from '../../../src/adapters/node/audit/audit-log-file.ts';
+import { CorruptionError } from '../../../src/base/errors.ts';
 import { COVERED, markOf } from '../../../src/wire/staff/audit-log.ts';
 
 const LOG = 'economy';
@@ -71,3 +72,17 @@ test("a new file's name is made durable", { skip }, (t) => {
   }
   assert.deepEqual(synced, [fs.statSync(folder).ino]);
 });
+
+for (const [name, damage] of Object.entries({ cut: (file: string) => fs.truncateSync(file, 0), deleted: rmSync })) {
+  test(`a running node notices an audit file that was ${name}, and adds no line that would hide it`, async (t) => {
+    const { folder, history, write, failed } = openOn(t, undefined);
+    write(CALL);
+    await history.written(LOG);
+    damage(auditFileOf(folder, LOG, 1));
+    write({ ...CALL, order: 2 });
+    assert.equal(await history.written(LOG), false);
+    assert.ok((await failed) instanceof CorruptionError);
+    assert.equal(await history.closeAll(), false);
+    assert.equal(sizeOf(auditFileOf(folder, LOG, 1)), 0);
+  });
+}

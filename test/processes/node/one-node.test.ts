@@ -1,6 +1,6 @@
 // A world on one real node: it keeps all that it has confirmed through a kill, and needs its backup after damage.
 import assert from 'node:assert/strict';
-import { cpSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { cpSync, globSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { isBalanced } from '../../../src/wire/status/troubles.ts';
@@ -83,7 +83,41 @@ test('neither status nor a restarting node replaces a key that was lost during p
   assert.ok(!hasKey(), 'the node has made a key');
 });
 
-test('the trial before a publish restarts the only node, and finds no fault in that', async (t) => {
+test('one node notices a lost audit file, and writes again what its logs still have', async (t) => {
+  const [folder, bucket, port] = [folderOf(t), folderOf(t), String(await freeBasePort())];
+  const newestIn = (data: string): string => globSync(`${data}/node-1/books-economy-*.bin`).toSorted().at(-1) ?? '';
+  const audit = (data: string) => runCommand(['world', 'audit', 'player', '1', '--data', data]);
+  const world = up(t, folder, '--topology', 'one', '--port', port, '--players', '4', '--json');
+  const [pid = 0] = pidsOf(await until(world, traded(2)));
+  const [first] = (await audit(folder)).out.split('\n');
+  rmSync(newestIn(folder));
+  await until(world, (view) => allUp(view) && !pidsOf(view).includes(pid));
+  const healed = await audit(folder);
+  assert.deepEqual([healed.code, healed.out.split('\n')[0]], [0, first], healed.err);
+  await run(folder, 'backup', '--to', bucket);
+  await untilBackedUp(world);
+  await end(world, 'SIGINT');
+  truncateSync(newestIn(folder), 100);
+  const cut = await audit(folder);
+  assert.equal(cut.code, 1);
+  assert.match(cut.err, /An audit file of node-1 was cut or deleted/);
+
+  // A restored world begins at a checkpoint, so no replay brings its earlier lines back.
+  const restored = up(t, folderOf(t), '--backup', bucket, '--replace');
+  await until(restored, allUp);
+  assert.equal((await audit(restored.folder)).code, 0);
+  assert.doesNotMatch(await statusOf(restored.folder), /has lost a part/);
+  assert.equal(await end(restored, 'SIGINT'), 0);
+  for (const file of globSync(`${restored.folder}/node-1/books-economy-*.bin`)) rmSync(file);
+  const damaged = up(t, restored.folder);
+  await until(damaged, ({ troubles }) => JSON.stringify(troubles).includes('lost a part of the audit log of economy'));
+  const gap = await audit(restored.folder);
+  assert.equal(gap.code, 1);
+  assert.match(gap.err, /This history is incomplete/);
+  await end(damaged, 'SIGINT');
+});
+
+test('one node refuses to divide at once, and the trial before a publish finds no fault in its restart', async (t) => {
   const file = join(studioFolder(t), 'world.ts');
   const write = (step: number): void =>
     writeFileSync(
@@ -96,6 +130,11 @@ test('the trial before a publish restarts the only node, and finds no fault in t
   write(1);
   const world = up(t, folderOf(t), '--world', file, '--port', String(await freeBasePort()));
   assert.equal((await until(world, allUp)).nodes.length, 1);
+  for (const command of ['shard add', 'region zone split eu', 'realm add asia']) {
+    const { code, err } = await runCommand([...command.split(' '), '--data', world.folder]);
+    assert.equal(code, 1);
+    assert.match(err, /^This world has one copy, and [\w ]+ need three\. Grow to three machines first.*$/);
+  }
   write(2);
   const said = await run(world.folder, 'publish', file, '--no-tests');
   assert.match(said, /found no new fault/);
