@@ -6,7 +6,7 @@ import { storeCopies } from '../../services/topology/store-plan.ts';
 import { machineLosses } from '../../services/topology/machine-losses.ts';
 import { MACHINES_MIN, networkOf } from '../../services/topology/network.ts';
 import type { Topology } from '../../services/topology/topology.ts';
-import type { MachineView, WorldView } from '../../wire/status/world-view.ts';
+import type { MachineView, NodeFacts, WorldView } from '../../wire/status/world-view.ts';
 import { listed } from '../../base/listed.ts';
 
 const SPREAD = 'run `bluemarble world members all --spread`';
@@ -15,8 +15,12 @@ export const ONE_COPY =
   'This world has one copy. A damaged disk needs the backup: `bluemarble up --backup ADDRESS --replace`';
 const WAIT = 'wait for the changes that `bluemarble status` lists';
 
+interface RiskView extends Pick<WorldView, 'machines' | 'unfinished'> {
+  readonly nodes: readonly Pick<NodeFacts, 'condition'>[];
+}
+
 /** Returns the risks of a running world. Nodes that are down add to them. */
-export function presentRisks(view: Pick<WorldView, 'machines' | 'nodes' | 'unfinished'>): readonly string[] {
+export function presentRisks(view: RiskView): readonly string[] {
   const { machines = [], nodes, unfinished = [] } = view;
   const cure = unfinished.length === 0 ? SPREAD : WAIT;
   const isWhole = nodes.every(({ condition }) => condition === 'up');
@@ -24,12 +28,12 @@ export function presentRisks(view: Pick<WorldView, 'machines' | 'nodes' | 'unfin
 }
 
 /** Completes "The world survives". Returns `undefined` for a view without these figures. */
-export function survivedLosses(
-  view: Pick<WorldView, 'machines' | 'nodes' | 'spareNodes' | 'hasOneCopy'>,
-): string | undefined {
-  const { machines = [], spareNodes } = view;
+export function survivedLosses(view: RiskView & Pick<WorldView, 'spareNodes' | 'hasOneCopy'>): string | undefined {
+  const { machines = [], nodes: all, spareNodes } = view;
   if (spareNodes === undefined) return undefined;
-  if (view.hasOneCopy === true) return 'a crash or a power cut, but not the loss of its disk';
+  // On its way to three copies, a log needs the new nodes too.
+  const lacksNewNode = all.length > 1 && all.some(({ condition }) => condition !== 'up');
+  if (view.hasOneCopy === true && !lacksNewNode) return 'a crash or a power cut, but not the loss of its disk';
   if (spareNodes === 0) return 'no further loss for certain, until all nodes run and have caught up';
   const nodes = spareNodes === 1 ? 'any one node' : `any ${spareNodes} nodes`;
   if (machines.length === 1) return `the loss of ${nodes}, but not of its only machine`;

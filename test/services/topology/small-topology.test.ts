@@ -70,3 +70,11 @@ test('the copies of combined nodes that were given up still count as missing', (
   const lost = ids.slice(3);
   assert.equal(spareNodes({ ...five, lost }, new Set(lost)), 0);
 });
+
+test('a growing world promises to survive a crash only while its new nodes run', () => {
+  const survived = (...conditions: ('up' | 'away')[]): string =>
+    survivedLosses({ nodes: conditions.map((condition) => ({ condition })), spareNodes: 0, hasOneCopy: true }) ?? '';
+  assert.match(survived('up'), /^a crash/);
+  assert.match(survived('up', 'up'), /^a crash/);
+  assert.match(survived('up', 'up', 'away'), /^no further loss/);
+});
