@@ -19,15 +19,17 @@ interface MaybeRefusal {
 export async function askPatiently<Answer extends MaybeRefusal | undefined>(
   ask: (isRepeat: boolean) => Promise<Answer>,
   { clock, terminal }: { readonly clock: Clock; readonly terminal: Pick<Terminal, 'note'> },
+  withinMs: number = Infinity,
 ): Promise<Answer> {
-  const untilMs = clock.monotonicMs() + PATIENCE_MS_MAX;
+  const patienceMs = Math.min(PATIENCE_MS_MAX, withinMs);
+  const untilMs = clock.monotonicMs() + patienceMs;
   let reported: string | undefined;
   for (let isRepeat = false; ; isRepeat = true) {
     const answer = await ask(isRepeat);
     const leftMs = untilMs - clock.monotonicMs();
     if (answer?.endsByItself !== true) return answer;
     if (leftMs <= 0) {
-      terminal.note(`This command gives up after ${PATIENCE_MS_MAX / 1_000} s. See \`bluemarble status\`.\n`);
+      terminal.note(`This command gives up after ${Math.ceil(patienceMs / 1_000)} s. See \`bluemarble status\`.\n`);
       return answer;
     }
     if (answer.sentence !== reported)

@@ -17,6 +17,8 @@ import type { ChangeAnswer, ChangeQuestion } from './change-desk.ts';
 const AGAIN_MS = 500;
 /** An election or the restart of a supervisor takes a fraction of this. */
 const ACCEPT_MS_MAX = 30_000;
+/** Even the shortest `--timeout` leaves a supervisor this long for an answer. A poll of a dead machine takes 2 s. */
+const ANSWER_MS_MIN = 4_000;
 /** The world's problems are shown once a change has made no progress for this long. */
 const STALLED_MS = 5_000;
 /** Even with `--no-wait`, a command waits this long for the change that its own one needs. */
@@ -27,7 +29,7 @@ const FIGURES = /(?<![\w.-])\d[\d.,:]*(?: ?(?:ms|s|min|h)\b)? ?/g;
 const GOES_ON = 'The change goes on in the world, and `bluemarble status` shows it.';
 
 export interface ChangeOptions extends AskOptions {
-  /** How long to wait for the end of the change. 0 returns as soon as the topology has the change. */
+  /** How long the change may take, from its request to its end. 0 returns as soon as the topology has the change. */
   readonly waitMs: number;
   /** Whether a drain leaves all tokens and keys valid. */
   readonly keepsKeys?: boolean | undefined;
@@ -71,11 +73,19 @@ type Heard<Answer = ChangeAnswer> = Answer | Extract<ChangeAnswer, { kind: 'late
 
 /** Returns the exit code. */
 export async function runChange(change: TopologyChange, options: ChangeOptions, ports: CommandPorts): Promise<number> {
-  const { report, code } = (await failedFirst(options, ports)) ?? (await makeChange(change, options, ports));
+  const timeLeft = countdown(options.waitMs, ports.clock);
+  const { report, code } =
+    (await failedFirst(options, ports)) ?? (await makeChange(change, { ...options, waitMs: timeLeft() }, ports));
   if (options.isJson || code === 0) printResult(ports.terminal, options.isJson, report, [report.text]);
   if (code !== 0) ports.terminal.note(`${report.text}\n`);
   for (const note of report.risks ?? []) ports.terminal.note(`${note}\n`);
   return code;
+}
+
+/** Returns a function that says how much of `waitMs` is left. It never runs down to 0, which means `--no-wait`. */
+function countdown(waitMs: number, clock: ChangePorts['clock']): () => number {
+  const untilMs = clock.monotonicMs() + waitMs;
+  return () => (waitMs === 0 ? 0 : Math.max(1, untilMs - clock.monotonicMs()));
 }
 
 async function failedFirst(options: ChangeOptions, ports: ChangePorts): Promise<Ended | undefined> {
@@ -94,7 +104,9 @@ async function failedFirst(options: ChangeOptions, ports: ChangePorts): Promise<
 export async function makeChange(change: TopologyChange, options: ChangeOptions, ports: ChangePorts): Promise<Ended> {
   const { folder, waitMs } = options;
   const end = (report: ChangeReport, code: number): Ended => ({ report, code });
-  const answer = await askPatiently(() => sendChange(change, options, ports), ports);
+  const timeLeft = countdown(waitMs, ports.clock);
+  const send = (): Promise<Heard> => sendChange(change, { ...options, waitMs: timeLeft() }, ports);
+  const answer = await askPatiently(send, ports, waitMs || Infinity);
   const unchanged = { isChanged: false, awaited: [] };
   if (answer.kind === 'no-world') return end({ state: 'refused', ...unchanged, text: noWorld(folder) }, EXIT_NOT_DONE);
   if (answer.kind === 'refused') {
@@ -111,7 +123,7 @@ export async function makeChange(change: TopologyChange, options: ChangeOptions,
   for (const warning of warnings ?? []) ports.terminal.note(`${warning}\n`);
   const { state, ...rest } = await follow(
     { kind: 'wish-progress', wish: change, revision },
-    { ...options, isChanged },
+    { ...options, isChanged, waitMs: timeLeft() },
     ports,
   );
   const isDone = state === 'finished' || (state === 'unfinished' && waitMs === 0);
@@ -132,24 +144,26 @@ export async function nextShardName(options: AskOptions, terminal: Terminal): Pr
 
 async function sendChange(
   change: TopologyChange,
-  { folder, keepsKeys, acceptsFindings, refusal }: ChangeOptions,
+  { folder, waitMs, keepsKeys, acceptsFindings, refusal }: ChangeOptions,
   { clock }: ChangePorts,
 ): Promise<Heard> {
   if (refusal !== undefined) return { kind: 'refused', sentence: refusal };
   const question: ChangeQuestion = { kind: 'wish', wish: change, by: userName(), keepsKeys, acceptsFindings };
-  return askUntilAnswered<ChangeAnswer>(folder, question, clock);
+  return askUntilAnswered<ChangeAnswer>(folder, question, clock, waitMs || Infinity);
 }
 
-/** Repeats a question for half a minute while the answer is `later`. The question must be safe to repeat. */
+/** Repeats a question while the answer is `later`, for half a minute at most. The question must be safe to repeat. */
 export async function askUntilAnswered<Answer extends { readonly kind: string }>(
   folder: string,
   question: object,
   clock: CommandPorts['clock'],
+  withinMs: number = Infinity,
 ): Promise<Heard<Answer>> {
-  const untilMs = clock.monotonicMs() + ACCEPT_MS_MAX;
+  const endMs = clock.monotonicMs() + withinMs;
+  const untilMs = Math.min(endMs, clock.monotonicMs() + ACCEPT_MS_MAX);
   let unsure: Heard<Answer> | undefined;
   for (;;) {
-    const answer = await askAnySupervisor<Answer>(folder, question);
+    const answer = await askAnySupervisor<Answer>(folder, question, endMs, clock);
     if (answer.kind === 'later') unsure = answer;
     else if (answer.kind !== 'no-world' || unsure === undefined) return answer;
     if (clock.monotonicMs() >= untilMs) return unsure;
@@ -169,7 +183,7 @@ export async function follow(
   let awaited: readonly string[] = [];
   let changedAtMs = clock.monotonicMs();
   for (;;) {
-    const answer = await askAnySupervisor(folder, question);
+    const answer = await askAnySupervisor(folder, question, waitMs === 0 ? Infinity : untilMs, clock);
     const nowMs = clock.monotonicMs();
     if (answer.kind === 'refused') return { state: 'refused', awaited: [], text: answer.sentence };
     let hindrances = [answer.kind === 'later' ? answer.sentence : 'No supervisor answers.'];
@@ -199,9 +213,17 @@ export async function follow(
   }
 }
 
-async function askAnySupervisor<Answer = ChangeAnswer>(folder: string, question: object): Promise<Heard<Answer>> {
-  const near = await askControl(folder, question);
-  const reply = near.kind === 'answered' ? near : await askRemoteSupervisor(folder, question);
+async function askAnySupervisor<Answer = ChangeAnswer>(
+  folder: string,
+  question: object,
+  untilMs: number,
+  clock: ChangePorts['clock'],
+): Promise<Heard<Answer>> {
+  const leftMs = (): number => Math.max(ANSWER_MS_MIN, Math.ceil(untilMs - clock.monotonicMs()));
+  const near = await askControl(folder, question, leftMs());
+  if (near.kind === 'silent' && clock.monotonicMs() >= untilMs)
+    return { kind: 'later', sentence: "The world didn't answer in time." };
+  const reply = near.kind === 'answered' ? near : await askRemoteSupervisor(folder, question, leftMs());
   if (reply.kind === 'answered' && reply.answer !== null) return reply.answer as Answer;
   if (reply.kind === 'no-part' && near.kind === 'nobody') return { kind: 'no-world' };
   const tried = reply.kind === 'nobody' ? ` Tried: ${reply.tried.join(', ')}.` : '';

@@ -34,7 +34,11 @@ export type FarAnswer =
   | { readonly kind: 'nobody'; readonly tried: readonly string[] };
 
 /** Asks one supervisor. Throws `StartError` if the folder is damaged or the certificate has expired. */
-export async function askRemoteSupervisor(folder: string, question: object): Promise<FarAnswer> {
+export async function askRemoteSupervisor(
+  folder: string,
+  question: object,
+  withinMs: number = Infinity,
+): Promise<FarAnswer> {
   const others = await openOthers(folder, []);
   if (others === undefined) return { kind: 'no-part' };
   const { machines, topology, caller } = others;
@@ -47,7 +51,7 @@ export async function askRemoteSupervisor(folder: string, question: object): Pro
   const tried = all.map(
     ({ host, port }) => `${atHost(host, port)} (${machines.whySilent(host) ?? 'it runs only gateways'})`,
   );
-  const reply = there && (await caller.ask(there, question, ANSWER_MS_MAX));
+  const reply = there && (await caller.ask(there, question, Math.min(ANSWER_MS_MAX, withinMs)));
   caller.close();
   if (reply === undefined) return { kind: 'nobody', tried };
   return reply.kind === 'nobody' ? { kind: 'silent' } : reply;

@@ -89,7 +89,11 @@ export async function supervisorOf(folder: string): Promise<number | undefined> 
 }
 
 /** Asks the supervisor of the world in this folder. */
-export async function askControl(folder: string, question: object): Promise<ControlAnswer> {
+export async function askControl(
+  folder: string,
+  question: object,
+  withinMs: number = Infinity,
+): Promise<ControlAnswer> {
   const { socket } = pointerIn(folder);
   const link = socket === undefined ? undefined : await connectTo(socket);
   if (link === undefined) return { kind: 'nobody' };
@@ -98,7 +102,7 @@ export async function askControl(folder: string, question: object): Promise<Cont
       resolve(answer);
       link.destroy();
     };
-    link.setTimeout(ANSWER_MS_MAX, () => settle({ kind: 'silent' }));
+    link.setTimeout(Math.min(ANSWER_MS_MAX, withinMs), () => settle({ kind: 'silent' }));
     link.on('error', () => settle({ kind: 'silent' }));
     link.on('close', () => settle({ kind: 'silent' }));
     readLine(link, ANSWER_BYTES_MAX, (line) => {
