@@ -29,6 +29,7 @@ import { afterLateRevocation, afterRemoval, endedBy, keyWarnings, withEndedKeys 
 import { canHold } from '../../wire/topology/node-kinds.ts';
 import { hostingRealm, requiredSite } from '../topology/log-places.ts';
 import { regionsOfRealm } from '../topology/realms.ts';
+import { networkOf } from '../topology/network.ts';
 import { GROW_TO_THREE } from '../topology/one-copy.ts';
 
 export interface DrainNodes {
@@ -214,8 +215,12 @@ function noHeir(now: Topology, vacancy: Vacancy, facts: ChangeFacts): string {
     const option = realm.site === null ? '' : ` and \`--site ${realm.site}\``;
     return `${needs} on a suitable machine in the realm ${realm.name}. Add one with \`bluemarble node add\`${option}, and drain again.`;
   }
+  const invite =
+    networkOf(now) === undefined
+      ? ''
+      : ` For a new machine, run \`bluemarble world invite HOST\`. Add \`--replace ${node.host}\` if that one is lost.`;
   if (site === undefined || !isOfSite(now, log))
-    return `${needs} on a suitable machine. Add one with \`bluemarble node add\`, and drain again.`;
+    return `${needs} on a suitable machine. Add one with \`bluemarble node add\`, and drain again.${invite}`;
   const allInSite = { ...now, nodes: now.nodes.map((each) => ({ site, ...each })) };
   // A node that runs another realm's logs can't join a realm.
   const outside = realm?.site === site ? undefined : heirOf(allInSite, vacancy, facts);

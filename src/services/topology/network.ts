@@ -104,7 +104,8 @@ export function withoutLeftMachines<World extends Placed>(topology: World): Worl
 
 /** Returns a clause for each machine that the world waits for. */
 export function invitationClauses(topology: Placed): readonly string[] {
-  const { invitations = [] } = networkOf(topology) ?? {};
+  // A cancelled invitation stays in the topology until a supervisor settles it.
+  const invitations = networkOf(topology)?.invitations.filter(({ endsAtMs }) => endsAtMs !== 0) ?? [];
   const hosts = storingHosts(topology);
   const isThirdInvited = invitations.some(({ isAccepted }) => !isAccepted);
   return invitations.map(({ host, isAccepted }) => {

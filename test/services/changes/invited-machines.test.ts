@@ -116,6 +116,16 @@ test('a token admits one authority, and only until it expires, is replaced or is
   assert.deepEqual(unfinishedChanges(changed(invited, { kind: 'settle-machines', nowMs: 100 })), []);
 });
 
+test('the world no longer waits for a machine whose invitation is cancelled', () => {
+  assert.deepEqual(unfinishedChanges(changed(SMALL, invite('b'), invite('b', { endsAtMs: 0 }))), []);
+});
+
+test('a drain that needs a new machine names the invitation', () => {
+  const growing = changed(onOneNode(NINE), invite('bc'), admit('b'), admit('c'), SETTLE);
+  const drain = { kind: 'drain-nodes', nodes: ['node-3'] } as const;
+  assert.match(refusal(tried(growing, drain, 'c')), /world invite HOST`\. Add `--replace c`/);
+});
+
 test("a replacement gets the lost machine's nodes, and ends that machine's trust and tokens", () => {
   const spread = changed(SMALL, invite('bce'), admit('b'), admit('c'), SETTLE);
   const moved = changed(spread, invite('d', { inviter: 'b', replaces: 'a' }), admit('d'));
