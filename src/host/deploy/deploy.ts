@@ -4,12 +4,13 @@ import { keepOutOfGit } from '../../adapters/node/files/keep-out-of-git.ts';
 import { readTextFile } from '../../adapters/node/files/text-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
+import { hasOnlyCopy } from '../../services/topology/one-copy.ts';
 import { printResult } from '../core/lines.ts';
 import { printTopology } from '../core/topology-file.ts';
 import { CADDY_SITE, caddySite } from './caddy.ts';
 import { dockerfile, dockerignore } from './dockerfile.ts';
 import { INSTALLER, installerScript } from './installer.ts';
-import { kubernetesManifest, podTopology } from './kubernetes.ts';
+import { kubernetesManifest, ONE_POD, podTopology } from './kubernetes.ts';
 import { realmFile, type RealmFacts, realmManifest, realmSteps } from './realm-manifest.ts';
 import { clusterBackup, planRealms, writeRealmKeys } from './cluster-files.ts';
 import { nginxRedirect, nginxSite } from './nginx.ts';
@@ -69,6 +70,7 @@ export async function writeDeployment(options: DeployOptions, terminal: Terminal
   printResult(terminal, isJson, { name: project.name, files: written }, [
     ...written.map(({ file, state }) => `${state.padEnd(9)} ${file}`),
     ...nextSteps(options, realms),
+    ...(texts.has('kubernetes.yaml') && hasOnlyCopy(project.topology) ? [ONE_POD] : []),
     ...(secrets.length === 0 ? [] : [`Your game needs ${secrets.join(', ')} in each server's environment.`]),
     ...(project.hasS3 ? [] : ['To back up to S3, first add @aws-sdk/client-s3 to your dependencies.']),
   ]);

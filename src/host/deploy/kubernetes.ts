@@ -1,11 +1,16 @@
 // Writes the Kubernetes manifest of a game, and the topology that fits it. Each node is a pod, and a machine of its own.
 import { BACKUP_KEY } from '../../adapters/buckets/backup-key.ts';
+import { hasOnlyCopy } from '../../services/topology/one-copy.ts';
 import { type NodePlan, OPERATOR_PORT, type Topology } from '../../services/topology/topology.ts';
 import { FOUND_FILE } from '../backup/empty-machine.ts';
+import { count } from '../core/lines.ts';
 import { HTTP_PORT, PEER_PORT, type PodSet, statefulSet } from './pods.ts';
 
 /** The manifest's `world certs` command makes certificates for so many gateways. */
 const GATEWAYS_MAX = 32;
+
+/** The command prints this for a world on one node, and the manifest begins with it. */
+export const ONE_POD = 'This world has one pod, and so one copy. A damaged or lost volume needs the backup.';
 
 export interface ManifestFacts {
   /** `podTopology` returns it. */
@@ -81,8 +86,12 @@ function head({ topology, image, backup }: ManifestFacts, machines: number): str
 #   kubectl exec ${first} -c node -- touch /data/${FOUND_FILE}
 #
 `;
-  return `# Runs ${topology.world} on Kubernetes 1.25 or later, with ${machines} machines or more. Give it a namespace of its own.
-# In this folder:
+  // An example address would pass for this manifest's backup in `cluster-files.ts`.
+  const noBackup =
+    backup === undefined ? '# This file names no backup. Give `world deploy` a bucket with --backup.\n' : '';
+  const oneCopy = hasOnlyCopy(topology) ? `# ${ONE_POD}\n${noBackup}` : '';
+  return `# Runs ${topology.world} on Kubernetes 1.25 or later, with ${count(machines, 'machine')} or more. Give it a namespace of its own.
+${oneCopy}# In this folder:
 #
 #   docker build -t ${image} -f Dockerfile ..
 #   docker push ${image}

@@ -245,3 +245,14 @@ test("a new image keeps the manifest's bucket", (t) => {
   const first = manifestAfter('--image', 'registry.example/game:1', '--backup', bucket);
   assert.equal(manifestAfter('--image', 'registry.example/game:2'), first.replaceAll('game:1', 'game:2'));
 });
+
+test('the command and the manifest both warn that one pod has one copy', (t) => {
+  const project = linkedProject(t);
+  for (const topology of ['one', 'small']) {
+    const words = ['--force', '--image', 'game:1', '--topology', topology];
+    const { status, stdout, stderr } = deploy(project, 'kubernetes', ...words);
+    assert.equal(status, 0, stderr);
+    for (const said of [stdout, written(project, 'kubernetes.yaml')])
+      assert.equal(said.includes('A damaged or lost volume needs the backup'), topology === 'one', said);
+  }
+});
