@@ -38,7 +38,7 @@ async function killAndRestart(world: Up, node: string): Promise<void> {
 test('a running world gets a site, which replaces a primary that stands still', { skip: untilNight }, async (t) => {
   const { world } = await upSharded(t, 1, '--players', '2', '--json');
   await until(world, traded(0));
-  await refused(world, 'site add here global-1,west', /needs 3 running global nodes/);
+  await refused(world, 'world site add here global-1,west', /needs 3 running global nodes/);
   await done(world, 'world site add here global-1,global-2,global-3,west,east,spare');
   const sited = await until(world, isCalm);
   assert.equal(membersOf(sited, 'site-here')?.length, 3);
@@ -72,14 +72,14 @@ test('a world grows and shrinks under players, and starts again by its first fil
   await done(world, 'node add north --kind region');
   await order(world, { kind: 'kill', nodes: ['north'] });
   await done(world, 'world members west west,east,north --no-wait');
-  await refused(world, 'members west west,east,spare,north', /west is adding north and removing spare/);
+  await refused(world, 'world members west west,east,spare,north', /west is adding north and removing spare/);
   assert.match(await statusOf(world.folder), /CHANGE +west is adding north/);
   await done(world, 'node restart north');
   await done(world, 'world members west west,east,north');
   await done(world, 'shard add economy-2');
   await done(world, 'shard move 1-4 economy-2');
   assert.equal(await done(world, 'shard drain economy-2'), 'economy-2 has no players, and gets none.');
-  await refused(world, 'move 1-4 economy-2', /is drained/);
+  await refused(world, 'shard move 1-4 economy-2', /is drained/);
   await done(world, 'shard drain economy-2 --cancel');
 
   await done(world, 'node drain global-1 spare gate --no-wait');
