@@ -6,6 +6,7 @@ import { join } from 'node:path';
 const RUNBOOK = join(import.meta.dirname, '../../docs/operate/runbook.md');
 /** These sections need a continuous backup, and have tests of their own. */
 const PARTS = {
+  'The only copy is damaged': 'only-copy',
   'All machines are lost': 'going-back',
   'A publish did damage': 'going-back',
   'A site is lost': 'lost-site',
@@ -16,7 +17,7 @@ export class RunbookCommands {
   readonly #all: readonly string[];
   readonly #used = new Set<string>();
 
-  constructor(part: 'repairs' | 'going-back' | 'lost-site' | 'lost-certs' = 'repairs') {
+  constructor(part: 'repairs' | 'only-copy' | 'going-back' | 'lost-site' | 'lost-certs' = 'repairs') {
     const sections = readFileSync(RUNBOOK, 'utf8').split('\n## ');
     const text = sections
       .filter((each) => (Reflect.get(PARTS, each.split('\n', 1)[0] ?? '') ?? 'repairs') === part)

@@ -8,6 +8,7 @@ import { run, untilBackedUp } from '../../support/backed-world.ts';
 import { freeBasePort } from '../../support/free-base-port.ts';
 import { runCommand, statusOf } from '../../support/program.ts';
 import { allUp, end, exitOf, folderOf, pidsOf, reportOf, traded, until, up } from '../../support/real-world.ts';
+import { RunbookCommands } from '../../support/runbook-commands.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
@@ -62,7 +63,11 @@ test('one node survives a kill, refuses a damaged disk, and returns from its bac
   await run(keyless, 'access', 'replace-key');
   assert.ok(readdirSync(keyless).includes('world.key'));
 
-  const restored = up(t, folderOf(t), '--backup', bucket, '--replace');
+  const runbook = new RunbookCommands('only-copy');
+  const restore = runbook.words('up --backup ADDRESS --replace --data NEW_FOLDER', { ADDRESS: bucket });
+  assert.deepEqual(runbook.unused, []);
+  // `up` adds the first word and the folder.
+  const restored = up(t, folderOf(t), ...restore.slice(1, -2));
   const { nodes, holdings } = await until(restored, (view) => allUp(view) && (view.holdings?.items.counted ?? 0) > 0);
   assert.equal(nodes.length, 1);
   assert.ok(holdings !== undefined && isBalanced(holdings));
