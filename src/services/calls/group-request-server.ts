@@ -165,7 +165,7 @@ export class GroupRequestServer {
 /** A frame that is too long would end this node, and then each other node that the caller asks. */
 export function fitting(answer: GroupAnswer): GroupAnswer {
   if (answer.kind !== 'answered' || answer.reply.length <= REPLY_BYTES_MAX) return answer;
-  const detail = `the answer has ${answer.reply.length} bytes, which is too long: return one page at a time`;
+  const detail = 'the answer is too long: return one page at a time';
   const { order } = decodeReply(answer.reply);
   return { ...answer, reply: encodeReply({ ...rejected('answer-too-long', detail), order }) };
 }

@@ -249,7 +249,7 @@ export function describeThinning(span: string, { afterMs, everyMs }: Thinning): 
 function tooMuchWork(leftMs: number): InvalidInputError {
   const leftS = Math.round(leftMs / 1_000);
   return new InvalidInputError(
-    `work was due ${STOPS_MAX} times, and ${leftS} s are left of what was to pass: pass less at once`,
+    `work was due too often, and ${leftS} s are left of what was to pass: pass less at once`,
   );
 }
 
