@@ -121,10 +121,18 @@ test("a former primary learns which of its entries the new primary's state conta
 });
 
 test("a checkpoint's held lines survive a power cut while the next checkpoint is being written", () => {
-  for (const committed of [1, 2, 3]) {
+  for (const [committed, hasRestarted] of [1, 2, 3].flatMap((each) => [
+    [each, false] as const,
+    [each, true] as const,
+  ])) {
     const disk = new VirtualDisk();
-    const before = new HeldLines(() => {}, disk);
-    for (const each of [line(1), line(2), markOf(COVERED, 2, 2), line(3)]) before.hold(each);
+    let before = new HeldLines(() => {}, disk);
+    for (const each of [line(1), line(2), markOf(COVERED, 2, 2)]) before.hold(each);
+    if (hasRestarted) {
+      before = new HeldLines(() => {}, disk);
+      before.resume(markOf(RESUMED, 2, 2));
+    }
+    before.hold(line(3));
     before.release(() => ({ role: 'primary', committed }));
     before.hold(markOf(COVERED, 3, 3));
     const written: AuditLine[] = [];

@@ -46,11 +46,14 @@ type LogsFolder = DataFolder & Pick<CheckpointsOptions, 'beforePublish'>;
 
 /** Opens the files and folders in a node's data folder. */
 export function foldersOf(
-  { folder, world, logger }: DataFolder,
+  { folder, world, logger, hasOnlyCopy }: DataFolder & { readonly hasOnlyCopy: boolean },
   plan: NodePlan,
   history: AuditHistoryFiles,
 ): Pick<NodePorts, FolderPorts> {
-  const beforePublish = (log: string): Promise<void> => history.synced(log);
+  // No replay brings back the lines before a checkpoint. So they must be durable first, or another copy must have them.
+  const beforePublish = async (log: string): Promise<void> => {
+    if (!(await history.synced(log)) && hasOnlyCopy) endBroken(logger, `the disk has refused audit lines of ${log}`);
+  };
   return {
     history,
     openStorage: () => openStorage({ folder, world, logger, beforePublish }, plan),

@@ -37,6 +37,7 @@ export class HeldLines {
       ({ call, order, atMs }) => (call === COVERED || call === RESUMED) && order === mark.order && atMs === mark.atMs,
     );
     this.#held = withoutUndone([...saved.slice(0, saved[end]?.call === RESUMED ? end : end + 1), mark]);
+    this.#covered = [...this.#held];
   }
 
   /**

@@ -16,11 +16,11 @@ const LOG = 'eu';
 const PLAN = { id: nodeId(1), name: 'node-1', kind: 'region', host: '', peerPort: 0, httpPort: 0 } as const;
 const CALL = { ...markOf(COVERED, 1, 0), call: 'give' };
 
-function nodeIn(folder: string) {
+function nodeIn(folder: string, hasOnlyCopy = true, failed = (cause: unknown): void => assert.fail(String(cause))) {
   const history = new AuditHistoryFiles(folder);
   const logger = { log() {}, close: async () => {} };
-  const ports = foldersOf({ folder, world: 'a-world', logger }, PLAN, history);
-  return { history, ports, write: history.open(LOG, (cause) => assert.fail(String(cause))) };
+  const ports = foldersOf({ folder, world: 'a-world', logger, hasOnlyCopy }, PLAN, history);
+  return { history, ports, write: history.open(LOG, failed) };
 }
 
 function publish(checkpoints: Checkpoints, log: string, index: number): Promise<void> {
@@ -65,3 +65,37 @@ for (const kind of ['group', 'region'])
       journal.close();
       assert.ok(bytes > 0);
     });
+
+for (const hasOnlyCopy of [true, false])
+  test(`after a failed sync, ${hasOnlyCopy ? 'an only copy ends before' : 'one of several copies writes'} its checkpoint`, async (t) => {
+    const folder = mkdtempSync(join(tmpdir(), 'bm-covered-'));
+    t.after(() => rmSync(folder, { recursive: true }));
+    const { history, ports, write } = nodeIn(folder, hasOnlyCopy, () => {});
+    const { checkpoints, journal } = ports.openStorage();
+    const { mock } = t.mock.method(fs, 'fdatasync', (_: number, done: (cause: Error) => void) =>
+      done(new Error('EIO')),
+    );
+    syncBuiltinESMExports();
+    t.after(() => (mock.restore(), syncBuiltinESMExports()));
+    const outcomes: unknown[] = [];
+    t.mock.method(process, 'exit', (code: number) => void outcomes.push(code));
+    t.mock.method(process.stderr, 'write', () => true);
+    write(CALL);
+    await publish(checkpoints, LOG, 1);
+    await history.closeAll();
+    journal.close();
+    assert.deepEqual(outcomes, hasOnlyCopy ? [70] : []);
+  });
+
+test('a log that leaves a node with a waiting line reports no damage', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'bm-covered-'));
+  t.after(() => rmSync(folder, { recursive: true }));
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const failures: unknown[] = [];
+  const { history, write } = nodeIn(folder, false, (cause) => void failures.push(cause));
+  write(CALL);
+  history.remove(LOG);
+  t.mock.timers.runAll();
+  await history.closeAll();
+  assert.deepEqual(failures, []);
+});

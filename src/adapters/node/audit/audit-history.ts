@@ -77,9 +77,9 @@ export class AuditHistoryFiles implements AuditHistory {
     return (await this.#writers.get(log)?.written()) ?? false;
   }
 
-  /** Makes the node's own lines of a log durable. A checkpoint waits for this, because no replay brings them back. */
-  async synced(log: string): Promise<void> {
-    await this.#writers.get(log)?.synced();
+  /** Makes the node's own lines of a log durable, and resolves to whether they are. */
+  async synced(log: string): Promise<boolean> {
+    return (await this.#writers.get(log)?.synced()) ?? true;
   }
 
   /** Closes the files of all logs, and resolves to whether all their lines are durable. */
@@ -143,6 +143,8 @@ export class AuditHistoryFiles implements AuditHistory {
   }
 
   remove(log: string): void {
+    // An open writer would take the missing file for damage.
+    this.#writers.get(log)?.close?.();
     this.#writers.delete(log);
     this.#offsets.clear();
     // Without its oldest files, the rest would look like a whole history.

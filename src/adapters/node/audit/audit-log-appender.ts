@@ -85,22 +85,23 @@ export class AuditLogAppender {
     return this.#hasAllLines();
   }
 
-  /** Begins at once to make all lines durable. Resolves when that has succeeded or failed. */
-  sync(): Promise<void> {
+  /** Begins at once to make all lines durable. Resolves to whether they are. */
+  async sync(): Promise<boolean> {
     this.#synced = Promise.all([this.written(), this.#synced])
       .then(() => promisify(fdatasync)(this.#fd))
       .catch((cause: unknown) => {
         this.#hasSyncFailed = true;
         this.#failed(cause);
       });
-    return this.#synced;
+    await this.#synced;
+    return this.#hasAllLines();
   }
 
   /** Makes the lines durable, and closes the file. Resolves to whether the file has them. */
   async end(): Promise<boolean> {
-    await this.sync();
+    const isDurable = await this.sync();
     this.#out.end();
-    return this.#hasAllLines();
+    return isDurable;
   }
 
   #hasAllLines(): boolean {

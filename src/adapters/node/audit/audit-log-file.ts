@@ -55,8 +55,8 @@ export interface OpenAuditLog extends AuditLogWriter {
   standing(): { readonly file: string | undefined; readonly last: number };
   /** Writes all lines so far, and resolves to whether the files have them. */
   written(): Promise<boolean>;
-  /** Resolves when all lines so far are durable, or when `failed` has heard why they aren't. */
-  synced(): Promise<unknown>;
+  /** Makes all lines so far durable. Resolves to `false` if `failed` has heard why they aren't. */
+  synced(): Promise<boolean>;
 }
 
 /** Names the file whose first line has this position. */
@@ -117,7 +117,7 @@ export function openAuditLog(folder: string, group: string, failed: (cause: unkn
     close,
     standing: () => ({ file, last }),
     written: () => areAllWritten(out?.written()),
-    synced: () => Promise.all([closed, out?.sync()]),
+    synced: () => areAllWritten(out?.sync()),
   });
 }
 
