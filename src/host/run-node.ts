@@ -49,7 +49,6 @@ import { fetchRestoredLogs } from './backup/restored-node.ts';
 import { keepForgetting } from './audit/forgetting.ts';
 import { keepIndexing } from './audit/indexing.ts';
 import { NodeSkips } from './hangs/node-skips.ts';
-import { hasOnlyCopy } from '../services/topology/one-copy.ts';
 import type { NodeAddresses } from './invites/node-addresses.ts';
 import { landWhenAsked, type NodeCredentials } from './machines/booting.ts';
 import { keepNodeCode, publishAtStart, readWorld } from './node/node-code.ts';
@@ -93,11 +92,7 @@ export async function startNode(options: NodeOptions, parent: ParentLink | undef
     secrets: openSecrets(proofs.key),
     ...outsidePorts(),
     machine: machineOf(options, proofs),
-    ...foldersOf(
-      { folder: options.data, world: topology.world, logger, hasOnlyCopy: hasOnlyCopy(topology, plan.id) },
-      plan,
-      history,
-    ),
+    ...foldersOf({ folder: options.data, topology, logger }, plan, history),
     ...(await enginesOf({ topology, stock: setupOf(code.features)?.stock }, options, logger)),
     ...backupPorts({ ...folders, file, history, clock: systemClock, self: plan.id, key: proofs.key, node: () => node }),
     parcelOf: (place) => cellOf(place, PARCEL_RESOLUTION),

@@ -20,7 +20,8 @@ import { Journal } from '../../runtime/journal.ts';
 import { OUTCOMES_FOLDER } from '../../runtime/outcomes/outcome-files.ts';
 import type { NodePorts, Storage } from '../../services/core/node-role.ts';
 import { STORE_NAME } from '../../services/topology/store-plan.ts';
-import type { NodePlan } from '../../services/topology/topology.ts';
+import { hasOnlyCopy } from '../../services/topology/one-copy.ts';
+import type { NodePlan, Topology } from '../../services/topology/topology.ts';
 import { REACH_FOLDER } from '../../runtime/journal-reach.ts';
 
 type FolderPorts =
@@ -46,13 +47,14 @@ type LogsFolder = DataFolder & Pick<CheckpointsOptions, 'beforePublish'>;
 
 /** Opens the files and folders in a node's data folder. */
 export function foldersOf(
-  { folder, world, logger, hasOnlyCopy }: DataFolder & { readonly hasOnlyCopy: boolean },
+  { folder, topology, logger }: Omit<DataFolder, 'world'> & { readonly topology: Topology },
   plan: NodePlan,
   history: AuditHistoryFiles,
 ): Pick<NodePorts, FolderPorts> {
+  const [world, isAlone] = [topology.world, hasOnlyCopy(topology, plan.id)];
   // No replay brings back the lines before a checkpoint. So they must be durable first, or another copy must have them.
   const beforePublish = async (log: string): Promise<void> => {
-    if (!(await history.synced(log)) && hasOnlyCopy) endBroken(logger, `the disk has refused audit lines of ${log}`);
+    if (!(await history.synced(log)) && isAlone) endBroken(logger, `the disk has refused audit lines of ${log}`);
   };
   return {
     history,

@@ -10,6 +10,8 @@ import { foldersOf } from '../../../src/host/node/node-storage.ts';
 import type { Checkpoints } from '../../../src/runtime/checkpoints.ts';
 import { nodeId } from '../../../src/base/id.ts';
 import { emptyRecovered } from '../../../src/runtime/journal.ts';
+import { onNodesOf } from '../../../src/services/topology/small-topology.ts';
+import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { COVERED, markOf } from '../../../src/wire/staff/audit-log.ts';
 
 const LOG = 'eu';
@@ -19,7 +21,8 @@ const CALL = { ...markOf(COVERED, 1, 0), call: 'give' };
 function nodeIn(folder: string, hasOnlyCopy = true, failed = (cause: unknown): void => assert.fail(String(cause))) {
   const history = new AuditHistoryFiles(folder);
   const logger = { log() {}, close: async () => {} };
-  const ports = foldersOf({ folder, world: 'a-world', logger, hasOnlyCopy }, PLAN, history);
+  const topology = onNodesOf(hasOnlyCopy ? 'one' : 'small', seedTopology({ world: 'a-world' }));
+  const ports = foldersOf({ folder, topology, logger }, PLAN, history);
   return { history, ports, write: history.open(LOG, failed) };
 }
 
