@@ -1,4 +1,4 @@
-// A studio's rule reads its price from the environment, which isn't in the log.
+// A studio's rule takes a price from its machine, in a branch that the trial's random calls miss.
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,14 +10,20 @@ import { allUp, end, until, up, upSixNodes } from '../../support/real-world.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 import { PATIENCE_MS, waitUntil } from '../../support/wait-until.ts';
 
+const RARE_WARE = 914_217;
+
 /** Starts a world in which ann has bought at this price. */
 async function buyAt(t: Ending, price: string) {
   const file = join(studioFolder(t), 'world.ts');
   writeFileSync(
     file,
-    `import { feature, t, table, world } from 'bluemarble';
+    `import { feature, t, table, takes, world } from 'bluemarble';
+    const price = ${price};
     const shop = feature('linearizable', { bills: table({ player: t.player.key, sum: t.counter }) })
-      .commands({ buy: ({ bills, player }) => void bills.add(player, { sum: ${price} }) });
+      .commands({
+        buy: takes({ ware: t.int }, ({ bills, player }, { ware }) =>
+          void bills.add(player, { sum: ware === ${RARE_WARE} ? price : 1 })),
+      });
     export default world({ shop });`,
   );
   const { world, basePort } = await upSixNodes(t, '--world', file);
@@ -25,8 +31,8 @@ async function buyAt(t: Ending, price: string) {
   const entrance = connect([urlOf(basePort + 4)], { deadlineMs: PATIENCE_MS, unavailableMs: PATIENCE_MS });
   const ann = await entrance.enter({ name: 'ann', password: 'long enough' });
   t.after(() => ann.session.close());
-  const { shop } = ann as unknown as { shop: { buy(): Promise<{ kind: string }> } };
-  assert.equal((await shop.buy()).kind, 'done');
+  const { shop } = ann as unknown as { shop: { buy(args: object): Promise<{ kind: string }> } };
+  assert.equal((await shop.buy({ ware: RARE_WARE })).kind, 'done');
   return world;
 }
 
@@ -34,22 +40,22 @@ test(
   'a world whose replay differs names the call and serves nobody, until the input is put back',
   { skip: untilNight },
   async (t) => {
-    process.env['SWORD_PRICE'] = '5';
-    const world = await buyAt(t, 'Number(process.env.SWORD_PRICE)');
+    process.env['SWORD_KEY'] = '5';
+    const world = await buyAt(t, 'Number(process.env.SWORD_KEY)');
     await end(world, 'SIGTERM');
 
     const stderrs = (): string[] =>
       readdirSync(world.folder)
         .filter((name) => name.endsWith('.stderr'))
         .map((name) => readFileSync(join(world.folder, name), 'utf8'));
-    process.env['SWORD_PRICE'] = '500';
+    process.env['SWORD_KEY'] = '500';
     const edited = up(t, world.folder);
     const said = await waitUntil('a node stops', () => stderrs().find((text) => text.includes('The replay')));
     if (edited.process.exitCode === null) await end(edited, 'SIGTERM');
     assert.doesNotMatch(await edited.err, /--accept-loss/);
     assert.match(said, /The replay of economy differs at entry \d+ \(shop\.buy by player 1\)/);
 
-    process.env['SWORD_PRICE'] = '5';
+    process.env['SWORD_KEY'] = '5';
     await until(up(t, world.folder), allUp);
   },
 );
