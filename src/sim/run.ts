@@ -22,7 +22,7 @@ import { deafenLeader, exchange, goHome, keepCalm, rejoin, transfer } from './dr
 import { bearTheEdge } from './drills/edge-drill.ts';
 import { forgetCopy } from './drills/lost-copy-drill.ts';
 import { putFolderBack } from './drills/older-folder-drill.ts';
-import { areOutboxesEmpty, compareChat, orderChat } from './drills/region-events.ts';
+import { areEventsTaken, areOutboxesEmpty, compareChat, orderChat, primariesOf } from './drills/region-events.ts';
 import { areWorkshopsAnswered, countRareItems } from './drills/rare-items.ts';
 import { countPurchases, openSaga } from './drills/sagas.ts';
 import { rotMemory } from './drills/rot-drill.ts';
@@ -61,6 +61,8 @@ const SERVE_ELECTIONS_MAX = 27;
 const GROWTH_MS_MAX = 40_000;
 const CHANGE_ELECTIONS_MAX = 27;
 const CONVERGE_ELECTIONS_MAX = 27;
+/** From one bite of a wolf to the next. */
+const BITE_MS = 1_000;
 
 /** What was lost on a link is noticed by the next comparison. */
 const SPREAD_MS_MAX = 8_000;
@@ -301,7 +303,7 @@ class Run {
     }
     this.#workload.isOver = true;
     const limitMs = CONVERGE_ELECTIONS_MAX * electionMs;
-    if (await progress.until(() => this.#unfinished() === undefined, limitMs)) this.#compare();
+    if (await this.#converges(limitMs)) this.#compare();
     else progress.broken('CONVERGE', `${limitMs} ms after all faults ended, ${this.#unfinished()}`);
     await this.#walkers.settle(progress, 'after all faults ended');
     await this.#foragers?.settle(progress, 'after all faults ended');
@@ -325,12 +327,20 @@ class Run {
     this.#mark('all changes are finished');
   }
 
+  /** Wolves keep biting players who stand still. Each bite is an event, so an outbox may never be trimmed to its end. */
+  async #converges(limitMs: number): Promise<boolean> {
+    const [progress, cluster] = [this.#progress, this.#cluster];
+    if (await progress.until(() => this.#unfinished() === undefined, limitMs)) return true;
+    if (this.#plan.hasWilds !== true || areOutboxesEmpty(cluster)) return false;
+    return progress.until(() => this.#unfinished(areEventsTaken(primariesOf(cluster))) === undefined, BITE_MS);
+  }
+
   /** What is not over; `undefined` once all who vote have applied all that is there, and so have all copies of regions. */
-  #unfinished(): string | undefined {
+  #unfinished(areTaken?: boolean): string | undefined {
     const { open, known } = this.#workload;
     if (open > 0) return `${open} calls of players have no answer`;
     if (!this.#progress.areRegionsLevel) return `not all copies of regions have caught up: ${this.#progress.picture()}`;
-    if (!areOutboxesEmpty(this.#cluster)) return 'an event of a region has not been taken';
+    if (!(areTaken ?? areOutboxesEmpty(this.#cluster))) return 'an event of a region has not been taken';
     if (this.#store?.invariants.areLevel === false)
       return `copies of the store differ: ${this.#store.invariants.picture()}`;
     const hasWorkshops = this.#workload.hasStock('crafting');

@@ -5,13 +5,14 @@
 import { namedRegions } from '../../services/topology/growth.ts';
 import type { RegionPlan } from '../../services/topology/topology.ts';
 import { decodeReply, encodeQuery, serviceQuery, serviceValue } from '../../wire/calls/command.ts';
-import { pendingEvents } from '../../wire/events/events.ts';
+import { type EventAck, eventProgress, pendingEvents } from '../../wire/events/events.ts';
 import { type ChatMessage, chatHistory } from '../../wire/calls/regional-calls.ts';
 import { decodeWith, encodeWith } from '../../wire/schema.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Verdicts } from '../checks/violation.ts';
 
 const PENDING = { name: 'events.pending', shape: pendingEvents };
+const PROGRESS = { name: 'events.progress', shape: eventProgress };
 const SAID: Uint8Array = encodeQuery({
   player: 0,
   call: 'chat.history',
@@ -20,12 +21,23 @@ const SAID: Uint8Array = encodeQuery({
 
 /** No region has an event that its destination has not taken. */
 export function areOutboxesEmpty(cluster: Cluster): boolean {
-  const committed = Number.MAX_SAFE_INTEGER;
-  const request = serviceQuery(PENDING, { committed, busy: [], taken: [] });
-  return primariesOf(cluster).every((primary) => {
-    const reply = primary.read(request);
-    return hasNoOutbox(reply) || serviceValue(PENDING, reply)?.length === 0;
+  return primariesOf(cluster).every((primary) => hasNoEventsBeyond(primary, []));
+}
+
+/** Works like `areOutboxesEmpty`, but passes over events that another region has taken and their sender hasn't trimmed. */
+export function areEventsTaken(primaries: readonly Primary[]): boolean {
+  const cursors = primaries.flatMap(({ number: to, read }) => {
+    const taken = serviceValue(PROGRESS, read(serviceQuery(PROGRESS, null)))?.taken ?? [];
+    return taken.map(({ origin, upTo }) => ({ origin, ack: { to, upTo } }));
   });
+  const acksFor = ({ number }: Primary): EventAck[] =>
+    cursors.flatMap(({ origin, ack }) => (origin === number ? ack : []));
+  return primaries.every((primary) => hasNoEventsBeyond(primary, acksFor(primary)));
+}
+
+function hasNoEventsBeyond({ read }: Primary, taken: readonly EventAck[]): boolean {
+  const reply = read(serviceQuery(PENDING, { committed: Number.MAX_SAFE_INTEGER, busy: [], taken }));
+  return hasNoOutbox(reply) || serviceValue(PENDING, reply)?.length === 0;
 }
 
 /** A log has an outbox only if one of its features sends or handles events. */
@@ -74,6 +86,7 @@ function reportedIn(cluster: Cluster): readonly RegionChat[] {
 /** Who has a region at the moment, to be read. */
 export interface Primary {
   readonly name: string;
+  readonly number: number;
   readonly read: (request: Uint8Array) => Uint8Array;
 }
 
@@ -84,7 +97,7 @@ export function primariesOf(
   return logs.flatMap(({ name, number }) => {
     const host = cluster.regions.get(cluster.primaryOf(number) ?? 0);
     const set = host?.sets.get(number);
-    return set === undefined ? [] : [{ name, read: (request) => set.read(request) }];
+    return set === undefined ? [] : [{ name, number, read: (request) => set.read(request) }];
   });
 }
 
