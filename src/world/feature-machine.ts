@@ -142,7 +142,7 @@ export class FeatureMachine implements StateMachine {
     this.space = new SpaceRules(() => this.#parts, this.#division.zones, this.#division);
     const [events, faults] = [() => this.#parts.events, () => this.#faults];
     const command: EntryWorkOptions['command'] = (name) => this.#parts.command(name);
-    // What the world has by now, copies learn at different entries.
+    // Copies learn of a changed world at different entries.
     const homeOf: Surroundings['homeOf'] = (feature, own = this.#own) => here.homeOf(feature, own);
     const decided = withServices({ ...here, homeOf }, this.#services());
     this.#here = decided;
