@@ -31,6 +31,8 @@ export class WaitingLine<Call extends WaitingCall> {
   readonly #calls: Call[] = [];
   /** The same calls by player, in the order of the players' turns. */
   readonly #turns = new Map<number, Call[]>();
+  /** The player whose turn it is has had so many calls in it. */
+  #takenInTurn = 0;
   readonly #rejoined = new WeakSet<Call>();
   /** When the first call joined that this overload has refused. */
   #overloadedSinceMs = 0;
@@ -67,14 +69,22 @@ export class WaitingLine<Call extends WaitingCall> {
     }
   }
 
-  next(): Call | undefined {
+  /**
+   * In each round of turns, all waiting players share this many calls equally, and each gets at least one.
+   * A player's calls then leave together, so their answers can share a message.
+   */
+  next(roundCalls: number = 1): Call | undefined {
     const [oldest] = this.#calls;
     const isBack = oldest !== undefined && this.#rejoined.has(oldest);
     const own = isBack ? this.#turns.get(oldest.player) : this.#turns.values().next().value;
     const call = own?.shift();
     if (own === undefined || call === undefined) return undefined;
-    this.#turns.delete(call.player);
-    if (own.length > 0) this.#turns.set(call.player, own);
+    this.#takenInTurn += 1;
+    if (isBack || own.length === 0 || (this.#takenInTurn + 1) * this.#turns.size > roundCalls) {
+      this.#takenInTurn = 0;
+      this.#turns.delete(call.player);
+      if (own.length > 0) this.#turns.set(call.player, own);
+    }
     this.#calls.splice(this.#calls.indexOf(call), 1);
     this.#served += 1;
     return call;

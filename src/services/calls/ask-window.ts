@@ -101,7 +101,7 @@ export class AskWindow<Ask extends WindowedAsk> {
     const nowMs = this.#clock.monotonicMs();
     this.#line.refuseOverdue(nowMs);
     while (this.#underWay < this.#window && nowMs >= this.#pausedUntilMs) {
-      const next = this.#line.next();
+      const next = this.#line.next(this.#window);
       if (next === undefined) break;
       this.#send(next.ask, next.sinceMs, nowMs);
     }
