@@ -20,6 +20,11 @@ export class SlowCalls {
     return this.#hasSlow && this.#isSlow.get(nameOf(mode, body)) !== false;
   }
 
+  /** One slow run may have met the garbage collector or a busy machine. So a call that was fast stays so. */
+  suspect(mode: 'command' | 'query', body: Uint8Array): void {
+    if (this.#isSlow.get(nameOf(mode, body)) !== false) this.note(mode, body, SLOW_MS);
+  }
+
   note(mode: 'command' | 'query', body: Uint8Array, ms: number): void {
     if (this.#isSlow.size >= NAMES_MAX) this.#isSlow.clear();
     this.#isSlow.set(nameOf(mode, body), ms >= SLOW_MS);

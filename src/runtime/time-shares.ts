@@ -134,17 +134,17 @@ export class TimeShares implements TimeCharges {
   }
 
   charge(mode: Mode, body: Uint8Array, spentMs: number, pushes?: readonly Pick<Notice, 'player' | 'region'>[]): void {
-    if (spentMs >= SLOW_MS) this.#slowCalls.note(mode, body, spentMs);
+    if (spentMs >= SLOW_MS) this.#slowCalls.suspect(mode, body);
     const payer = this.#accounts.size > 1 ? payerOf(mode, body) : 0;
     if (payer === 0) return;
     const player = Math.abs(payer);
     const account = this.#accountOf(player);
     const meter = meterOf(account, payer);
     const ms = Math.min(spentMs, CALL_MS_MAX);
-    if (meter.isProbing) this.#slowCalls.note(mode, body, ms);
-    meter.isProbing = false;
     // A single slow call may have met the garbage collector.
     const confirmedMs = Math.min(ms, meter.slowCallMs);
+    if (meter.isProbing || confirmedMs >= SLOW_MS) this.#slowCalls.note(mode, body, ms);
+    meter.isProbing = false;
     meter.slowCallMs = Math.max(ms, meter.slowCallMs >> 1);
     const pushesMs = pushes === undefined || pushes.length === 0 ? 0 : timeOfPushes(pushes);
     if (ms + pushesMs === 0 && meter.expectedCallMs === 0) return;

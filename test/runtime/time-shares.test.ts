@@ -214,4 +214,9 @@ test("a first burst begins bit by bit if its call has been slow for anybody, and
   assert.equal(begunAtOnce(2), 3);
   shares.charge('command', commandOf(2), 0);
   assert.equal(begunAtOnce(3), 20);
+
+  shares.charge('command', commandOf(3), 12);
+  assert.equal(begunAtOnce(4), 20, 'one pause in a fast call holds nobody back');
+  shares.charge('command', commandOf(3), 12);
+  assert.equal(begunAtOnce(5), 3, 'a call that has become slow does');
 });
