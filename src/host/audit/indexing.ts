@@ -1,12 +1,13 @@
 // Indexes a running node's audit files, so that an operator's first search finds most of the work done.
 //
 // `run-node.ts` starts it. A thread reads the files, so commands never wait for it. The thread starts only when enough
-// new lines repay its start.
+// new lines repay its start. A line's index costs a third as much as its command, so a busy machine leaves it for later.
 import { auditFilesBeyond, wasRemoved } from '../../adapters/node/audit/audit-log-file.ts';
 import { withFileName } from '../../adapters/node/audit/damaged-audit-file.ts';
 import { indexedFilesIn, removeIndexOf } from '../../adapters/node/audit/line-index-files.ts';
 import { unindexedBytes, updateIndex } from '../../adapters/node/audit/line-index.ts';
 import { systemClock } from '../../adapters/node/clock.ts';
+import { hasIdleTime } from '../../adapters/node/processes/spare-room.ts';
 import { resultOfThread, workInThread } from '../../adapters/node/processes/thread.ts';
 import { nextTickMs } from '../../base/ticks.ts';
 import type { Clock, Logger } from '../../runtime/ports.ts';
@@ -21,10 +22,16 @@ const UNINDEXED_BYTES_MAX: number = 8 * 1024 * 1024;
 /** The game gets the disks and processors between two files. */
 const REST_MS = 500;
 
+interface IndexingPorts {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly isIdle?: typeof hasIdleTime;
+}
+
 /** Runs until the process ends. */
 export async function keepIndexing(
   folder: string,
-  { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
+  { clock, logger, isIdle = hasIdleTime }: IndexingPorts,
 ): Promise<never> {
   // A crash or an earlier release may have left a stale index, which only its parts' heads show.
   let isChecked = false;
@@ -32,8 +39,9 @@ export async function keepIndexing(
     const nowMs = clock.monotonicMs();
     await waitFor(clock, nextTickMs(nowMs + periodMs - LOOK_MS, LOOK_MS) - nowMs).over;
     try {
-      if ((!isChecked && indexedFilesIn(folder).length > 0) || (await isBehind(folder)))
-        await resultOfThread(import.meta.url, folder);
+      const hasWork = (!isChecked && indexedFilesIn(folder).length > 0) || (await isBehind(folder));
+      if (hasWork && !(await isIdle())) continue;
+      if (hasWork) await resultOfThread(import.meta.url, folder);
       [isChecked, periodMs] = [true, LOOK_MS];
     } catch (cause) {
       logger.log('warn', 'audit-log-not-indexed', { cause });
@@ -69,5 +77,8 @@ export async function* indexAuditFiles(folder: string): AsyncGenerator<string, v
 }
 
 workInThread(import.meta.url, async (folder) => {
-  for await (const _ of indexAuditFiles(String(folder))) await waitFor(systemClock, REST_MS).over;
+  for await (const _ of indexAuditFiles(String(folder))) {
+    do await waitFor(systemClock, REST_MS).over;
+    while (!(await hasIdleTime()));
+  }
 });

@@ -20,7 +20,7 @@ import { publishFile } from '../../../src/adapters/node/files/publish.ts';
 import { systemEntropy } from '../../../src/adapters/node/keys/secrets.ts';
 import { ByteWriter } from '../../../src/base/bytes.ts';
 import { type Story, storyIn, storyOf, type Subject } from '../../../src/host/audit/audit-lines.ts';
-import { indexAuditFiles } from '../../../src/host/audit/indexing.ts';
+import { indexAuditFiles, keepIndexing } from '../../../src/host/audit/indexing.ts';
 import { LINE_KEYS, lineKey } from '../../../src/host/audit/line-keys.ts';
 import { saidBefore } from '../../../src/host/audit/said-before.ts';
 import { StaffHistory } from '../../../src/host/audit/staff-history.ts';
@@ -31,6 +31,8 @@ import * as audit from '../../../src/wire/staff/audit-log.ts';
 import { type LogSpan, ReadSpans } from '../../../src/wire/staff/audit-spans.ts';
 import { staffSessionOf } from '../../../src/wire/staff/staff-calls.ts';
 import { LOOKS, STAFF_CALLS } from '../../../src/wire/staff/staff-records.ts';
+import { VirtualClock } from '../../support/virtual-clock.ts';
+import { waitUntil } from '../../support/wait-until.ts';
 
 const ANNA = { kind: 'player', id: 7 } as const;
 const LINES = 2_000;
@@ -293,4 +295,18 @@ test("a damaged audit file doesn't keep a node from indexing the others", async 
   fs.writeFileSync(damaged, fs.readFileSync(damaged).fill(1, 500, 510));
   await assert.rejects(indexedByNode(node), /2001\.bin is damaged/);
   assert.deepEqual(indexedFilesIn(node), [sound]);
+});
+
+test('a node indexes nothing while its machine is busy, and catches up afterwards', async (t) => {
+  const { node, write } = worldOf(t);
+  const file = write('economy', 1);
+  await indexedByNode(node);
+  write('economy', 1, linesFrom(LINES + 1));
+  const [clock, machine] = [new VirtualClock(), { isIdle: false, looks: 0 }];
+  const isIdle = async () => ((machine.looks += 1), machine.isIdle);
+  void keepIndexing(node, { clock, logger: { log: () => assert.fail('it has failed') }, isIdle });
+  await waitUntil('the node has looked three times', () => (clock.advance(60_000), machine.looks >= 3));
+  assert.ok((await unindexedBytes(file, false)) > 0);
+  machine.isIdle = true;
+  await waitUntil('it has indexed', async () => (clock.advance(60_000), (await unindexedBytes(file, false)) === 0));
 });
