@@ -54,6 +54,9 @@ Each role may also do what those above it may:
   lead       ban for good, decide appeals, send gifts, export, erase
   operator   everything, also keys and roles
 
+A designer plans settings and reads the economy's charts, and sees no players.
+Leads and operators may do that too.
+
 docs/reference/staff-roles.md lists every call.
 
 Everybody who can read the world's folder is an operator.

@@ -14,9 +14,9 @@ import { text } from '../wire/schema.ts';
 import {
   type CallerOf,
   PAUSED_KEY,
+  roleReaches,
   staffName,
-  type StaffRole,
-  staffRoles,
+  storedRoles,
   type WantedCall,
 } from '../wire/staff/staff-calls.ts';
 import { charactersOf, type InLog } from './account-characters.ts';
@@ -42,7 +42,7 @@ const name = {
 const added = {
   ...name,
   /** A caller is a program, or a person with a role. */
-  role: t.word('program', ...staffRoles),
+  role: t.word('program', ...storedRoles),
   /** A program may make these calls. */
   may: t.distinct(t.text(1, 64), MAY_MAX),
   /** The key's text contains this number. It grants nothing alone, because the world's key signs the text. */
@@ -164,7 +164,7 @@ export function refusalOf(
   if (isPaused(caller, { rewinds }))
     return reject('wrong-key', caller.role === 'program' ? PAUSED_KEY.program : PAUSED_KEY.person);
   if (caller.role === 'program') return caller.may.includes(name) && !isForPeople ? undefined : reject('not-in-key');
-  return heightOf(caller.role) >= heightOf(role) ? undefined : reject('role-too-low', role);
+  return roleReaches(caller.role, role) ? undefined : reject('role-too-low', role);
 }
 
 /** Returns the state of a caller's key. A name without a row belongs to somebody with the world's key. */
@@ -232,10 +232,6 @@ export function refundDailyLimit(
   const used = spent.get(by);
   if (used === undefined || used.day !== dayOf(atMs) || gold + items === 0) return;
   spent.update(by, { gold: Math.max(0, used.gold - gold), items: Math.max(0, used.items - items) });
-}
-
-function heightOf(role: StaffRole): number {
-  return staffRoles.indexOf(role);
 }
 
 function today(

@@ -46,6 +46,8 @@ import {
   stepKeyOf,
   type WantedCall,
 } from '../wire/staff/staff-calls.ts';
+import type { Command } from '../world/core/feature.ts';
+import { isRevised } from '../world/core/revision.ts';
 import { describedVersion } from '../world/core/feature-versions.ts';
 import {
   actsOnOwn,
@@ -63,7 +65,7 @@ import { keepReceipt, outcomeInReceipt, receiptParts, type Remembered } from './
 import { stampIn, withStamp } from '../wire/staff/rewind-stamp.ts';
 import { RESTORE } from '../wire/staff/row-search.ts';
 import { departureOf } from './gone-players.ts';
-import { InvalidInputError } from '../base/errors.ts';
+import { InvalidInputError, rejected } from '../base/errors.ts';
 import type { Schema } from '../wire/schema.ts';
 import { argsOf } from '../world/core/replies.ts';
 import { GOES_ON, nextHopKey } from '../wire/staff/hop-keys.ts';
@@ -99,6 +101,7 @@ export const RESERVE_SHARE = 1_000;
 /** The log tries to delete this many old calls before it counts as full. A few may have no room for receipts. */
 const FORGET_TRIES_MAX = 16;
 const WAITING_SHOWN_MAX = 100;
+const NAMING_ROLES: readonly string[] = ['record', 'addCaller'];
 const NOTHING: Uint8Array = new Uint8Array(0);
 const { question, wanted, outcome, number, confirmation } = staffColumns;
 const { args: _args, keyNumber: _keyNumber, ...kept } = wanted;
@@ -439,14 +442,35 @@ function checksumOf(args: Uint8Array): number {
   return crc32c(args) * 2 ** 17 + args.length;
 }
 
+/** Nodes of the previous release can't read the newer roles. During an upgrade, this answers as they do. */
+function knowingRoles<State>(command: Command<State>): Command<State> {
+  return {
+    ...command,
+    apply(state, args, context) {
+      const { role } = args as { readonly role: string };
+      const isUnknown = (role === 'designer' || role === 'staff') && !isRevised(context.here, 'designers');
+      return isUnknown ? rejected('invalid-input', 'unknown word number') : command.apply(state, args, context);
+    },
+  };
+}
+
 const made = stockFeature('staff', calls);
+/** An earlier version had other rules, so the number must differ even if the tables are the same. */
+const version = describedVersion(`${made.version}, second rules`);
+/** The newer roles leave the bytes of stored rows as they are. So the feature keeps the version that stored logs name. */
+const [WITH_DESIGNERS, RELEASED] = [1759656090, 1206297967];
 
 export const staff: StockFeature<typeof calls> = {
   ...made,
+  commands: Object.fromEntries(
+    Object.entries(made.commands).map(([name, each]) => [
+      name,
+      NAMING_ROLES.includes(name) ? knowingRoles(each) : each,
+    ]),
+  ),
   // The feature uses nothing from `accounts`. It needs `accounts` only to run in the same log.
   needs: ['accounts'],
   asksLogs: { bytesMax: STAFF_BYTES_MAX },
   stockTraits: { personal: { showsNoPlay: true } },
-  // An earlier version had other rules, so the number must differ even if the tables are the same.
-  version: describedVersion(`${made.version}, second rules`),
+  version: version === WITH_DESIGNERS ? RELEASED : version,
 };

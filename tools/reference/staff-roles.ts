@@ -2,7 +2,7 @@
 import { stockFeatures } from '../../src/presets/registry.ts';
 import { staffRights } from '../../src/services/outside/staff-roles.ts';
 import { characters } from '../../src/system/characters.ts';
-import { staffRoles } from '../../src/wire/staff/staff-calls.ts';
+import { roleReaches, staffRoles } from '../../src/wire/staff/staff-calls.ts';
 import type { StaffRight } from '../../src/world/hooks/stock-traits.ts';
 
 /** Joins the rights of the system and of the stock features. Rights with the same text share a row. */
@@ -15,13 +15,14 @@ function allRights(): readonly StaffRight[] {
     const known = rows.get(key);
     rows.set(key, known === undefined ? right : { ...known, calls: `${known.calls} ${right.calls}` });
   }
-  return [...rows.values()].toSorted((a, b) => staffRoles.indexOf(a.role) - staffRoles.indexOf(b.role));
+  const order = ['staff', ...staffRoles];
+  return [...rows.values()].toSorted((a, b) => order.indexOf(a.role) - order.indexOf(b.role));
 }
 
 export function rolesTable(): string {
   const rows = allRights().map(({ role, does, calls, needsSecond }) => {
     const may = needsSecond === true ? 'with a second person' : 'yes';
-    const cells = staffRoles.map((_, place) => (place >= staffRoles.indexOf(role) ? may : 'no'));
+    const cells = staffRoles.map((each) => (roleReaches(each, role) ? may : 'no'));
     return [does, `\`${calls.split(' ').join('`, `')}\``, ...cells];
   });
   const head = ['To', 'Calls', ...staffRoles];

@@ -6,7 +6,7 @@ import type { StackCounts, Stacks } from '../../wire/economy/goods.ts';
 import type { Pace } from '../../base/pace.ts';
 import type { AckLevel } from '../../wire/calls/levels.ts';
 import type { Schema } from '../../wire/schema.ts';
-import type { StaffRole } from '../../wire/staff/staff-calls.ts';
+import type { LeastRole } from '../../wire/staff/staff-calls.ts';
 
 /** The values that a call may return. They must be plain data, and never a promise. */
 export type Answer = void | null | boolean | number | string | (object & NoPromise);
@@ -71,7 +71,7 @@ export interface Carried {
    * The staff role that may also make this operator's call. If the call takes `by`, that argument gets the caller's
    * name.
    */
-  readonly role?: StaffRole;
+  readonly role?: LeastRole;
   /** Whether a second person must confirm this operator's call before it runs. */
   readonly needsSecond?: boolean;
   /**

@@ -13,6 +13,7 @@ const DAY_MS = 86_400_000;
 const CALLS_A_MINUTE = 600;
 /** What each role may give away per day, unless the operator sets other limits. A lead must confirm more. */
 const LIMITS: Readonly<Record<StaffRole, { readonly goldADay: number; readonly itemsADay: number }>> = {
+  designer: { goldADay: 0, itemsADay: 0 },
   support: { goldADay: 1_000, itemsADay: 5 },
   moderator: { goldADay: 1_000, itemsADay: 5 },
   lead: { goldADay: 100_000, itemsADay: 100 },

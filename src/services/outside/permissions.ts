@@ -5,7 +5,7 @@
 import type { OutsideCall } from '../../wire/staff/outside-call.ts';
 import { FIND_PERSONAL } from '../../wire/personal.ts';
 import { FIND_PLAYED } from '../../wire/accounts/played.ts';
-import type { StaffRole } from '../../wire/staff/staff-calls.ts';
+import type { LeastRole } from '../../wire/staff/staff-calls.ts';
 import { isOwnFeature, traitsOf } from '../../world/core/stock-mark.ts';
 import type { StaffRight } from '../../world/hooks/stock-traits.ts';
 import { isEngineCall, type NamedCall } from '../../world/core/named-calls.ts';
@@ -52,14 +52,14 @@ export function withRight<Call extends NamedCall>(call: Call): Call {
   return { ...call, role: right.needsNoReason === true ? undefined : right.role, needsSecond: right.needsSecond };
 }
 
-/** Everybody of the staff may ask a query that names no role. Only operators may make such a command. */
-export function leastRole(call: NamedCall): StaffRole {
+/** A query that names no role may show players, so it needs support. Only operators may make such a command. */
+export function leastRole(call: NamedCall): LeastRole {
   const { role, mode, by } = withRight(call);
   return role ?? (mode === 'query' && by === 'operator' ? 'support' : 'operator');
 }
 
 /** Returns the least role that may ask in a player's name, or ask where a player is. */
-export function roleToLook({ call, as }: Pick<OutsideCall, 'call' | 'as'>): StaffRole {
+export function roleToLook({ call, as }: Pick<OutsideCall, 'call' | 'as'>): LeastRole {
   const name = call.endsWith(`.${FIND_PERSONAL}`) ? FIND_PERSONAL : as === undefined ? call : AS_PLAYER;
   return rightNamed(name)?.role ?? 'operator';
 }

@@ -24,9 +24,15 @@ export const BEFORE_LOSS = 'before-loss';
 export const DONE_IN = 'done-in';
 /** No log reaches this length. Sagas in the same log use the sessions above the staff session. */
 const LOG_PLACES: number = 2 ** 40;
-/** Each may do what those before it may. */
-export const staffRoles = ['support', 'moderator', 'lead', 'operator'] as const;
+/** `roleReaches` says what each may do. Their order here is that of the manual. */
+export const staffRoles = ['designer', 'support', 'moderator', 'lead', 'operator'] as const;
 export type StaffRole = (typeof staffRoles)[number];
+/** The least role for a call. `staff` opens it to every role, so such a call must show no player's data. */
+export type LeastRole = StaffRole | 'staff';
+/** Each of these may do what those before it may. A designer stands apart, and sees no players. */
+const LADDER = ['support', 'moderator', 'lead', 'operator'] as const;
+/** Logs store a role as its place in this list, so new roles come last. */
+export const storedRoles = [...LADDER, 'designer'] as const;
 /** Of the arguments and of the value of a staff call. Beside them a command has its call, reason and name. */
 export const STAFF_BYTES_MAX: number = COMMAND_BYTES_MAX - 6 * 1024;
 /** Of the arguments as people read them. */
@@ -50,7 +56,7 @@ const asked = {
   ...caller,
   /** `feature.call`. */
   call: t.text(1, 64),
-  role: t.word(...staffRoles),
+  role: t.word(...storedRoles, 'staff'),
 };
 export type CallerOf = ObjectOf<typeof asked>;
 
@@ -158,6 +164,13 @@ export const WENT_BACK: ServiceCall<null, number> = {
   name: '$went-back',
   shape: shape(nothing, integer(0, Number.MAX_SAFE_INTEGER), []),
 };
+
+/** Returns whether a person with this role may make a call that needs `least`. */
+export function roleReaches(role: StaffRole, least: LeastRole): boolean {
+  if (least === 'staff' || least === role) return true;
+  if (role === 'designer') return false;
+  return LADDER.indexOf(role) >= LADDER.indexOf(least === 'designer' ? 'lead' : least);
+}
 
 /** Returns the key of the step that sends a call to its log. */
 export function stepKeyOf(staffCall: number): string {

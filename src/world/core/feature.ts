@@ -19,7 +19,7 @@ import type { PromiseKind } from '../../wire/calls/feature-calls.ts';
 import type { StackCounts, Stacks } from '../../wire/economy/goods.ts';
 import type { AckLevel } from '../../wire/calls/levels.ts';
 import type { Schema } from '../../wire/schema.ts';
-import type { StaffRole } from '../../wire/staff/staff-calls.ts';
+import type { LeastRole } from '../../wire/staff/staff-calls.ts';
 import type { OtherPlayers } from '../../wire/space/turns.ts';
 import type { Chance } from './chance.ts';
 import type { EngineHooks } from '../hooks/engine-hooks.ts';
@@ -198,7 +198,7 @@ export interface Command<State = unknown, Args = unknown, Value = unknown> {
   /** Whether the gateway replaces the argument `at` with its `Parcel`. `surveyed()` sets it. */
   readonly isSurveyed?: boolean;
   /** The staff role that may also make this operator's call. */
-  readonly role?: StaffRole;
+  readonly role?: LeastRole;
   /** Whether a second person must confirm this operator's call before it runs. */
   readonly needsSecond?: boolean;
   /** Whether banned players may make the call, too. */
@@ -239,7 +239,7 @@ export interface Query<State = unknown, Args = unknown, Value = unknown> {
    */
   readonly ack?: AckLevel;
   /** The lowest staff role that may make this operator's query. The default is `support`. */
-  readonly role?: StaffRole;
+  readonly role?: LeastRole;
   /** Whether `/v1/audit` shows the answer to everybody. This applies to operators' queries without arguments. */
   readonly isPublic?: boolean;
   /** Whether banned players may make the call, too. */

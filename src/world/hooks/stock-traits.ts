@@ -3,7 +3,7 @@
 // Features set `stockTraits`. The state machine and the services read them with `traitsOf` of `stock-mark.ts`.
 import type { LatLon } from '../../base/earth.ts';
 import type { EventShape } from '../../wire/events/events.ts';
-import type { StaffRole } from '../../wire/staff/staff-calls.ts';
+import type { LeastRole } from '../../wire/staff/staff-calls.ts';
 import type { Lock } from '../goods/stake.ts';
 import type { PersonalRules } from './personal-rules.ts';
 import type { RegionTask } from './region-task.ts';
@@ -87,7 +87,7 @@ export interface OutlivesRestore {
 /** A row of the manual's table of staff roles. */
 export interface StaffRight {
   /** The least role that may make the calls. */
-  readonly role: StaffRole;
+  readonly role: LeastRole;
   /** The manual shows this text. */
   readonly does: string;
   /** The calls, with spaces between them. */

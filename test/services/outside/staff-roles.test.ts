@@ -45,6 +45,8 @@ const EXAMPLES: Readonly<Record<string, Partial<OutsideCall>>> = {
 const vault = feature('linearizable', { secrets: table({ id: t.id }) }).queriesBy('operator', {
   open: call({ returns: t.int }, () => 1),
   guarded: call({ returns: t.int, role: 'lead' }, () => 2),
+  tuned: call({ returns: t.int, role: 'designer' }, () => 3),
+  common: call({ returns: t.int, role: 'staff' }, () => 4),
 });
 
 async function openOffice(own: readonly Feature[] = studioWorld({ vault })) {
@@ -136,7 +138,7 @@ test("only leads and operators read a player's address, and support removes one 
     const args = encodeWith(linkIdentity.args, { player, session, ...identity });
     world.group('auth').propose(encodeCommand({ ...OF_A_SERVICE, call: 'proofs.link', args }), () => undefined);
   }
-  for (const who of [...staffRoles, 'world']) {
+  for (const who of ['support', 'moderator', 'lead', 'operator', 'world']) {
     const answer = await ask(who, 'proofs.of', { player });
     const shown = who === 'support' || who === 'moderator' ? { ...address, subject: '(hidden)' } : address;
     assert.deepEqual(answer.kind === 'done' && (answer.value as Json)['identities'], [shown, steam], who);
@@ -186,6 +188,18 @@ test("a studio's query is for support, unless it names a role", async () => {
   ];
   assert.deepEqual(await cells('vault.open'), ['yes', 'yes']);
   assert.deepEqual(await cells('vault.guarded'), ['no', 'yes']);
+});
+
+test("a designer's calls are closed to support and moderators, and theirs to a designer", async () => {
+  const { ask } = await openOffice();
+  const allowed = async (name: string): Promise<readonly string[]> => {
+    const roles: string[] = [];
+    for (const role of staffRoles) if (cellOf(await ask(role, name, null)) === 'yes') roles.push(role);
+    return roles;
+  };
+  assert.deepEqual(await allowed('vault.tuned'), ['designer', 'lead', 'operator']);
+  assert.deepEqual(await allowed('vault.open'), ['support', 'moderator', 'lead', 'operator']);
+  assert.deepEqual(await allowed('vault.common'), staffRoles);
 });
 
 test('nobody gives an erased player a reset code or a name', async () => {
