@@ -42,6 +42,8 @@ export {
   type EffectOptions,
   type EffectStarter,
 } from './authoring/effects/effect.ts';
+export { type Webhook, webhook, type WebhookOptions } from './authoring/effects/webhook.ts';
+export type { WebhookMeans, WebhookRequest } from './wire/calls/webhooks.ts';
 export type { EffectOutcome, EffectTry, RetryAfter } from './world/sagas/effects.ts';
 export { layer } from './authoring/layers/layer.ts';
 export type { Layer, LayerOptions, TileAddress, Tiles, TilesToRead } from './authoring/layers/layer-api.ts';

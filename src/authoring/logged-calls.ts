@@ -116,7 +116,8 @@ export function commandOf(o: Assembled, call: string, own: Run): Command<Feature
   const { spends } = run;
   const brought =
     spends === undefined ? plainCommand : travelling((args) => withinBudget(options.at, spends, args), plainCommand);
-  return asDescribed(run, run.anyRegion === true ? { ...brought, anyRegion: true } : brought);
+  const { anyRegion, webhook } = run;
+  return asDescribed(run, { ...brought, ...(anyRegion === true && { anyRegion }), ...(webhook && { webhook }) });
 }
 
 /** A rule may change its values, and `pending-rule.ts` may run it a second time. */

@@ -41,6 +41,7 @@ import { refuseUnfitDefaults } from './options/refuse-defaults.ts';
 import { refuseKindTables } from './options/refuse-kind-tables.ts';
 import { refuseUntracedTexts } from './core/untraced-texts.ts';
 import { refuseUnownedTexts } from './core/written-texts.ts';
+import { refuseWebhooks } from './effects/webhook.ts';
 import { refuseOwners } from './homes/refuse-owners.ts';
 import { refuseBags } from './bags/refuse-bags.ts';
 import { refuseUnendedHolds } from './goods/unended-holds.ts';
@@ -189,6 +190,7 @@ function featureOf(name: string, feature: SomeFeature, o: WholeWorld): Feature {
   refuseLooks(name, plan);
   refuseTradeRules(name, plan);
   refuseTravelRules(name, plan);
+  refuseWebhooks(name, plan);
   refuseKindTables(name, plan);
   refuseUnfitDefaults(name, plan);
   refuseOwners(name, plan);

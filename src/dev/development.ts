@@ -321,6 +321,7 @@ async function openNodeServer(
     routes: routesOf(node),
     supervisors: forSupervisors(node, key),
     outside: node.call,
+    webhook: node.webhook,
     logInPages: node.logInPages,
   });
   return () => listener.close().finally(() => delayed?.stop());

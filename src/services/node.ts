@@ -21,7 +21,7 @@ import { TopologyLog } from './changes/topology-log.ts';
 import type { ChangeAuthor, TopologyEdit, EditResult } from './core/topology-edits.ts';
 import { SteadyClock } from './moments/steady-clock.ts';
 import { metricsText } from './monitoring/metrics.ts';
-import { missingSecrets } from './sagas/missing-secrets.ts';
+import { missingSecrets, missingWebhookSecrets } from './sagas/missing-secrets.ts';
 import { describedWorld, type DescribedWorld } from './calls/described-world.ts';
 import { AuditRoom } from './history/audit-room.ts';
 import { OutcomeChecks } from './core/outcome-checks.ts';
@@ -122,6 +122,8 @@ export interface WorldNode {
   readonly moveLog: NodeRole['moveLog'];
   /** Makes a call for an operator or a studio's service. It's `undefined` on global nodes. */
   readonly call: NodeRole['call'];
+  /** Checks a webhook, and makes its command. It's `undefined` on global nodes. */
+  readonly webhook: NodeRole['webhook'];
   /** Answers a browser whose player logs in through another service. It's `undefined` on global nodes. */
   readonly logInPages: NodeRole['logInPages'];
   /**
@@ -167,7 +169,7 @@ export function startWorldNode(given: WorldNodeOptions, version: string, probe: 
   const { clock } = ports;
   const { name } = nodePlan(known.now, node);
   const role: NodeRole = openRole(setting, probe);
-  const { share, maps, read, moveLog, call, logInPages, hold, become } = role;
+  const { share, maps, read, moveLog, call, webhook, logInPages, hold, become } = role;
   const startedAtMs = clock.monotonicMs();
   const lateness = watchLateness(setting);
   const archive = watchArchive(setting, role);
@@ -194,7 +196,7 @@ export function startWorldNode(given: WorldNodeOptions, version: string, probe: 
     ...restoreChecks(parts, role),
     metrics: () => metricsText(status(), known.now),
     operate: (message) => role.operate(message),
-    ...{ status, share, maps, read, moveLog, call, logInPages, hold, become },
+    ...{ status, share, maps, read, moveLog, call, webhook, logInPages, hold, become },
     prepare: () => preparations.prepare(),
     describedCalls: () =>
       role.players === undefined ? undefined : describedWorld({ topology: known.now, ...codeNow(given) }),
@@ -575,11 +577,14 @@ function holdersIn({ groups, regions }: Topology, log: number): readonly NodeId[
 
 function troublesOf(setting: NodeSetting): NodeStatus['troubles'] {
   const { machine, historyTrouble } = setting.ports;
-  const effects = missingSecrets(setting);
+  const secrets = { effects: missingSecrets(setting), webhooks: missingWebhookSecrets(setting) };
   const code = setting.releases?.isOutdated === true ? OUTDATED : undefined;
-  return Object.entries({ code, machine: machine.trouble?.(), 'backup history': historyTrouble?.(), effects }).flatMap(
-    ([about, text]) => (text === undefined ? [] : [{ about, text, times: 1, lastsMs: 0 }]),
-  );
+  return Object.entries({
+    code,
+    machine: machine.trouble?.(),
+    'backup history': historyTrouble?.(),
+    ...secrets,
+  }).flatMap(([about, text]) => (text === undefined ? [] : [{ about, text, times: 1, lastsMs: 0 }]));
 }
 
 function isReady({ releases }: NodeSetting, role: NodeRole): boolean {

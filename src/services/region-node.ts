@@ -60,6 +60,8 @@ import { openTileMover, openZoneBalancer, openZoneRouting } from './zones/open-z
 import type { ZoneRouting } from './calls/zone-routing.ts';
 import { type EngineWatch, watchEngine } from './core/watch-engine.ts';
 import { withForwardedCalls } from './outside/forwarded-calls.ts';
+import type { OutsideCalls } from './outside/outside-calls.ts';
+import { openWebhooks } from './outside/webhooks.ts';
 import { isSealed } from './topology/rewind.ts';
 import { logInSecrets } from './topology/salts.ts';
 import { IssuedKeys } from './outside/issued-keys.ts';
@@ -70,6 +72,7 @@ import { Travels } from './gateway/travels.ts';
 import { placesPlayers, RealmDoor, type RealmDoorOptions } from './gateway/realm-door.ts';
 
 type IsLand = ReturnType<NodeSetting['ports']['loadLand']>;
+type FromOutside = Pick<NodeRole, 'call' | 'webhook' | 'logInPages'>;
 
 export function openRegionNode(setting: LinkedSetting, probe: RegionProbe = {}): NodeRole {
   const { clock } = setting.ports;
@@ -308,7 +311,7 @@ function openGateway(
   probe: RegionProbe,
 ): {
   readonly gateway: Gateway;
-  readonly fromOutside: Pick<NodeRole, 'call' | 'logInPages'>;
+  readonly fromOutside: FromOutside;
   readonly identities: Identities;
 } {
   const { asked, calls, isLand, store } = o;
@@ -359,8 +362,18 @@ function openGateway(
     sanctions,
     ...openRealmParts(setting, { route: asked, clock, accounts }),
   });
-  const call = withForwardedCalls(setting, (asked) => outside.ask(asked));
-  return { gateway, identities, fromOutside: { call, logInPages: (request) => browser.answer(request) } };
+  return { gateway, identities, fromOutside: servedFromOutside(setting, { calls, outside, browser }) };
+}
+
+function servedFromOutside(
+  setting: LinkedSetting,
+  o: { readonly calls: GroupCalls; readonly outside: OutsideCalls; readonly browser: BrowserLogIns },
+): FromOutside {
+  return {
+    call: withForwardedCalls(setting, (asked) => o.outside.ask(asked)),
+    webhook: openWebhooks(setting, o),
+    logInPages: (request) => o.browser.answer(request),
+  };
 }
 
 /** Opens the parts of a gateway that deal with realms. */

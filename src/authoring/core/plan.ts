@@ -3,6 +3,7 @@
 // Each method of `builder/feature.ts` adds to the plan. `world.ts` then turns it into the `Feature` that logs run.
 // The plan drops the author's types, so the engine treats all features alike. Each `…Run` is a kind of rule.
 import type { ArgumentShape } from '../../base/rule-call.ts';
+import type { WebhookReader } from '../../wire/calls/webhooks.ts';
 import type { EventShape } from '../../wire/events/events.ts';
 import type { NeededStates } from '../../world/core/feature.ts';
 import type { Findings } from '../../world/findings/findings.ts';
@@ -29,6 +30,8 @@ export interface Run extends LookOptions {
   readonly costs?: (args: unknown) => unknown;
   /** A refusal by the economy leaves the command's rows. */
   readonly keepsRows?: boolean | undefined;
+  /** Only a command of `webhook()` has it. */
+  readonly webhook?: WebhookReader;
 }
 export type Runs = Readonly<Record<string, Run>>;
 

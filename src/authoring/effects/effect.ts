@@ -77,7 +77,7 @@ export type EffectFunction<Input, Value, Reason extends string, Secret extends s
 ) => Said<Value, Reason> | PromiseLike<Said<Value, Reason>>;
 
 type Free<C extends Columns> = Named<C, 'optional' | 'default'>;
-type GivenOf<C extends Columns> = Shown<Omit<ObjectOf<C>, Free<C>> & Partial<ObjectOf<C>>>;
+export type GivenOf<C extends Columns> = Shown<Omit<ObjectOf<C>, Free<C>> & Partial<ObjectOf<C>>>;
 type ResultOf<Returns> = Returns extends Columns ? Shown<ObjectOf<Returns>> : null;
 
 export type InputOfEffect<Part> = Part extends Effect<unknown, infer Input> ? Input : never;
@@ -121,7 +121,7 @@ export function effect<
   return { kind: 'effect', '~effect': described };
 }
 
-function fieldsIn(given: unknown, option: string): Columns {
+export function fieldsIn(given: unknown, option: string): Columns {
   if ('~column' in Object(given) || Object.keys(mustBeColumns(given)).some((name) => name.startsWith('$')))
     throw new InvalidInputError(`${option} needs named fields without a dollar: write ${option}: { id: t.int }`);
   return given as Columns;
@@ -137,7 +137,7 @@ function limitsIn(options: Partial<EffectLimits>): EffectLimits {
 }
 
 /** The message never shows the list, because an author may have put a secret's value there. */
-function wordsIn(given: readonly string[] | undefined, option: string): readonly string[] {
+export function wordsIn(given: readonly string[] | undefined, option: string): readonly string[] {
   const words = given ?? [];
   if (Array.isArray(words) && words.every((word) => typeof word === 'string' && WORD.test(word))) return [...words];
   throw new InvalidInputError(`${option} must list names of up to 64 letters, digits, and _ - . :`);

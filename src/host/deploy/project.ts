@@ -9,6 +9,7 @@ import { readWorldFile } from '../core/world-file.ts';
 import { withKeptTopologies } from '../core/logged-topology.ts';
 import { findWorld } from '../core/world-folder.ts';
 import { mailerOf } from '../../world/core/world-setup.ts';
+import { webhookSecrets } from '../../world/core/named-calls.ts';
 import { hasEffects } from '../../world/sagas/effects.ts';
 import { neededPackages } from './packages.ts';
 
@@ -17,7 +18,7 @@ export const OUT = 'deploy';
 /** Players connect at this port, and at the next ones if a machine has several gateways. */
 export const PLAYERS_PORT = 7_480;
 /** A proxy passes only these paths to the gateways. */
-export const PLAYERS_PATHS = '^/v1/(ws|calls|call/|log-in/)';
+export const PLAYERS_PATHS = '^/v1/(ws|calls|call/|hooks/|log-in/)';
 /**
  * Unity compresses these files of a WebGL build, and leaves it to the browser to unpack them. A game unpacks other
  * files, such as `map.json.gz`, by itself.
@@ -102,6 +103,7 @@ export async function readProject({ folder, worldFile, data, topologyName }: Pro
   }
   const name = plainName(given);
   const effects = features.filter(hasEffects).flatMap((feature) => [...feature.effects.values()]);
+  const secrets = [...effects, mailerOf(features)].flatMap((each) => each?.secrets ?? []);
   const archives = Object.values(dependencies).flatMap(
     (source) => /^file:(?:\.\/)?(.+)/.exec(String(source))?.[1] ?? [],
   );
@@ -115,7 +117,7 @@ export async function readProject({ folder, worldFile, data, topologyName }: Pro
     add: manager.add,
     installedFrom: [manager.lock, ...archives],
     hasBuild: typeof scripts?.build === 'string',
-    secrets: [...new Set([...effects, mailerOf(features)].flatMap((each) => each?.secrets ?? []))],
+    secrets: [...new Set([...secrets, ...webhookSecrets(features)])],
     hasS3: Object.hasOwn(dependencies, '@aws-sdk/client-s3'),
     needsGit: Object.values(dependencies).some((source) => /^(?:git|bitbucket:)/.test(String(source))),
   };

@@ -54,8 +54,8 @@ export function portsOf(
 
 /** Serves the HTTP requests that don't come from players. */
 function fromOutside(
-  { call: outside, logInPages }: WorldNode,
+  { call: outside, webhook, logInPages }: WorldNode,
   { trustProxy = [] }: NodeOptions,
-): Pick<HttpOptions, 'outside' | 'logInPages' | 'proxies'> {
-  return { outside, logInPages, proxies: proxiesAt(trustProxy) };
+): Pick<HttpOptions, 'outside' | 'webhook' | 'logInPages' | 'proxies'> {
+  return { outside, webhook, logInPages, proxies: proxiesAt(trustProxy) };
 }

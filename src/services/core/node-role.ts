@@ -42,6 +42,7 @@ import type {
 import type { AuditLogWriter } from '../../wire/staff/audit-log.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import type { BrowserAnswer, BrowserRequest } from '../../wire/accounts/log-ins.ts';
+import type { ReceivedWebhook, WebhookOutcome } from '../../wire/calls/webhooks.ts';
 import type { OutsideCall, StaffAnswer } from '../../wire/staff/outside-call.ts';
 import type { PeerMessage } from '../../wire/peers/peer.ts';
 import type { MapsQuestion, MapViews } from '../../wire/page/map-views.ts';
@@ -292,8 +293,10 @@ export interface NodeRole extends RoleStatus {
   /** Returns the features of a group with their states, or none if this node lacks the group. */
   featuresOf?(group: number): readonly RunningFeature[];
 
-  /** Makes a call for an operator or a studio's service. Only nodes with a gateway have this and the next three. */
+  /** Makes a call for an operator or a studio's service. Only nodes with a gateway have this and the next four. */
   call?(asked: OutsideCall): Promise<StaffAnswer>;
+  /** Checks a webhook, and makes its command. */
+  webhook?(received: ReceivedWebhook): Promise<WebhookOutcome>;
   /** Answers a browser whose player logs in through another service. */
   logInPages?(request: BrowserRequest): Promise<BrowserAnswer>;
   /** Begins a publish: pauses the calls that `next` would misread. Resolves once none of them is running. */

@@ -17,6 +17,8 @@ import { REALM_NAMES } from '../links/realm-names.ts';
 
 /** The topic under which a gateway passes on a call of staff, with its key. */
 export const OUTSIDE_CALL = 'outside-call';
+/** The topic under which a gateway passes on a webhook, with its signature. */
+export const WEBHOOK = 'webhook';
 
 const MESSAGES = new Set<PeerMessage['kind']>([
   'beat',
@@ -28,7 +30,7 @@ const MESSAGES = new Set<PeerMessage['kind']>([
   'room',
   'room-asked',
 ]);
-const TOPICS: ReadonlySet<string> = new Set([OUTSIDE_CALL, SEATS_TOPIC, LOADS_TOPIC, REALM_NAMES]);
+const TOPICS: ReadonlySet<string> = new Set([OUTSIDE_CALL, WEBHOOK, SEATS_TOPIC, LOADS_TOPIC, REALM_NAMES]);
 const NEWS = new Set<LinkNews['kind']>([
   'bye',
   'bye-heard',

@@ -12,7 +12,7 @@ import { readKey } from './service-key.ts';
 import type { LinkedSetting } from '../links/node-links.ts';
 
 /** A region node gives up on its logs before this. */
-const ANSWER_MS_MAX = 30_000;
+export const ANSWER_MS_MAX = 30_000;
 const UNAVAILABLE: StaffAnswer = { kind: 'unavailable', retryAfterMs: 250 };
 
 type Ask = OutsideCalls['ask'];
@@ -43,7 +43,7 @@ function isAboutOwnPlayers({ ports, topology }: NodeSetting, { call, confirms, k
 }
 
 /** Prefers a node with an open link, and spreads the gateways over those. */
-function checkerOf({ topology, node, ports: { peers } }: NodeSetting): NodeId | undefined {
+export function checkerOf({ topology, node, ports: { peers } }: NodeSetting): NodeId | undefined {
   const reachable = [...new Set(topology.regions.flatMap(({ copies }) => copies))].filter((id) => peers.connected(id));
   const linked = reachable.filter((id) => isLinked(peers, id));
   const best = linked.length > 0 ? linked : reachable;

@@ -53,6 +53,8 @@ import type { SanctionCall } from '../sanctions/sanction-desk.ts';
 const COMMAND_ID = 6;
 /** Sessions from here on have 52 random bits. So they meet neither each other, nor the few of logs above 3,071. */
 const OUTSIDE_SESSIONS: number = 2 ** 52;
+/** Names the sessions of webhooks, where a service has its key's name. */
+const WEBHOOKS = '$webhooks';
 const DAY_MS = 86_400_000;
 const FULL_RETRY_MS = 10_000;
 const AGAIN_MS = 250;
@@ -149,6 +151,18 @@ export class OutsideCalls {
 
   async ask(asked: OutsideCall): Promise<StaffAnswer> {
     return withZoneNamed(await this.#answer(asked), this.#o.regions);
+  }
+
+  /** Makes the command of a webhook whose request is checked. */
+  async deliver(name: string, { id, args }: { readonly id: string; readonly args: unknown }): Promise<StaffAnswer> {
+    // A publish may have removed it during the check.
+    const call = this.#o.calls.find(name);
+    if (call?.webhook === undefined) return refused('unknown-call', `this world has no webhook ${name}`);
+    const asked = { call: name, args, key: '', id };
+    const prepared = this.#prepared(call, asked, WEBHOOKS);
+    if ('kind' in prepared) return prepared;
+    const session = this.#sessionOf(WEBHOOKS, asked);
+    return followRow(prepared.log, (hop) => this.#command(call, hop, { args: prepared.args, session }));
   }
 
   async #answer(asked: OutsideCall): Promise<StaffAnswer> {

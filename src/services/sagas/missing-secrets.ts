@@ -1,7 +1,8 @@
-// Finds the secrets that a node would lack if it had to run the world's effects.
+// Finds the secrets that a node would lack if it had to run the world's effects, or check a webhook.
 //
 // A node's status asks here, so an operator hears of them before a failover makes that node the leader.
 import { EFFECTS, hasEffects } from '../../world/sagas/effects.ts';
+import { webhookSecrets } from '../../world/core/named-calls.ts';
 import type { NodeSetting } from '../core/node-role.ts';
 import { featuresNow } from '../topology/log-rules.ts';
 import { isSealed } from '../topology/rewind.ts';
@@ -17,4 +18,15 @@ export function missingSecrets(setting: NodeSetting): string | undefined {
   const missing = [...names].filter((name) => (host.secret(name) ?? '') === '').join(', ');
   if (missing === '') return undefined;
   return `the environment lacks ${missing}, so effects fail while this node leads the economy. Set it, and run \`bluemarble up\` again on this machine`;
+}
+
+/** Returns the trouble's text, or `undefined`. Gateways pass webhooks on to the nodes that hold regions. */
+export function missingWebhookSecrets(setting: NodeSetting): string | undefined {
+  const { topology, node, ports } = setting;
+  const host = ports.effects;
+  if (host === undefined || isSealed(topology) || !topology.regions.some(({ copies }) => copies.includes(node)))
+    return undefined;
+  const missing = [...new Set(webhookSecrets(featuresNow(setting)))].filter((name) => (host.secret(name) ?? '') === '');
+  if (missing.length === 0) return undefined;
+  return `the environment lacks ${missing.join(', ')}, so this node can't check webhooks. Set it, and run \`bluemarble up\` again on this machine`;
 }

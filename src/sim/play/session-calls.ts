@@ -135,9 +135,9 @@ const OUTSIDE_SESSION: number = Number.MAX_SAFE_INTEGER;
 const numbers = new WeakMap<Stage, number>();
 
 /** A command that waits for goods from another shard needs a session, or nobody gets its answer. */
-function numberedCall(stage: Stage, plan: GroupCall, args: unknown): Call {
-  const id = { session: OUTSIDE_SESSION, number: (numbers.get(stage) ?? 0) + 1 };
-  numbers.set(stage, id.number);
+function numberedCall(stage: Stage, plan: GroupCall, args: unknown, event = 0): Call {
+  const id = { session: OUTSIDE_SESSION - event, number: event > 0 ? 1 : (numbers.get(stage) ?? 0) + 1 };
+  if (event === 0) numbers.set(stage, id.number);
   const head = { ...OF_A_SERVICE, ...id, sessionExpiresAtMs: SERVICE_SESSION_END_MS, answeredBelow: 1 };
   return stage.newCall(plan, encodeCommand({ ...head, call: plan.name, args: encodeWith(plan.args, args) }), id);
 }
@@ -151,12 +151,14 @@ export interface OutsideCall {
   readonly shard?: number | undefined;
   /** The shard gets this query instead. Staff may have no call of its name. */
   readonly other?: NamedQuery | undefined;
+  /** Numbers a webhook's event, from 1. Its command runs once for each number. */
+  readonly event?: number;
 }
 
 /** Asks until there is a decision, or an answer was lost: nothing says then whether a command has happened. */
 export function callFromOutside(
   stage: Stage,
-  { name, args, region, shard, other }: OutsideCall,
+  { name, args, region, shard, other, event }: OutsideCall,
   settle: (outcome: Outcome<unknown>) => void,
 ): void {
   const plan = stage.calls.get(name);
@@ -169,12 +171,13 @@ export function callFromOutside(
     args: plan.args.parse(args, 'args'),
     where: plan.group === undefined ? { region, ack: undefined, msOld: undefined } : undefined,
   };
-  const mayWait = plan.mode === 'command' && plan.travels !== undefined && stage.shards !== undefined;
+  const isTravelling = plan.travels !== undefined && stage.shards !== undefined;
+  const mayWait = plan.mode === 'command' && (isTravelling || event !== undefined);
   const call: Call =
     plan.mode === 'query'
       ? queryCall(stage, NOBODY, asked)
       : asked.where === undefined
-        ? (mayWait ? numberedCall : serviceCall)(stage, plan, asked.args)
+        ? (mayWait ? numberedCall : serviceCall)(stage, plan, asked.args, event)
         : commandCall(stage, NOBODY, { ...asked, number: 0, answeredBelow: 0 });
   let leftMs = ASKED_MS_MAX;
   const attempt = (): void =>

@@ -4,7 +4,7 @@
 import type { Effect, EffectFunction } from '../../authoring/effects/effect.ts';
 import type { World } from '../../authoring/world.ts';
 import { InvalidInputError } from '../../base/errors.ts';
-import type { Logger } from '../../runtime/ports.ts';
+import type { EffectHost, Logger } from '../../runtime/ports.ts';
 import { tryEffect } from '../../services/sagas/effect-try.ts';
 import type { StepClock } from '../../services/sagas/step-answer.ts';
 import { hasEffects, type KnownEffect } from '../../world/sagas/effects.ts';
@@ -75,12 +75,7 @@ function standInOf(
   { judged, time }: TestedWorld,
   logger: Logger,
 ): StandIn {
-  const secrets = typeof own === 'function' ? {} : own.secrets;
-  const effects = {
-    logsMessages: true,
-    secret: (name: string) => secrets[name],
-    contain: <Result>(run: () => Result) => run(),
-  };
+  const effects = testEffectHost(typeof own === 'function' ? {} : own.secrets);
   if (typeof own === 'function') {
     const ports = { effects, logger, clock: virtualClock(judged) };
     return (step, answer) => tryEffect({ ...effect, run: own, secrets: [] }, step, ports, answer);
@@ -92,6 +87,10 @@ function standInOf(
       release();
     });
   };
+}
+
+export function testEffectHost(secrets: WithSecrets['secrets']): EffectHost {
+  return { logsMessages: true, secret: (name) => secrets[name], contain: (run) => run() };
 }
 
 function virtualClock({ queue }: JudgedWorld): StepClock {

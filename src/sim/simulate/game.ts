@@ -64,6 +64,8 @@ import { msOf, type Span, VirtualTime } from './virtual-time.ts';
 import { placeOf, type Realm, type Region, regionOf, type Victim, type Zone } from './places.ts';
 import { TestPlayer } from './player.ts';
 import { wallMsOf } from './simulated-client.ts';
+import { SentWebhooks, type TestWebhook } from './sent-webhooks.ts';
+import type { WebhookOutcome } from '../../wire/calls/webhooks.ts';
 import { SanctionWatch } from './sanction-watch.ts';
 import { describeOutcome, describeViolation, Story } from './story.ts';
 import { TestDice } from './test-dice.ts';
@@ -168,6 +170,7 @@ export class SimulatedGame implements Growth {
   /** The studio's features that decide now. */
   #published: NamedFeatures;
   readonly #earlier: (readonly Feature[])[] = [];
+  #webhooks: SentWebhooks | undefined;
   #publishes = 0;
   #isPublishing = false;
   #isNoting = false;
@@ -419,6 +422,17 @@ export class SimulatedGame implements Growth {
       failed: (error) => this.#story.addTo(error),
     };
     return (partOf(carrier, name) as (args: unknown) => Pending<unknown, string>)(args);
+  }
+
+  webhook(name: string, request: TestWebhook): Promise<WebhookOutcome> {
+    this.#mustLive();
+    const region = regionOf('eu', this.#judged.cluster.world.topology);
+    this.#webhooks ??= new SentWebhooks({
+      judged: this.#judged,
+      time: this.#time,
+      ask: (call, args, event) => this.#askFromOutside({ name: call, args, region, event }),
+    });
+    return this.#webhooks.send(name, request);
   }
 
   /** The process dies with its machine. It starts again when all is healed. */

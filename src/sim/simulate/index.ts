@@ -22,6 +22,8 @@ import type { PassOptions } from './pass-time.ts';
 import type { Realm, Region, Victim, Zone } from './places.ts';
 import type { Position, SeenThing } from './position.ts';
 import type { PublishOptions } from './published-code.ts';
+import type { TestWebhook } from './sent-webhooks.ts';
+import type { WebhookOutcome } from '../../wire/calls/webhooks.ts';
 import type { Span } from './virtual-time.ts';
 import { atTestEnd } from './this-process.ts';
 import type { ZoningReport } from './zone-check.ts';
@@ -38,6 +40,8 @@ export type { RowLeftBehind } from './left-behind.ts';
 export type { PassOptions } from './pass-time.ts';
 export type { Group, Realm, Region, Victim, Zone } from './places.ts';
 export type { Position, SeenMap, SeenThing } from './position.ts';
+export type { TestWebhook } from './sent-webhooks.ts';
+export type { WebhookOutcome } from '../../wire/calls/webhooks.ts';
 export type { Span } from './virtual-time.ts';
 export type { ZoningReport } from './zone-check.ts';
 
@@ -94,6 +98,8 @@ export interface Game<World, Where = Position> extends Growth {
    * or realm `at`.
    */
   call(name: string, args?: unknown, at?: Region | Realm): Pending<unknown, string>;
+  /** Sends a request to a webhook, such as `shop.paid`. Its real `read` checks the request. */
+  webhook(name: string, request: TestWebhook): Promise<WebhookOutcome>;
   /** Signs players up by e-mail, and has the world's mails. The world's mailer never runs. */
   readonly email: TestEmail<Player<World, Where>>;
   /** Cuts the power of the machine that leads a group, or is the primary of a region. `heal` restarts it. */

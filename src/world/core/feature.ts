@@ -4,6 +4,7 @@
 // `feature-machine.ts` runs the `linearizable` features in a group's log, and the `regional` ones in a region's.
 // 1. Every copy of a log runs each rule, so a rule must not depend on its machine's clock, chance or locale.
 // 2. Features of different logs reach each other only by events.
+import type { WebhookReader } from '../../wire/calls/webhooks.ts';
 import type { LatLon } from '../../base/earth.ts';
 import type { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import type { Decision } from '../../base/errors.ts';
@@ -211,6 +212,8 @@ export interface Command<State = unknown, Args = unknown, Value = unknown> {
   readonly makesPlayer?: boolean;
   /** Whether only another log may make this call for a player. `.requests()` sets it. */
   readonly isRequest?: boolean;
+  /** Checks the requests of the service that makes this command. `webhook()` sets it. */
+  readonly webhook?: WebhookReader;
   /** Returns the gold and items that the command needs. `spends()` sets it. */
   travels?(args: Args, state?: State): Travel;
   /** Returns the players whose places the region's primary adds to the entry. The feature must set `seesPlaces`. */

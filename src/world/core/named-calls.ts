@@ -32,6 +32,7 @@ export interface NamedCall {
   /** Of a call for players: see `Command`. */
   readonly forBanned?: Command['forBanned'];
   readonly isRequest?: Command['isRequest'];
+  readonly webhook?: Command['webhook'];
   /** Of an economy with several shards: see `travelling`, and `Query`. */
   readonly travels?: Command['travels'];
   readonly isAtHome?: boolean;
@@ -59,24 +60,10 @@ export function isForClients({ name, by, isRequest }: NamedCall): boolean {
 /** Feature by feature, in their order, commands before queries. */
 export function namedCalls(features: readonly Feature[]): readonly NamedCall[] {
   return features.flatMap((feature) => {
-    const commands = Object.entries(feature.commands).map(
-      ([
-        call,
-        {
-          by,
-          args,
-          value,
-          ack = 'quorum',
-          pace,
-          anyRegion,
-          isSurveyed = false,
-          travels,
-          role,
-          needsSecond,
-          forBanned,
-          isRequest,
-        },
-      ]): NamedCall => ({
+    const commands = Object.entries(feature.commands).map(([call, each]): NamedCall => {
+      const { by, args, value, ack = 'quorum', pace, anyRegion, isSurveyed = false, travels } = each;
+      const { role, needsSecond, forBanned, isRequest, webhook } = each;
+      return {
         name: callName(feature, call),
         feature,
         mode: 'command',
@@ -92,8 +79,9 @@ export function namedCalls(features: readonly Feature[]): readonly NamedCall[] {
         needsSecond,
         forBanned,
         isRequest,
-      }),
-    );
+        webhook,
+      };
+    });
     const queries = Object.entries(feature.queries).map(
       ([
         call,
@@ -141,4 +129,9 @@ export function playerCalls(features: readonly Feature[]): OwnCalls {
       return [name, { kind: mode, promise: feature.promise }];
     }),
   );
+}
+
+/** Names the secrets that the features' webhooks need. One may stand twice. */
+export function webhookSecrets(features: readonly Feature[]): readonly string[] {
+  return features.flatMap(({ commands }) => Object.values(commands).flatMap(({ webhook }) => webhook?.secrets ?? []));
 }

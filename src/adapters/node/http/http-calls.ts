@@ -230,8 +230,8 @@ function saidIn(query: URLSearchParams): Pick<OutsideCall, 'region' | 'why' | 'b
   };
 }
 
-/** In a box, since `null` is a value; `undefined` for too much, or for no JSON. */
-async function jsonOf(request: IncomingMessage, bytesMax: number): Promise<{ readonly value: unknown } | undefined> {
+/** Returns `undefined` for a longer body. */
+export async function bodyOf(request: IncomingMessage, bytesMax: number): Promise<Buffer | undefined> {
   const parts: Buffer[] = [];
   let bytes = 0;
   for await (const part of request as AsyncIterable<Buffer>) {
@@ -239,7 +239,13 @@ async function jsonOf(request: IncomingMessage, bytesMax: number): Promise<{ rea
     if (bytes > bytesMax) return undefined;
     parts.push(part);
   }
-  const text = Buffer.concat(parts).toString('utf8');
+  return Buffer.concat(parts);
+}
+
+/** In a box, since `null` is a value; `undefined` for too much, or for no JSON. */
+async function jsonOf(request: IncomingMessage, bytesMax: number): Promise<{ readonly value: unknown } | undefined> {
+  const text = (await bodyOf(request, bytesMax))?.toString('utf8');
+  if (text === undefined) return undefined;
   try {
     return { value: text === '' ? null : (JSON.parse(text) as unknown) };
   } catch (cause) {
@@ -310,7 +316,7 @@ function helpFor(outcome: StaffAnswer): string | undefined {
   }
 }
 
-function notify(
+export function notify(
   response: ServerResponse,
   code: number,
   body: object,

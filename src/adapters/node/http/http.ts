@@ -22,6 +22,7 @@ import { PASSED_HEADER } from './passed-link.ts';
 import { PLAYER_LIMITS, type PlayerLimits, Players, PLAYERS_PATH } from './players.ts';
 import { rareLogger } from '../log.ts';
 import { answerCall, type OutsideCallHandler, isCallPath } from './http-calls.ts';
+import { HttpWebhooks, isWebhookPath, type WebhookHandler } from './http-webhooks.ts';
 
 /** Connections that have not asked anything yet; beyond it the oldest is closed. */
 const SILENT_MAX = 1_024;
@@ -62,6 +63,8 @@ export interface HttpOptions {
   readonly supervisors?: SupervisorRoutes;
   /** Only where a gateway runs: calls by operators and services. */
   readonly outside?: OutsideCallHandler | undefined;
+  /** Only where a gateway runs: the webhooks of other services. */
+  readonly webhook?: WebhookHandler | undefined;
   /** Only where a gateway runs: log-ins by other services through a browser. */
   readonly logInPages?: BrowserHandler | undefined;
   /** Proxies on other machines. They may say whom they forward, and that a request came by HTTPS. */
@@ -156,14 +159,17 @@ function answerAnyway(server: Server, request: IncomingMessage): void {
  * engine's whole fetch implementation into every node, twenty megabytes for nothing.
  */
 function answerer(
-  { routes, logger, supervisors, outside, logInPages, proxies, isPublic = false }: HttpOptions,
+  { routes, logger, supervisors, outside, webhook, logInPages, proxies, isPublic = false }: HttpOptions,
   hasPlayers: boolean,
 ): (request: IncomingMessage, response: ServerResponse) => void {
   const rare = rareLogger(logger);
+  const webhooks = webhook && new HttpWebhooks(webhook);
   return (request, response) => {
     const [path = '', query = ''] = (request.url ?? '').split('?', 2);
     if (outside !== undefined && isCallPath(path))
       return void answerCall({ request, response, logger: rare, proxies }, outside);
+    if (webhooks !== undefined && isWebhookPath(path))
+      return void webhooks.answer({ request, response, logger: rare, proxies }, path);
     if (hasPlayers && isGuestCookiePath(path))
       return answerGuestCookie({ request, response, logger: rare, proxies }, path);
     if (logInPages !== undefined && isLogInPath(path))
