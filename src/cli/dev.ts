@@ -171,6 +171,7 @@ function sentenceOf(news: News): string {
       return [
         `Your world runs at ${news.address}. Save a file to change it, and press Ctrl-C to end it.`,
         `See it and its tables:  ${news.page}`,
+        `The staff's console:    ${news.console}`,
         ...realmLines(news.realms.map(({ name }) => name)),
         `Its data is in ${here(news.folder)}. \`--reset\` begins with an empty world.`,
       ].join('\n');

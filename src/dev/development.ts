@@ -25,6 +25,7 @@ import type { NodePlan, Topology } from '../services/topology/topology.ts';
 import { DevFolder, devTopology, GATEWAY } from './dev-folder.ts';
 import { bagWarnings } from '../world/ledger/bag-changes.ts';
 import { delayedPlayers } from './delayed-players.ts';
+import { openDevConsole } from '../host/console/open-console.ts';
 import { type DevPage, openDevPage } from './dev-page.ts';
 import { type DevRealm, devRealms, missingRealms, plannedTopology, type WantedRealms } from './dev-realms.ts';
 import { DevWorld } from './dev-world.ts';
@@ -48,6 +49,8 @@ export type News =
       readonly kind: 'ready';
       readonly address: string;
       readonly page: string;
+      /** The staff's console, with a key that signs the developer in. */
+      readonly console: string;
       readonly folder: string;
       readonly realms: readonly DevRealm[];
     }
@@ -121,15 +124,18 @@ export class Development {
       this.#open.push(await openNodeServer(world, node, folder.key, this.#o.ping));
     this.#page = await openDevPage(world, { kept: () => folder.world ?? notBegun(), clock });
     const page = this.#page;
+    const staff = await openDevConsole({ world: () => folder.world ?? notBegun(), clock, failed: this.#o.fail });
     // Players hear from their nodes that they are to go, before the ports close.
     this.#open.push(
       () => page.close(),
+      () => staff.close(),
       () => world.stop(),
     );
     notify({
       kind: 'ready',
       address: `ws://${HOST}:${basePort + GATEWAY}`,
       page: page.operatorAddress,
+      console: staff.address,
       folder: folder.path,
       realms: devRealms(world.topology),
     });

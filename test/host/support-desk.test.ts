@@ -1,4 +1,4 @@
-// What the dashboard's server tells support about ranks, histories and designers' data.
+// What the console's desks tell support about ranks and histories, and what the dashboard tells designers about data.
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,11 +8,12 @@ import { storyIn } from '../../src/host/audit/audit-lines.ts';
 import { keepCode, remembered } from '../../src/host/core/kept-code.ts';
 import { readWorldFile } from '../../src/host/core/world-file.ts';
 import { dataTablesOf } from '../../src/host/page/data-tables.ts';
-import { answerSupport } from '../../src/host/page/support-desk.ts';
+import { readStory } from '../../src/host/staff/limited-story.ts';
 import { findWorld } from '../../src/host/core/world-folder.ts';
 import { encodeLine } from '../../src/wire/staff/audit-log.ts';
-import type { SupportQuestion } from '../../src/wire/staff/support-questions.ts';
+import type { ConsoleQuestion, QuestionKind } from '../../src/wire/console/questions.ts';
 import type { Feature } from '../../src/world/core/feature.ts';
+import { askDesk } from '../support/console-desks.ts';
 import { StaffedWorld } from '../support/staffed-world.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 
@@ -38,8 +39,8 @@ test("support sees a player's rank in each season, and their history with the ne
   // The node that writes the audit log applies the entry a moment later.
   staffed.moment();
   const world = findWorld(staffed.folder) ?? assert.fail('the folder has a world');
-  const ask = (question: SupportQuestion) =>
-    answerSupport(question, { world: () => world, own: () => own, clock: staffed.waitingClock });
+  const ask = <Kind extends QuestionKind>(question: ConsoleQuestion<Kind>) =>
+    askDesk(question, { world, own, clock: staffed.waitingClock });
 
   const story = await ask({ kind: 'history', of: 'player', id: ann.player });
   assert.ok(story?.kind === 'history');
@@ -79,11 +80,12 @@ test('a long history leaves the process free for other work, and says where it s
   assert.deepEqual([newest.lines[0]?.order, newest.isCut], [3_001, true]);
 
   const ask = async () => {
-    const desk = { world: () => world, own: () => [], clock: staffed.waitingClock };
-    const story = await answerSupport({ kind: 'history', of: 'player', id: 77 }, desk);
-    return story?.kind === 'history' ? story : assert.fail('the desk answers');
+    const story = await askDesk({ kind: 'history', of: 'player', id: 77 }, { world, clock: staffed.waitingClock });
+    return story.kind === 'history' ? story : assert.fail('the desk answers');
   };
-  const [story, , , , refused] = await Promise.all([ask(), ask(), ask(), ask(), ask()]);
+  const story = await ask();
+  const read = () => readStory(subject, world, staffed.waitingClock);
+  const [, , , , refused] = await Promise.all([read(), read(), read(), read(), read()]);
   assert.deepEqual(story.lines[0]?.changes, ['6000 gold comes to player 77']);
   assert.match(story.notes.join(), /Older lines weren't read. Run `bluemarble world audit player 77`/);
   assert.match(refused.notes.join(), /4 other histories/);

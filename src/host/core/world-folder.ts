@@ -84,7 +84,7 @@ const WORLD_ID_BYTES = 6;
 /** The default limit of a new world. Three nodes with this much still fit on the disk of a small server. */
 const REGION_HISTORY_BYTES = 2e9;
 
-/** Describes a world as one machine knows it. `world.json` stores all fields but `folder`, `gone` and `file`. */
+/** Describes a world as one machine knows it. `world.json` stores all fields but `folder`, `gone`, `actsAs` and `file`. */
 export interface World {
   /** The absolute path of the world's folder. */
   readonly folder: string;
@@ -105,6 +105,8 @@ export interface World {
   readonly regionHistoryBytes?: number | undefined;
   /** The nodes that were replaced while this machine was down. The next start sets their folders aside. */
   readonly gone?: readonly RetiredNode[] | undefined;
+  /** The console sets it for one question. Each staff call is then made in this person's name, with their rights. */
+  readonly actsAs?: { readonly name: string; readonly number: number } | undefined;
   /** The loaded world file of this start. */
   readonly file?: WorldFile | undefined;
   /** The topology that an interrupted save was writing. `topology.json` may already have it. */

@@ -14,15 +14,15 @@ import { loadPage, openPageServer } from '../../adapters/node/http/page-server.t
 import { playersAddress } from '../../crowd/gateways.ts';
 import type { Clock, PlayerListener } from '../../runtime/ports.ts';
 import { worldFeatures } from '../../presets/registry.ts';
-import type { Feature } from '../../world/core/feature.ts';
-import { isCodeKept, keptFeatures } from '../core/kept-code.ts';
+import { featuresNow } from '../core/features-now.ts';
 import { orRefuse } from '../core/refusals.ts';
 import { KEY_FILE, type World } from '../core/world-folder.ts';
 import { CopyReader, statusToken } from '../core/ask-node.ts';
 import { PageBroadcaster } from './page-broadcaster.ts';
 import { factsOf } from './page-facts.ts';
 import { dataTablesOf } from './data-tables.ts';
-import { answerSupport } from './support-desk.ts';
+import { rowDesks } from '../console/row-desk.ts';
+import { isObject } from '../../wire/json-checks.ts';
 
 import type { TablesAnswer } from '../../wire/page/table-questions.ts';
 import { callWorld } from '../staff/calls.ts';
@@ -73,12 +73,6 @@ export function openBroadcaster(o: {
   });
 }
 
-/** Those that it was started with, or that were published since. */
-function featuresNow({ folder, file, own }: World): readonly Feature[] {
-  const isPublished = own !== undefined && own.digest !== file?.digest && isCodeKept(folder, own.digest);
-  return isPublished ? keptFeatures(folder, own.digest) : (file?.features ?? []);
-}
-
 /** Reads the copies of a running world for its operator. Throws `StartError` if the world's key can't be read. */
 export function openCopies(world: () => World, key: Uint8Array = keyIn(world().folder)): CopyReader {
   return new CopyReader({
@@ -118,9 +112,7 @@ export async function openPage(o: {
       .topology.nodes.filter(({ kind }) => kind === 'region')
       .map(playersAddress);
   const operate = (question: unknown): Promise<unknown> =>
-    answerTables(question, o) ??
-    answerSupport(question, { ...o, own: () => featuresNow(o.world()) }) ??
-    o.answer(question);
+    answerTables(question, o) ?? answerRows(question, o) ?? o.answer(question);
   const server = await openPageServer({ port: basePort, page, gateways, pages: broadcaster, operatorKey, operate });
   const { address } = server;
   return { broadcaster, address, operatorAddress: `${address}#${operatorKey}`, close: () => server.close() };
@@ -155,6 +147,14 @@ function answerTables(question: unknown, { world, clock }: TablesSource): Promis
     const found = outcome.value;
     return { kind: 'rows', outcome: { ...outcome, value: found.rows.map(({ row }) => row) }, found };
   });
+}
+
+/** Corrects rows with the world's key. Returns `undefined` for a question that is about something else. */
+function answerRows(question: unknown, { world, clock }: TablesSource): Promise<object> | undefined {
+  const { kind, ...asks } = isObject(question) ? question : {};
+  const person = { name: 'operator', role: 'operator' } as const;
+  const found = rowDesks.find((each) => each.kind === kind);
+  return found?.answer(asks, { person, world: world(), own: featuresNow(world()), clock });
 }
 
 /** Gateways describe only the features that players can reach. Staff need the tables of the others too. */

@@ -16,9 +16,17 @@ import { UNREACHED_LOGS } from '../../wire/staff/sanction-calls.ts';
 import { parseJson } from '../../base/typed-amounts.ts';
 import { rejected } from '../../base/errors.ts';
 import type { Clock } from '../../runtime/ports.ts';
+import { issueConsoleKey } from '../../services/outside/console-key.ts';
 import { issueKey, KEY_CALLS_MAX, KEY_NAME_MAX } from '../../services/outside/service-key.ts';
 import type { NodePlan } from '../../services/topology/topology.ts';
-import { CALL_PATH, CALLS_PATH, ID_HEADER, type StaffAnswer, statusOfRefusal } from '../../wire/staff/outside-call.ts';
+import {
+  CALL_PATH,
+  CALLS_PATH,
+  FOREIGN_KEY,
+  ID_HEADER,
+  type StaffAnswer,
+  statusOfRefusal,
+} from '../../wire/staff/outside-call.ts';
 import type { Preview } from '../../wire/calls/preview.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE, noWorld } from '../core/commands.ts';
 import { describeMove } from '../audit/audit-lines.ts';
@@ -68,6 +76,13 @@ const SANCTIONING =
   /^(?:moderation\.(?:(?:un)?(?:ban|mute)|hold|release|replace|close|open|decideAppeal)(?:Longer)?|proofs\.signOut)$/;
 /** This many random bytes make a call's ID unique. */
 const ID_BYTES = 12;
+
+export interface NotingPorts {
+  readonly terminal: Pick<Terminal, 'note'>;
+  readonly clock: Clock;
+}
+
+type CalledWorld = Pick<World, 'folder' | 'topology' | 'actsAs'>;
 
 export interface CallRequest {
   /** `feature.call`. */
@@ -155,16 +170,16 @@ async function noteMissingStock(world: World, feature: string, terminal: Termina
  * user names or confirms at run time.
  */
 export function callAsOperator(
-  world: Pick<World, 'folder' | 'topology'>,
+  world: CalledWorld,
   { id = newId(), ...request }: Omit<CallRequest, 'id'> & { readonly id?: string },
   clock: Clock,
   isHopeless?: () => Promise<boolean>,
 ): Promise<StaffAnswer> {
-  const own = staffKey();
+  const own = ownKeyFor(world);
   if (own !== undefined) return retryUntilDecided([() => askGateway(own, { ...request, id })], clock);
   return retryUntilDecided(
     nodesForStaff(world.topology).map(
-      (node) => () => askNode(world.folder, node, requestOf({ ...request, id }, ANSWER_MS_MAX), clock),
+      (node) => () => askNode(world, node, requestOf({ ...request, id }, ANSWER_MS_MAX), clock),
     ),
     clock,
     isHopeless,
@@ -187,7 +202,7 @@ type Returned<Name extends CallName, IsPreview> = IsPreview extends true ? Previ
 
 /** Works like `callAsOperator`, with the types of the call's definition. */
 export function callWorld<Name extends CallName, IsPreview extends boolean = false>(
-  world: Pick<World, 'folder' | 'topology'>,
+  world: CalledWorld,
   request: OperatorsCall<Name, IsPreview>,
   clock: Clock,
   isHopeless?: () => Promise<boolean>,
@@ -227,18 +242,22 @@ async function looksStopped(world: World): Promise<boolean> {
  * A staff key reaches only one node.
  */
 export async function callEachRegionNode<Name extends CallName>(
-  world: Pick<World, 'folder' | 'topology'>,
+  world: CalledWorld,
   { call, args }: Pick<OperatorsCall<Name>, 'call' | 'args'>,
   clock: Clock,
 ): Promise<{ readonly answers: readonly StaffAnswer[]; readonly isComplete: boolean }> {
   const request = { call, args: JSON.stringify(args) };
-  if (staffKey() !== undefined) return { answers: [await callAsOperator(world, request, clock)], isComplete: false };
+  if (ownKeyFor(world) !== undefined)
+    return { answers: [await callAsOperator(world, request, clock)], isComplete: false };
   // An earlier call of this command may have brought an operator's folder a newer topology.
   const { topology } = (isOperatorsFolder(world.folder) && operatedWorld(world.folder)) || world;
   const nodes = topology.nodes.filter(({ kind }) => kind === 'region');
   const answers = await Promise.all(
-    nodes.map((node) => askNode(world.folder, node, requestOf({ ...request, id: newId() }, EACH_NODE_MS_MAX), clock)),
+    nodes.map((node) => askNode(world, node, requestOf({ ...request, id: newId() }, EACH_NODE_MS_MAX), clock)),
   );
+  // An added gateway can't check a person's role, so its answer counts only if another node has allowed the call.
+  const isAllowed = answers.some((answer, at) => answer?.kind === 'done' && nodes[at]?.isGateway !== true);
+  if (world.actsAs !== undefined && !isAllowed) return { answers: [], isComplete: false };
   return {
     answers: answers.filter((answer) => answer !== undefined),
     isComplete: answers.every((answer) => answer?.kind === 'done'),
@@ -254,9 +273,9 @@ const RUN_AGAIN =
  * `explain` can supply a better message for a refusal.
  */
 export async function callOrReport<Name extends CallName, IsPreview extends boolean = false>(
-  world: Pick<World, 'folder' | 'topology'>,
+  world: CalledWorld,
   { call, args, region, id = newId(), ...said }: OperatorsCall<Name, IsPreview>,
-  { terminal, clock }: CommandPorts,
+  { terminal, clock }: NotingPorts,
   explain: (reason: string, detail?: string) => string | undefined = () => undefined,
 ): Promise<{ readonly value: Returned<Name, IsPreview>; readonly staffCall?: number } | undefined> {
   const outcome = await callWorld(world, { ...said, call, args, region, id }, clock);
@@ -312,7 +331,7 @@ async function isRecorded({ folder, topology }: World, key: IssuedKey, clock: Cl
   const call = requestOf({ call: NOTE_KEY, args: JSON.stringify(key), region: undefined, id: newId() }, ANSWER_MS_MAX);
   const untilMs = clock.monotonicMs() + DECIDED_MS_MAX;
   for (const node of nodesForStaff(topology)) {
-    if ((await askNode(folder, node, call, clock))?.kind === 'done') return true;
+    if ((await askNode({ folder }, node, call, clock))?.kind === 'done') return true;
     if (clock.monotonicMs() >= untilMs) break;
   }
   return false;
@@ -389,12 +408,12 @@ async function retryUntilDecided(
 
 /** Returns `undefined` if the node wasn't reached. */
 async function askNode(
-  folder: string,
+  { folder, actsAs }: Pick<World, 'folder' | 'actsAs'>,
   node: NodePlan,
   call: UnsignedCall,
   clock: Clock,
 ): Promise<StaffAnswer | undefined> {
-  if (!isOperatorsFolder(folder)) return postSigned(folder, node, call, clock);
+  if (actsAs !== undefined || !isOperatorsFolder(folder)) return postSigned(folder, node, { ...call, actsAs }, clock);
   const reply = await relay(folder, { kind: 'relay-call', node: node.name, ...call }, call.answerMs);
   if (reply.kind === 'lost') return { kind: 'uncertain' };
   return reply.kind === 'answered' ? (reply.value as StaffAnswer | undefined) : undefined;
@@ -404,22 +423,34 @@ async function askNode(
 export async function postSigned(
   folder: string,
   { host, httpPort, isGateway }: NodePlan,
-  { call, query, id, body, answerMs }: UnsignedCall,
+  { call, query, id, body, answerMs, actsAs }: UnsignedCall & Pick<World, 'actsAs'>,
   clock: Clock,
 ): Promise<StaffAnswer | undefined> {
   const whole = loadWholeKey(`${folder}/${KEY_FILE}`);
   // A gateway could use an operator's key itself. It gets one that only shows where its players are.
   const secrets = openSecrets(isGateway === true ? gatewayKeyOf(whole) : whole);
   const salts = saltsIn(folder);
-  const key = issueKey(secrets, { name: 'operator', endsAtMs: clock.wallMs() + KEY_MS, calls: undefined }, salts);
+  const endsAtMs = clock.wallMs() + KEY_MS;
+  const key =
+    actsAs === undefined || isGateway === true
+      ? issueKey(secrets, { name: 'operator', endsAtMs, calls: undefined }, salts)
+      : issueConsoleKey(secrets, { ...actsAs, endsAtMs }, salts);
   const answer = await post(
     `http://${atHost(host, httpPort)}${CALL_PATH}${encodeURI(call)}?${query}`,
     { key, id, body },
     answerMs,
   );
   // At the end of a drain, this machine and that node get the new salts at different moments.
+  // A node of the previous release can't read the console's keys.
+  const isUnread = answer?.kind === 'rejected' && answer.detail?.startsWith(FOREIGN_KEY) === true;
   const isWrongKey = answer?.kind === 'rejected' && answer.reason === 'wrong-key';
-  return isWrongKey && saltsIn(folder) !== undefined ? { kind: 'unavailable', retryAfterMs: AGAIN_MS } : answer;
+  const mayPass = actsAs === undefined ? isWrongKey && saltsIn(folder) !== undefined : isWrongKey && isUnread;
+  return mayPass ? { kind: 'unavailable', retryAfterMs: AGAIN_MS } : answer;
+}
+
+/** The console calls for its person, whatever key its process has. */
+function ownKeyFor({ actsAs }: Pick<World, 'actsAs'>): StaffKey | undefined {
+  return actsAs === undefined ? staffKey() : undefined;
 }
 
 /** An added gateway must not get an operator's key. */

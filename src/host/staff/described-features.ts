@@ -31,7 +31,7 @@ export function closableIn({ features, requests = [] }: WorldDescription): Reado
  * next call then reports the outage.
  */
 export async function readStock(world: World): Promise<(feature: string) => boolean> {
-  const key = staffKey();
+  const key = world.actsAs === undefined ? staffKey() : undefined;
   const described = await (key === undefined ? readDescription(world) : readAtGateway(key));
   if (described?.features === undefined) return () => true;
   const { features, own = [] } = described;

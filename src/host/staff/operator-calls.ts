@@ -46,6 +46,7 @@ import type {
   RealmClosing,
   UNREACHED_LOGS,
 } from '../../wire/staff/sanction-calls.ts';
+import type { LOOK, LookRequest, StaffPerson, WHO_AM_I } from '../../wire/staff/gateway-questions.ts';
 import type { Amounts } from '../../wire/staff/moved-goods.ts';
 
 /** Bytes travel as base64url. */
@@ -117,6 +118,8 @@ interface OtherCalls {
   };
   readonly 'undo.giveBack': WithStacks<'giveBack'>;
   readonly 'undo.take': WithStacks<'take'>;
+  readonly [WHO_AM_I]: Typed<null, StaffPerson>;
+  readonly [LOOK]: Typed<LookRequest, null>;
   readonly [FIND_PERSONAL]: TypesOf<typeof findPersonal>;
   readonly [FIND_PLAYED]: TypesOf<typeof findPlayed>;
   readonly [FIND_ROWS]: Typed<Pick<RowSearch, 'of'> & Partial<RowSearch>, FoundRows>;

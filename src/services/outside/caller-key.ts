@@ -9,6 +9,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import type { Entropy, Secrets } from '../../runtime/ports.ts';
 import { isCallerKey, KEY_BEGINS } from '../../wire/staff/outside-call.ts';
 import { seal, unseal } from '../log-ins/token.ts';
+import type { Salts } from '../topology/salts.ts';
 import { toBase64Url } from '../../base/base64url.ts';
 
 /** Beside the first bytes of everything else that is signed with the world's key. */
@@ -84,6 +85,11 @@ export class SignedKeys {
 /** Checks that a key has the secret of its number. That takes milliseconds, so it remembers the keys that passed. */
 export class ProvenKeys {
   readonly #passed = new Set<string>();
+
+  /** Until a drained machine knows the keys' numbers, a signature is proof enough. */
+  passes(secrets: Secrets, key: ReadCallerKey, salts: Salts | undefined): boolean {
+    return salts?.areNumbersKnown !== true || this.has(secrets, key);
+  }
 
   has(secrets: Secrets, { name, number, secret }: ReadCallerKey): boolean {
     const key = `${number} ${secret} ${name}`;

@@ -9,7 +9,13 @@ import { done, InvalidInputError, type Outcome, rejected } from '../../base/erro
 import type { Clock, Logger, Secrets } from '../../runtime/ports.ts';
 import { encodeCommand, encodeQuery, OF_A_SERVICE } from '../../wire/calls/command.ts';
 import { isTooDeep, JSON_DEPTH_MAX } from '../../wire/json-checks.ts';
-import type { OutsideCall, OutsideRefusal, StaffAnswer } from '../../wire/staff/outside-call.ts';
+import {
+  FOREIGN_KEY,
+  NO_ID,
+  type OutsideCall,
+  type OutsideRefusal,
+  type StaffAnswer,
+} from '../../wire/staff/outside-call.ts';
 import { encodeWith, formOf } from '../../wire/schema.ts';
 import { whereabouts } from '../../wire/space/position-calls.ts';
 import { type GroupCall, type GroupCalls, isOfStore } from '../calls/group-calls.ts';
@@ -17,7 +23,7 @@ import { argsRefusal, parseArgs } from '../calls/parse-args.ts';
 import type { KnownShards } from '../calls/shard-calls.ts';
 import { FIND_PERSONAL } from '../../wire/personal.ts';
 import { type Preview, PREVIEW, previewCall } from '../../wire/calls/preview.ts';
-import { ADD_CALLER, PLAYERS_MAX, STAFF_BYTES_MAX } from '../../wire/staff/staff-calls.ts';
+import { ADD_CALLER, PLAYERS_MAX, STAFF_BYTES_MAX, type LeastRole } from '../../wire/staff/staff-calls.ts';
 import { isInRanges, type PlayerRange } from '../../system/account-numbers.ts';
 import { isOwnFeature, traitsOf } from '../../world/core/stock-mark.ts';
 import type { GatewayParts } from '../gateway/player-session.ts';
@@ -28,16 +34,27 @@ import { countedAgainstLimits, playersIn, shownArgsOf } from './amounts.ts';
 import { CallBatches } from './call-batches.ts';
 import { type CallerKey, ProvenKeys, SignedKeys } from './caller-key.ts';
 import { CallerPaces } from './caller-paces.ts';
+import { readConsoleKey } from './console-key.ts';
 import { largerOf } from '../../wire/staff/moved-goods.ts';
 import { GoodsMeter, needsMeter } from './goods-meter.ts';
 import { PROOFS_OF, withAddressHidden } from './hidden-addresses.ts';
 import { Looks } from './looks.ts';
-import { isForPrograms, leastRole, mayMake, OPERATOR, rightOf, roleToLook, withRight } from './permissions.ts';
+import {
+  isAboutServers,
+  isForPrograms,
+  leastRole,
+  mayMake,
+  OPERATOR,
+  rightOf,
+  roleToLook,
+  withRight,
+} from './permissions.ts';
 import { type RowCalls, withoutHiddenColumns } from './row-calls.ts';
 import { explained, faultIn, refused, whyNot } from './refusals.ts';
 import { withSanctionSpan } from './sanction-spans.ts';
 import { readKey, type ServiceKey } from './service-key.ts';
 import { StaffCalls, type StaffCallsOptions } from './staff-calls.ts';
+import { StaffQuestions } from './staff-questions.ts';
 import { APPROVE, WaitingGuard } from './waiting-guard.ts';
 import { followConfirmed, followRow, type Hop, withZoneNamed } from './zone-hops.ts';
 import type { Salts } from '../topology/salts.ts';
@@ -120,12 +137,15 @@ interface StaffCaller {
   readonly scope: string;
   /** 0 for somebody who has the world's key. */
   readonly keyNumber: number;
+  /** The person calls from the console, which does nothing to servers. */
+  readonly isInConsole?: boolean;
 }
 
 export class OutsideCalls {
   readonly #o: OutsideCallsOptions;
   readonly #staff: StaffCalls;
   readonly #looks: Looks;
+  readonly #questions: StaffQuestions;
   readonly #waiting: WaitingGuard;
   readonly #meter: GoodsMeter;
   readonly #paces: CallerPaces;
@@ -140,6 +160,11 @@ export class OutsideCalls {
     this.#batches = new CallBatches(options.clock);
     this.#signed = new SignedKeys(options.secrets);
     this.#looks = new Looks(options);
+    this.#questions = new StaffQuestions({
+      looks: this.#looks,
+      barred: (caller, call, role) => this.#refusalOf(caller, { call, role, isForPeople: true }),
+      people: () => this.#stockQuery('staff.callers', { programs: false }),
+    });
     this.#meter = new GoodsMeter({
       ask: (...sent) => this.#send(...sent),
       query: (...asked) => this.#stockQuery(...asked),
@@ -171,15 +196,18 @@ export class OutsideCalls {
     if (this.#o.isFenced?.() === true && this.#isCommand(asked)) return FENCED_WORLD;
     const own = this.#signed.read(asked.key);
     const salts = this.#o.salts?.();
-    if (own !== undefined && salts?.areNumbersKnown === true && !this.#proven.has(secrets, own))
+    if (own !== undefined && !this.#proven.passes(secrets, own, salts))
       return refused('wrong-key', 'a drain has ended this key: make another with `bluemarble access keys renew`');
     if (own !== undefined) return this.#askedByOwnKey(own, asked);
     const current = readKey(secrets, asked.key, salts);
+    const person = current === undefined ? readConsoleKey(secrets, asked.key, salts) : undefined;
+    if (person !== undefined && person.endsAtMs > clock.wallMs())
+      return this.#askedByOwnKey(person, asked.id === NO_ID ? { ...asked, id: undefined } : asked, true);
     const found = current === undefined && salts?.staff && issued ? await issued.find(asked.key) : done(current);
     if (found.kind !== 'done') return found;
     const key = found.value;
     const orEnded = salts?.staff ? ', or a drain has ended it' : '';
-    if (key === undefined) return refused('wrong-key', `this world did not make this key${orEnded}`);
+    if (key === undefined) return refused('wrong-key', FOREIGN_KEY + orEnded);
     if (key.endsAtMs <= clock.wallMs())
       return refused(
         'wrong-key',
@@ -195,16 +223,23 @@ export class OutsideCalls {
   }
 
   /** The key of a person or a program. The log of staff calls decides what it opens. */
-  async #askedByOwnKey({ name, number: keyNumber }: CallerKey, asked: OutsideCall): Promise<StaffAnswer> {
-    if (!this.#staff.isThere)
+  async #askedByOwnKey(
+    { name, number: keyNumber }: CallerKey,
+    asked: OutsideCall,
+    isInConsole = false,
+  ): Promise<StaffAnswer> {
+    if (!this.#staff.isThere && keyNumber !== 0)
       return refused('not-allowed', 'this world lacks the stock feature `staff`, which has the keys');
-    const answer = (): Promise<StaffAnswer> => this.#askedByStaff(asked, { by: name, scope: name, keyNumber });
+    const answer = (): Promise<StaffAnswer> =>
+      this.#askedByStaff(asked, { by: name, scope: name, keyNumber, isInConsole });
     return this.#paces.admit(keyNumber) ?? (this.#isCommand(asked) ? this.#batches.run(answer) : answer());
   }
 
   async #askedByStaff(asked: OutsideCall, caller: StaffCaller): Promise<StaffAnswer> {
     const { by } = caller;
     if (asked.confirms !== undefined) return this.#confirm(asked.confirms, caller, asked);
+    const aboutStaff = this.#questions.answer(asked, caller);
+    if (aboutStaff !== undefined) return aboutStaff;
     if (asked.call === WHEREABOUTS) return (await this.#barred(caller, asked)) ?? this.#whereabouts(asked);
     const aboutSanctions = this.#o.sanctionCalls?.get(asked.call);
     if (aboutSanctions !== undefined) return this.#sanctionCall(aboutSanctions, asked, caller);
@@ -218,6 +253,8 @@ export class OutsideCalls {
     if (asked.as !== undefined)
       return (await this.#barred(caller, asked)) ?? this.#asPlayer(call, asked, { player: asked.as, by });
     if (!mayMake(OPERATOR, call)) return refused('not-allowed', whyNot(OPERATOR, call));
+    if (caller.isInConsole === true && isAboutServers(call))
+      return refused('not-allowed', `${call.name} changes the servers, so only the command line makes it`);
     const prepared = this.#prepared(call, asked, by);
     if ('kind' in prepared) return (await this.#barred(caller, asked, call)) ?? prepared;
     const { log, args, players } = prepared;
@@ -322,21 +359,19 @@ export class OutsideCalls {
   }
 
   /** Why somebody may not do what nobody records. Programs see neither previews nor what a player sees. */
-  async #barred(
-    { by, keyNumber }: StaffCaller,
-    asked: OutsideCall,
-    call?: GroupCall,
+  #barred(caller: StaffCaller, asked: OutsideCall, call?: GroupCall): Promise<StaffAnswer | undefined> {
+    const isForPeople = call === undefined || asked.isPreview === true;
+    const role = call === undefined ? roleToLook(asked) : leastRole(call);
+    return this.#refusalOf(caller, { call: asked.call, role, isForPeople });
+  }
+
+  async #refusalOf(
+    { by, keyNumber }: Pick<StaffCaller, 'by' | 'keyNumber'>,
+    question: { readonly call: string; readonly role: LeastRole; readonly isForPeople: boolean },
   ): Promise<StaffAnswer | undefined> {
     if (keyNumber === 0) return undefined;
-    const isForPeople = call === undefined || asked.isPreview === true;
-    const allowed = await this.#staff.mayAsk({
-      by,
-      keyNumber,
-      call: asked.call,
-      role: call === undefined ? roleToLook(asked) : leastRole(call),
-      isForPeople,
-    });
-    return allowed.kind === 'done' ? undefined : this.#passOn(allowed, { by, keyNumber }, asked.call);
+    const allowed = await this.#staff.mayAsk({ by, keyNumber, ...question });
+    return allowed.kind === 'done' ? undefined : this.#passOn(allowed, { by, keyNumber }, question.call);
   }
 
   /** Explains an answer of the log of staff calls, and counts a refusal against the caller's key. */
@@ -491,7 +526,7 @@ export class OutsideCalls {
     o: Prepared & StaffCaller,
     { log, mark }: Hop,
   ): Promise<StaffAnswer> {
-    const { scope, args, ...rest } = o;
+    const { scope, args, isInConsole: _, ...rest } = o;
     if (args.length > STAFF_BYTES_MAX)
       return refused('bad-arguments', `args have ${args.length} bytes, and ${STAFF_BYTES_MAX} are the most`);
     // The log checks only the recorded players for erasures, and only now.

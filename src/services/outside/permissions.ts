@@ -58,6 +58,11 @@ export function leastRole(call: NamedCall): LeastRole {
   return role ?? (mode === 'query' && by === 'operator' ? 'support' : 'operator');
 }
 
+/** The console never makes such a call, whatever the role. */
+export function isAboutServers(call: NamedCall): boolean {
+  return rightOf(call)?.isAboutServers === true;
+}
+
 /** Returns the least role that may ask in a player's name, or ask where a player is. */
 export function roleToLook({ call, as }: Pick<OutsideCall, 'call' | 'as'>): LeastRole {
   const name = call.endsWith(`.${FIND_PERSONAL}`) ? FIND_PERSONAL : as === undefined ? call : AS_PLAYER;

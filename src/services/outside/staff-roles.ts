@@ -2,6 +2,7 @@
 //
 // Gateways decide by this table (`permissions.ts`), and `npm run reference` writes the manual's table from it.
 // Logs record the role with each call, so a change here doesn't change how old entries replay.
+import { HISTORY, STAFF_LOG } from '../../wire/staff/gateway-questions.ts';
 import type { StaffRight } from '../../world/hooks/stock-traits.ts';
 
 /** These stand for a kind of call, and not for one name. */
@@ -20,6 +21,7 @@ export const staffRights: readonly StaffRight[] = [
     does: "look at a player's goods, log-ins, sanctions and region",
     calls: 'holdings.of proofs.of moderation.list position.of',
   },
+  { role: 'support', does: 'read the history of a player or an item', calls: HISTORY },
   { role: 'support', does: 'list the bags that hold goods', calls: 'holdings.bags' },
   { role: 'support', does: 'see what a player sees, also their letters', calls: AS_PLAYER },
   {
@@ -77,6 +79,7 @@ export const staffRights: readonly StaffRight[] = [
   { role: 'lead', does: 'correct rows of your own features', calls: '$edit-rows *.$correct' },
   { role: 'lead', does: 'erase players', calls: 'erasures.erase erasures.repeat', needsSecond: true },
   { role: 'lead', does: 'cancel an erasure', calls: 'erasures.keep' },
+  { role: 'lead', does: 'read the staff log', calls: STAFF_LOG },
   { role: 'lead', does: 'decline a call that waits', calls: 'staff.decline' },
   {
     role: 'operator',
@@ -100,7 +103,13 @@ export const staffRights: readonly StaffRight[] = [
     calls: 'undo.open undo.add undo.judge',
     needsNoReason: true,
   },
-  { role: 'operator', does: "move a region's primary", calls: 'placement.move', needsNoReason: true },
+  {
+    role: 'operator',
+    does: "move a region's primary",
+    calls: 'placement.move',
+    needsNoReason: true,
+    isAboutServers: true,
+  },
   {
     role: 'operator',
     does: 'place things in the world',

@@ -10,11 +10,16 @@ export const CALLS_PATH = '/v1/calls/';
 export const KEY_BEGINS = 'bm_';
 /** The header that makes a repeat the same command, as several web services have it. */
 export const ID_HEADER = 'idempotency-key';
+/** `CALL_PATH` invents an ID for a call without one. The console sends this instead, so that such a command is refused. */
+export const NO_ID = 'none';
 export const ID_LENGTH_MAX = 128;
 /** As much as a command has room for. */
 export const ARGS_BYTES_MAX: number = 64 * 1024;
 /** The ID of each accepted loss begins with this. The log of staff calls recognizes a loss by it. */
 export const LOSS_PREFIX = 'loss-';
+
+/** The detail of `wrong-key` begins with this if the node can't read the key at all. */
+export const FOREIGN_KEY = 'this world did not make this key';
 
 export interface OutsideCall {
   /** `feature.call`. */

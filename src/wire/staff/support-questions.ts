@@ -2,6 +2,8 @@
 //
 // `host/page/support-desk.ts` answers, `dashboard/support.tsx` shows it. `bluemarble player who` shows the same of a
 // player.
+import type { StaffLogLine } from '../console/call-questions.ts';
+import type { Fact, Move } from './audit-log.ts';
 import type { StaffAnswer } from './outside-call.ts';
 import type { PersonalRow, RowValues } from '../personal.ts';
 import type { Form } from '../schema.ts';
@@ -59,6 +61,18 @@ export interface HistoryLine {
   readonly cause: string;
   /** A sentence for each move, and for each change of properties. */
   readonly changes: readonly string[];
+  /** `feature.call`, `time` for a timer, or empty for an event. */
+  readonly call: string;
+  /** The player who made the call, or 0. */
+  readonly player: number;
+  readonly moves: readonly Move[];
+  /** The changed properties of items. */
+  readonly facts: readonly Fact[];
+  /** These name the entry for `bluemarble replay`. They are empty and 0 for a staff call that moved nothing. */
+  readonly log: string;
+  readonly order: number;
+  /** The staff call that caused it. */
+  readonly staff?: StaffLogLine;
 }
 
 /** A player as a list shows them; without a name, their number stands there. */

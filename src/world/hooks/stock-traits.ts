@@ -96,6 +96,8 @@ export interface StaffRight {
   readonly needsSecond?: true;
   /** The command needs no reason. */
   readonly needsNoReason?: true;
+  /** The console refuses it. */
+  readonly isAboutServers?: true;
   /** The call would bring an erased player back, so gateways refuse it for them. */
   readonly refusesErased?: true;
 }

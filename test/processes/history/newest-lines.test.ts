@@ -8,7 +8,7 @@ import { text } from 'node:stream/consumers';
 import test from 'node:test';
 import { systemClock } from '../../../src/adapters/node/clock.ts';
 import { claimDataFolder } from '../../../src/adapters/node/files/data-folder.ts';
-import { historyShown } from '../../../src/host/page/history-desk.ts';
+import { readStory } from '../../../src/host/staff/limited-story.ts';
 import { findWorld, livingNodes } from '../../../src/host/core/world-folder.ts';
 import { WRITTEN_PATH } from '../../../src/wire/staff/written-lines.ts';
 import { isAlive } from '../../support/processes.ts';
@@ -53,7 +53,7 @@ test('a history has the newest call, or says which nodes keep it from knowing', 
     const ended = Promise.all([text(audit.stdout), once(audit, 'exit')]);
     const [note, page] = await Promise.all([
       once(audit.stderr, 'data'),
-      historyShown({ kind: 'player', id: 1 }, found, systemClock),
+      readStory({ kind: 'player', id: 1 }, found, systemClock),
     ]).finally(() => signal('SIGCONT'));
     assert.match(String(note), /This command waits/);
     assert.match(JSON.stringify(page), MAY_LACK);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, holdings, t, table, world as studioWorld } from 'bluemarble';
-import { answerSupport } from '../../../src/host/page/support-desk.ts';
+import { askDesk } from '../../support/console-desks.ts';
 import { correctRow } from '../../../src/host/staff/rows/row-commands.ts';
 import type { Feature } from '../../../src/world/core/feature.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
@@ -59,10 +59,7 @@ test('the dashboard learns which tables and columns staff can correct', async ()
     inn: feature('linearizable', { doors: rows() }),
   };
   const own = () => studioWorld(features, { stock: [] }) as readonly Feature[];
-  const answer = await answerSupport(
-    { kind: 'editable-columns' },
-    { own, world: () => assert.fail(), clock: new VirtualClock() },
-  );
+  const answer = await askDesk({ kind: 'editable-columns' }, { own: own(), clock: new VirtualClock() });
   assert.ok(answer?.kind === 'editable-columns');
   assert.deepEqual(answer.tables['inn.doors'], { isOpen: { kind: 'flag' } });
   assert.match(JSON.stringify(answer.tables['bank.debts']), /may promise gold or items/);

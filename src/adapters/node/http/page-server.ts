@@ -4,13 +4,9 @@
 // a request must use a loopback name, and come from the dashboard or from no page at all. A request that changes the
 // world also needs the operator's key. The answers forbid the browser to load anything from elsewhere, or to turn text
 // into markup.
-import { createHash } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
-import type { IncomingMessage, ServerResponse } from 'node:http';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
+import type { IncomingMessage } from 'node:http';
 import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
-import { gzip } from 'node:zlib';
 
 import type { PlayerListener } from '../../../runtime/ports.ts';
 import { FROM_PAGE_BYTES_MAX } from '../../../wire/page/watch.ts';
@@ -18,6 +14,17 @@ import { COASTS_FILE } from '../../earth/land.ts';
 import { challengeFor } from './bearer.ts';
 import { isSameToken } from '../keys/world-key.ts';
 import { http, listen } from './listen.ts';
+import {
+  bodyOf,
+  type BuiltPage,
+  cachingOf,
+  fileReply,
+  json,
+  policyOf,
+  readPage,
+  type Reply,
+  send,
+} from './page-replies.ts';
 import { PLAYER_LIMITS, Players } from './players.ts';
 import { StartError } from '../start-error.ts';
 import { readTextFile } from '../files/text-files.ts';
@@ -31,20 +38,11 @@ const QUESTION_BYTES_MAX: number = 16 * 1024;
 const CONNECTIONS_MAX = 256;
 const UNREAD_BYTES_MAX: number = 1024 * 1024;
 const REQUEST_MS_MAX = 10_000;
-const BUILD_LENGTH = 12;
 
 /** The build leaves the page here, in a clone and in the package alike. */
 const FOLDER: string = fileURLToPath(new URL('../../../../dist/dashboard/', import.meta.url));
-const INDEX = '/index.html';
-const TYPES: Readonly<Record<string, string>> = {
-  [INDEX]: 'text/html; charset=utf-8',
-  '/main.js': 'text/javascript; charset=utf-8',
-  '/style.css': 'text/css; charset=utf-8',
-};
 const LAND_PATH = '/land.json';
 const STORY_PATH = '/story.jsonl';
-
-const compress = promisify(gzip);
 
 export interface PageServerOptions {
   /** Zero, or one that is taken: the system chooses. */
@@ -66,22 +64,9 @@ export interface PageServer {
   close(): Promise<void>;
 }
 
-/** A page as it was built; it stays the same while the world runs, whatever is built meanwhile. */
-export interface BuiltPage {
-  /** Another page has another one. */
-  readonly build: string;
-  /** By path. */
-  readonly files: ReadonlyMap<string, Uint8Array>;
-}
-
 /** `undefined` where none was built. */
 export function loadPage(folder: string = FOLDER): BuiltPage | undefined {
-  const paths = Object.keys(TYPES);
-  if (!paths.every((path) => existsSync(join(folder, path)))) return undefined;
-  const files = new Map(paths.map((path) => [path, readFileSync(join(folder, path))]));
-  const hash = createHash('sha256');
-  for (const bytes of files.values()) hash.update(bytes);
-  return { build: hash.digest('hex').slice(0, BUILD_LENGTH), files };
+  return readPage(folder);
 }
 
 export async function openPageServer(options: PageServerOptions): Promise<PageServer> {
@@ -135,13 +120,6 @@ export async function listenSomewhere(server: Parameters<typeof listen>[0], port
   }
 }
 
-interface Reply {
-  readonly code: number;
-  readonly type: string;
-  readonly body: string | Uint8Array;
-  readonly headers?: Readonly<Record<string, string>>;
-}
-
 async function answer(request: IncomingMessage, options: PageServerOptions): Promise<Reply> {
   if (!isFromHere(request))
     return refusal(403, 'open the page by the address that `bluemarble world dashboard` prints');
@@ -152,36 +130,19 @@ async function answer(request: IncomingMessage, options: PageServerOptions): Pro
     return refusal(405, 'only GET and HEAD', { Allow: 'GET, HEAD' });
   const { page } = options;
   if (page === undefined) return refusal(503, 'the page is not built: `npm start` builds it in a clone');
-  // Whoever asks for this very build may keep it for ever.
-  const caching = { 'Cache-Control': query === page.build ? 'public, max-age=31536000, immutable' : 'no-cache' };
   if (path === LAND_PATH)
-    return { code: 200, type: 'application/json', body: readFileSync(COASTS_FILE), headers: caching };
+    return { code: 200, type: 'application/json', body: readFileSync(COASTS_FILE), headers: cachingOf(page, query) };
   if (path === STORY_PATH && options.story !== undefined) {
     return { code: 200, type: 'application/jsonl', body: readTextFile(options.story) ?? '' };
   }
-  const name = path === '/' ? INDEX : path;
-  const body = page.files.get(name);
-  if (body === undefined) return refusal(404, 'there is no such file');
-  const type = TYPES[name] ?? '';
-  if (name !== INDEX) return { code: 200, type, body, headers: caching };
-  const headers = { 'Cache-Control': 'no-cache', 'Content-Security-Policy': policyFor(request, options.gateways()) };
-  return { code: 200, type, body: Buffer.from(body).toString('utf8').replaceAll('{build}', page.build), headers };
+  const policy = policyFor(request, options.gateways());
+  return fileReply(page, { path, query, policy }) ?? refusal(404, 'there is no such file');
 }
 
 /** `'self'` has no WebSockets in it for every browser. */
 function policyFor({ headers: { host } }: IncomingMessage, gateways: readonly string[]): string {
   const links = new Set([`ws://${host}`, ...gateways.map((address) => new URL(address).origin)]);
-  return [
-    "default-src 'none'",
-    "script-src 'self'",
-    "style-src 'self'",
-    "img-src 'self' data:",
-    `connect-src 'self' ${[...links].join(' ')}`,
-    "base-uri 'none'",
-    "form-action 'none'",
-    "frame-ancestors 'none'",
-    "require-trusted-types-for 'script'",
-  ].join('; ');
+  return policyOf([...links]);
 }
 
 /** By a name that leads nowhere else, from the page itself or from what is no page. */
@@ -200,7 +161,7 @@ async function operate(request: IncomingMessage, { operatorKey, operate: ask }: 
       challengeFor(request.headers.authorization),
     );
   }
-  const text = await bodyOf(request);
+  const text = await bodyOf(request, QUESTION_BYTES_MAX);
   if (text === undefined)
     return refusal(413, `a question has at most ${QUESTION_BYTES_MAX} bytes`, { Connection: 'close' });
   let question: unknown;
@@ -212,44 +173,6 @@ async function operate(request: IncomingMessage, { operatorKey, operate: ask }: 
   return json(200, await ask(question));
 }
 
-/** `undefined` where it is too long: the rest is not read, and the connection ends with the answer. */
-function bodyOf(request: IncomingMessage): Promise<string | undefined> {
-  const { promise, resolve, reject } = Promise.withResolvers<string | undefined>();
-  const chunks: Buffer[] = [];
-  let length = 0;
-  request.on('data', (chunk: Buffer) => {
-    length += chunk.length;
-    if (length <= QUESTION_BYTES_MAX) return void chunks.push(chunk);
-    request.pause();
-    resolve(undefined);
-  });
-  request.on('end', () => resolve(Buffer.concat(chunks).toString('utf8')));
-  request.on('close', () => reject(new Error('the request broke off')));
-  return promise;
-}
-
 function refusal(code: number, error: string, headers: Reply['headers'] = {}): Reply {
   return { ...json(code, { error }), headers };
-}
-
-function json(code: number, value: unknown): Reply {
-  return { code, type: 'application/json', body: JSON.stringify(value) };
-}
-
-async function send(request: IncomingMessage, response: ServerResponse, reply: Reply): Promise<void> {
-  const takesGzip = /\bgzip\b/.test(String(request.headers['accept-encoding']));
-  const body = takesGzip ? await compress(reply.body) : reply.body;
-  response.writeHead(reply.code, {
-    'Content-Type': reply.type,
-    'Content-Length': Buffer.byteLength(body),
-    'Cache-Control': 'no-store',
-    'X-Content-Type-Options': 'nosniff',
-    'Referrer-Policy': 'no-referrer',
-    'Cross-Origin-Resource-Policy': 'same-origin',
-    'Cross-Origin-Opener-Policy': 'same-origin',
-    Vary: 'Accept-Encoding',
-    ...(takesGzip ? { 'Content-Encoding': 'gzip' } : {}),
-    ...reply.headers,
-  });
-  response.end(request.method === 'HEAD' ? undefined : body);
 }

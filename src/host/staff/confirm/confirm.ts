@@ -8,7 +8,15 @@ import type { StaffAnswer } from '../../../wire/staff/outside-call.ts';
 import { AUTHOR_REMOVED } from '../../../wire/staff/staff-calls.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../../core/commands.ts';
 import { type CallTotals, totalsOf, totalsText, withMoved } from '../call-totals.ts';
-import { callAsOperator, callOrReport, callWorld, sentenceOf, waitingArgs, worldIn } from '../calls.ts';
+import {
+  callAsOperator,
+  callOrReport,
+  callWorld,
+  type NotingPorts,
+  sentenceOf,
+  waitingArgs,
+  worldIn,
+} from '../calls.ts';
 import type { WaitingCall } from '../operator-calls.ts';
 import { whyNotToErase } from '../earlier-erasure.ts';
 import {
@@ -73,10 +81,11 @@ function numbered(staffCall: number, page: readonly WaitingCall[]): WaitingCall 
   return page.find((each) => each.staffCall === staffCall);
 }
 
-async function reviewed(
+/** Adds what the call would move, and a gift's receivers. */
+export async function reviewed(
   waiting: WaitingCall,
   world: World,
-  ports: CommandPorts,
+  ports: NotingPorts,
   namesMax: number = SHOWN_MAX,
 ): Promise<Reviewed> {
   const { call, args } = waiting;
@@ -96,7 +105,7 @@ async function reviewed(
   }
 }
 
-function giftLines({ staffCall, receivers }: Reviewed): readonly string[] {
+export function giftLines({ staffCall, receivers }: Reviewed): readonly string[] {
   if (receivers === undefined) return [];
   if (receivers === null) return ["The gift's receivers can't be read now. Look again before you confirm it."];
   const { players, first } = receivers;

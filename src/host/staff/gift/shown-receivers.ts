@@ -4,8 +4,7 @@
 import type { FoundPlayer } from '../../../wire/staff/support-questions.ts';
 import { FOUND_MAX } from '../../../system/accounts.ts';
 import { RECEIVERS_LISTED_MAX } from '../../../system/gifts.ts';
-import type { CommandPorts } from '../../core/commands.ts';
-import { callOrReport } from '../calls.ts';
+import { callOrReport, type NotingPorts } from '../calls.ts';
 import { lineOf } from '../find-player.ts';
 import { count, grouped, plainText } from '../../core/lines.ts';
 import type { World } from '../../core/world-folder.ts';
@@ -24,7 +23,7 @@ export interface ShownReceivers {
 export async function receiversOfGift(
   args: { readonly gift: number; readonly max: number },
   world: World,
-  ports: CommandPorts,
+  ports: NotingPorts,
 ): Promise<ShownReceivers | null> {
   const saved = await callOrReport(world, { call: 'gifts.receivers', args }, ports);
   if (saved === undefined) return null;
@@ -37,7 +36,7 @@ export async function receiversOfGift(
 export async function withNames(
   players: readonly number[],
   world: World,
-  ports: CommandPorts,
+  ports: NotingPorts,
 ): Promise<readonly FoundPlayer[] | undefined> {
   const found: FoundPlayer[] = [];
   for (let first = 0; first < players.length; first += FOUND_MAX) {

@@ -1,15 +1,34 @@
-// What players have reported, and what banned players have appealed against, for the page.
+// What players have reported, and what banned players have appealed against, for the console.
 //
-// `support-desk.ts` hands the questions in. The page closes and decides by calls of staff, as it makes all others.
+// The page closes cases and decides appeals by the question `call`.
 import type { Clock } from '../../runtime/ports.ts';
-import type { ListedPlayer, SupportAnswer } from '../../wire/staff/support-questions.ts';
+import { t } from '../../wire/columns.ts';
+import type { AnswerTo } from '../../wire/console/questions.ts';
+import type { ListedPlayer } from '../../wire/staff/support-questions.ts';
 import { callWorld } from '../staff/calls.ts';
 import type { AnswerOf, ArgsOf, CallName } from '../staff/operator-calls.ts';
 import { chatAround, isMeantBy, namesOf } from '../staff/cases.ts';
 import { hasStockFeature } from '../core/stock-in-world.ts';
 import type { World } from '../core/world-folder.ts';
+import { allowLook, type Desk, desk } from './desk.ts';
 
-export async function reportsShown(world: World, clock: Clock): Promise<SupportAnswer> {
+/** A role that may not read cases gets a refusal, and no empty list. */
+const READ_CASES = { right: 'cases.list' };
+
+export const reportDesks: readonly Desk[] = [
+  desk(
+    'reports',
+    {},
+    async (_, visit) => (await allowLook(visit, READ_CASES)) ?? reportsShown(visit.world, visit.clock),
+  ),
+  desk(
+    'case',
+    { case: t.int(1) },
+    async (asked, visit) => (await allowLook(visit, READ_CASES)) ?? caseShown(asked.case, visit.world, visit.clock),
+  ),
+];
+
+async function reportsShown(world: World, clock: Clock): Promise<AnswerTo<'reports'>> {
   const hasReports = hasStockFeature(world, 'reports');
   const [listed, appealed] = await Promise.all([
     hasStockFeature(world, 'cases') ? valueOf(world, 'cases.list', {}, clock) : { open: 0, cases: [] },
@@ -33,7 +52,7 @@ export async function reportsShown(world: World, clock: Clock): Promise<SupportA
   };
 }
 
-export async function caseShown(number: number, world: World, clock: Clock): Promise<SupportAnswer> {
+async function caseShown(number: number, world: World, clock: Clock): Promise<AnswerTo<'case'>> {
   const found = await valueOf(world, 'cases.get', { case: number }, clock);
   if (found === undefined) return { kind: 'case', reports: [], earlier: [] };
   const chat = await chatAround(world, found.case, clock);
