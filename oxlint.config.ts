@@ -158,6 +158,7 @@ const HOST_FOLDERS = [
   'staff/undo',
   'staff/rows',
   'staff/confirm',
+  'charts',
   'console',
   'page',
   'deploy',

@@ -53,6 +53,7 @@ export const SUBJECTS: Readonly<Record<string, readonly string[]>> = {
   buckets: ['/buckets/'],
   changes: ['/changes/', '/tables/', '/presets/', '/options/', '/built-in/', 'src/authoring/world.ts', 'rules-goal'],
   chaos: ['/chaos', '/verify', 'maelstrom', '/faults/'],
+  charts: ['chart', 'daily-', 'incident', 'slow-runs'],
   cli: ['src/cli/', 'node/terminal', 'src/adapters/json/', 'text-files', 'bin/bluemarble', 'bin/node/', '-node.cjs'],
   client: ['src/client/', 'src/react/', 'src/wire/', '/live-', '/watched/', 'clients/vectors/'],
   code: ['/code/', '/hangs/', 'hanging', 'watchdog', 'stray-faults', 'world-file'],

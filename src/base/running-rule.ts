@@ -19,8 +19,11 @@ export const MARK = {
   number: 10,
   code: 11,
   slowRun: 12,
+  slowMs: 13,
+  slowRule: 14,
+  slowPlayer: 15,
 } as const;
-export const MARK_COUNT = 13;
+export const MARK_COUNT = 16;
 /** Stands for the player while a feature's due work runs. */
 export const NO_CALLER = -1;
 /** Begins the key of a skipped rule. No feature's name does. */

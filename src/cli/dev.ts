@@ -122,6 +122,7 @@ async function run(file: string, options: DevOptions): Promise<void> {
   const isAnew = reset && !isRestart;
   if (!isAnew) for (const line of await skipLastHang(data)) terminal.note(`${line}\n`);
   watchDevHangs(data);
+  (await import('../adapters/node/processes/rule-meter.ts')).startRuleMeter();
   const ended = Promise.withResolvers<number>();
   let address = '';
   const development = new Development({

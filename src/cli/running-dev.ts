@@ -18,7 +18,7 @@ export const DEV_FOLDER = '.bluemarble-dev';
 const FOR_BOTH = /^(?:player|feature|rows|access|fault|down|realm set)\b/;
 
 const USE_UP = 'To try it, start your world with `bluemarble up --world world.ts`.';
-const NO_AUDIT_LOG = `\`dev\` keeps no audit log. ${USE_UP}`;
+const NO_AUDIT_LOG = `\`dev\` keeps only a part of the audit log, for its console. ${USE_UP}`;
 /** These commands work on a world's files, so `dev` can't refuse them itself. Each has the sentence that helps. */
 const NOT_FOR_DEV: ReadonlyMap<string, string> = new Map([
   ['publish', 'Save your file instead: `dev` reloads it.'],

@@ -9,7 +9,10 @@ import { StartError } from '../adapters/node/start-error.ts';
 import { invariant } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
 import { takeReachedLimits } from '../base/reached-limits.ts';
+import { openAuditLog } from '../adapters/node/audit/audit-log-file.ts';
+import type { AuditLogWriter } from '../wire/staff/audit-log.ts';
 import { openFailedCalls } from '../adapters/node/files/failed-calls.ts';
+import { openIncidents } from '../adapters/node/files/incident-file.ts';
 import { overdueFile } from '../adapters/node/files/overdue-file.ts';
 import { openIssuers } from '../adapters/issuers/open-issuers.ts';
 import { changeInPlace } from '../host/publish/publishing.ts';
@@ -254,6 +257,11 @@ export class DevWorld {
       keepFailedCall: openFailedCalls(`${folder.path}/${plan.name}`, (cause) =>
         this.#o.reachedLimit?.(`A failed call can't be kept for \`bluemarble replay\`: ${String(cause)}`),
       ),
+      // The console's charts and histories read the groups' lines. Nothing would trim those of regions here.
+      ...(plan.kind === 'global' && { openBooks: (log: string) => this.#openAuditLog(plan, log) }),
+      noteIncident: openIncidents(`${folder.path}/${plan.name}`, (cause) =>
+        this.#o.reachedLimit?.(`A failed or slow call can't be kept for the console: ${String(cause)}`),
+      ),
       followUps: overdueFile(`${folder.path}/${plan.name}`, this.#logger),
       adopted: (later) => folder.adopt(later),
       issuers: this.#issuers,
@@ -264,6 +272,12 @@ export class DevWorld {
       incarnations: new Incarnations({ topology, self: plan.id, store: folder.incarnationsOf(plan), entropy }),
       machine: { pid: process.pid, residentBytes: () => 0, reachedLimits: takeReachedLimits },
     };
+  }
+
+  #openAuditLog({ name }: NodePlan, log: string): AuditLogWriter {
+    return openAuditLog(`${this.#o.folder.path}/${name}`, log, (cause) =>
+      this.#o.reachedLimit?.(`The audit log of ${log} can't be written: ${String(cause)}`),
+    );
   }
 
   readonly #logger: Logger = {

@@ -29,6 +29,7 @@ import type { ProcessEvent } from './supervisor/node-process.ts';
 import { answerOperator } from './operator.ts';
 import { hasStockFeature } from './core/stock-in-world.ts';
 import { kindOf } from './page/happenings.ts';
+import { startChartUpkeep } from './charts/chart-upkeep.ts';
 import { keyIn, openCopies, type OpenedPage, openPage, statusAuthorization } from './page/open-page.ts';
 import { type Findings, type Report, reportOf } from './status/report.ts';
 import { MachineKeeper } from './invites/machine-keeper.ts';
@@ -124,6 +125,7 @@ export class Run {
   /** The supervisor reads it once, at its start. A later read would replace a lost key. */
   #key: Uint8Array | undefined;
   #looks: { stop(): Promise<void> } | undefined;
+  #charts: { stop(): void } | undefined;
   #crowd: CrowdProcess | undefined;
   #stopBots: (() => void) | undefined;
   #page: OpenedPage | undefined;
@@ -230,6 +232,7 @@ export class Run {
       this.#crowd?.abort();
       this.#stopBots?.();
       this.#backup.stop();
+      this.#charts?.stop();
       await this.#page?.close();
       await this.#looks?.stop();
       await this.#supervisor.stop();
@@ -460,6 +463,8 @@ export class Run {
     const startMs = readyAtMs - this.#startedAtMs;
     this.#show.ready(this.#world.folder, formatDuration(startMs));
     await this.#openPage();
+    const failed = (cause: unknown): void => this.#show.event(`the charts weren't updated: ${String(cause)}`);
+    this.#charts = startChartUpkeep(() => this.#world, { clock, failed });
     if (this.#options.forMs === undefined && !this.#options.isService) this.#show.event('Ctrl-C stops the world');
     const watch = this.#watch ?? this.#openEyes();
     const crowd = letCrowdIn(

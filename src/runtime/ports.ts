@@ -6,6 +6,7 @@ import type { Outcome } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
 import type { Pace } from '../base/pace.ts';
 import type { AuditLine, Fact } from '../wire/staff/audit-log.ts';
+import type { DailySums, PlayerDay, SumsSpan } from '../wire/staff/daily-sums.ts';
 import type { EventBatch } from '../wire/events/events.ts';
 import type { IssuerLogIn } from '../wire/accounts/log-ins.ts';
 import type { TapRecord, TappedQuery } from '../wire/status/tap.ts';
@@ -221,6 +222,12 @@ export interface Archive {
    * A log with a position there goes back to it, and loses its gaps after it.
    */
   clear(kept?: ReadonlyMap<string, ArchivedLog | undefined>): Promise<EngineAnswer<null>>;
+  /** Returns the daily sums that `take` keeps, as of one moment. */
+  sums(span: SumsSpan): Promise<EngineAnswer<DailySums>>;
+  /** Adds some of the moves that an earlier release has entered to the sums. Returns `false` if none was left. */
+  sumOlder(): Promise<EngineAnswer<boolean>>;
+  /** Stores counts of players, and replaces those of the same days. */
+  keepPlayerDays(days: readonly PlayerDay[]): Promise<EngineAnswer<null>>;
   /** Closes the database. */
   close(): Promise<void>;
 }

@@ -5,13 +5,14 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { after } from 'node:test';
 import { openArchive } from '../../src/adapters/archive/open.ts';
-import { testArchiveContract } from '../support/archive-contract.ts';
+import { testSumsContract } from '../support/daily-sums-contract.ts';
+import { type ArchiveBench, testArchiveContract } from '../support/archive-contract.ts';
 
 const home = mkdtempSync(join(tmpdir(), 'bm-archive-'));
 after(() => rmSync(home, { recursive: true, force: true }));
 let count = 0;
 
-testArchiveContract('sqlite', () => ({
+const bench = (): ArchiveBench => ({
   open: (world, stock) => openArchive('sqlite:', { folder: join(home, `${count}`), world, stock }),
   async ask(query) {
     const database = new DatabaseSync(join(home, `${count}`, 'archive.db'));
@@ -27,4 +28,6 @@ testArchiveContract('sqlite', () => ({
   async reset() {
     count += 1;
   },
-}));
+});
+testArchiveContract('sqlite', bench);
+testSumsContract('sqlite', bench);

@@ -139,21 +139,8 @@ test('an archive forgets what an erased player wrote, whenever it comes to that 
     line(order, { of: 'chat', key: order, row: { channel: 'region', player, text: `said by ${player}` } });
   write('one', 1, [said(1, 4), said(2, 5), line(3, { of: ERASED, key: 4, row: {} }), said(4, 5)]);
   const steps: string[] = [];
-  const watched: Archive = {
-    ...{
-      places: () => archive.places(),
-      gaps: () => archive.gaps(),
-      story: (subject) => archive.story(subject),
-      clear: () => archive.clear(),
-      numbers: (select) => archive.numbers(select),
-      close: () => archive.close(),
-    },
-    ...{
-      lines: (log, after) => archive.lines(log, after),
-      balancesBefore: (log, before) => archive.balancesBefore(log, before),
-    },
-    said: (player) => archive.said(player),
-    things: (of, column, texts) => archive.things(of, column, texts),
+  const watched: Pick<Archive, 'places' | 'take' | 'erase'> = {
+    places: () => archive.places(),
     take: (batch) => (steps.push(`lines up to ${batch.upTo}`), archive.take(batch)),
     erase: (log, players) => (steps.push(`erased ${players.join()}`), archive.erase(log, players)),
   };

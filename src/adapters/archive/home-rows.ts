@@ -32,7 +32,9 @@ export interface Database {
   /** Lists the elements of the JSON array `$1` as `value`. */
   readonly elements: string;
   /** Converts an expression in Unix ms to a time. */
-  time(ms: string): string;
+  readonly time: (ms: string) => string;
+  /** Converts a column with a time to Unix ms. */
+  ms(column: string): string;
 }
 
 const HUB = 'select log from homes where shard = hub';

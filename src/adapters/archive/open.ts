@@ -8,6 +8,7 @@ import type { ArchivedWorld } from './tables.ts';
 import { isRemotePath } from '../../base/remote-path.ts';
 
 const FILE = 'archive.db';
+export const SUMS_FILE = 'charts.db';
 
 /** Throws `StartError` for an address such as `sqlite:s3://bucket/x`, which would become a local folder. */
 export function refuseRemoteFile(address: string): void {
@@ -34,4 +35,10 @@ export async function openArchive(
   }
   // What was given may have a password in it.
   throw new StartError('An archive is at sqlite:FILE or postgres://USER@HOST:PORT/DATABASE.');
+}
+
+/** Opens the file in which a world without an archive keeps its daily sums. */
+export async function openOwnSums({ folder, world }: ArchivedWorld & { readonly folder: string }): Promise<Archive> {
+  const { openSqliteSums } = await import('./sqlite.ts');
+  return openSqliteSums(resolve(folder, SUMS_FILE), world);
 }

@@ -22,6 +22,7 @@ import {
   type Table,
 } from './tables.ts';
 import { type Database, mergeHomes, type Steps } from './home-rows.ts';
+import { sumBatch } from './daily-writes.ts';
 
 export const DIALECT: Dialect = { number: 'bigint', text: 'text', flag: 'boolean', time: 'timestamptz', json: 'jsonb' };
 /** An entry of an index has 2,704 bytes at most, some of them its own. */
@@ -62,6 +63,7 @@ export async function enterBatch(
     await enter(client, log, change);
   }
   if (hasHomes) await withHomes(client, (database) => mergeHomes(log, changes, database));
+  await runSteps(client, (database) => sumBatch(batch, database));
   return true;
 }
 
@@ -71,12 +73,20 @@ export async function withHomes<Result>(
   stepsIn: (database: Database) => Steps<Result>,
 ): Promise<Result | undefined> {
   const tables = await existing(client, [HOME_LOGS.name, STACKS.name]);
-  if (!tables.includes(HOME_LOGS.name)) return undefined;
+  return tables.includes(HOME_LOGS.name) ? runSteps(client, stepsIn, tables.includes(STACKS.name)) : undefined;
+}
+
+export async function runSteps<Result>(
+  client: Client,
+  stepsIn: (database: Database) => Steps<Result>,
+  hasStacks: boolean = false,
+): Promise<Result> {
   const steps = stepsIn({
     dialect: DIALECT,
-    hasStacks: tables.includes(STACKS.name),
+    hasStacks,
     elements: 'json_array_elements($1::json)',
     time: (ms) => `to_timestamp(${ms} / 1000.0)`,
+    ms: unixMs,
   });
   let step = steps.next();
   while (step.done !== true) {
@@ -166,6 +176,10 @@ function recordset(columns: Readonly<Record<string, ColumnType>>): string {
 export async function existing(client: Client, tables: readonly string[]): Promise<readonly string[]> {
   const text = 'select name from unnest($1::text[]) as name where to_regclass(name) is not null';
   return (await client.query<{ name: string }>(text, [tables])).rows.map(({ name }) => name);
+}
+
+export function unixMs(column: string): string {
+  return `(extract(epoch from ${quoted(column)}) * 1000)::bigint`;
 }
 
 async function addColumnIfMissing(client: Client, table: Table): Promise<void> {

@@ -40,9 +40,23 @@ import {
   WRITTEN,
 } from './tables.ts';
 import type { Fact } from '../../wire/staff/audit-log.ts';
-import { DIALECT, enterBatch, enterSparing, existing, isOfRow, MIGRATION_LOCK, withHomes } from './postgres-batches.ts';
+import {
+  DIALECT,
+  enterBatch,
+  enterSparing,
+  existing,
+  isOfRow,
+  MIGRATION_LOCK,
+  runSteps,
+  unixMs,
+  withHomes,
+} from './postgres-batches.ts';
 import { blankedThings, POSTGRES_STAFF, STAFF_KINDS, type StaffThing } from './staff-things.ts';
 import { balancesOfHomes } from './home-rows.ts';
+import type { DailySums, PlayerDay, SumsSpan } from '../../wire/staff/daily-sums.ts';
+import { readSums } from './daily-reads.ts';
+import { dailyCreations, PLAYER_DAYS, SUM_TABLES } from './daily-rows.ts';
+import { keepPlayerDays, sumOlder } from './daily-writes.ts';
 
 type Driver = new (config: ClientConfig) => Client;
 
@@ -261,6 +275,26 @@ class PostgresArchive implements Archive {
     });
   }
 
+  sums(span: SumsSpan): Promise<EngineAnswer<DailySums>> {
+    return this.#answer(async (client) => {
+      const begin = 'begin transaction isolation level repeatable read, read only';
+      await client.query(`${begin}; set local statement_timeout = ${STATEMENT_MS_MAX}`);
+      const sums = await runSteps(client, (database) => readSums(span, database));
+      await client.query('rollback');
+      return sums;
+    });
+  }
+
+  sumOlder(): Promise<EngineAnswer<boolean>> {
+    return this.#answer((client) => this.#transact(client, () => runSteps(client, sumOlder)));
+  }
+
+  keepPlayerDays(days: readonly PlayerDay[]): Promise<EngineAnswer<null>> {
+    return this.#answer((client) =>
+      this.#transact(client, () => runSteps(client, (database) => keepPlayerDays(days, database))),
+    );
+  }
+
   async close(): Promise<void> {
     await this.#turn;
     const client = this.#client;
@@ -368,6 +402,9 @@ class PostgresArchive implements Archive {
     const [found = { world, version: 0 }] = rows;
     const refusal = unfit(found, world);
     if (refusal !== undefined) throw new UnfitDatabase(refusal);
+    // Even a creation that changes nothing waits for the table's writers.
+    if ((await existing(client, [PLAYER_DAYS.name])).length === 0)
+      for (const statement of dailyCreations(DIALECT)) await client.query(statement);
     if (found.version === MIGRATIONS.length) return true;
     for (const statement of migrationsAfter(found.version, DIALECT, this.#world)) await client.query(statement);
     await client.query('delete from archive');
@@ -390,7 +427,7 @@ async function clearAllBut(client: Client, kept: ReadonlyMap<string, ArchivedLog
   await client.query('lock table places in exclusive mode');
   const logs = [...kept.keys()];
   await client.query('delete from places where log <> all($1)', [logs]);
-  const tables = [...TABLES, ...LATE_TABLES].map(({ name }) => name);
+  const tables = [...TABLES, ...LATE_TABLES, ...SUM_TABLES].map(({ name }) => name);
   for (const table of (await existing(client, tables)).map(quoted)) {
     const { rowCount } = await client.query(`select 1 from ${table} where log = any($1) limit 1`, [logs]);
     // Deleting years of moves would exceed the time limit of a statement.
@@ -422,8 +459,4 @@ async function refuseUnfit(client: Client): Promise<void> {
   } = await client.query<{ transaction_read_only: string }>('show transaction_read_only');
   if (reported?.transaction_read_only === 'on')
     throw new UnfitDatabase('its server is a standby, or this user may not write: add the primary to the address');
-}
-
-function unixMs(column: string): string {
-  return `(extract(epoch from ${quoted(column)}) * 1000)::bigint`;
 }

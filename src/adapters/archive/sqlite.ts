@@ -49,6 +49,10 @@ import {
 } from './tables.ts';
 import { keepDatabaseOutOfGit, keepFolderOutOfGit } from '../node/files/keep-out-of-git.ts';
 import { balancesOfHomes, type Database, mergeHomes, type Steps } from './home-rows.ts';
+import type { DailySums, PlayerDay, SumsSpan } from '../../wire/staff/daily-sums.ts';
+import { readSums } from './daily-reads.ts';
+import { dailyCreations, SUM_TABLES } from './daily-rows.ts';
+import { keepPlayerDays, sumBatch, sumOlder } from './daily-writes.ts';
 
 const DIALECT: Dialect = { number: 'integer', text: 'text', flag: 'integer', time: 'integer', json: 'text' };
 const READING = readingStatements({ mark: '?', time: (parameter) => parameter, all: '*' });
@@ -58,6 +62,11 @@ const BUSY_MS_MAX = 10_000;
 /** The file is opened, and made, when it is needed first. */
 export function openSqliteArchive(file: string, world: string, stock?: ArchivedWorld['stock']): Archive {
   return new SqliteArchive(file, () => openFile(file, { world, stock }));
+}
+
+/** Opens a file that keeps only the daily sums, and no rows. A world without an archive draws its charts from it. */
+export function openSqliteSums(file: string, world: string): Archive {
+  return new SqliteArchive(file, () => openFile(file, { world, stock: [] }), { keepsRows: false });
 }
 
 /** A file that is another world's, or a newer version's, is left as it is. */
@@ -90,6 +99,7 @@ function migrate(database: DatabaseSync, { world, stock }: ArchivedWorld): void 
     const refusal = unfit({ world: String(found?.['world'] ?? world), version }, world);
     if (refusal !== undefined) throw new UnfitFile(refusal);
     for (const statement of migrationsAfter(version, DIALECT, { world, stock })) database.exec(statement);
+    for (const statement of dailyCreations(DIALECT)) database.exec(statement);
     database.exec('delete from archive');
     database.prepare('insert into archive values (?, ?)').run(world, MIGRATIONS.length);
     return true;
@@ -100,9 +110,11 @@ class SqliteArchive implements Archive {
   readonly #file: string;
   readonly #open: () => DatabaseSync;
   readonly #statements = new Map<string, StatementSync>();
+  readonly #keepsRows: boolean;
   #opened: DatabaseSync | undefined;
 
-  constructor(file: string, open: () => DatabaseSync) {
+  constructor(file: string, open: () => DatabaseSync, { keepsRows } = { keepsRows: true }) {
+    this.#keepsRows = keepsRows;
     this.#file = file;
     this.#open = open;
   }
@@ -246,7 +258,7 @@ class SqliteArchive implements Archive {
     return this.#answer(() => {
       inTransaction(this.#database, () => {
         const logs = JSON.stringify([...kept.keys()]);
-        for (const { name } of [...TABLES, ...LATE_TABLES, { name: 'places' }]) {
+        for (const { name } of [...TABLES, ...LATE_TABLES, ...SUM_TABLES, { name: 'places' }]) {
           const removal = `delete from ${quoted(name)} where log not in (select value from json_each(?))`;
           if (this.#has(name)) this.#prepared(removal).run(logs);
         }
@@ -262,6 +274,22 @@ class SqliteArchive implements Archive {
     });
   }
 
+  sums(span: SumsSpan): Promise<EngineAnswer<DailySums>> {
+    return this.#transact((database) => readSums(span, database), 'deferred');
+  }
+
+  sumOlder(): Promise<EngineAnswer<boolean>> {
+    return this.#transact(sumOlder, 'immediate');
+  }
+
+  keepPlayerDays(days: readonly PlayerDay[]): Promise<EngineAnswer<null>> {
+    return this.#transact((database) => keepPlayerDays(days, database), 'immediate');
+  }
+
+  #transact<Result>(stepsIn: (database: Database) => Steps<Result>, mode: Locking): Promise<EngineAnswer<Result>> {
+    return this.#answer(() => inTransaction(this.#database, () => this.#run(stepsIn), mode));
+  }
+
   async close(): Promise<void> {
     this.#opened?.close();
     this.#opened = undefined;
@@ -273,20 +301,25 @@ class SqliteArchive implements Archive {
     const place = this.#prepared('select place from places where log = ?').get(log)?.['place'] ?? 0;
     if (place !== after) return false;
     this.#prepared('insert or replace into places values (?, ?, ?)').run(log, upTo, atMs);
-    const changes = changesBy(batch);
+    const changes = changesBy(this.#keepsRows ? batch : { ...batch, lines: [] });
     for (const change of changes) this.#change(log, change);
     this.#withHomes((database) => mergeHomes(log, changes, database));
+    this.#run((database) => sumBatch(batch, database));
     return true;
   }
 
   /** Returns `undefined` in the archive of a world without homes. */
   #withHomes<Result>(stepsIn: (database: Database) => Steps<Result>): Result | undefined {
-    if (!this.#has(HOME_LOGS.name)) return undefined;
+    return this.#has(HOME_LOGS.name) ? this.#run(stepsIn) : undefined;
+  }
+
+  #run<Result>(stepsIn: (database: Database) => Steps<Result>): Result {
     const steps = stepsIn({
       dialect: DIALECT,
       hasStacks: this.#has(STACKS.name),
       elements: 'json_each($1)',
       time: (ms) => ms,
+      ms: (column) => column,
     });
     let step = steps.next();
     while (step.done !== true) {
@@ -337,13 +370,16 @@ class SqliteArchive implements Archive {
   }
 }
 
-/** False, and nothing has changed, where the work says so. */
-function inTransaction(database: DatabaseSync, work: () => boolean): boolean {
-  database.exec('begin immediate');
+/** A `deferred` transaction that only reads makes no writer wait. */
+type Locking = 'immediate' | 'deferred';
+
+/** If the work returns `false`, nothing has changed. */
+function inTransaction<Result>(database: DatabaseSync, work: () => Result, mode: Locking = 'immediate'): Result {
+  database.exec(`begin ${mode}`);
   try {
-    const isDone = work();
-    database.exec(isDone ? 'commit' : 'rollback');
-    return isDone;
+    const result = work();
+    database.exec(result === false ? 'rollback' : 'commit');
+    return result;
   } catch (cause) {
     if (database.isTransaction) database.exec('rollback');
     throw cause;

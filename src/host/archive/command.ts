@@ -7,11 +7,13 @@ import { trimAuditLog, type TrimResult } from '../../adapters/node/audit/audit-l
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import { systemClock } from '../../adapters/node/clock.ts';
 import type { Archive, EngineAnswer } from '../../runtime/ports.ts';
+import { NO_DAYS } from '../../wire/staff/daily-sums.ts';
 import { EXIT_NOT_DONE } from '../core/commands.ts';
 import { byteCount, grouped, printResult } from '../core/lines.ts';
 import { toType } from '../core/refusals.ts';
 import { auditFoldersIn, findWorld, type World } from '../core/world-folder.ts';
 import { askWhatIsArchived } from './archived-files.ts';
+import { readDailySums } from './daily-sums.ts';
 import { LostHistory } from './lost-history.ts';
 import { type LogProgress, Projector } from './projector.ts';
 import { clearForRebuild, hasTrimmedGroup, readersOf } from './rebuild.ts';
@@ -94,6 +96,11 @@ async function trim(
     );
     return EXIT_NOT_DONE;
   }
+  // Afterwards, nothing else could supply the charts with these days.
+  const everything = { span: NO_DAYS, countMs: Infinity };
+  const summed = address === undefined ? await readDailySums(world, everything) : undefined;
+  if (summed !== undefined && summed.kind !== 'done')
+    terminal.note(`The charts will lack the removed days, because their sums can't be stored: ${summed.why}.\n`);
   const archive = address === undefined ? undefined : await openArchive(address, { folder, world: topology.world });
   try {
     const trimmed = await trimWorld(world, { archive, bytesMax: trims === true ? undefined : trims });

@@ -35,13 +35,19 @@ import type { StaffCall } from '../audit/staff-history.ts';
 import { type LinesPage, type LinesQuestion, LogsInFolder } from '../audit/audit-logs.ts';
 import type { NodeFacts } from '../status/view.ts';
 import type { OwnFeatures } from '../core/world-change.ts';
-import { findWorld } from '../core/world-folder.ts';
+import { auditFoldersIn, findWorld } from '../core/world-folder.ts';
 import { answerLogFiles, type LogFilesAnswer, type LogFilesQuestion } from './log-files.ts';
 import { type SaidBefore, saidBefore } from '../audit/said-before.ts';
 import type { LogSpan } from '../../wire/staff/audit-spans.ts';
 import { askNodesToWrite, type WriteQuestion } from '../audit/write-request.ts';
 import type { NodeWriting } from '../../wire/staff/written-lines.ts';
 import type { Skip } from '../../wire/status/hangs.ts';
+import { readIncidents } from '../../adapters/node/files/incident-file.ts';
+import { systemClock } from '../../adapters/node/clock.ts';
+import type { EngineAnswer } from '../../runtime/ports.ts';
+import type { DailySums } from '../../wire/staff/daily-sums.ts';
+import type { RuleIncidents } from '../../wire/status/incidents.ts';
+import { askSums, type SumsQuestion } from '../archive/daily-sums.ts';
 
 export type TakeOverStep = 'fetch' | 'keep' | 'take';
 
@@ -98,6 +104,10 @@ export type FolderQuestion =
   /** Has the nodes write their newest audit lines. */
   | WriteQuestion
   | LogFilesQuestion
+  /** Reads the sums for the charts, of the logs on that machine. */
+  | ({ readonly kind: 'daily-sums' } & SumsQuestion)
+  /** Lists the calls that threw or were slow on that machine's nodes. */
+  | { readonly kind: 'incidents' }
   /** Asks for one kept version of the code that isn't in `known`. The asker `has` the files with these hashes. */
   | { readonly kind: 'code'; readonly known: readonly string[]; readonly has?: readonly string[] };
 
@@ -127,6 +137,8 @@ export type MachineAnswer =
   | Extract<Restored, { kind: 'restored' }>
   | (Extract<Restored, { kind: 'refused' }> & CopyEnds)
   | LogFilesAnswer
+  | { readonly kind: 'daily-sums'; readonly sums: EngineAnswer<DailySums> }
+  | { readonly kind: 'incidents'; readonly rules: readonly RuleIncidents[] }
   | { readonly kind: 'set-aside' }
   | { readonly kind: 'write-lines'; readonly nodes: readonly NodeWriting[] }
   /** `page` is `undefined` at the end of the log. */
@@ -214,6 +226,8 @@ export async function answerMachine(
     case 'log-files':
     case 'books':
     case 'said':
+    case 'daily-sums':
+    case 'incidents':
     case 'lines':
     case 'checkpoints':
     case 'restorable':
@@ -237,6 +251,10 @@ async function found(folder: string, question: Exclude<FolderQuestion, WriteQues
         return { kind: 'books', ...(await storyIn(folder, question.subject, question.after, question.limit)) };
       case 'said':
         return { kind: 'said', ...(await saidBefore(folder, question.player)) };
+      case 'daily-sums':
+        return { kind: 'daily-sums', sums: await askSums(folder, question) };
+      case 'incidents':
+        return { kind: 'incidents', rules: incidentsIn(folder) };
       case 'lines': {
         const world = findWorld(folder);
         return { kind: 'lines', page: world && (await new LogsInFolder(world).next(question.log, question.after)) };
@@ -261,6 +279,14 @@ async function found(folder: string, question: Exclude<FolderQuestion, WriteQues
     if (!(cause instanceof StartError || cause instanceof ForeignDataError)) throw cause;
     return { kind: 'refused', sentence: cause.message };
   }
+}
+
+/** Returns what the nodes in a world's folder have noted, each node apart. */
+export function incidentsIn(folder: string): readonly RuleIncidents[] {
+  const world = findWorld(folder);
+  return (world === undefined ? [] : auditFoldersIn(world)).flatMap((each) =>
+    readIncidents(each, systemClock.wallMs()),
+  );
 }
 
 /** Summarizes a restore point, and leaves out the state itself. */

@@ -1,6 +1,7 @@
 // Opens the ports through which a node reaches its data folder.
 import { AuditHistoryFiles } from '../../adapters/node/audit/audit-history.ts';
 import { lookInto, openDisk, openFolder, setAside } from '../../adapters/node/files/disk.ts';
+import { openIncidents } from '../../adapters/node/files/incident-file.ts';
 import { openFailedCalls } from '../../adapters/node/files/failed-calls.ts';
 import { overdueFile } from '../../adapters/node/files/overdue-file.ts';
 import { pathIn } from '../../adapters/node/files/paths.ts';
@@ -32,6 +33,7 @@ type FolderPorts =
   | 'openOutcomes'
   | 'openReach'
   | 'keepFailedCall'
+  | 'noteIncident'
   | 'followUps'
   | 'openStore'
   | 'setStoreAside'
@@ -69,6 +71,7 @@ export function foldersOf(
     openOutcomes: () => openFolder(pathIn(folder, OUTCOMES_FOLDER), (sentence) => endBroken(logger, sentence)),
     openReach: () => openFolder(pathIn(folder, REACH_FOLDER), (sentence) => endBroken(logger, sentence)),
     keepFailedCall: openFailedCalls(folder, (cause) => logger.log('warn', 'call-not-kept', { cause: String(cause) })),
+    noteIncident: openIncidents(folder, (cause) => logger.log('warn', 'call-not-kept', { cause: String(cause) })),
     followUps: overdueFile(folder, logger),
     openStore: () => openCopyFolder(pathIn(folder, STORE_NAME), STORE_NAME, { world, logger }),
     setStoreAside: () => setAside(folder, STORE_NAME),

@@ -25,7 +25,7 @@ import type { undo } from '../../system/undo.ts';
 import type { CHARACTERS } from '../../wire/accounts/character-calls.ts';
 import type { FIND_PLAYED, findPlayed } from '../../wire/accounts/played.ts';
 import type { Shape } from '../../wire/calls/call-shape.ts';
-import type { holdingsOf } from '../../wire/calls/calls.ts';
+import type { audit, holdingsOf } from '../../wire/calls/calls.ts';
 import type { Call, OfferOf, Offering } from '../../wire/calls/offer.ts';
 import type { ItemsView } from '../../wire/economy/goods.ts';
 import type { FIND_PERSONAL, findPersonal } from '../../wire/personal.ts';
@@ -111,6 +111,7 @@ interface WithStacks<Name extends 'take' | 'giveBack'> {
 /** These calls have no feature of the studio API, or a gateway or a catalogue changes them. */
 interface OtherCalls {
   readonly 'gifts.open': CallsOf<'gifts', ReturnType<typeof catalogueGifts>>['gifts.open'];
+  readonly 'holdings.audit': TypesOf<typeof audit>;
   readonly 'holdings.of': TypesOf<typeof holdingsOf> & { readonly value: Partial<Pick<ItemsView, 'stacks'>> };
   readonly 'staff.waiting': {
     readonly args: FeatureCalls['staff.waiting']['args'];

@@ -1,14 +1,15 @@
-// Follows the calls that one log runs at this node. It gives their exceptions a place, and logs their output.
+// Follows the calls that one log runs at this node. It gives their exceptions and slow rules a place, and logs their output.
 //
 // Groups, regions' copies and the CRDT store each open one. A state machine without one prints nothing, so trials,
 // restores and checks are silent.
 // Invariant: a node logs the lines of an entry only if it has appended that entry, and the entry is committed.
 import { earlyMs, type Pace, paidAfter } from '../../base/pace.ts';
 import { collectOutput, OUTPUT_LINES_MAX, type RuleOutput, takeOutput } from '../../base/rule-output.ts';
+import { hearSlowRuns, type SlowRun, type SlowRunListener } from '../../base/slow-runs.ts';
 import type { CopySummary } from '../../protocols/primary/copy.ts';
 import type { AppliedEntry, StateMachine } from '../../protocols/state-machine.ts';
 import { watchedMachine } from '../../runtime/watched-machine.ts';
-import { type CallPlace, callNameText, type UnloggedCall } from '../../wire/status/call-place.ts';
+import { type CallPlace, callNameText, nameOfPlace, type UnloggedCall } from '../../wire/status/call-place.ts';
 import { withoutTexts } from '../../wire/status/hidden-values.ts';
 import { ConvergentStates, type ConvergentStatesOptions, type Decided } from '../../world/convergent/states.ts';
 import type { Fault } from '../../world/core/entry-work.ts';
@@ -25,13 +26,16 @@ const DROPPED_EVERY_MS = 10_000;
 /** Only a primary without a majority holds this many lines. It counts further ones as dropped. */
 const HELD_LINES_MAX = 1_000;
 
+/** A slow query is kept for `replay` once in this time, for each rule. */
+const KEEP_EVERY_MS = 10_000;
+
 interface HeldLine {
   readonly index: number;
   readonly term: number | undefined;
   write(): void;
 }
 
-export class CallReports {
+export class CallReports implements SlowRunListener {
   readonly #setting: NodeSetting;
   readonly #log: string;
   readonly #report: (fault: Fault) => void;
@@ -45,6 +49,10 @@ export class CallReports {
   #dropped = 0;
   #silentUntilMs = 0;
   readonly #held: HeldLine[] | undefined;
+  /** The slow rules of the call under way. */
+  #slow: SlowRun[] | undefined;
+  /** Says when each rule's last slow query was kept. */
+  readonly #keptAtMs = new Map<string, number>();
 
   /** A log that applies entries before their commit passes `isEarly`, and calls `release`. */
   constructor(setting: NodeSetting, log: string, { isEarly = false }: { readonly isEarly?: boolean } = {}) {
@@ -63,6 +71,8 @@ export class CallReports {
         this.#kind = 'entry';
         this.#index = entry.index;
         this.#term = entry.term;
+        this.#timeMs = entry.timeMs;
+        hearSlowRuns(this);
         if (entry.isOwn === true) collectOutput();
         try {
           return machine.apply(entry);
@@ -87,6 +97,7 @@ export class CallReports {
     this.#request = request;
     this.#index = index;
     this.#timeMs = timeMs;
+    hearSlowRuns(this);
     collectOutput();
   }
 
@@ -96,7 +107,15 @@ export class CallReports {
     this.#index = index;
   }
 
+  /** The watchdog may report a run that the meter has measured more exactly. */
+  ranSlowly(run: SlowRun): void {
+    const slow = (this.#slow ??= []);
+    if (!slow.some(({ rule, player }) => rule === run.rule && player === run.player)) slow.push(run);
+  }
+
   end(): void {
+    hearSlowRuns(undefined);
+    if (this.#slow !== undefined) this.#noteSlow(this.#slow);
     const output = takeOutput();
     if (output !== undefined) this.#print(output);
     this.#kind = undefined;
@@ -119,7 +138,29 @@ export class CallReports {
     if (kind === undefined) return undefined;
     const code = studio?.live?.digest ?? studio?.digest ?? '';
     const unlogged = kind === 'entry' ? undefined : request && { kind, request, timeMs: this.#timeMs, code };
-    return { log: this.#log, index: this.#index, unlogged };
+    return { log: this.#log, index: this.#index, unlogged, timeMs: this.#timeMs };
+  }
+
+  #noteSlow(runs: readonly SlowRun[]): void {
+    const [place, { ports }] = [this.#place, this.#setting];
+    this.#slow = undefined;
+    if (place === undefined) return;
+    const source = { kind: 'slow', log: this.#log, isEntry: place.unlogged === undefined, atMs: this.#timeMs } as const;
+    for (const run of runs) {
+      const replay = source.isEntry || this.#keep(run.rule, place) ? callNameText(nameOfPlace(place)) : undefined;
+      ports.noteIncident?.({ ...source, ...run, replay });
+    }
+  }
+
+  /** Returns whether the node has kept this call without an entry. */
+  #keep(rule: string, place: CallPlace): boolean {
+    const { ports } = this.#setting;
+    const nowMs = ports.clock.monotonicMs();
+    if (ports.keepFailedCall === undefined || nowMs < (this.#keptAtMs.get(rule) ?? -Infinity) + KEEP_EVERY_MS)
+      return false;
+    this.#keptAtMs.set(rule, nowMs);
+    ports.keepFailedCall(place);
+    return true;
   }
 
   #print({ lines, dropped }: RuleOutput): void {

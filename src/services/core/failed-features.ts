@@ -1,7 +1,7 @@
 // Reports the exceptions of features: in the log with the stack, and as a trouble, which `status` shows.
 //
 // The roles of nodes hand it to the state machines of their logs. Players can make a call throw as often as they
-// ask it, so each is logged once in a while; how often it threw stands in the trouble.
+// ask it, so each is logged once in a while; how often it threw stands in the trouble. The node's incidents have each player.
 // Invariant: a trouble has no player and no arguments, because `/v1/status` needs no key. Its public text also lacks
 // the error's message.
 import { ForeignDataError } from '../../base/errors.ts';
@@ -32,9 +32,15 @@ export function failedFeatures({ ports, troubles, threw }: NodeSetting): (fault:
     const about = `${at} in ${place === undefined || log === STORE_NAME ? log : place.log}`;
     const [last, nowMs] = [logged.get(about), clock.monotonicMs()];
     const isSilent = last !== undefined && nowMs < last.silentUntilMs;
+    const isUnkept = isSilent && place?.unlogged !== undefined;
+    const report = isUnkept ? undefined : reportOf(fault, 'texts');
+    const source = { kind: 'error', rule: at, log: place?.log ?? log, isEntry: isEntry(place) } as const;
+    const incident = { atMs: place?.timeMs ?? clock.wallMs(), player: fault.call?.player ?? 0 };
+    // A skipped rule has not run, so a replay would show nothing.
+    const replay = cause instanceof SkippedRuleError ? undefined : report?.entry;
+    ports.noteIncident?.({ ...source, ...incident, replay, error: report?.error });
     // The trouble must name a call that the node has kept.
-    if (isSilent && place?.unlogged !== undefined) return troubles.report(about, ...last.texts);
-    const report = reportOf(fault, 'texts');
+    if (report === undefined) return last && troubles.report(about, ...last.texts);
     const troubleOf = (shown: FaultReport): string =>
       isStock === true ? stockTrouble(at, shown) : studioTrouble(fault, shown);
     const texts = [troubleOf(report), troubleOf({ ...report, error: HIDDEN_MESSAGE })] as const;
@@ -48,6 +54,10 @@ export function failedFeatures({ ports, troubles, threw }: NodeSetting): (fault:
     if (isStock === true) logger.log('error', 'stock-feature-threw', facts);
     else logger.log('error', 'feature-threw', facts);
   };
+}
+
+function isEntry(place: Fault['place']): boolean {
+  return place !== undefined && place.unlogged === undefined;
 }
 
 /** Ends the troubles of a studio's former code in a log. Code that still throws reports them again. */

@@ -39,6 +39,7 @@ import type {
   Streams,
   Tap,
 } from '../../runtime/ports.ts';
+import type { NotedIncident } from '../../wire/status/incidents.ts';
 import type { AuditLogWriter } from '../../wire/staff/audit-log.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import type { BrowserAnswer, BrowserRequest } from '../../wire/accounts/log-ins.ts';
@@ -155,6 +156,8 @@ export interface NodePorts {
   openReach?(): Disk;
   /** Keeps a failed call that no log records, such as a query. Without it, `bluemarble replay` can't run those. */
   keepFailedCall?(place: CallPlace): void;
+  /** Keeps a call that threw or was slow. Without it, the console's charts list none. */
+  noteIncident?(incident: NotedIncident): void;
   /** Keeps the names of failed timers. Without it, `status` misses them after a restart, until they fail again. */
   readonly followUps?: FollowUpStore;
   /**

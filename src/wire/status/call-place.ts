@@ -20,6 +20,8 @@ export interface CallPlace {
   readonly log: string;
   readonly index: number;
   readonly unlogged?: UnloggedCall | undefined;
+  /** The time of the call's rules. */
+  readonly timeMs?: number;
 }
 
 export interface CallName extends Pick<CallPlace, 'log' | 'index'> {

@@ -10,6 +10,7 @@ import { freePorts } from '../../../src/adapters/servers/server-process.ts';
 import type { EngineAnswer } from '../../../src/runtime/ports.ts';
 import type { AuditLine } from '../../../src/wire/staff/audit-log.ts';
 import { type ArchiveBench, batchOf, LINES, testArchiveContract, valueOf } from '../../support/archive-contract.ts';
+import { testSumsContract } from '../../support/daily-sums-contract.ts';
 import { withEngine } from '../../support/engines.ts';
 import { pgbouncer, startPgbouncer } from '../../support/pgbouncer.ts';
 import { testTlsContract } from '../../support/tls-contract.ts';
@@ -40,6 +41,7 @@ await withEngine(postgres, (started) => {
     reset,
   });
   testArchiveContract('postgres', () => benchAt(address));
+  testSumsContract('postgres', () => benchAt(address));
   testArchiveContract('postgres by TLS', () => benchAt(started.secured));
   test('PostgreSQL merges the rows of shards with homes', async (t) => {
     await reset();

@@ -1,7 +1,9 @@
 // Measures how often each rule and query runs in this process, and how long it takes.
 //
 // A node starts it, and reports the figures in its status. No decision reads them, and simulations have no meter.
+import { currentCall } from '../../../base/rule-call.ts';
 import { type RuleTimer, timeRules } from '../../../base/rule-guard.ts';
+import { noteSlowRun } from '../../../base/slow-runs.ts';
 import type { RuleCost } from '../../../wire/status/status.ts';
 
 /** So many runs of a rule are timed in each second. Further ones are sampled. */
@@ -10,6 +12,8 @@ export const TIMED_RUNS_MAX = 100;
 export const SAMPLE_EVERY = 31;
 /** Half a region's tick. The node serves nobody else meanwhile. */
 export const SLOW_RULE_MS = 50;
+/** A rule's first long run has no processor time. From this length on, it's listed as slow all the same. */
+export const SURELY_SLOW_MS = 250;
 /** A rule counts as slow for this long after a slow run. */
 export const SLOW_SHOWN_MS = 60_000;
 /** A single slow run within this time may be the garbage collector's. */
@@ -55,6 +59,7 @@ export class RuleMeter implements RuleTimer {
   readonly #clocks: MeterClocks;
   readonly #tallies = new Map<string, Tally>();
   #timed = new Tally();
+  #rule = '';
   #beganMs = 0;
   #beganProcessorMs = 0;
 
@@ -67,6 +72,7 @@ export class RuleMeter implements RuleTimer {
     tally.runs += 1;
     if (tally.runsToSkip-- > 0) return false;
     this.#timed = tally;
+    this.#rule = rule;
     if (tally.isSuspect) this.#beganProcessorMs = this.#clocks.processorMs();
     this.#beganMs = this.#clocks.elapsedMs();
     return true;
@@ -77,7 +83,7 @@ export class RuleMeter implements RuleTimer {
     const nowMs = this.#clocks.elapsedMs();
     const tookMs = nowMs - this.#beganMs;
     tally.totalMs += tookMs * tally.weight;
-    if (tookMs >= SLOW_RULE_MS) this.#noteLongRun(tally, nowMs);
+    if (tookMs >= SLOW_RULE_MS) this.#noteLongRun(tally, nowMs, tookMs);
     if (nowMs >= tally.secondAtMs + 1_000) {
       tally.secondAtMs = nowMs;
       tally.timedInSecond = 0;
@@ -103,8 +109,10 @@ export class RuleMeter implements RuleTimer {
     return tally;
   }
 
-  #noteLongRun(tally: Tally, nowMs: number): void {
+  #noteLongRun(tally: Tally, nowMs: number, tookMs: number): void {
     const workedMs = tally.isSuspect ? this.#clocks.processorMs() - this.#beganProcessorMs : 0;
+    if (tally.isSuspect ? workedMs >= SLOW_RULE_MS : tookMs >= SURELY_SLOW_MS)
+      noteSlowRun({ rule: this.#rule, player: currentCall().player, tookMs: Math.round(tookMs) });
     tally.isSuspect = true;
     if (workedMs < SLOW_RULE_MS) return;
     tally.slowMs = nowMs < tally.slowAtMs + SLOW_REPEAT_MS ? Math.round(workedMs) : undefined;

@@ -5,6 +5,7 @@
 import { isMainThread, Worker } from 'node:worker_threads';
 import { readable } from '../../../base/errors.ts';
 import { DUE_ROWS, MARK, MARK_COUNT, NO_CALLER, watchRules } from '../../../base/running-rule.ts';
+import { noteSlowRun } from '../../../base/slow-runs.ts';
 import { type Hang, hangSchema, type RuleRun } from '../../../wire/status/hangs.ts';
 import { hasFile, readJson, removeFile } from '../files/process-files.ts';
 
@@ -63,7 +64,8 @@ for (let last = 0, forMs = 0; ; ) {
   const wasNoted = forMs > 0;
   forMs = run !== 0 && run === last ? forMs + ${LOOK_EVERY_MS} : 0;
   last = run;
-  if (forMs >= ${SLOW_MS}) marks[MARK.slowRun] = run;
+  if (forMs === ${SLOW_MS}) marks.set([marks[MARK.rule], marks[MARK.player]], MARK.slowRule);
+  if (forMs >= ${SLOW_MS}) marks.set([run, forMs], MARK.slowRun);
   // A node ends with its supervisor, but a hanging one can't notice that by itself.
   if (forMs > ${ORPHAN_MS_MAX} && supervisor !== undefined && process.ppid !== supervisor) process.kill(process.pid, 'SIGKILL');
   try {
@@ -120,6 +122,10 @@ function startWatching(
       return numbers.get(name) ?? add(name);
     },
     slowRunEnded() {
+      // The meter times only a sample of a busy rule's runs.
+      const [, tookMs = 0, at = 0, player = 0] = marks.subarray(MARK.slowRun);
+      const rule = names.toString('utf8', at, names.indexOf(0, at));
+      if (rule !== '') noteSlowRun({ rule, player: Math.max(0, player), tookMs });
       const [log = 0, index = 0, term = 0] = [MARK.log, MARK.index, MARK.term].map((place) => marks[place]);
       if (index > 0) finished({ log, index, term });
     },
