@@ -10,6 +10,7 @@ import { completionCommand } from './completion-command.ts';
 import { deployCommand } from './deploy-command.ts';
 import { shipCommand } from './ship-command.ts';
 import { devCommand } from './dev.ts';
+import { doorCommands } from './door-commands.ts';
 import { erasureCommands } from './erasure-commands.ts';
 import { archiveCommand, enginesCommand, moveLogCommand } from './engines.ts';
 import { describeCommand, publishCommand, runCommand, testCommand } from './feature-commands.ts';
@@ -158,6 +159,7 @@ function accessGroup(program: Command): void {
 function worldGroup(program: Command, script: string): void {
   const world = group(program, 'world', 'open the dashboard, and deploy, grow, audit or load a world', 'dashboard');
   dashboardCommand(world);
+  doorCommands(world);
   deployCommand(world);
   shipCommand(world);
   topologyCommand(world);

@@ -3,6 +3,7 @@
 // `facing.ts` and `entrance.ts` make one when a call begins, so that its stack leads to the program's own line, and throw it
 // if they must. For frequent calls, `facing.ts` makes it only when the call fails.
 import { type Outcome, stackFrom } from '../base/errors.ts';
+import type { Door } from '../wire/clients/door.ts';
 
 /**
  * The error that `orThrow()` and `enter()` throw when a call doesn't end as `done`. `reason` says why.
@@ -25,6 +26,8 @@ export class CallError extends Error {
   declare readonly field?: string;
   /** Says which limit `field` breaks. */
   declare readonly detail?: string;
+  /** Has the facts if `enter` was rejected with `maintenance` or `client-too-old`. */
+  declare readonly door?: Door;
 
   /** Creates an error whose stack trace starts at the line that called `caller`. */
   constructor(call: string, caller: (...given: never[]) => unknown) {

@@ -23,6 +23,7 @@ import type { LoggedIn, LogIn, Place } from '../wire/calls/calls.ts';
 import type { Entered, Whereabouts } from '../wire/space/position-calls.ts';
 import type { SeenThing } from '../wire/space/things.ts';
 import { type CommonRefusal, REGION_LOST_PUSH, type RegionLost, regionLost } from '../wire/clients/player.ts';
+import { type Door, DOOR_PUSH } from '../wire/clients/door.ts';
 import type { Infer } from '../wire/schema.ts';
 import { isRealmList, LIST_REALMS } from '../wire/clients/realm-list.ts';
 import type { Realm } from './realms.ts';
@@ -50,6 +51,8 @@ export interface LogInOptions {
   readonly inLine?: InLine;
   /** The realm for a new player. A player who has a realm already goes there. */
   readonly realm?: string | undefined;
+  /** Makes the log-in wait for the end of maintenance, and receives the door meanwhile. */
+  readonly atDoor?: (door: Door) => void;
 }
 
 /** A function that removes a listener. */
@@ -114,6 +117,11 @@ export class Client {
   /** The position in the queue of log-ins or of a full realm, with 1 for the next. It's `undefined` outside of both. */
   get place(): number | undefined {
     return this.#connection.session.place;
+  }
+
+  /** The announcement, maintenance and lowest version, and the player's ban or mute. */
+  get door(): Door {
+    return this.#connection.session.door;
   }
 
   /** The current session, which `connect` can resume later. It's `undefined` if nobody is logged in. Keep it secret. */
@@ -183,8 +191,13 @@ export class Client {
    * Logs in with any proof, such as a device's key or a ticket. A player who is already logged in on this client is
    * logged out first.
    */
-  prove(proof: Proof, { inLine, realm }: LogInOptions = {}): Promise<Outcome<LoggedIn>> {
-    return this.#ask<LoggedIn>((settle) => this.#connection.logIn(proof, settle, inLine, realm));
+  prove(proof: Proof, { inLine, realm, atDoor }: LogInOptions = {}): Promise<Outcome<LoggedIn>> {
+    const stop = atDoor && this.onDoor(atDoor);
+    const outcome = this.#ask<LoggedIn>((settle) =>
+      this.#connection.logIn(proof, settle, inLine, { realm, waitsAtDoor: !!atDoor }),
+    );
+    if (stop) void outcome.then(stop);
+    return outcome;
   }
 
   /** Returns the world's realms with their loads and pings. It needs no log-in. A world without realms has none. */
@@ -313,6 +326,11 @@ export class Client {
   /** Listens for changes of `state`. */
   onState(listener: (state: ClientState) => void): Stop {
     return listen(this.#stateListeners, listener);
+  }
+
+  /** Listens for changes of `door`. */
+  onDoor(listener: (door: Door) => void): Stop {
+    return this.on(DOOR_PUSH, (door) => listener(door as Door));
   }
 
   /** Listens for `place`, each time a gateway reports it. */

@@ -9,6 +9,7 @@ import type { Surroundings } from './figures.ts';
 import type { WalkProgress } from './gait.ts';
 import { GatewaySocket, type Socket, type SocketConstructor } from './gateway-socket.ts';
 import { knownFields } from './known-fields.ts';
+import type { AskedLogin } from './login.ts';
 import { type MapMotion, MapStay } from './map-stay.ts';
 import { Others, type Seen, MotionLane } from './motion.ts';
 import { OwnPose } from './own-pose.ts';
@@ -34,6 +35,7 @@ import { type Correction, decodeServerMotion, type ServerMotion } from '../wire/
 import { POSES } from '../wire/space/poses.ts';
 import { PAST_MS, ShownPast } from '../wire/space/shown-past.ts';
 import { type SeenThing, THINGS } from '../wire/space/things.ts';
+import { DOOR_PUSH } from '../wire/clients/door.ts';
 import { CROSSED_PUSH } from '../wire/clients/player.ts';
 import { LIST_REALMS, type RealmList } from '../wire/clients/realm-list.ts';
 import { nearest, type Realm, travel, type Traveller, withPings } from './realms.ts';
@@ -55,7 +57,7 @@ export type { Socket, SocketConstructor };
  * - `map`: the player has come to a map, or their speed or the map's tiles have changed.
  * - `tiles`: layers have changed near the player, or the player has come near other parts of them.
  * - `entered`: the player entered a region, crossed a border, or entered again after a reconnect.
- * - `out`: the player couldn't enter again after a reconnect.
+ * - `out`: the player couldn't enter again after a reconnect. With the reason `player-banned`, they enter when the ban ends.
  */
 export type Motion =
   | Extract<ServerMotion, { readonly kind: 'tick' }>
@@ -197,10 +199,15 @@ export class Connection {
   }
 
   /** With `inLine` the log-in waits for its turn, however long that takes. */
-  logIn(account: Proof, settle: Settle, inLine: InLine | undefined, realm?: string): void {
+  logIn(
+    account: Proof,
+    settle: Settle,
+    inLine: InLine | undefined,
+    how?: Pick<AskedLogin, 'realm' | 'waitsAtDoor'>,
+  ): void {
     const ticket = this.ticketFor(settle);
     if (inLine !== undefined) this.#inLine.set(ticket, inLine);
-    this.#run(this.session.logIn(account, { ticket, nowMs: this.#nowMs, waits: inLine !== undefined, realm }));
+    this.#run(this.session.logIn(account, { ticket, nowMs: this.#nowMs, waits: inLine !== undefined, ...how }));
   }
 
   /** Adds the pings to a list that the gateway in use has sent. */
@@ -365,7 +372,9 @@ export class Connection {
           this.#tellMotion({ kind: 'correction', correction });
           return this.#enterAgain();
         }
-        this.#goesOut();
+        // A banned player keeps their place, and enters there when the ban ends.
+        if (outcome.reason === 'player-banned') this.#tellThings(this.#things.forget());
+        else this.#goesOut();
         this.#tellMotion({ kind: 'out', reason: outcome.reason });
       },
     );
@@ -434,6 +443,7 @@ export class Connection {
         if (effect.push === CHUNKS_PUSH) return this.#isOut ? undefined : this.stay.heardChunks(effect.value);
         if (effect.push === MAP_PUSH) this.#heardOfMap(effect.value);
         if (effect.push === CALLS_PUSH) this.ownPose.repeat();
+        if (effect.push === DOOR_PUSH && this.session.door.ban === null) this.#enterAgain();
         return reportingSoon(() => this.#listeners.push(effect.push, effect.value));
       case 'state':
         if (effect.state === 'ready') this.#linked();

@@ -27,6 +27,7 @@ import type { StoredSession } from './session.ts';
 import type { Outcome } from '../base/errors.ts';
 import type { CodeRequest, EmailCode, EmailLogIn } from '../wire/accounts/email.ts';
 import type { LoggedIn, LogIn } from '../wire/calls/calls.ts';
+import { type Door, type DoorRefusal, isDoorRefusal } from '../wire/clients/door.ts';
 import type { Realm } from './realms.ts';
 
 /**
@@ -48,6 +49,8 @@ import type { Realm } from './realms.ts';
  * - `name-missing`: a guest who enters with a code must choose a name.
  * - `session-over`: the session that you passed to `resume` has ended. Enter again.
  * - `unknown-realm`: no realm has the name in the option `realm`.
+ * - `maintenance`: only staff can play now. `door` has the text and the expected end. To wait, pass `atDoor`.
+ * - `client-too-old`: the game's `version` is below `door.lowestVersion`. Ask the player to update.
  */
 export type EnterRefusal =
   | 'wrong-credentials'
@@ -64,7 +67,8 @@ export type EnterRefusal =
   | 'name-taken'
   | 'name-missing'
   | 'session-over'
-  | 'unknown-realm';
+  | 'unknown-realm'
+  | DoorRefusal;
 
 /** A longer text is the ticket of a log-in service with the name `realm`. */
 const REALM_NAME_MAX = 32;
@@ -82,6 +86,11 @@ export interface EnterOptions {
    * up after a few seconds.
    */
   readonly inLine?: InLine;
+  /**
+   * Makes `enter` wait for the end of maintenance, and receives the door after each change. Without it, `enter` is
+   * rejected with `maintenance`.
+   */
+  readonly atDoor?: (door: Door) => void;
   /** The realm for a new player. The default is the nearest with room. A player who has a realm already goes there. */
   readonly realm?: string | undefined;
   /**
@@ -92,6 +101,8 @@ export interface EnterOptions {
   /** Creates a new guest if the world refuses the guest that this device remembers. Ask the player first. */
   readonly replaceLostGuest?: boolean;
 }
+
+type Waiting = Pick<EnterOptions, 'inLine' | 'atDoor'>;
 
 /** A form may pass the realm beside the name and the password. */
 type InRealm = Pick<EnterOptions, 'realm'>;
@@ -119,7 +130,7 @@ export type MakeClient = (stored?: StoredSession) => FreshClient;
  */
 export interface Entering<World, Refusal extends string = EnterRefusal> extends Promise<Player<World>> {
   /** Returns an outcome instead of throwing: the player, or the reason for the refusal. Use it for a log-in form. */
-  outcome(): Promise<Outcome<Player<World>, Refusal>>;
+  outcome(): Promise<Outcome<Player<World>, Refusal> & { readonly door?: Door }>;
 }
 
 /**
@@ -246,11 +257,11 @@ export class Entrance<World> {
   }
 
   /** Resumes the session that `session.stored` returned, without a password. */
-  resume(stored: StoredSession, { inLine }: Pick<EnterOptions, 'inLine'> = {}): Entering<World> {
+  resume(stored: StoredSession, options: Waiting = {}): Entering<World> {
     return this.#entering(
       { ...this.#make(stored), keys: new DeviceKeys(this.#store(), this.#urls) },
       new CallError('resume', this.resume),
-      (client) => resumed(client, inLine),
+      (client) => resumed(client, options),
     );
   }
 
@@ -278,7 +289,10 @@ export class Entrance<World> {
         error.because(outcome.kind, `Can't enter yet: the player was number ${place} in line. To wait, pass inLine`);
       else explain(outcome, error);
       client.close();
-      return outcome;
+      if (outcome.kind !== 'rejected' || !isDoorRefusal(outcome.reason)) return outcome;
+      const facts = { door: client.door };
+      Object.assign(error, facts);
+      return { ...outcome, ...facts };
     };
     return entering(enter(), error);
   }
@@ -357,7 +371,8 @@ async function signUp(
     const guest = byGuest(keys, known, lost, () => (isGone = true));
     const outcome = await asEntered(client.prove(guest, options));
     if (isGone) continue;
-    if (outcome.kind === 'rejected') return { ...outcome, detail: `${GUEST}${known.player}` };
+    if (outcome.kind === 'rejected' && !isDoorRefusal(outcome.reason))
+      return { ...outcome, detail: `${GUEST}${known.player}` };
     if (outcome.kind !== 'done') return outcome;
     if (client.isGuest) return asEntered(link(client));
     // The player has linked a service since the device last saw them.
@@ -396,7 +411,7 @@ function areOptions(given: object): given is EnterOptions {
       name === 'remember' ||
       (name === 'realm' && typeof value !== 'object' && String(value).length <= REALM_NAME_MAX) ||
       name === 'replaceLostGuest' ||
-      (name === 'inLine' && typeof value === 'function'),
+      ((name === 'inLine' || name === 'atDoor') && typeof value === 'function'),
   );
 }
 
@@ -405,13 +420,25 @@ function isRefusedFor(outcome: Outcome<unknown>, reason: string): boolean {
 }
 
 /** The client takes a stored session up by itself. A question that every gateway answers waits for it. */
-async function resumed(client: Client, inLine: InLine | undefined): Promise<Outcome<unknown, EnterRefusal>> {
-  const stop = inLine && client.onPlace(inLine);
+async function resumed(client: Client, { inLine, atDoor }: Waiting): Promise<Outcome<unknown, EnterRefusal>> {
+  let reason: DoorRefusal | undefined;
+  let hasWaited = false;
+  const stops = [
+    inLine && client.onPlace(inLine),
+    client.onDoor((door) => {
+      atDoor?.(door);
+      if (door.refusal === 'maintenance' && atDoor) hasWaited = true;
+      else if (door.refusal !== null) {
+        reason = door.refusal;
+        client.close();
+      }
+    }),
+  ];
   let outcome: Outcome<unknown>;
   do outcome = await client.whereabouts([]);
-  while (stop && client.place !== undefined && client.isReached);
-  stop?.();
-  return outcome.kind === 'rejected' ? { kind: 'rejected', reason: 'session-over' } : outcome;
+  while (client.state === 'connecting' && (hasWaited || (inLine && client.place !== undefined && client.isReached)));
+  for (const stop of stops) stop?.();
+  return reason || outcome.kind === 'rejected' ? { kind: 'rejected', reason: reason ?? 'session-over' } : outcome;
 }
 
 /**
@@ -452,7 +479,7 @@ function explain(outcome: Exclude<Outcome<unknown>, { readonly kind: 'done' }>, 
 }
 
 function refusal({ reason, detail }: { readonly reason: string; readonly detail?: string }): string {
-  if (detail?.startsWith(GUEST) === true) {
+  if (detail?.startsWith(GUEST) === true && !isDoorRefusal(reason)) {
     return (
       `Can't enter: the world no longer accepts this device's key for ${detail}. If the guest still exists, support can ` +
       'give them a code. For a new guest, or in a new world, call enter({ replaceLostGuest: true })'

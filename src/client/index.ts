@@ -14,6 +14,7 @@ import type { SessionOptions, StoredSession } from './session.ts';
 import { gatewayAddresses, type PageLocation, parsedUrl, worldAddresses } from './world-addresses.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { OwnCalls } from '../wire/calls/feature-calls.ts';
+import { versionNumbers } from '../wire/clients/door.ts';
 import { OUTSTANDING_CALLS_MAX } from '../wire/clients/player.ts';
 
 export { type BrowserLogIn, browserLogIn } from './browser-log-in.ts';
@@ -26,6 +27,7 @@ export type { Account, ByService, EmailRefusal, LinkRefusal, ShownTicket } from 
 export type { CodeRequest, EmailCode, EmailLogIn } from '../wire/accounts/email.ts';
 export type { CharacterRefusal, Characters, PlayedCharacter } from './characters.ts';
 export type { Character, CharacterList } from '../wire/accounts/character-calls.ts';
+export type { Announcement, Door, DoorRefusal, Maintenance, ShownSanction } from '../wire/clients/door.ts';
 export type { DeviceStore } from './device-store.ts';
 export type { ByCode, EnterOptions, EnterRefusal, Entering, Entrance } from './entrance.ts';
 export type { LogOutOptions, LogOutRefusal } from './log-out.ts';
@@ -66,6 +68,11 @@ export interface ConnectOptions extends LinkOptions {
 
 /** The connection options that both forms of `connect` take. */
 export interface LinkOptions {
+  /**
+   * The game's version, such as `1.4.2`. The world compares its numbers with the lowest version that it admits. A game
+   * without one is older than any.
+   */
+  readonly version?: string | undefined;
   /** The WebSocket class to use. The default is the global `WebSocket`. */
   readonly WebSocket?: SocketConstructor;
   /** Keeps the name and password in memory, to log in again when the session expires. The default is `true`. */
@@ -139,6 +146,9 @@ export function connect(
   where?: string | readonly string[] | ConnectOptions,
   options: EntranceOptions = {},
 ): Client | Entrance<unknown> {
+  const { version = '0' } = isOptions(where) ? where : options;
+  if (typeof version !== 'string' || !versionNumbers(version))
+    throw new InvalidInputError("version must be text with one to four numbers, such as '1.4.2'");
   if (isOptions(where)) return clientOf(where);
   const urls = where === undefined ? localAddresses() : [where].flat().flatMap(gatewayAddresses);
   if (urls.length === 0) throw new InvalidInputError("name at least one gateway, such as 'wss://play.example.com'");
@@ -192,6 +202,7 @@ function sessionOptions(
     ...(o.heardCalls === undefined ? {} : { heardCalls: o.heardCalls }),
     ...(o.reachMs === undefined ? {} : { reachMs: o.reachMs }),
     findsGateways: o.findGateways === true,
+    version: o.version,
     keepCredentials: o.keepCredentials ?? true,
     limits: {
       deadlineMs: o.deadlineMs ?? DEADLINE_MS,

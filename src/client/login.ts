@@ -34,6 +34,8 @@ export interface AskedLogin {
   readonly waits: boolean;
   /** A new player wants to live in this realm. */
   readonly realm?: string | undefined;
+  /** Waits for the end of maintenance. */
+  readonly waitsAtDoor?: boolean | undefined;
 }
 
 interface Attempt {
@@ -41,18 +43,19 @@ interface Attempt {
   readonly slip: string | undefined;
   readonly calls: string | undefined;
   readonly gateways?: boolean | undefined;
+  readonly version?: string | undefined;
 }
 
 export class Login {
   account: Proof;
   /** `undefined` when nobody waits for it. */
   readonly ticket: number | undefined;
-  /** Infinity when nobody waits for it. */
-  readonly askedAtMs: number;
+  /** Infinity when nobody waits for it, or it has waited at the door. */
+  askedAtMs: number;
   /** A new player wants to live in this realm. */
   realm: string | undefined;
   readonly #limits: BookLimits;
-  readonly #asked: AskedLogin | undefined;
+  #asked: AskedLogin | undefined;
   readonly #waits: boolean;
   #deadlineMs: number;
   #unavailableAtMs: number;
@@ -99,7 +102,7 @@ export class Login {
    * The frame to send, as text. `slip` is the latest that a gateway gave out, `calls` the description of the world's calls
    * that is known.
    */
-  attempt(frame: number, { nowMs, slip, calls, gateways }: Attempt): string {
+  attempt(frame: number, { nowMs, slip, calls, gateways, version }: Attempt): string {
     this.#frame = frame;
     this.#sentAtMs = nowMs;
     const { account } = this;
@@ -115,6 +118,7 @@ export class Login {
       reads: FORMATS,
       device: account.device,
       realm: this.realm,
+      version,
     });
   }
 
@@ -140,6 +144,17 @@ export class Login {
       this.#unavailableAtMs = this.#deadlineMs;
     }
     return this.#retryAtMs > this.#unavailableAtMs && !this.#maybe ? outcome : undefined;
+  }
+
+  /** The door has refused `frame`. Returns whether the log-in waits, and then without a deadline. */
+  waitsAtDoor(frame: number, reason: string, retryAtMs: number): boolean {
+    const asked = this.#asked;
+    if (frame !== this.#frame || (asked && !(asked.waitsAtDoor && reason === 'maintenance'))) return false;
+    this.#frame = 0;
+    this.#retryAtMs = retryAtMs;
+    this.askedAtMs = this.#deadlineMs = this.#unavailableAtMs = Infinity;
+    this.#asked = asked && { ...asked, nowMs: Infinity };
+    return true;
   }
 
   /** The gateway at `url` has decided nothing. Once the time for repeats is over, each further address gets one try. */

@@ -29,6 +29,7 @@ import type { Place } from '../wire/calls/calls.ts';
 import { CALLS_PUSH } from '../wire/calls/described-calls.ts';
 import type { Entered, Whereabouts } from '../wire/space/position-calls.ts';
 import type { CommonRefusal, RegionLost } from '../wire/clients/player.ts';
+import type { Door } from '../wire/clients/door.ts';
 import type { SeenThing } from '../wire/space/things.ts';
 import type { TravelRefusal } from '../wire/accounts/travel.ts';
 import { LIST_REALMS } from '../wire/clients/realm-list.ts';
@@ -53,6 +54,13 @@ export interface Session {
   onPlace(listener: (place: number) => void): Stop;
   /** The position in the queue of log-ins or of a full realm while the client logs in again, with 1 for the next. */
   readonly place: number | undefined;
+  /**
+   * The announcement, maintenance and lowest version, and the player's ban or mute. While `door.refusal` is set, the
+   * state is `connecting`, and the client returns by itself.
+   */
+  readonly door: Door;
+  /** Listens for changes of `door`. */
+  onDoor(listener: (door: Door) => void): Stop;
   /** The value to pass to `resume` in another process, or after a page reload. Keep it secret. */
   readonly stored: StoredSession | undefined;
   /**
@@ -291,6 +299,10 @@ function sessionOf<World>(client: Client, carrier: Carrier, owner: Owner<World>)
     realms: partOf({ ...carrier, ask: () => client.realms() }, LIST_REALMS) as Session['realms'],
     travel: travelling(carrier, (realm) => client.travel(realm)),
     onPlace: (listener) => client.onPlace(listener),
+    onDoor: (listener) => client.onDoor(listener),
+    get door() {
+      return client.door;
+    },
     get realm() {
       return client.realm;
     },

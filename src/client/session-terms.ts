@@ -48,6 +48,8 @@ export interface SessionOptions {
   readonly limits: BookLimits;
   /** Where gateways shall describe the world's calls. */
   readonly heardCalls?: HeardCalls;
+  /** The game's version. */
+  readonly version?: string | undefined;
   /** Whether the client asks gateways to name others. */
   readonly findsGateways?: boolean;
   /** A log-in for which no gateway could be reached in this time ends, once all were tried. */

@@ -16,6 +16,7 @@ import type { ClientState, Renewed, SessionEffect, SessionOptions, StoredSession
 import { InvalidInputError, type Outcome, rejected } from '../base/errors.ts';
 import type { LoggedIn } from '../wire/calls/calls.ts';
 import { CALLS_PUSH } from '../wire/calls/described-calls.ts';
+import { type Door, DOOR_PUSH, doorIn, isDoorRefusal, OPEN_DOOR } from '../wire/clients/door.ts';
 import { gatewayList, GATEWAYS_PUSH } from '../wire/clients/gateway-list.ts';
 import {
   closings,
@@ -33,12 +34,15 @@ import { usableGateways } from './named-gateways.ts';
 export type { ClientState, Renewed, SessionEffect, SessionOptions, StoredSession };
 
 const RETRY_AFTER_MS = 2_000;
+const DOOR_PAUSE_MS_MAX = 60_000;
 /** WebSocket's close code of a server that stops. */
 const GOING_AWAY = 1001;
 
 export class ClientSession {
   /** The realm that has last let the player in. */
   realm: string | undefined;
+  /** It stays the same object until it changes. */
+  door: Door = OPEN_DOOR;
   readonly #options: SessionOptions;
   readonly #book: CallBook;
   readonly #dialer: Dialer;
@@ -61,6 +65,9 @@ export class ClientSession {
   /** Keeps the place in the line of log-ins, at whichever gateway. */
   #slip: string | undefined;
   #place: number | undefined;
+  /** The last link on which a gateway has shown the door, and the pause that it has asked for. */
+  #doorLink = 0;
+  #doorPauseMs = RETRY_AFTER_MS;
   /** The session is over: the answers under way are awaited, then the link is given up. */
   #over = false;
   /** Somebody has ended the session before its time: a password in memory logs nobody in again. */
@@ -268,6 +275,7 @@ export class ClientSession {
     switch (frame.kind) {
       case 'push':
         if (frame.push === GATEWAYS_PUSH) return this.#heardOfGateways(frame.value, nowMs);
+        if (frame.push === DOOR_PUSH) return this.#heardOfDoor(Object(frame.value));
         if (frame.push === RANK_PUSH) return this.#heardOfRank(frame.value, nowMs);
         if (frame.push === SENT_ON_PUSH) return this.#sentOn(Object(frame.value) as SentOn, nowMs);
         if (frame.push === REALM_PUSH) return void (this.realm ??= realmOf(frame.value));
@@ -292,6 +300,18 @@ export class ClientSession {
           if (askedAtMs !== undefined) this.#weighGateway(frame.outcome, askedAtMs, nowMs);
         }
     }
+  }
+
+  #heardOfDoor(pushed: Partial<Door> & { readonly retryAfterMs?: unknown }): void {
+    this.#doorLink = this.#linkNumber;
+    this.#doorPauseMs = Math.min(Math.max(Number(pushed.retryAfterMs) || 0, RETRY_AFTER_MS), DOOR_PAUSE_MS_MAX);
+    this.#showDoor(doorIn(pushed));
+  }
+
+  #showDoor(door: Door): void {
+    if (JSON.stringify(door) === JSON.stringify(this.door)) return;
+    this.door = door;
+    this.#effects.add({ kind: 'push', push: DOOR_PUSH, value: door });
   }
 
   #heardOfRank(value: unknown, nowMs: number): void {
@@ -333,6 +353,8 @@ export class ClientSession {
   #loginAnswered(frame: number, outcome: Outcome<unknown>, nowMs: number): void {
     // Before the answer counts: one without a session is none, and leaves the log-in undecided.
     const login = this.#login;
+    const isShut = outcome.kind === 'rejected' && isDoorRefusal(outcome.reason);
+    if (isShut && login?.waitsAtDoor(frame, outcome.reason, nowMs + this.#doorPauseMs)) return;
     const loggedIn = outcome.kind === 'done' && !login?.account.opensNoSession ? loggedInOf(outcome.value) : undefined;
     const { random } = this.#options;
     if (outcome.kind === 'unavailable' && outcome.place !== undefined) this.#toldPlace(outcome.place, outcome.slip);
@@ -354,6 +376,7 @@ export class ClientSession {
       this.#book.home = loggedIn.region;
       if (this.realm && loggedIn.realm !== this.realm) this.#book.followHome();
       this.realm = loggedIn.realm;
+      if (this.#doorLink !== this.#linkNumber) this.#showDoor(OPEN_DOOR);
       this.#settleLogin(decided);
       this.#proven(nowMs);
     } else if (isResumption && this.#nextProof !== undefined) {
@@ -423,8 +446,14 @@ export class ClientSession {
     if (link.stage === 'open') {
       const login = this.#login;
       if (login === undefined || login.awaiting || login.retryAtMs > nowMs) return;
-      const { heardCalls, findsGateways: gateways } = this.#options;
-      const text = login.attempt(++this.#frame, { nowMs, slip: this.#slip, calls: heardCalls?.version, gateways });
+      const { heardCalls, findsGateways: gateways, version } = this.#options;
+      const text = login.attempt(++this.#frame, {
+        nowMs,
+        slip: this.#slip,
+        calls: heardCalls?.version,
+        gateways,
+        version,
+      });
       this.#effects.add({ kind: 'send', link: link.number, text });
     } else if (link.stage === 'proven' && !this.#over) {
       for (const text of this.#book.take(nowMs)) {
@@ -463,6 +492,8 @@ export class ClientSession {
     this.#takeRenewed();
     if (this.#loggedIn !== undefined) this.#login ??= this.#newLogin(this.#resumption(this.#loggedIn.token));
     this.#dialer.ended({ heldMs: nowMs - link.provenAtMs, elsewhere }, nowMs);
+    // All players are sent out at the same moment, and nodes often restart during maintenance.
+    if (this.door.refusal !== null) this.#dialer.hurry(nowMs + RETRY_AFTER_MS * (0.5 + this.#options.random()));
   }
 
   /** The session's time is over: the one that follows it, a new one by what proves the player, or nothing. */

@@ -17,7 +17,8 @@ import type { Realm } from '../client/realms.ts';
 import { type RealmSource, realmsStore } from '../client/stores/realms-store.ts';
 
 /** The result of `useSession`: the player, the state of their connection, and the functions of the session store. */
-export interface SessionHook<Me> extends SessionState<Me>, Pick<SessionStore<Me>, 'enter' | 'close' | 'inLine'> {}
+export interface SessionHook<Me>
+  extends SessionState<Me>, Pick<SessionStore<Me>, 'enter' | 'close' | 'inLine' | 'atDoor'> {}
 
 /**
  * Returns the page's player. `start` runs once for the page, such as `() => world.enter()`. All components get the same
@@ -41,6 +42,7 @@ export function useSession<Me extends EnteredPlayer>(start?: WayIn<Me>, name?: s
       enter: store.enter,
       close: store.close,
       inLine: store.inLine,
+      atDoor: store.atDoor,
     }),
     [session, starts, store],
   );

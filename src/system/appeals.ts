@@ -6,9 +6,10 @@
 import { lastWithin } from '../base/reached-limits.ts';
 import { call, type ContextOf, feature, type ObjectOf, push, reject, t, table } from '../authoring/index.ts';
 import type { Rejection } from '../wire/calls/offer.ts';
+import { appealableList, appealableOf } from '../wire/staff/door-calls.ts';
 import { isInForce, SANCTION_REASON_MAX, type SanctionKind } from '../wire/staff/sanction-calls.ts';
 import { staffName } from '../wire/staff/staff-calls.ts';
-import { refusalOfCharacter } from './account-characters.ts';
+import { accountOf, type InLog, refusalOfCharacter } from './account-characters.ts';
 import { rewinds } from './rewinds.ts';
 
 const APPEAL_TEXT_MAX = 1_000;
@@ -160,6 +161,22 @@ export const appealQueries = {
         player === null
           ? appeals.by('isOpen', true, { max: SHOWN_MAX })
           : lastWithin(appeals.by('player', player), SHOWN_MAX, 'listed-rows', 'moderation').toReversed(),
+    }),
+  ),
+};
+
+export const appealableQueries = {
+  /** Gateways ask it for a player who is banned or muted. */
+  appealable: call(
+    { takes: appealableOf, returns: appealableList },
+    (state: Pick<Read, 'appeals'> & Pick<Desk, 'list' | 'now'> & InLog, { player }) => ({
+      list: (accountOf(state, player) === player ? state.list.by('player', player) : []).flatMap((row) =>
+        (row.kind === 'ban' || row.kind === 'mute') &&
+        isInForce(row, state.now) &&
+        state.appeals.countBy('number', row.number) === 0
+          ? [{ kind: row.kind, number: row.number }]
+          : [],
+      ),
     }),
   ),
 };

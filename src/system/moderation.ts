@@ -1,4 +1,4 @@
-// Moderation: staff ban, mute and hold players, end their sessions, and close calls for everybody.
+// Moderation: staff ban, mute and hold players, end their sessions, close calls for everybody, and keep the door.
 //
 // It decides in the log of `accounts`. Every other log learns each change at once, and rejects calls with its own copy
 // (`sanctions.ts`). Guarantee: linearizable. Change numbers also rise with the log's time. So they exceed those in
@@ -47,8 +47,18 @@ import { hasEnded, inForce } from '../world/core/sanctions.ts';
 import { type InLog, otherCharacters } from './account-characters.ts';
 import { type AccountBook, accountBook } from './accounts.ts';
 import { SESSION_OPEN_MS } from '../wire/accounts/session-length.ts';
-import { appealCommands, appealParts, appealQueries, decideAppeal, decision, ownAppeals } from './appeals.ts';
-import { changesAfter, lastChange } from './sanctions.ts';
+import { doorCommands, doorQueries, doorUpkeep, passQueries } from './door.ts';
+import { isDoorRow } from '../wire/staff/door-calls.ts';
+import {
+  appealableQueries,
+  appealCommands,
+  appealParts,
+  appealQueries,
+  decideAppeal,
+  decision,
+  ownAppeals,
+} from './appeals.ts';
+import { changesAfter, nextChange } from './sanctions.ts';
 import { type PersonalRules, PLAYER_MARK } from '../world/hooks/personal-rules.ts';
 import { bannedForLong, SUCCESSION } from './events/succession-events.ts';
 import { isBagNumber } from '../wire/economy/bags.ts';
@@ -72,8 +82,6 @@ const LISTED_MAX = 100;
 const ON_PLAYERS: readonly SanctionKind[] = ['ban', 'mute', 'hold'];
 /** In a world with many sanctions in force, this many of the latest changes usually fill the list. */
 const RECENT_CHANGES = 4 * LISTED_MAX;
-/** One millisecond of log time has this many change numbers. They're exact in a double until the year 2240. */
-const CHANGES_PER_MS = 1_024;
 /** Gateways answer these calls by themselves, and players need them to learn what is closed. */
 const ALWAYS_OPEN: readonly string[] = ['account', 'position', MODERATION];
 
@@ -377,8 +385,9 @@ const calls = moderationDefinition
     }),
     decideAppeal: call(decision, (state, said) => decideAppeal(state, said, (of) => void lift(state, of))),
     open: call({ takes: closing, refuses: ['not-closed'] }, (state, { call: name }) =>
-      lift(state, { kind: 'closed', call: name }) ? undefined : reject('not-closed'),
+      !isAlwaysOpen(name) && lift(state, { kind: 'closed', call: name }) ? undefined : reject('not-closed'),
     ),
+    ...doorCommands,
   })
   .commands(appealCommands)
   .commandsBy('service', {
@@ -398,9 +407,11 @@ const calls = moderationDefinition
     addTombstones: call({ takes: gonePlayers }, (state, { players }) => {
       for (const player of players) updateTombstone(state, player);
     }),
+    ...doorUpkeep,
   })
   .queriesBy('operator', {
     ...appealQueries,
+    ...doorQueries,
     /**
      * Lists sanctions in force: closed calls, then the newest on players. With `player`, it lists only that player's,
      * including past ones.
@@ -409,13 +420,17 @@ const calls = moderationDefinition
       { takes: { player: t.player.optional }, returns: t.list(t.object(listed), LISTED_MAX) },
       ({ list, now }, { player }) => {
         if (player !== null)
-          return listable(list.by('player', player).filter((each) => !isTombstone(each) && !isReceipt(each)));
-        const closed = list.by('kind', 'closed').filter((each) => isInForce(each, now));
+          return listable(
+            list.by('player', player).filter((each) => !isTombstone(each) && !isReceipt(each) && !isDoorRow(each)),
+          );
+        const closed = list.by('kind', 'closed').filter((each) => isInForce(each, now) && !isDoorRow(each));
         return firstWithin([...closed, ...newestInForce(list, now)], LISTED_MAX, 'listed-rows', MODERATION);
       },
     ),
   })
   .queriesBy('service', {
+    ...passQueries,
+    ...appealableQueries,
     changes: call({ takes: sanctionsAfter, returns: sanctionsPage }, ({ list }, { after }) => ({
       list: changesAfter(list, after),
     })),
@@ -463,10 +478,6 @@ function newestInForce(list: Pick<Desk['list'], 'by' | 'range'>, nowMs: number):
   const recent = list.range('change', { descending: true, max: RECENT_CHANGES }).filter(isListed);
   if (recent.length > LISTED_MAX) return recent;
   return ON_PLAYERS.flatMap((kind) => list.by('kind', kind).filter(isListed)).sort((a, b) => b.change - a.change);
-}
-
-function nextChange(list: Parameters<typeof lastChange>[0], nowMs: number): number {
-  return Math.max(lastChange(list) + 1, nowMs * CHANGES_PER_MS);
 }
 
 function later(one: number | null, other: number | null): number | null {

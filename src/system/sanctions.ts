@@ -26,6 +26,8 @@ import type { SanctionList } from '../world/core/sanctions.ts';
 
 /** Pushes to player 0 go to the gateways themselves. */
 const GATEWAYS = 0;
+/** One millisecond of log time has this many change numbers. They're exact in a double until the year 2240. */
+const CHANGES_PER_MS = 1_024;
 
 const calls = feature('linearizable', {
   list: table({
@@ -109,6 +111,11 @@ export function changesAfter<Row>(list: Changes<Row>, after: number): readonly R
 
 export function lastChange(list: Changes<{ readonly change: number }>): number {
   return list.range('change', { max: 1, descending: true })[0]?.change ?? 0;
+}
+
+/** Returns the number for the next change of `moderation`'s list. */
+export function nextChange(list: Parameters<typeof lastChange>[0], nowMs: number): number {
+  return Math.max(lastChange(list) + 1, nowMs * CHANGES_PER_MS);
 }
 
 export const sanctions: StockFeature<typeof calls> = {

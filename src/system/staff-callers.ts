@@ -184,6 +184,15 @@ export function actsOnOwn(
   return players.some((player) => own.includes(player));
 }
 
+export type SeenCallers = Pick<Seen, 'callers' | 'rewinds' | 'now'>;
+
+/** Lists the own players of the people whose keys work now. */
+export function playersOfStaff(state: SeenCallers): { readonly player: number; readonly endsAtMs: number }[] {
+  return [...state.callers]
+    .filter(({ name: by, role }) => role !== 'program' && keyStateOf(state, by) === 'works')
+    .flatMap(({ players, endsAtMs }) => players.map((player) => ({ player, endsAtMs })));
+}
+
 /** Returns those of the players that belong to any caller. */
 export function ownedAmong(state: Pick<Seen, 'callers'> & InLog, players: readonly number[]): number[] {
   const accounts = Array.from(state.callers, (caller) => caller.players).flat();

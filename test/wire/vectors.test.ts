@@ -20,6 +20,7 @@ import { conversations, expanded, type Fields, hexOf, motionFrames, updates } fr
 const SECTIONS: Readonly<Record<string, string>> = {
   'Lists of frames': 'lists',
   'Guests and devices': 'devices',
+  'The door': 'door',
   'Command ids and repeats': 'repeats',
   'What a client must do': 'client',
   'Predict, then send': 'sending',

@@ -2,6 +2,8 @@
 //
 // The stores stay in this module, which no hot reload replaces. So a page keeps its connection while its own code changes.
 // Invariant: attempts run one after the other, and each player that the store lets go is closed.
+import type { Door } from '../../wire/clients/door.ts';
+import type { CallError } from '../call-error.ts';
 import type { ClientState } from '../session-terms.ts';
 import type { Stop } from '../world-calls.ts';
 import { SharedValue, type Store } from './store.ts';
@@ -14,6 +16,8 @@ export interface EnteredPlayer {
     readonly realm?: string | undefined;
     readonly place?: number | undefined;
     onPlace?(listener: () => void): Stop;
+    readonly door?: Door;
+    onDoor?(listener: () => void): Stop;
     close(): void;
   };
   readonly account?: object;
@@ -34,6 +38,8 @@ export interface SessionState<Me> {
   readonly realm?: string;
   /** The position in a queue while the player waits in one, with 1 for the next. */
   readonly place?: number;
+  /** The door of the player, or of the attempt that it has stopped. It's absent while it has nothing to show. */
+  readonly door?: Door;
 }
 
 /** The player of a page, and the functions that change them. */
@@ -47,12 +53,14 @@ export interface SessionStore<Me> extends Store<SessionState<Me>> {
   readonly enterOnce: (way: WayIn<Me>) => void;
   /** Pass it to `world.enter({ inLine })`. The player then waits in a queue, and `place` shows the position. */
   readonly inLine: (place: number) => void;
+  /** Pass it to `world.enter({ atDoor })`. The player then waits for the end of maintenance, and `door` shows it. */
+  readonly atDoor: (door: Door) => void;
   /** Closes the connection, and cancels all attempts. The device still remembers its player. */
   readonly close: () => void;
 }
 
 export const IDLE: SessionState<never> = { me: undefined, state: 'idle', error: undefined };
-const FIELDS = ['me', 'state', 'error', 'realm', 'place'] as const;
+const FIELDS = ['me', 'state', 'error', 'realm', 'place', 'door'] as const;
 const stores = new Map<string, unknown>();
 
 /** Returns the page's session store. It's always the same one, so pass a `name` only for a second player. */
@@ -70,6 +78,7 @@ class PageSession<Me extends EnteredPlayer> implements SessionStore<Me> {
   #owner: Me | undefined;
   #stops: readonly (Stop | undefined)[] = [];
   #place: number | undefined;
+  #door: Door | undefined;
   #error: Error | undefined;
   readonly #attempts = new Set<object>();
   #lastAttempt: Promise<unknown> = Promise.resolve();
@@ -94,6 +103,11 @@ class PageSession<Me extends EnteredPlayer> implements SessionStore<Me> {
     this.#show();
   };
 
+  readonly atDoor = (door: Door): void => {
+    this.#door = door;
+    this.#show();
+  };
+
   readonly close = (): void => {
     this.#attempts.clear();
     this.#error = undefined;
@@ -110,6 +124,7 @@ class PageSession<Me extends EnteredPlayer> implements SessionStore<Me> {
       error = cause instanceof Error ? cause : new Error(String(cause));
     }
     this.#place = undefined;
+    this.#door = undefined;
     if (!this.#attempts.delete(attempt)) return void me?.session.close();
     this.#error = error;
     if (me !== undefined) this.#become(me);
@@ -122,7 +137,8 @@ class PageSession<Me extends EnteredPlayer> implements SessionStore<Me> {
     if (me?.account === undefined || me.account !== this.#owner?.account) this.#owner = me;
     this.#me = me;
     for (const stop of this.#stops) stop?.();
-    this.#stops = [me?.session.on?.(() => this.#show()), me?.session.onPlace?.(() => this.#show())];
+    const show = (): void => this.#show();
+    this.#stops = [me?.session.on?.(show), me?.session.onPlace?.(show), me?.session.onDoor?.(show)];
     for (const each of new Set(former)) if (each !== me && each !== this.#owner) each?.session.close();
   }
 
@@ -131,7 +147,13 @@ class PageSession<Me extends EnteredPlayer> implements SessionStore<Me> {
     const me = linked === 'ready' || linked === 'connecting' ? this.#me : undefined;
     const state = this.#attempts.size > 0 ? 'entering' : linked;
     const [realm, place] = [me?.session.realm, state === 'entering' ? this.#place : me?.session.place];
-    const next: SessionState<Me> = { me, state, error: this.#error, ...(realm && { realm }), ...(place && { place }) };
+    const door =
+      (state === 'entering' ? this.#door : undefined) ??
+      me?.session.door ??
+      (this.#error as CallError | undefined)?.door;
+    const hasNews = door !== undefined && Object.values(door).some((each) => each !== null);
+    const facts = { ...(realm && { realm }), ...(place && { place }), ...(hasNews && { door }) };
+    const next: SessionState<Me> = { me, state, error: this.#error, ...facts };
     if (FIELDS.some((field) => next[field] !== this.get()[field])) this.#value.set(next);
   }
 }

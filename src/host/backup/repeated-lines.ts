@@ -1,5 +1,6 @@
 // Tells the operator which later decisions a restore repeats.
 import type { RepeatedAccess } from '../../services/restore/later-access.ts';
+import { isDoorRow } from '../../wire/staff/door-calls.ts';
 import { isInForce, type Sanction } from '../../wire/staff/sanction-calls.ts';
 import { count } from '../core/lines.ts';
 
@@ -15,8 +16,12 @@ export function repeatedLines(
   o: { readonly warns: boolean; readonly nowMs: number },
 ): string[] {
   const { passwords, otherProofs, callers, signedOut, refused } = repeated;
-  const { imposed = [], lifted = [] } = Object.groupBy(repeated.sanctions, (each) =>
-    isInForce(each, o.nowMs) ? 'imposed' : 'lifted',
+  const {
+    imposed = [],
+    lifted = [],
+    door = [],
+  } = Object.groupBy(repeated.sanctions, (each) =>
+    isDoorRow(each) ? 'door' : isInForce(each, o.nowMs) ? 'imposed' : 'lifted',
   );
   const subjects = (kind: Sanction['kind']) => imposed.filter((each) => each.kind === kind).map(subjectOf);
   const revertible = [
@@ -27,6 +32,10 @@ export function repeatedLines(
     line(
       'lifted sanctions',
       lifted.map((each) => `${each.kind} ${subjectOf(each)}`),
+    ),
+    line(
+      'the door, as `bluemarble world door` shows it',
+      door.map(({ call }) => call.slice(call.indexOf('$') + 1)),
     ),
     line('passwords of players', passwords),
     line('addresses, linked accounts and devices of players', otherProofs),

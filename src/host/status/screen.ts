@@ -33,6 +33,7 @@ import {
   otherNodeLines,
   otherZoneLines,
 } from './many-nodes.ts';
+import { doorSentences } from '../core/door-lines.ts';
 import { gatewayLines, instanceLines, loadLines, lossLines, regionLines, storeLines } from './region-lines.ts';
 import type { GroupView, NodeCondition, NodeView, WorldView } from './view.ts';
 import type { HoldingsTotals } from '../../wire/status/world-view.ts';
@@ -81,6 +82,7 @@ export function renderScreen(
   const regions = regionLines(notableLogs(few.regions, size.rows), size.columns, size.rows !== Infinity);
   const body: Line[] = [
     titleLine(view),
+    ...warningLines(DOOR, doorSentences(view), size),
     ...realmLines(view, size.rows),
     ...groupLines(few, size.columns),
     ...regions.lines,
@@ -143,6 +145,7 @@ export function renderPlain(view: WorldView): string {
       `${grouped(unavailable)} unavailable, ${grouped(uncertain)} uncertain`,
   ];
   const trouble = troubleWords(view);
+  if (view.maintenance?.isOn === true) parts.push('maintenance is on');
   if (trouble !== undefined) parts.push(trouble);
   const [change, ...further] = view.unfinished ?? [];
   if (change !== undefined) parts.push(further.length === 0 ? change : `${change} (and ${further.length} more)`);
@@ -399,6 +402,7 @@ const ORDERS = 'ORDERS   ';
 const FINDING = 'FINDING  ';
 const RISK = 'RISK     ';
 const BACKUP = 'BACKUP   ';
+const DOOR = 'DOOR     ';
 const NOTE = 'NOTE     ';
 const SWITCH_ADVICE =
   'The shards use the older protocol, so your rules all run in the hub. Run `bluemarble shard switch`';

@@ -98,6 +98,7 @@ export function viewOf(
     connections: [...now.statuses.values()].reduce((sum, { gateway }) => sum + (gateway?.connections ?? 0), 0),
     outcomesPerSecond: outcomeRates(now, before),
     ...answerTimes(now, before),
+    ...doorIn(now.statuses),
     leaderChanges: around.leaderChanges,
     store: storeView(topology, now.statuses),
     troubles: [
@@ -248,6 +249,15 @@ function regionView(
     ...(space?.instances && { instances: space.instances }),
     ...trafficOf(home, now, before),
   };
+}
+
+/** A realm that is cut off may differ from the others. Maintenance that keeps somebody out counts first. */
+function doorIn(statuses: Statuses): Pick<WorldView, 'maintenance' | 'lowestVersion'> {
+  const gateways = [...statuses.values()].flatMap(({ gateway }) => gateway ?? []);
+  const known = gateways.flatMap(({ maintenance }) => maintenance ?? []);
+  const maintenance = known.find(({ isOn }) => isOn) ?? known[0];
+  const lowestVersion = gateways.find((each) => each.lowestVersion !== undefined)?.lowestVersion;
+  return { ...(maintenance && { maintenance }), ...(lowestVersion && { lowestVersion }) };
 }
 
 function gatewayViews({ nodes, regions }: Topology, now: Sample, before: Sample | undefined): readonly GatewayView[] {

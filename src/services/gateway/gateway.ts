@@ -23,6 +23,7 @@ import type { AppointedRegion } from './lost-notices.ts';
 import { type GatewayParts, PlayerSession } from './player-session.ts';
 import type { SessionGateway } from './session-gateway.ts';
 import { type BucketLimits, motionLimits } from './token-bucket.ts';
+import { WorldDoor } from './world-door.ts';
 import type { Visits } from './visits.ts';
 import { TRAVELLED_PUSH, type Traveller, travellerSchema } from '../../wire/accounts/travel.ts';
 
@@ -45,6 +46,7 @@ export interface GatewayOptions extends GatewayParts {
 export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
   readonly parts: GatewayOptions;
   readonly motionLimits: BucketLimits;
+  readonly worldDoor: WorldDoor;
   isDraining: boolean;
   readonly #sessions = new Map<PlayerLink, PlayerSession>();
   readonly #players = new Map<PlayerId, PlayerSession>();
@@ -66,7 +68,14 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
       parts.subscriptions.regionOf = (player) => parts.regional.hears(player);
       parts.subscriptions.onMissed = () => parts.sanctions.missed();
     }
-    parts.sanctions.onBarsChanged = () => parts.live.reviewAll();
+    this.worldDoor = new WorldDoor(parts);
+    this.worldDoor.onBanOver = (player) => {
+      if (this.#players.has(playerId(player))) this.#visited(playerId(player));
+    };
+    parts.sanctions.onBarsChanged = () => {
+      parts.live.reviewAll();
+      this.worldDoor.changed();
+    };
     parts.sanctions.onChanged = (players) => {
       if (players.has(EVERYBODY)) for (const session of this.#players.values()) session.sanctioned();
       for (const player of players) {
@@ -210,6 +219,7 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
     this.parts.live.stop();
     this.parts.residence.stop();
     this.parts.door.stop();
+    this.worldDoor.stop();
     this.parts.sanctions.stop();
     this.parts.accounts.guard.stop();
     this.reconnectAll();
@@ -232,6 +242,7 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
 
   ended(session: PlayerSession): void {
     this.#players.delete(session.player);
+    this.worldDoor.left(session);
     this.parts.subscriptions?.left(session.player);
     this.parts.presences.leave(session.player);
     this.parts.live.ended(session);
@@ -258,6 +269,7 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
 
   /** Text counts as one byte per character, which it nearly always is. */
   status(): GatewayStatus {
+    const { maintenance, lowestVersion } = this.worldDoor.common;
     return {
       connections: this.links,
       players: this.parts.presences.count,
@@ -266,6 +278,8 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
       framesSkipped: this.parts.presences.framesSkipped,
       answers: this.#answers.status(),
       logInsWaiting: this.parts.accounts.waiting(),
+      ...(maintenance === null ? {} : { maintenance }),
+      ...(lowestVersion === null ? {} : { lowestVersion }),
       ...(this.isDraining ? { isDrained: this.#players.size === 0 && this.parts.visits?.isEmpty !== false } : {}),
     };
   }

@@ -53,6 +53,8 @@ import { SeenPlaces } from '../calls/region-calls.ts';
 import { SHARD_UNKNOWN, withoutPlace } from '../calls/shard-calls.ts';
 import { DEPART, TRAVEL_CALL, travelCall, type TravelRefusal } from '../../wire/accounts/travel.ts';
 import { LIST_REALMS, SENT_ON_PUSH, type SentOn } from '../../wire/clients/realm-list.ts';
+import { versionNumbers } from '../../wire/clients/door.ts';
+import type { Visitor } from './world-door.ts';
 import type { Admission } from './realm-door.ts';
 
 /** A person needs a few calls a second and a busy tool hundreds; neither may starve the others. */
@@ -70,6 +72,11 @@ const SLOW_MOTION_BYTES: number = 16 * 1024;
 const UNREAD_BYTES_MAX: number = 512 * 1024;
 
 const RESUME = 'account.resume';
+/** These log-ins create a player. A ticket may do so too, which only the log of accounts can tell. */
+const SIGN_UPS: readonly string[] = ['account.register', 'account.registerByEmail', 'account.enterAsGuest'];
+/** Stands for the door's answer to a ticket that would create a player. Ticket services must see an undecided log-in. */
+const NO_SIGN_UP: Outcome<never> = { kind: 'unavailable', retryAfterMs: OVER_RATE_RETRY_MS };
+const APPEAL = 'moderation.appeal';
 /** It's for one link. The log also counts for each address and each network. */
 const CODE_REQUESTS = { everyMs: 60_000, burst: 5 };
 /** Lists of realms and travels make the gateway ask other realms, which no single link may flood. */
@@ -77,7 +84,8 @@ const REALM_CALLS = { everyMs: 1_000, burst: 10 };
 
 export type { GatewayParts };
 
-export class PlayerSession implements Viewer {
+export class PlayerSession implements Viewer, Visitor {
+  version: string | undefined;
   readonly #link: PlayerLink;
   readonly #gateway: SessionGateway<PlayerSession>;
   readonly #callBucket: TokenBucket;
@@ -130,6 +138,20 @@ export class PlayerSession implements Viewer {
   /** Whether the client has named this format at its log-in. */
   reads(format: Format): boolean {
     return this.#formats?.includes(format) === true;
+  }
+
+  get readsDoor(): boolean {
+    return this.reads('door');
+  }
+
+  tellDoor(frame: string): void {
+    if (this.#isEnded) return;
+    this.#gateway.sent(frame.length);
+    this.#link.sendText(frame);
+  }
+
+  sendOut(): void {
+    if (this.#identity !== undefined) this.depart();
   }
 
   /** Takes one frame or a list. Each frame of a list counts as if it had come alone. */
@@ -222,14 +244,15 @@ export class PlayerSession implements Viewer {
     this.#lostNotices?.appointed(region);
   }
 
-  /** The player was banned, or a session of theirs was ended. */
+  /** The player's sanctions have changed, or a session of theirs was ended. */
   sanctioned(): void {
+    this.#gateway.worldDoor.review(this);
     const why = this.#identity && this.#gateway.parts.sanctions.closingOf(this.#identity);
     // A player who changes their password ends this session, too, and is first told the next one.
     if (why !== undefined && (why !== 'signed-out' || this.#ownCalls === 0)) this.close(why);
   }
 
-  /** Whether the player has moved to another realm. */
+  /** Whether the player has moved to another realm, or the door has sent them out. */
   get hasDeparted(): boolean {
     return this.#hasDeparted;
   }
@@ -408,6 +431,7 @@ export class PlayerSession implements Viewer {
     const { live, profiles } = this.#gateway.parts;
     this.#paid(call, outcome);
     if (NAMING_CALLS.has(call.name)) profiles.named(this.player, outcome);
+    else if (call.name === APPEAL && outcome.kind === 'done') this.#gateway.worldDoor.appealed(this);
     const text = formatOutcome(id, outcome, atOne);
     if (isTooLong(text)) this.#answer(id, IN_PLACE_OF_LONG[call.mode]);
     else this.#answer(id, outcome, text);
@@ -494,6 +518,10 @@ export class PlayerSession implements Viewer {
     if (this.#isLoggingIn) {
       return this.#answer(id, { kind: 'unavailable', retryAfterMs: OVER_RATE_RETRY_MS });
     }
+    if (!this.#gateway.parts.sanctions.knowsDoor) return this.#awaitDoor(frame);
+    const { worldDoor } = this.#gateway;
+    this.version = frame.version === undefined ? undefined : versionNumbers(frame.version);
+    if (this.#isKeptOut(frame, SIGN_UPS.includes(frame.call) ? 0 : undefined)) return;
     if (frame.call === RESUME) {
       const given = this.#args(frame, resume.args);
       if (given === undefined) return;
@@ -505,22 +533,57 @@ export class PlayerSession implements Viewer {
     }
     const unknownRealm = this.#gateway.parts.door.refusalOf(frame.realm);
     if (unknownRealm !== undefined) return this.#loggedIn(frame, unknownRealm);
-    const attempt = this.#begun(frame, (entrant) => accounts.ways.get(frame.call)?.(frame.args, entrant));
+    const ifNew = worldDoor.refusalOf(this, 0) === null ? undefined : NO_SIGN_UP;
+    const attempt = this.#begun(frame, (entrant) => accounts.ways.get(frame.call)?.(frame.args, { ...entrant, ifNew }));
     if (attempt === undefined) return;
     this.#isLoggingIn = true;
     void this.#outcomeOf(frame, attempt).then((outcome) => {
       this.#isLoggingIn = false;
-      this.#proven(frame, outcome);
+      if (outcome !== NO_SIGN_UP || !this.#isKeptOut(frame, 0)) this.#proven(frame, outcome);
     });
+  }
+
+  #awaitDoor(frame: PlayerFrame): void {
+    const { sanctions } = this.#gateway.parts;
+    this.#isLoggingIn = true;
+    sanctions.awaitDoor(() => {
+      this.#isLoggingIn = false;
+      if (sanctions.knowsDoor && !this.#isEnded) this.#account(frame);
+      else this.#answer(frame.id, { kind: 'unavailable', retryAfterMs: OVER_RATE_RETRY_MS });
+    });
+  }
+
+  /** Answers a log-in that the door refuses. `player` is 0 for a sign-up, and `undefined` before the proof. */
+  #isKeptOut(frame: PlayerFrame, player: number | undefined, proof?: LoggedIn): boolean {
+    const { worldDoor } = this.#gateway;
+    const reason = this.#isEnded ? null : worldDoor.refusalOf(this, player);
+    if (reason === null) return false;
+    const isResume = frame.call === RESUME;
+    // The log-in may have used up a ticket or a key, and a password is slow to check. So the client waits with its token.
+    if (proof !== undefined && !isResume && this.readsDoor) {
+      this.#sendOn(frame, { loggedIn: proof, here: '', others: [], realms: [] }, undefined);
+      return true;
+    }
+    const { detail, retryAfterMs } = worldDoor.refuse(this, player ?? 0);
+    // An older client would give its session up after a rejection.
+    const mustWait = !this.readsDoor && isResume && reason === 'maintenance';
+    this.#answer(frame.id, mustWait ? { kind: 'unavailable', retryAfterMs, detail } : rejected(reason, detail));
+    if (mustWait || this.readsDoor) this.#awaitLogIn(retryAfterMs);
+    else if (++this.#failedLogIns >= FAILED_LOG_INS_MAX) this.close('too-many-log-ins');
+    return true;
   }
 
   /** In a world with realms, a proven session must also live here, and get a seat. */
   #proven(frame: PlayerFrame, proof: Outcome<LoggedIn>, admitted?: (session: LoggedIn) => void): void {
     const { door, sanctions } = this.#gateway.parts;
+    if (proof.kind === 'done') this.#gateway.worldDoor.saw(this.version);
+    if (proof.kind === 'done' && this.#isKeptOut(frame, proof.value.player, proof.value)) return;
     const answer = (outcome: Outcome<LoggedIn>): void => {
       // The session may have ended while the log-in waited. The client must then prove its player again.
       if (outcome.kind === 'done' && sanctions.closingOf(outcome.value) === 'signed-out')
         return this.close('signed-out');
+      // The door may have closed meanwhile, too.
+      if (outcome.kind === 'done' && this.#isKeptOut(frame, outcome.value.player, outcome.value)) return;
       this.#loggedIn(frame, outcome);
       if (outcome.kind === 'done') admitted?.(outcome.value);
     };
@@ -649,6 +712,7 @@ export class PlayerSession implements Viewer {
       this.#cancelDeadline = undefined;
       this.#gateway.admitted(this.player, this);
       this.#describeCalls(calls);
+      this.#gateway.worldDoor.admit(this, player);
     }
     this.#answer(id, outcome);
     if (outcome.kind === 'unavailable' && outcome.place !== undefined) {

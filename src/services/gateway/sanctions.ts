@@ -4,6 +4,7 @@
 // if that doesn't answer, another log by turns. So it learns of a ban as long as it reaches anybody who knows of it.
 // A new gateway may need minutes for a long list. Meanwhile it asks about each player who comes.
 // It resumes no session before it has read that player's sanctions, because the token may be a thief's.
+// It admits nobody before it has read the door, from the log that decides if that answers in time.
 // In an added realm, a gateway asks the realm's own logs first. So it knows after a restart what it knew before a cut.
 // It also reads that realm's own sanctions from its home, for as long as the home's answers show that it has some.
 // Commands go to their logs all the same: only a log can tell a new one from one that it has done before.
@@ -23,6 +24,7 @@ import {
   sanctionsAbout,
   sanctionsPage,
 } from '../../wire/staff/sanction-calls.ts';
+import { isPass } from '../../wire/staff/door-calls.ts';
 import { isOwnSanction, ownSanctions } from '../../wire/staff/realm-sanctions.ts';
 import { schemaOf } from '../../wire/columns.ts';
 import { barredBy, EVERYBODY, hasEnded, inForce, type SanctionList } from '../../world/core/sanctions.ts';
@@ -36,6 +38,10 @@ const MISSED_MS = 250;
 const BOUND = { kind: 'atMostMsOld', ms: 5_000 } as const;
 /** With each page of the list, a new gateway asks about this many players. The others follow with the next page. */
 const CHECKS_MAX = 256;
+/** For this long after its start, a gateway takes the door only from the log that decides. Other logs may have been down too. */
+const DECIDER_FIRST_MS = 3_000;
+/** A log-in waits this long for a new gateway to read the door. A client waits 12 s for its answer. */
+const DOOR_WAIT_MS = 4_000;
 const NONE: readonly Sanction[] = [];
 const page = schemaOf(sanctionsPage);
 
@@ -62,10 +68,14 @@ export class Sanctions {
   #unchecked: Set<number> | undefined;
   /** These players' sanctions have been read. It's `undefined` once any log has given its whole list. */
   #checked: Set<number> | undefined;
+  /** It's true from the start until the log that decides has answered, or its time is up. */
+  #awaitsDecider = false;
+  /** These log-ins wait until the gateway has read the door. */
+  readonly #awaitingDoor = new Set<() => void>();
   #turn = 0;
   #isMissing = false;
   #isReadingOwn = false;
-  /** Told of the players who are banned or signed out since. */
+  /** Hears of the players whose ban, mute, pass or sessions have changed. */
   onChanged: (players: ReadonlySet<number>) => void = () => {};
   /** Called when `refusalOf` may have other answers, except when a sanction ends at its time. */
   onBarsChanged: () => void = () => {};
@@ -87,8 +97,39 @@ export class Sanctions {
     if (this.#o.calls.find(knownSanctions.name) === undefined) return;
     this.#unchecked = new Set([EVERYBODY]);
     if (this.#home !== undefined) this.#checked = new Set();
+    this.#awaitsDecider = this.#home !== undefined;
+    this.#timers.after(DECIDER_FIRST_MS, () => this.#heardDecider());
     this.#look();
     this.#askRealm(this.#o.logs);
+    if (this.#home !== this.#decider) this.#askDecider();
+  }
+
+  /** Whether the gateway has read the sanctions that concern everybody. Until then, maintenance may be on. */
+  get knowsDoor(): boolean {
+    return !this.#awaitsDecider && (this.#checked?.has(EVERYBODY) ?? true);
+  }
+
+  /** Calls `then` once: when the gateway knows the door, or after a few seconds. */
+  awaitDoor(then: () => void): void {
+    const once = (): void => void (this.#awaitingDoor.delete(once) && then());
+    this.#awaitingDoor.add(once);
+    this.#timers.after(DOOR_WAIT_MS, once);
+    this.missed(0);
+  }
+
+  #askDecider(): void {
+    const decider = this.#decider;
+    if (this.#awaitsDecider && decider !== undefined)
+      this.#ask(decider, () => this.#timers.after(MISSED_MS, () => this.#askDecider()));
+  }
+
+  #heardDecider(): void {
+    this.#awaitsDecider = false;
+    this.#endWaits();
+  }
+
+  #endWaits(): void {
+    if (this.knowsDoor) for (const then of this.#awaitingDoor) then();
   }
 
   /** Notes a player who has logged in or resumed here. */
@@ -213,6 +254,7 @@ export class Sanctions {
       settle: (outcome) => {
         // A log rejects the question if a studio's feature has taken its name. Such a world has no sanctions.
         if (outcome.kind === 'rejected' && log === this.#home) this.#checked = undefined;
+        if (outcome.kind === 'rejected' && log === this.#decider) this.#heardDecider();
         if (outcome.kind !== 'done') return unanswered();
         const { list } = outcome.value;
         if (list.length < SANCTIONS_AT_ONCE) this.#checked = undefined;
@@ -222,6 +264,8 @@ export class Sanctions {
         if (log === this.#o.realmHome) this.#followOwn(log, list);
         if (list.length === SANCTIONS_AT_ONCE) this.#checkPlayers(log);
         else if (log === this.#home) this.#unchecked = undefined;
+        if (log === this.#decider) this.#awaitsDecider = false;
+        this.#endWaits();
         // Each look asks too. Only the first answer with a page goes on, or the questions would multiply.
         if (list.length === SANCTIONS_AT_ONCE && this.#upTo > before) this.#ask(log, unanswered);
       },
@@ -285,6 +329,7 @@ export class Sanctions {
         const last = outcome.value.list[SANCTIONS_AT_ONCE - 1];
         if (last === undefined) this.#checked?.add(player);
         else this.#askAbout(player, log, last.change);
+        this.#endWaits();
       },
     });
   }
@@ -293,7 +338,7 @@ export class Sanctions {
     const taken = list.filter((each) => !isOwnSanction(each) && this.#known.take(each));
     if (taken.some(isTombstone)) this.onTombstonesChanged();
     if (taken.length > 0) this.onBarsChanged();
-    const news = taken.filter((each) => ['ban', 'signed-out', 'ended'].includes(each.kind));
+    const news = taken.filter((each) => ['ban', 'mute', 'signed-out', 'ended'].includes(each.kind) || isPass(each));
     if (news.length > 0) this.onChanged(new Set(news.map(({ player }) => player)));
   }
 }

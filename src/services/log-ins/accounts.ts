@@ -80,6 +80,8 @@ export interface Entrant {
   readonly device: unknown;
   /** As `PlayerLink` has it. */
   readonly address?: string | undefined;
+  /** A ticket that would create a player gets this answer. */
+  readonly ifNew?: Outcome<never> | undefined;
 }
 interface Known extends Entrant {
   readonly device: NewDevice | null;
@@ -274,12 +276,12 @@ export class Accounts {
     );
   }
 
-  #logInAs({ issuer, subject }: Identity, { caller, device, address }: Known): Promise<Outcome<LoggedIn>> {
+  #logInAs({ issuer, subject }: Identity, { caller, device, address, ifNew }: Known): Promise<Outcome<LoggedIn>> {
     return this.#quickly(`${issuer} ${subject}`, caller, async () => {
-      if (this.#isFull || address !== undefined) {
+      if (this.#isFull || address !== undefined || ifNew !== undefined) {
         const known = await this.#log.ask(FIND.name, FIND.shape, { subject });
         if (known.kind !== 'done') return known;
-        const refusal = known.value.length === 0 ? await this.#refusalOfNew(address) : undefined;
+        const refusal = known.value.length === 0 ? (ifNew ?? (await this.#refusalOfNew(address))) : undefined;
         if (refusal !== undefined) return refusal;
       }
       const opened = await this.#log.ask('proofs.identify', identify, {

@@ -22,6 +22,7 @@ export const staffRights: readonly StaffRight[] = [
     calls: 'holdings.of proofs.of moderation.list position.of',
   },
   { role: 'support', does: 'read the history of a player or an item', calls: HISTORY },
+  { role: 'support', does: 'see the announcement, maintenance and the lowest version', calls: 'moderation.door' },
   { role: 'support', does: 'list the bags that hold goods', calls: 'holdings.bags' },
   { role: 'support', does: 'see what a player sees, also their letters', calls: AS_PLAYER },
   {
@@ -67,6 +68,7 @@ export const staffRights: readonly StaffRight[] = [
   },
   { role: 'lead', does: 'decide an appeal', calls: 'moderation.decideAppeal' },
   { role: 'lead', does: 'close or open a call for all players', calls: 'moderation.close moderation.open' },
+  { role: 'lead', does: 'show or end an announcement', calls: 'moderation.announce moderation.endAnnouncement' },
   { role: 'lead', does: 'give a player a name', calls: 'names.assign', refusesErased: true },
   { role: 'lead', does: 'let guests give goods away', calls: 'proofs.letGuestsGive' },
   { role: 'lead', does: 'prepare or withdraw a gift', calls: 'gifts.address gifts.withdraw' },
@@ -90,6 +92,16 @@ export const staffRights: readonly StaffRight[] = [
     role: 'operator',
     does: 'remove guests who never played',
     calls: 'idle-guests.among idle-guests.remove idle-guests.bringBack idle-holdings.among idle-holdings.close $played',
+  },
+  {
+    role: 'operator',
+    does: 'start or end maintenance',
+    calls: 'moderation.startMaintenance moderation.endMaintenance',
+  },
+  {
+    role: 'operator',
+    does: "set or remove the game's lowest version",
+    calls: 'moderation.requireVersion moderation.allowAllVersions',
   },
   { role: 'operator', does: 'end all sessions', calls: 'sessions.endAll' },
   { role: 'operator', does: 'skip numbers after a restore', calls: 'accounts.jumpNumbers' },

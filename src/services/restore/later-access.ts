@@ -9,6 +9,7 @@ import { proofs } from '../../system/proofs.ts';
 import type { NewCaller } from '../../system/staff-callers.ts';
 import { staff } from '../../system/staff.ts';
 import { isBagNumber } from '../../wire/economy/bags.ts';
+import { isPass, MAINTENANCE_ROW, SEEN_ROW } from '../../wire/staff/door-calls.ts';
 import { decidedSanctions, isInForce, type Sanction, sanctionsKnown } from '../../wire/staff/sanction-calls.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import { EVERYBODY } from '../../world/core/sanctions.ts';
@@ -105,7 +106,7 @@ function changedCallers(cut: PastLog, ends: readonly PastLog[]): readonly Caller
   });
 }
 
-/** Sign-outs name sessions of the lost history, so `later-sign-outs.ts` repeats those in another way. */
+/** Sign-outs name sessions of the lost history, so `later-sign-outs.ts` repeats those. Nodes renew passes and seen versions. */
 function changedSanctions(cut: PastLog, ends: readonly PastLog[], nowMs: number): readonly Sanction[] {
   const accounts = ends.map((end) => tableIn(end, 'accounts'));
   // A later timeline may lack a row because its restore has reverted it. So earlier ones count only for lost players.
@@ -115,10 +116,12 @@ function changedSanctions(cut: PastLog, ends: readonly PastLog[], nowMs: number)
     [...rowsIn<StoredSanction>(end, SANCTIONS)].filter(({ player }) => isLostAfter(at, player)),
   );
   const effectOf = (row: Sanction | undefined): string =>
-    row !== undefined && isInForce(row, nowMs) ? `${row.untilMs} ${row.reason}` : '';
+    row !== undefined && isInForce(row, nowMs)
+      ? `${row.untilMs} ${row.reason} ${row.call === MAINTENANCE_ROW ? `${row.atMs} ${row.session}` : ''}`
+      : '';
   const before = tableIn<StoredSanction>(cut, SANCTIONS);
   return [...newestRows(rows, ({ about }) => about).values()]
-    .filter(({ kind }) => kind !== 'signed-out' && kind !== 'ended')
+    .filter((row) => row.kind !== 'signed-out' && row.kind !== 'ended' && !isPass(row) && row.call !== SEEN_ROW)
     .filter((later) => effectOf(later) !== effectOf(before?.get(later.about)))
     .sort((a, b) => a.change - b.change);
 }

@@ -15,6 +15,7 @@ import {
   SANCTIONS_AT_ONCE,
   sanctionsKnown,
 } from '../../wire/staff/sanction-calls.ts';
+import { renewPasses, stalePasses } from '../../wire/staff/door-calls.ts';
 import { ASK_DEADLINE_MS, type Route } from '../calls/route.ts';
 import type { LedLog, LogOutbox, Recording, Task } from '../core/dispatcher.ts';
 import { TombstoneSearch } from './tombstone-search.ts';
@@ -22,6 +23,8 @@ import { TombstoneSearch } from './tombstone-search.ts';
 const ASK_AGAIN_MS = 10_000;
 /** Elections are over by then. */
 const LATE_MS = 5_000;
+/** It's below the outbox's pace, so that no regular look is skipped. */
+const PASSES_EVERY_MS = 500;
 
 export interface SanctionsOutboxOptions {
   readonly clock: Clock;
@@ -58,6 +61,7 @@ export class SanctionsOutbox implements LogOutbox<Delivery, number> {
   /** The list that the readers were made for. */
   #logs: SanctionsOutboxOptions['logs'] = [];
   #search = new TombstoneSearch();
+  #passesReadAtMs = -Infinity;
 
   constructor(log: LedLog, options: SanctionsOutboxOptions) {
     this.log = log;
@@ -99,6 +103,7 @@ export class SanctionsOutbox implements LogOutbox<Delivery, number> {
       for (const reader of this.#readers.values()) this.#judge(reader, true, 0);
       return [];
     }
+    this.#renewPasses();
     return [...this.#readers].flatMap(([to, reader]) => this.#deliveryFor(to, reader, after) ?? []);
   }
 
@@ -125,6 +130,15 @@ export class SanctionsOutbox implements LogOutbox<Delivery, number> {
   /** The logs have written it down themselves. */
   record(): readonly Recording<number>[] {
     return [];
+  }
+
+  /** During maintenance, staff keys come and go. No entry of theirs changes the list, so the leader looks. */
+  #renewPasses(): void {
+    const nowMs = this.#o.clock.monotonicMs();
+    if (nowMs - this.#passesReadAtMs < PASSES_EVERY_MS) return;
+    this.#passesReadAtMs = nowMs;
+    const found = serviceValue(stalePasses, this.log.read(serviceRequest('query', stalePasses, {})));
+    if (found?.isStale === true) this.#ask('command', renewPasses, { to: this.log.number, args: {} }, () => {});
   }
 
   #deliveryFor(

@@ -63,6 +63,8 @@ import { planPublish, type PublishOptions } from './published-code.ts';
 import { msOf, type Span, VirtualTime } from './virtual-time.ts';
 import { placeOf, type Realm, type Region, regionOf, type Victim, type Zone } from './places.ts';
 import { TestPlayer } from './player.ts';
+import type { InLine } from '../../client/connection.ts';
+import { type PlayerOptions, type TestDoor, testDoor } from './door.ts';
 import { wallMsOf } from './simulated-client.ts';
 import { SentWebhooks, type TestWebhook } from './sent-webhooks.ts';
 import type { WebhookOutcome } from '../../wire/calls/webhooks.ts';
@@ -92,6 +94,8 @@ const BREAKS_MS_MAX = 2_000;
 const SMALL_STATE_BYTES = 64 * 1_024;
 /** Followers learn with the next heartbeat what is committed. */
 const FOLLOW_MS_MAX = 200;
+/** A client that waits at the door has asked again by then. */
+const RETURN_MS_MAX = 65_000;
 const FOREVER_MS = 1_000_000_000_000;
 const REGIONS: ReadonlySet<Feature['promise']> = new Set(['regional', 'convergent', 'tunable']);
 
@@ -151,6 +155,7 @@ export class SimulatedGame implements Growth {
   readonly #hasRegions: boolean;
   readonly #isWalking: boolean;
   readonly #players = new Map<string, TestPlayer>();
+  readonly #registered = new Set<string>();
   /** The region of each player, by the player's number. A player stays in it at any gateway. */
   readonly #regionNames = new Map<number, string>();
   /** What ends each cut, by region. */
@@ -162,6 +167,13 @@ export class SimulatedGame implements Growth {
     (name, proof) => this.#prove(name, proof),
     (error) => this.#story.addTo(error),
   );
+  readonly door: TestDoor = testDoor({
+    call: (name, args) => this.call(name, args),
+    nowMs: () => this.#wallMs,
+    wait: (ms) => this.wait(ms + (this.#options.ping?.pingMs ?? 0) * 2),
+    awaitReturns: () =>
+      this.#time.untilTrue(() => this.#players.values().every((each) => !each.isReturning), RETURN_MS_MAX),
+  });
   /** The errors of rules without a caller, until the test gets them. */
   readonly #unasked: unknown[] = [];
   /** If set, it gets those errors instead, and the game goes on. */
@@ -315,17 +327,19 @@ export class SimulatedGame implements Growth {
   }
 
   /** Registers a player with holdings, linked with the gateway of a region. */
-  async player(name: string, at: Region | Realm = 'eu', inLine?: (place: number) => void): Promise<object> {
+  async player(name: string, at: Region | Realm = 'eu', how: PlayerOptions | InLine = {}): Promise<object> {
     this.#mustLive();
+    const { version, ...waiting }: PlayerOptions = typeof how === 'function' ? { inLine: how } : how;
     const region = regionOf(at, this.#judged.cluster.world.topology);
     if (this.#players.get(name)?.isLoggedOut === false) {
       throw new InvalidInputError(
         `there is a player "${name}" already: keep what game.player('${name}') gave you, or choose another name`,
       );
     }
-    const player = this.#newPlayer(name, region);
+    const player = this.#newPlayer(name, region, version);
     this.#players.set(name, player);
-    await player.logIn(inLine);
+    await player.logIn(waiting, this.#registered.has(name));
+    this.#registered.add(name);
     return this.#enteredAccount(player);
   }
 
@@ -364,6 +378,7 @@ export class SimulatedGame implements Growth {
     const character = this.#newPlayer(
       name,
       realm === undefined ? owner.region : regionOf(realm, this.#judged.cluster.world.topology),
+      owner.version,
     );
     const outcome = await character.play(owner, number, inLine);
     if (outcome.kind !== 'done') return outcome;
@@ -372,7 +387,7 @@ export class SimulatedGame implements Growth {
     return { kind: 'done', value: await this.#entered(character, account) };
   }
 
-  #newPlayer(name: string, region: RegionPlan): TestPlayer {
+  #newPlayer(name: string, region: RegionPlan, version?: string): TestPlayer {
     const surrounding = {
       judged: this.#judged,
       time: this.#time,
@@ -382,7 +397,7 @@ export class SimulatedGame implements Growth {
       walking: this.#isWalking,
       ping: this.#options.ping,
     };
-    return new TestPlayer(surrounding, name, region);
+    return new TestPlayer(surrounding, name, region, version);
   }
 
   /** Opens the holdings of a player who has logged in, and returns the player as a test holds them. */

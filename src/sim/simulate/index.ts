@@ -17,6 +17,7 @@ import type { TestEmail } from './email.ts';
 import type { TwinOptions } from './game-twin.ts';
 import { SimulatedGame } from './game.ts';
 import type { Growth, SplitOptions } from './growth.ts';
+import type { PlayerOptions, TestDoor } from './door.ts';
 import type { RowLeftBehind } from './left-behind.ts';
 import type { PassOptions } from './pass-time.ts';
 import type { Realm, Region, Victim, Zone } from './places.ts';
@@ -31,6 +32,7 @@ import type { AnyStandIns, EffectStandIns } from './effect-stand-ins.ts';
 
 export type { TwinDifference, TwinReport, TwinRule } from '../twin/twin-report.ts';
 export type { EffectStandIns } from './effect-stand-ins.ts';
+export type { PlayerOptions, TestDoor } from './door.ts';
 export type { TestEmail } from './email.ts';
 export { ChangeError } from './change-error.ts';
 export type { TwinOptions } from './game-twin.ts';
@@ -56,7 +58,10 @@ export interface AnyCall {
 export type AnyCalls = Readonly<Record<string, Readonly<Record<string, AnyCall>>>>;
 
 /** The session of a player in a simulated world. */
-export interface PlayerSession extends Pick<Session, 'realm' | 'realms' | 'travel' | 'place'> {
+export interface PlayerSession extends Pick<
+  Session,
+  'realm' | 'realms' | 'travel' | 'place' | 'state' | 'door' | 'onDoor'
+> {
   /** The player's number. */
   readonly player: number;
   /** The world's time in Unix milliseconds. */
@@ -85,13 +90,13 @@ export interface Game<World, Where = Position> extends Growth {
   /**
    * Registers a player with holdings, and connects them to the gateway of a region or realm. The default is `eu`.
    * Until they enter, your regional features serve them in `eu`. For features
-   * that weren't made with `feature()`, pass your own type, or write `game.player<AnyCalls>('ann')`. With `inLine`, the
-   * player waits in the queue of a full realm.
+   * that weren't made with `feature()`, pass your own type, or write `game.player<AnyCalls>('ann')`. `how` has the
+   * game's `version`, and says whether the player waits in a queue or at the door. A function stands for `inLine`.
    */
   player<Face = Player<World, Where>>(
     name: string,
     at?: Region | Realm,
-    inLine?: (place: number) => void,
+    how?: PlayerOptions | ((place: number) => void),
   ): Promise<Face>;
   /**
    * Makes an operator's or a service's call, such as `game.call('shop.close')`. A regional call goes to the region
@@ -100,6 +105,8 @@ export interface Game<World, Where = Position> extends Growth {
   call(name: string, args?: unknown, at?: Region | Realm): Pending<unknown, string>;
   /** Sends a request to a webhook, such as `shop.paid`. Its real `read` checks the request. */
   webhook(name: string, request: TestWebhook): Promise<WebhookOutcome>;
+  /** Announces texts, starts maintenance and sets the lowest version, as `bluemarble world door` does. */
+  readonly door: TestDoor;
   /** Signs players up by e-mail, and has the world's mails. The world's mailer never runs. */
   readonly email: TestEmail<Player<World, Where>>;
   /** Cuts the power of the machine that leads a group, or is the primary of a region. `heal` restarts it. */

@@ -27,7 +27,9 @@ import { CALLS_PUSH } from '../../wire/calls/described-calls.ts';
 import { RUN } from '../../wire/clients/live-news.ts';
 import { WATCHED_PUSH } from '../../wire/clients/player.ts';
 import type { JudgedWorld } from '../judged-world.ts';
-import { SimulatedClient, wallMsOf } from './simulated-client.ts';
+import { CallError } from '../../client/call-error.ts';
+import { type Door, DOOR_PUSH, isDoorRefusal } from '../../wire/clients/door.ts';
+import { SimulatedClient, type Waiting, wallMsOf } from './simulated-client.ts';
 import { describeOutcome, describeValue, type Story } from './story.ts';
 import type { VirtualTime } from './virtual-time.ts';
 import { WalkingClient } from './walking-client.ts';
@@ -57,6 +59,7 @@ type Listener = (value: unknown) => void;
 export class TestPlayer implements Carrier {
   readonly name: string;
   readonly region: RegionPlan;
+  readonly version: string | undefined;
   readonly guesses: Guesses;
   /** The player's number, or 0 before the log-in. */
   player = 0;
@@ -72,10 +75,11 @@ export class TestPlayer implements Carrier {
   readonly #watchPushes = new Map<string, Listener>();
   #watchState: (state: ClientState) => void = () => {};
 
-  constructor(surrounding: Surrounding, name: string, region: RegionPlan) {
+  constructor(surrounding: Surrounding, name: string, region: RegionPlan, version?: string) {
     const { judged, random, story, ping, time } = surrounding;
     this.name = name;
     this.region = region;
+    this.version = version;
     this.#o = surrounding;
     this.#nonces = random.split(`nonces of ${name} at ${judged.cluster.world.queue.nowMs}`);
     this.#client = new (surrounding.walking ? WalkingClient : SimulatedClient)({
@@ -83,6 +87,7 @@ export class TestPlayer implements Carrier {
       random: random.split(name),
       delay: ping && { ping, random: random.split(`jitter of ${name}`) },
       region,
+      version,
       heardCalls: this.#heardCalls,
       pushed: (push, value) => this.#pushed(push, value),
       changed: (state) => {
@@ -118,14 +123,30 @@ export class TestPlayer implements Carrier {
     return !this.#client.isLosingLink && this.#client.state !== 'connecting';
   }
 
-  /** Registers the player, or logs them in again. Throws `InvalidInputError` if the world doesn't let them in. */
-  async logIn(inLine?: (place: number) => void): Promise<void> {
+  /** Whether the client is still logging in, although the door lets it. */
+  get isReturning(): boolean {
+    return this.#client.state === 'connecting' && this.#client.door.refusal === null;
+  }
+
+  /**
+   * Registers the player, or logs them in again. Throws `CallError` if the door refuses them, as `enter` does. Throws
+   * `InvalidInputError` for any other reason.
+   */
+  async logIn(waiting: Waiting, isKnown: boolean): Promise<void> {
     const { name, region } = this;
     const who = register.args.parse({ name, password: PASSWORD }, 'a player');
     const proof = { ...byPassword(who), call: 'account.register', nonce: NONCE };
-    const outcome = await this.#o.time.until<Outcome<unknown>>((settle) => this.#client.logIn(proof, settle, inLine));
+    const prove = (by: Proof, how: Waiting) =>
+      this.#o.time.until<Outcome<unknown>>((settle) => this.#client.logIn(by, settle, how));
+    const { atDoor: _atDoor, ...inLine } = waiting;
+    let outcome = await prove(proof, isKnown ? inLine : waiting);
+    // Maintenance refuses every registration, but staff may log in.
+    if (isKnown && outcome.kind === 'rejected' && outcome.reason === 'maintenance')
+      outcome = await prove(byPassword(who), waiting);
     if (outcome.kind === 'done') return void (this.player = (outcome.value as LoggedIn).player);
     this.#client.close();
+    if (outcome.kind === 'rejected' && isDoorRefusal(outcome.reason))
+      throw Object.assign(new CallError('enter', this.logIn).becauseOf(outcome), { door: this.#client.door });
     throw new InvalidInputError(
       outcome.kind === 'rejected'
         ? `"${name}" can't register: ${outcome.reason}`
@@ -152,7 +173,7 @@ export class TestPlayer implements Carrier {
     };
     const note = this.#o.story.calls(owner.name, PLAY_CHARACTER, { player });
     const outcome = await this.#o.time.until<Outcome<unknown>>((settle) =>
-      this.#client.logIn(byAccount(account, player), settle, inLine),
+      this.#client.logIn(byAccount(account, player), settle, inLine && { inLine }),
     );
     // The value has the token.
     note(describeOutcome(outcome.kind === 'done' ? { ...outcome, value: null } : outcome, undefined));
@@ -189,6 +210,13 @@ export class TestPlayer implements Carrier {
       travel: travelling(carrier, (realm) => this.#travel(realm)),
       get realm() {
         return client.realm;
+      },
+      onDoor: (listener: (door: Door) => void) => this.on(DOOR_PUSH, (door) => listener(door as Door)),
+      get door() {
+        return client.door;
+      },
+      get state() {
+        return client.state;
       },
       get place() {
         return client.place;

@@ -7,6 +7,8 @@ import { done, type Outcome } from '../../base/errors.ts';
 import { nodeId, playerId } from '../../base/id.ts';
 import type { Random } from '../../base/random.ts';
 import type { BookLimits, Request } from '../../client/calls.ts';
+import type { LogInOptions } from '../../client/client.ts';
+import { type Door, DOOR_PUSH } from '../../wire/clients/door.ts';
 import { readFrames } from '../../client/gateway-socket.ts';
 import type { HeardCalls } from '../../client/known-calls.ts';
 import type { Proof } from '../../client/proofs.ts';
@@ -28,6 +30,7 @@ export const BROKEN = 1006;
 /** Gateways name addresses on their own machine, which a client of this address doesn't take. */
 const SIMULATED = 'ws://simulated';
 
+export type Waiting = Pick<LogInOptions, 'inLine' | 'atDoor'>;
 type Settle = (outcome: Outcome<unknown>) => void;
 
 export interface SimulatedClientOptions {
@@ -36,6 +39,8 @@ export interface SimulatedClientOptions {
   readonly delay: Delay | undefined;
   /** The client connects to this region's gateway first. */
   readonly region: RegionPlan;
+  /** The game's version. */
+  readonly version?: string | undefined;
   /** Gateways describe the world's calls to it. */
   readonly heardCalls: HeardCalls;
   pushed(push: string, value: unknown): void;
@@ -79,6 +84,7 @@ export class SimulatedClient {
   #timer: Scheduled | undefined;
   #tickets = 0;
   #inLine: ((place: number) => void) | undefined;
+  #atDoor: Waiting['atDoor'];
   /** The sum of the pauses that were left out. The session's clock is ahead by this much. */
   #skippedMs = 0;
 
@@ -89,6 +95,7 @@ export class SimulatedClient {
     this.#session = new ClientSession({
       ...sessionOptionsOf(options.random),
       urls: [SIMULATED],
+      version: options.version,
       heardCalls,
     });
   }
@@ -105,6 +112,10 @@ export class SimulatedClient {
     return this.#session.place;
   }
 
+  get door(): Door {
+    return this.#session.door;
+  }
+
   get region(): string | undefined {
     return this.#session.region;
   }
@@ -119,11 +130,15 @@ export class SimulatedClient {
     return this.#session.stored?.token;
   }
 
-  logIn(proof: Proof, settle: Settle, inLine?: (place: number) => void): void {
+  logIn(proof: Proof, settle: Settle, { inLine, atDoor }: Waiting = {}): void {
     this.#inLine = inLine;
-    this.#run(
-      this.#session.logIn(proof, { ticket: this.#ticketFor(settle), nowMs: this.#nowMs, waits: inLine !== undefined }),
-    );
+    this.#atDoor = atDoor;
+    const asked = { nowMs: this.#nowMs, waits: inLine !== undefined, waitsAtDoor: atDoor !== undefined };
+    const ticket = this.#ticketFor((outcome) => {
+      this.#atDoor = undefined;
+      settle(outcome);
+    });
+    this.#run(this.#session.logIn(proof, { ...asked, ticket }));
   }
 
   /** This client measures no pings. */
@@ -193,6 +208,7 @@ export class SimulatedClient {
         return settle?.(effect.outcome);
       }
       case 'push':
+        if (effect.push === DOOR_PUSH) this.#atDoor?.(this.door);
         return this.#o.pushed(effect.push, effect.value);
       case 'state':
         return this.#o.changed(effect.state);

@@ -11,6 +11,7 @@ import type { HeardCalls } from '../../client/known-calls.ts';
 import { askWorld } from '../../client/player.ts';
 import type { Proof } from '../../client/proofs.ts';
 import type { ClientState } from '../../client/session.ts';
+import type { Door } from '../../wire/clients/door.ts';
 import { parseServerFrame } from '../../wire/clients/player.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { GatewayLink } from './gateway-link.ts';
@@ -20,6 +21,7 @@ import {
   nodeAt,
   sessionOptionsOf,
   type SimulatedClientOptions,
+  type Waiting,
   wallMsOf,
 } from './simulated-client.ts';
 
@@ -40,7 +42,7 @@ export class WalkingClient {
     const urls = Array.from(new Set([...region.copies, ...cluster.regions.keys()]), (node) =>
       addressOfNode(cluster, node),
     );
-    const session = { ...sessionOptionsOf(random), urls, heardCalls: this.#calls };
+    const session = { ...sessionOptionsOf(random), urls, heardCalls: this.#calls, version: options.version };
     this.shipped = new Client(session, this.#calls, this.#socketClass(), clockOf(cluster));
     this.shipped.onState((state) => options.changed(state));
   }
@@ -57,6 +59,10 @@ export class WalkingClient {
     return this.shipped.place;
   }
 
+  get door(): Door {
+    return this.shipped.door;
+  }
+
   get region(): string | undefined {
     return this.shipped.region;
   }
@@ -69,8 +75,8 @@ export class WalkingClient {
     return this.shipped.session?.token;
   }
 
-  logIn(proof: Proof, settle: Settle, inLine?: (place: number) => void): void {
-    void this.shipped.prove(proof, inLine && { inLine }).then(settle);
+  logIn(proof: Proof, settle: Settle, waiting: Waiting = {}): void {
+    void this.shipped.prove(proof, waiting).then(settle);
   }
 
   realms(settle: Settle): void {

@@ -17,7 +17,7 @@ export const PLAYER_FRAME_BYTES_MAX: number = 16 * 1024;
 /** A client that reads lists of frames has this in the query of its address. It may send lists once it has got one. */
 export const READS_LISTS = 'lists=1';
 /** A log-in names the formats that its client reads. They aren't arguments, because an older gateway would refuse those. */
-export const FORMATS = ['coded-tiles', 'nested-edits'] as const;
+export const FORMATS = ['coded-tiles', 'nested-edits', 'door'] as const;
 export type Format = (typeof FORMATS)[number];
 /** A list is a JSON array of 1 to so many frames. It's no longer than a single frame may be. */
 export const LIST_FRAMES_MAX = 256;
@@ -157,6 +157,8 @@ export interface PlayerFrame {
   readonly reads?: readonly Format[] | undefined;
   /** A call that logs in may name the realm in which a new player wants to live. */
   readonly realm?: string | undefined;
+  /** A call that logs in may name the game's version. */
+  readonly version?: string | undefined;
   /** Of any call that logs in: the device that the world shall know from then on. Unchecked, as `args` are. */
   readonly device?: unknown;
 }
@@ -214,7 +216,7 @@ function bounded(text: string): string {
 /** Checks one frame of `playerFramesIn`, and throws like it. */
 export function playerFrameOf(given: unknown): PlayerFrame {
   const fields = fieldsOf(given);
-  const { id, call, args = null, slip, calls, step, realm, reads } = fields;
+  const { id, call, args = null, slip, calls, step, realm, reads, version } = fields;
   const commandId = fields['commandId'] ?? undefined;
   const answeredBelow = fields['answeredBelow'] ?? 0;
   const device = fields['device'] ?? undefined;
@@ -238,6 +240,7 @@ export function playerFrameOf(given: unknown): PlayerFrame {
   if (fields['gateways'] === true) frame.gateways = true;
   if (Array.isArray(reads)) frame.reads = FORMATS.filter((format) => reads.includes(format));
   if (typeof realm === 'string') frame.realm = realm;
+  if (typeof version === 'string') frame.version = version;
   if (device !== undefined) frame.device = device;
   return frame;
 }

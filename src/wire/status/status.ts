@@ -2,6 +2,7 @@
 //
 // Nodes fill it, the CLI and the live screen read it, `services/monitoring/metrics` writes it for Prometheus. All
 // times in milliseconds, all counts since the process started unless said otherwise.
+import type { Maintenance } from '../clients/door.ts';
 import type { BackupStatus } from './backup-status.ts';
 import type { NodeId } from '../../base/id.ts';
 import type { NodeStanding, PlacedRegion } from '../topology/placement.ts';
@@ -221,6 +222,10 @@ export interface GatewayStatus {
   readonly logInsWaiting?: number;
   /** Whether all players have left, and the features know it. Only a draining node reports it. */
   readonly isDrained?: boolean;
+  /** The gateway knows of this maintenance, which is on or planned. */
+  readonly maintenance?: Maintenance;
+  /** The gateway admits only games of this version or a later one. */
+  readonly lowestVersion?: string;
 }
 
 /**

@@ -2,6 +2,7 @@
 //
 // `host/status/view.ts` builds the view from the nodes' reports once a second. The live screen,
 // `bluemarble status --json` and the dashboard read it. All times are in milliseconds.
+import type { Maintenance } from '../clients/door.ts';
 import type { Finding } from './findings.ts';
 import type { ArchivedStatus, InstanceCount, LoadStage, NodeStatus, OutcomeCounts, TroubleStatus } from './status.ts';
 import type { Hang } from './hangs.ts';
@@ -145,6 +146,10 @@ export interface WorldView {
   /** How long players' calls took in the latest second, as gateways see it; absent while nobody asks anything. */
   readonly answers?: Omit<Latency, 'maxMs'>;
   readonly leaderChanges: number;
+  /** Some gateway knows of this maintenance, which is on or planned. */
+  readonly maintenance?: Maintenance;
+  /** Some gateway admits only games of this version or a later one. */
+  readonly lowestVersion?: string;
   /** The copies of the features that have no one order; empty where nobody has said. */
   readonly store?: readonly StoreCopyView[];
   /** What is wrong, by the nodes' own account. */

@@ -69,6 +69,8 @@ export const FIRST_REVISIONS = {
   'lost-moves': 3,
   /** A late job keeps no slot in the hub while it waits behind another one. */
   'late-lines': 3,
+  /** Staff announce texts, start maintenance and set a lowest version. */
+  door: 3,
   /** Staff can have the role `designer`, and a call can be open to every role. */
   designers: 3,
 } as const;

@@ -60,6 +60,8 @@ interface Command extends MotionUpdate {
   readonly abandonGuest?: true;
   readonly remember?: true;
   readonly inLine?: true;
+  readonly atDoor?: true;
+  readonly version?: string;
   readonly realm: string;
   readonly replaceLostGuest?: true;
 }
@@ -202,6 +204,7 @@ class Game {
   #client: Client;
   #me: ReturnType<typeof playerOf> | undefined;
   #stored: StoredSession | undefined;
+  #version: string | undefined;
   #sees = false;
   #drawn: string | undefined;
 
@@ -255,7 +258,8 @@ class Game {
     if (this.#events.length === 0) this.nowMs = untilMs;
   }
 
-  async #restart({ gateways = this.#urls }: Partial<Command>): Promise<void> {
+  async #restart({ gateways = this.#urls, version }: Partial<Command>): Promise<void> {
+    this.#version = version;
     this.#urls = gateways;
     this.#keys = new DeviceKeys(this.#store, gateways);
     this.#client.close();
@@ -286,7 +290,11 @@ class Game {
         return this.#socket?.emit('close', command);
       case 'logIn':
         return settles(
-          client.prove(byPassword(command, command.remember && this.#keys), { ...inLine, realm: command.realm }),
+          client.prove(byPassword(command, command.remember && this.#keys), {
+            ...inLine,
+            ...(command.atDoor && { atDoor() {} }),
+            realm: command.realm,
+          }),
         );
       case 'register':
         return settles(client.prove(byRegistering(command)));
@@ -416,6 +424,7 @@ class Game {
       limits,
       heardCalls: this.#calls,
       findsGateways: true,
+      version: this.#version,
       reachMs: 1_000,
       isLatest: rankCheck(() => this.#store),
       random: Math.random,
@@ -438,6 +447,15 @@ class Game {
 
   #listened(client: Client): Client {
     client.on('trade.received', (value) => this.#events.push({ push: 'trade.received', value }));
+    client.onDoor(({ announcement, maintenance, ...door }) =>
+      this.#events.push({
+        ...door,
+        expectedEndMs: maintenance?.expectedEndMs,
+        door: true,
+        announcement: announcement?.text,
+        maintenance: maintenance?.text,
+      }),
+    );
     client.onRegionLost(({ region, ...lost }) => this.#events.push({ lost: region, ...lost }));
     client.onMotion((motion) => {
       if (motion.kind === 'entered') this.#events.push({ entered: motion.entered.region });

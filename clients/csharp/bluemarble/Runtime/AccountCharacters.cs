@@ -105,7 +105,7 @@ namespace BlueMarble
             {
                 _owner = account;
                 _ownedLogIn = _session.LogIns + 1;
-                return _session.LogIn(Proof.ByAccount(account.Account.Characters, player), InLineOf(options), options?.Realm ?? account.Realm, entered =>
+                return _session.LogIn(Proof.ByAccount(account.Account.Characters, player), InLineOf(options), new EnterOptions { Realm = options?.Realm ?? account.Realm }, entered =>
                 {
                     if (entered.IsDone) OpenHoldings(() => settle(entered));
                     else settle(entered);

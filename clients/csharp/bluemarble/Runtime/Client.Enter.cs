@@ -55,6 +55,10 @@ namespace BlueMarble
         UnknownRealm,
         /// <summary>A new password has unlinked this service. Log in with the password, and link the service again.</summary>
         LinkEnded,
+        /// <summary>Only staff can play now. <see cref="Client.Door"/> has the text and the expected end.</summary>
+        Maintenance,
+        /// <summary>The game is older than <see cref="Door.LowestVersion"/>. Ask the player to update.</summary>
+        ClientTooOld,
     }
 
     /// <summary>A player who has entered.</summary>
@@ -161,11 +165,11 @@ namespace BlueMarble
 
         /// <summary>The same, and it waits in the queue of a full realm if the options have <see cref="EnterOptions.InLine"/>.</summary>
         public Task<Outcome<LoggedIn, EnterRefusal>> ResumeAsync(string storedSession, CancellationToken cancel, EnterOptions options) =>
-            _main.Run(Enter, cancel, settle => _session.Resume(BlueMarble.StoredSession.Parse(storedSession), InLineOf(options), settle));
+            _main.Run(Enter, cancel, settle => _session.Resume(BlueMarble.StoredSession.Parse(storedSession), InLineOf(options), options != null && options.WaitAtDoor, settle));
 
         /// <summary>Logs in and opens no holdings.</summary>
         internal Task<Outcome<LoggedIn, EnterRefusal>> ProveAsync(Proof proof, EnterOptions options = null) =>
-            _main.Run(Enter, CancellationToken.None, settle => _session.LogIn(proof, InLineOf(options), options?.Realm, settle));
+            _main.Run(Enter, CancellationToken.None, settle => _session.LogIn(proof, InLineOf(options), options, settle));
 
         private DeviceKeys KeysFor(EnterOptions options) => options != null && options.Remember ? _keys : null;
 
@@ -178,7 +182,7 @@ namespace BlueMarble
 
         private Task<Outcome<LoggedIn, EnterRefusal>> EnterBy(Proof proof, EnterOptions options, CancellationToken cancel, Func<Outcome, Outcome> explain = null)
         {
-            return _main.Run(Enter, cancel, settle => _session.LogIn(proof, InLineOf(options), options?.Realm, entered =>
+            return _main.Run(Enter, cancel, settle => _session.LogIn(proof, InLineOf(options), options, entered =>
             {
                 if (entered.IsDone) OpenHoldings(() => settle(entered));
                 else settle(explain?.Invoke(entered) ?? entered);
@@ -211,6 +215,8 @@ namespace BlueMarble
                 case "ticket-refused": return EnterRefusal.TicketRefused;
                 case "identity-banned": return EnterRefusal.IdentityBanned;
                 case "link-ended": return EnterRefusal.LinkEnded;
+                case "maintenance": return EnterRefusal.Maintenance;
+                case "client-too-old": return EnterRefusal.ClientTooOld;
                 case "wrong-code": return EnterRefusal.WrongCode;
                 case "name-taken": return EnterRefusal.NameTaken;
                 case "name-missing": return EnterRefusal.NameMissing;

@@ -56,7 +56,7 @@ namespace BlueMarble
             Func<Proof, Action<Outcome>, Action> logIn = (proof, then) =>
             {
                 logIns = _session.LogIns + 1;
-                return _session.LogIn(proof, InLineOf(options), options?.Realm, then);
+                return _session.LogIn(proof, InLineOf(options), options, then);
             };
             Action giveUpSecond = null;
             Action giveUpFirst = logIn(first, entered =>

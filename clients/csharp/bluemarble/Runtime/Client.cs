@@ -54,6 +54,7 @@ namespace BlueMarble
             Position = new Position(_session, _main);
             Account = new Account(_session, _main, _keys);
             _session.StateChanged += state => _main.Post(() => StateChanged?.Invoke(state));
+            _session.DoorChanged += door => _main.Post(() => DoorChanged?.Invoke(door));
             _session.Pushed += (push, value) => _main.Post(() => Notify(push, value));
         }
 
@@ -62,6 +63,12 @@ namespace BlueMarble
 
         /// <summary>Fires if a failover has lost commands of this player that were acknowledged with <see cref="Ack.One"/>.</summary>
         public event Action<RegionLost> RegionLost;
+
+        /// <summary>Fires with each new <see cref="Door"/>.</summary>
+        public event Action<Door> DoorChanged;
+
+        /// <summary>The announcement, maintenance and lowest version, and the player's ban or mute. It has the facts after a refused log-in, too.</summary>
+        public Door Door => _session.Door;
 
         /// <summary>Whether calls flow.</summary>
         public ClientState State => _session.State;

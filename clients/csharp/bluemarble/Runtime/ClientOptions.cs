@@ -10,6 +10,9 @@ namespace BlueMarble
         /// <summary>Where this device remembers its player. By default <c>PlayerPrefs</c> in Unity, a file in Godot, and memory elsewhere.</summary>
         public IDeviceStore Device { get; set; }
 
+        /// <summary>The game's version, such as <c>1.4.2</c>. The world compares its numbers with the lowest version that it admits. A game without one is older than any.</summary>
+        public string Version { get; set; }
+
         /// <summary>Keeps name and password in memory, to log in again when the session ends after 24 hours.</summary>
         public bool KeepCredentials { get; set; } = true;
 
@@ -43,6 +46,9 @@ namespace BlueMarble
     {
         /// <summary>Gets the place in the line while many log in at once, or the realm is full. Without it, the log-in gives up after some seconds.</summary>
         public Action<long> InLine { get; set; }
+
+        /// <summary>Waits for the end of maintenance, which <see cref="Client.Door"/> shows meanwhile. Without it, the log-in is rejected.</summary>
+        public bool WaitAtDoor { get; set; }
 
         /// <summary>The realm for a new player. The default is the nearest with room. A player who has a realm already goes there.</summary>
         public string Realm { get; set; }

@@ -23,6 +23,7 @@ namespace BlueMarble.Vectors
         private Client _client;
         private ScriptedSocket _socket;
         private string _stored;
+        private string _version;
         private long _nowMs;
         private bool _sees;
         private Typed _typed;
@@ -60,6 +61,9 @@ namespace BlueMarble.Vectors
         private static JsonValue Described(Thing thing) =>
             thing.Place.ToJson().With("up", thing.UpCentimetres).With("region", thing.Region).With("of", thing.Of).With("key", thing.Key).With("row", thing.Row);
 
+        private static JsonValue Shown(ShownSanction sanction) => sanction == null ? JsonValue.Null : JsonValue.Object().With("reason", sanction.Reason)
+            .With("untilMs", sanction.UntilMs ?? JsonValue.Null).With("canAppeal", sanction.CanAppeal).With("number", sanction.Number);
+
         private static CallOptions OptionsIn(JsonValue command) => new CallOptions
         {
             Region = command["region"].AsString,
@@ -73,10 +77,13 @@ namespace BlueMarble.Vectors
 
         private void Start()
         {
-            var options = new ClientOptions { Clock = () => _nowMs, Jitter = () => 1, Device = _device, OpenSocket = url => _socket = new ScriptedSocket(url, _events) };
+            var options = new ClientOptions { Clock = () => _nowMs, Jitter = () => 1, Device = _device, Version = _version, OpenSocket = url => _socket = new ScriptedSocket(url, _events) };
             _client = new Client(options, _gateways);
             _typed = new Typed(_client);
             _client.On("trade.received", value => Report("push", "trade.received").With("value", value));
+            _client.DoorChanged += door => Report("door", true).With("announcement", door.Announcement?.Text).With("maintenance", door.Maintenance?.Text)
+                .With("expectedEndMs", door.Maintenance?.ExpectedEndMs ?? JsonValue.Null).With("lowestVersion", door.LowestVersion)
+                .With("refusal", door.Refusal == DoorRefusal.None ? null : Driver.Word(door.Refusal)).With("ban", Shown(door.Ban)).With("mute", Shown(door.Mute));
             _client.RegionLost += lost => Report("lost", lost.Region).With("epoch", lost.Epoch).With("from", lost.From).With("to", lost.To);
             _client.Position.Entered += entered => Report("entered", entered.Region);
             _client.Position.Corrected += correction => _events.Add(WithPoint(correction.Place.ToJson(), correction.Point).With("corrected", Driver.Word(correction.Reason)));
@@ -95,7 +102,7 @@ namespace BlueMarble.Vectors
             string email = command["email"].AsString;
             string code = command["code"].AsString;
             bool isTyped = command["typed"].AsBool;
-            var entering = new EnterOptions { Realm = command["realm"].AsString, Remember = command["remember"].AsBool, ReplaceLostGuest = command["replaceLostGuest"].AsBool };
+            var entering = new EnterOptions { WaitAtDoor = command["atDoor"].AsBool, Realm = command["realm"].AsString, Remember = command["remember"].AsBool, ReplaceLostGuest = command["replaceLostGuest"].AsBool };
             if (command["inLine"].AsBool) entering.InLine = place => Report("inLine", place);
             switch (action)
             {
@@ -143,6 +150,7 @@ namespace BlueMarble.Vectors
                 case "restart":
                     _client.Dispose();
                     _events.Clear();
+                    _version = command["version"].AsString;
                     if (!command["gateways"].IsNull) _gateways = command["gateways"].ToList(url => url.AsString).ToArray();
                     Start();
                     break;

@@ -97,6 +97,10 @@ namespace BlueMarble
             session.FlushSteps = FlushSteps;
             session.MotionReceived += Received;
             session.StateChanged += StateChanged;
+            session.DoorChanged += door =>
+            {
+                if (door.Ban == null) _enterAtMs = 0;
+            };
             session.Pushed += (push, value) =>
             {
                 if (push == "position.entered") Crossed(new Entered(value));
@@ -344,7 +348,13 @@ namespace BlueMarble
                     Report(ashore.Value);
                     return;
                 }
-                GoOut();
+                // A banned player keeps their place, and enters there when the ban ends.
+                if (outcome.Reason == "player-banned")
+                {
+                    _enterAtMs = double.PositiveInfinity;
+                    _things.Forget();
+                }
+                else GoOut();
                 _main.Post(() => Out?.Invoke(outcome.Reason));
             });
         }

@@ -13,6 +13,7 @@ namespace BlueMarble
         public double AtMs;
         public Action<long> InLine;
         public string Realm;
+        public bool WaitsAtDoor;
         public Action<Outcome> Settle;
     }
 
@@ -28,7 +29,7 @@ namespace BlueMarble
         private const int ReachMs = 1000;
 
         private readonly Limits _limits;
-        private readonly double _askedAtMs;
+        private double _askedAtMs;
         private readonly HashSet<Uri> _tried = new HashSet<Uri>();
         private double _deadlineMs;
         private double _unavailableAtMs;
@@ -77,14 +78,15 @@ namespace BlueMarble
         }
 
         /// <summary>The frame to send. `calls` is the version of the world's description that the client has.</summary>
-        public JsonValue Attempt(long frame, double nowMs, string slip, string calls)
+        public JsonValue Attempt(long frame, double nowMs, string slip, string calls, string version)
         {
             JsonValue args = Request.Checked(Proof.Args());
             _frame = frame;
             _sentAtMs = nowMs;
             return JsonValue.Object().With("id", frame).With("call", Proof.Call).With("args", args).WithOptional("commandId", Proof.Nonce)
                 .WithOptional("slip", Proof.IsResumption ? null : slip).With("calls", calls).WithOptional("device", Proof.Device).WithOptional("realm", Realm)
-                .With("reads", JsonValue.List("coded-tiles", "nested-edits"));
+                .WithOptional("version", version)
+                .With("reads", JsonValue.List("coded-tiles", "nested-edits", Door.Push));
         }
 
         /// <summary>False if the log-in must be repeated.</summary>
@@ -107,6 +109,18 @@ namespace BlueMarble
             RetryAtMs = nowMs + Math.Max(outcome.RetryAfterMs, RetryMsMin);
             if (Waits && outcome.PlaceInLine != null) _unavailableAtMs = _deadlineMs = nowMs + PlaceMs;
             return RetryAtMs > _unavailableAtMs && !_mayHaveHappened;
+        }
+
+        /// <summary>Whether the door has refused `frame`, and the log-in waits. It then has no deadline.</summary>
+        public bool WaitsAtDoor(long frame, Outcome outcome, double retryAtMs)
+        {
+            DoorRefusal refusal = outcome.Kind == OutcomeKind.Rejected ? Door.RefusalOf(outcome.Reason) : DoorRefusal.None;
+            if (frame != _frame || refusal == DoorRefusal.None) return false;
+            if (Asker != null && !(Asker.WaitsAtDoor && refusal == DoorRefusal.Maintenance)) return false;
+            _frame = 0;
+            RetryAtMs = retryAtMs;
+            _askedAtMs = _deadlineMs = _unavailableAtMs = double.PositiveInfinity;
+            return true;
         }
 
         /// <summary>This gateway has decided nothing. Once the time for repeats is over, each further address gets one try.</summary>

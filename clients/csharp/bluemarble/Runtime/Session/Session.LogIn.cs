@@ -41,19 +41,19 @@ namespace BlueMarble
         private Proof NextProof => _isSignedOut && _again != null && _again.HasPassword ? null : _again;
 
         /// <summary>Ends what went on before, and logs in. With `inLine` it waits for its turn. Returns what gives it up.</summary>
-        public Action LogIn(Proof proof, Action<long> inLine, string realm, Action<Outcome> settle)
+        public Action LogIn(Proof proof, Action<long> inLine, EnterOptions options, Action<Outcome> settle)
         {
             Leave();
-            return Begin(proof, new Asker { AtMs = NowMs, InLine = inLine, Realm = realm, Settle = settle });
+            return Begin(proof, new Asker { AtMs = NowMs, InLine = inLine, Realm = options?.Realm, WaitsAtDoor = options != null && options.WaitAtDoor, Settle = settle });
         }
 
-        public Action Resume(StoredSession stored, Action<long> inLine, Action<Outcome> settle)
+        public Action Resume(StoredSession stored, Action<long> inLine, bool waitsAtDoor, Action<Outcome> settle)
         {
             if (stored == null) return Refuse(settle, Outcome.Rejected("token-invalid", "this text is no stored session"));
             Leave();
             _atOne = stored.AtOne;
             _firstNumber = stored.NextNumber;
-            return Begin(Proof.ByToken(stored.Token, _atOne), new Asker { AtMs = NowMs, InLine = inLine, Settle = settle });
+            return Begin(Proof.ByToken(stored.Token, _atOne), new Asker { AtMs = NowMs, InLine = inLine, WaitsAtDoor = waitsAtDoor, Settle = settle });
         }
 
         /// <summary>The account has changed: the player goes on as `next` once all answers under way have come. `changed` replaces a password in memory.</summary>
@@ -105,7 +105,7 @@ namespace BlueMarble
             if (_login == null || _login.IsAwaiting || _login.RetryAtMs > nowMs) return;
             try
             {
-                JsonValue attempt = _login.Attempt(++_frame, nowMs, _slip, Calls.Version);
+                JsonValue attempt = _login.Attempt(++_frame, nowMs, _slip, Calls.Version, _version);
                 link.SendNow(_findsGateways ? attempt.With(NamedGateways.Push, true) : attempt);
             }
             catch (DeviceStoreException error)
@@ -121,7 +121,7 @@ namespace BlueMarble
         private void LoginAnswered(ServerFrame frame)
         {
             Login login = _login;
-            if (login == null) return;
+            if (login == null || login.WaitsAtDoor(frame.Id, frame.Outcome, NowMs + _doorPauseMs)) return;
             LoggedIn loggedIn = frame.Outcome.IsDone && !login.Proof.OpensNoSession ? new LoggedIn(frame.Outcome.Json) : null;
             if (loggedIn != null && !loggedIn.IsComplete) throw new FormatException("A gateway sent a log-in without its session.");
             if (frame.Outcome.PlaceInLine != null)
@@ -169,6 +169,7 @@ namespace BlueMarble
             _book.Home = loggedIn.Region;
             if (Realm != null && loggedIn.Realm != Realm) _book.FollowHome();
             Realm = loggedIn.Realm;
+            if (_doorLink != _link) ShowDoor(Door.Open);
             _isOver = false;
             _link.Proven(NowMs);
             State = ClientState.Ready;

@@ -58,6 +58,7 @@ namespace BlueMarble
             _clock = options.Clock ?? (() => watch.Elapsed.TotalMilliseconds);
             _jitter = options.Jitter ?? random.NextDouble;
             _openSocket = options.OpenSocket ?? (gateway => Platform.OpenSocket(gateway, checkCertificate));
+            _version = Door.CheckedVersion(options.Version);
             _findsGateways = options.FindGateways;
             _keepsCredentials = options.KeepCredentials;
             _limits = new Limits { DeadlineMs = options.DeadlineMs, UnavailableMs = options.UnavailableMs, WaitingMax = options.WaitingMax };
@@ -260,6 +261,11 @@ namespace BlueMarble
                 SentOn(value);
                 return;
             }
+            if (push == Door.Push)
+            {
+                HeardOfDoor(link, value);
+                return;
+            }
             if (push == RealmPush)
             {
                 Realm = Realm ?? value.AsString;
@@ -371,6 +377,8 @@ namespace BlueMarble
             TakeRenewed();
             if (LoggedIn != null && _login == null) _login = new Login(Proof.ByToken(LoggedIn.Token, _atOne), _limits);
             _dialer.Ended(link, goesElsewhere, NowMs);
+            // All players are sent out at the same moment, and nodes often restart during maintenance.
+            if (Door.Refusal != DoorRefusal.None) _dialer.Hurry(NowMs + RetryAfterMs * (0.5 + _jitter()));
         }
 
         private Action Refuse(Action<Outcome> settle, Outcome outcome)
