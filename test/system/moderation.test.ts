@@ -263,6 +263,44 @@ test('an appeal lifts the ban that it is about, and no later one', () => {
   assert.deepEqual(valueOf<Appeals>(group.query(0, 'moderation.appeals', { player: 2 })).appeals, []);
 });
 
+test('each change of the door is one change of the sanctions, and its repeat leaves the same door', () => {
+  const group = open();
+  const by = 'mara';
+  const start = { text: 'New lands', startsAtMs: null, expectedEndMs: null, by };
+  const made: readonly (readonly [string, object | null, string])[] = [
+    ['announce', { text: 'Fair', untilMs: 1, by }, 'bad-time'],
+    ['announce', { text: 'Fair', untilMs: null, by }, 'done'],
+    ['startMaintenance', { ...start, expectedEndMs: 1 }, 'bad-time'],
+    ['startMaintenance', start, 'done'],
+    ['startMaintenance', { ...start, startsAtMs: group.timeMs + HOUR_MS }, 'already-on'],
+    ['requireVersion', { version: 'latest', force: true, by }, 'bad-version'],
+    ['requireVersion', { version: '1.4', force: false, by }, 'unseen-version'],
+    ['requireVersion', { version: '1.4', force: true, by }, 'done'],
+    ['endAnnouncement', null, 'done'],
+    ['endMaintenance', null, 'done'],
+    ['allowAllVersions', null, 'done'],
+  ];
+  const door = (): unknown => valueOf(group.query(0, 'moderation.door'));
+  const first = door();
+  for (const [name, args, end] of made) {
+    const upTo = changes(group).at(-1)?.change;
+    assert.equal(reasonOf(group.serve(`moderation.${name}`, args)), end, name);
+    assert.equal(changes(group, upTo).length, end === 'done' ? 1 : 0, name);
+    const once = door();
+    group.serve(`moderation.${name}`, args);
+    assert.deepEqual(door(), once, name);
+  }
+  assert.deepEqual(door(), first);
+});
+
+test('the door remembers the latest versions that fit, and no text that is no version', () => {
+  const group = open();
+  for (let minor = 1; minor <= 100; minor++) group.serve('moderation.noteVersion', { version: `1.${minor}` });
+  group.serve('moderation.noteVersion', { version: '2.0 <b>' });
+  const { seenVersions } = valueOf<{ seenVersions: readonly string[] }>(group.query(0, 'moderation.door'));
+  assert.deepEqual([seenVersions[0], seenVersions.at(-1)], ['1.100', '1.61']);
+});
+
 test('each refusal that is declared was answered above, and no other', () => {
   for (const [call, answers] of [...answersOf(moderation, 'operator'), ...answersOf(moderation, 'player')]) {
     const reasons = groups.flatMap((group) => [...(group.reasons.get(call) ?? [])]);
