@@ -145,7 +145,7 @@ export function auditCommand(program: Command): void {
       'after',
       `
 It reads the audit logs of all machines. The world may run or not. If a part of the history is missing, it says so
-and exits with 1.
+and exits with 1. With a staff key, it asks a gateway, which records the look.
 
 Examples:
   bluemarble world audit item 77

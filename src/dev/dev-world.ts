@@ -14,6 +14,7 @@ import type { AuditLogWriter } from '../wire/staff/audit-log.ts';
 import { openFailedCalls } from '../adapters/node/files/failed-calls.ts';
 import { openIncidents } from '../adapters/node/files/incident-file.ts';
 import { overdueFile } from '../adapters/node/files/overdue-file.ts';
+import { answerOfSupervisor } from '../adapters/node/processes/control.ts';
 import { openIssuers } from '../adapters/issuers/open-issuers.ts';
 import { changeInPlace } from '../host/publish/publishing.ts';
 import type { WorldFile } from '../host/core/world-file.ts';
@@ -265,6 +266,7 @@ export class DevWorld {
       followUps: overdueFile(`${folder.path}/${plan.name}`, this.#logger),
       adopted: (later) => folder.adopt(later),
       issuers: this.#issuers,
+      askSupervisor: (question) => answerOfSupervisor(folder.path, question),
       showMail: ({ to, subject, code }) =>
         this.#o.printed?.(`Mail to ${to}: ${subject}${code === null ? '' : `: ${code}`}`),
       logger: this.#logger,

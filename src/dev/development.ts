@@ -26,6 +26,7 @@ import { DevFolder, devTopology, GATEWAY } from './dev-folder.ts';
 import { bagWarnings } from '../world/ledger/bag-changes.ts';
 import { delayedPlayers } from './delayed-players.ts';
 import { openDevConsole } from '../host/console/open-console.ts';
+import { answerRelayedQuestion, isRelayedQuestion } from '../host/console/relayed-desks.ts';
 import { type DevPage, openDevPage } from './dev-page.ts';
 import { type DevRealm, devRealms, missingRealms, plannedTopology, type WantedRealms } from './dev-realms.ts';
 import { DevWorld } from './dev-world.ts';
@@ -107,12 +108,26 @@ export class Development {
     this.#o = options;
   }
 
+  /** The world goes on, because no log has seen the question. */
+  #consoleFailed(cause: unknown): void {
+    this.#o.notify({
+      kind: 'warning',
+      text: `The console has failed: ${cause instanceof Error ? cause.stack : String(cause)}`,
+    });
+  }
+
   /** Resolves once players can come. Rejects with `StartError` for a file or a port that must be changed first. */
   async start(): Promise<void> {
     const { basePort, file, notify } = this.#o;
     await refuseTakenPorts(devTopology(basePort));
     const answer = async (question: unknown): Promise<unknown> =>
-      this.#page?.answer(question) ?? { kind: 'refused', sentence: 'The world is starting.' };
+      this.#page !== undefined && isRelayedQuestion(question)
+        ? answerRelayedQuestion(question, {
+            world: folder.world ?? notBegun(),
+            clock,
+            failed: (cause) => this.#consoleFailed(cause),
+          })
+        : (this.#page?.answer(question) ?? { kind: 'refused', sentence: 'The world is starting.' });
     const folder = await DevFolder.open({ ...this.#o, answer });
     this.#folder = folder;
     this.#open.push(() => folder.release());
@@ -124,7 +139,11 @@ export class Development {
       this.#open.push(await openNodeServer(world, node, folder.key, this.#o.ping));
     this.#page = await openDevPage(world, { kept: () => folder.world ?? notBegun(), clock });
     const page = this.#page;
-    const staff = await openDevConsole({ world: () => folder.world ?? notBegun(), clock, failed: this.#o.fail });
+    const staff = await openDevConsole({
+      world: () => folder.world ?? notBegun(),
+      clock,
+      failed: (cause) => this.#consoleFailed(cause),
+    });
     // Players hear from their nodes that they are to go, before the ports close.
     this.#open.push(
       () => page.close(),

@@ -2,6 +2,7 @@
 //
 // `cli/node.ts` calls it.
 import { cellOf, PARCEL_RESOLUTION } from '../adapters/earth/land.ts';
+import { answerOfSupervisor } from '../adapters/node/processes/control.ts';
 import { openIssuers } from '../adapters/issuers/open-issuers.ts';
 import { AuditHistoryFiles } from '../adapters/node/audit/audit-history.ts';
 import { hasLostAuditEnd, recordAuditEnds } from '../adapters/node/audit/audit-log-ends.ts';
@@ -91,6 +92,7 @@ export async function startNode(options: NodeOptions, parent: ParentLink | undef
     incarnations,
     secrets: openSecrets(proofs.key),
     ...outsidePorts(),
+    askSupervisor: folders.isSupervised ? (question) => answerOfSupervisor(worldFolder, question) : undefined,
     machine: machineOf(options, proofs),
     ...foldersOf({ folder: options.data, topology, logger }, plan, history),
     ...(await enginesOf({ topology, stock: setupOf(code.features)?.stock }, options, logger)),

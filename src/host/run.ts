@@ -35,6 +35,7 @@ import { type Findings, type Report, reportOf } from './status/report.ts';
 import { MachineKeeper } from './invites/machine-keeper.ts';
 import { withLost } from './repair/promoting.ts';
 import { RealmRestoreDesk } from './lost-sites/restore-desk.ts';
+import { answerRelayedQuestion, isRelayedQuestion } from './console/relayed-desks.ts';
 import { answerRelayed } from './staff/relay.ts';
 import { PollPace } from './status/poll-pace.ts';
 import { Show, type ShowOptions } from './status/show.ts';
@@ -244,6 +245,10 @@ export class Run {
 
   /** Answers an operator at the control socket, and callers from other machines. */
   async answer(question: unknown): Promise<unknown> {
+    if (isRelayedQuestion(question)) {
+      const failed = (cause: unknown): void => this.#consoleFailed(cause);
+      return answerRelayedQuestion(question, { world: this.#world, clock: this.#ports.clock, failed });
+    }
     this.#pace.alert();
     const part = await this.#backup.answer(question);
     if (part !== undefined) return part;
@@ -657,6 +662,10 @@ export class Run {
       if (!(cause instanceof StartError)) throw cause;
       this.#show.event(`there is no dashboard: ${cause.message}`);
     }
+  }
+
+  #consoleFailed(cause: unknown): void {
+    this.#show.event(`the console has failed: ${cause instanceof Error ? cause.stack : String(cause)}`);
   }
 
   #startNode(name: string, listener: ChildListener): Child {

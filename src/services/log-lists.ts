@@ -71,7 +71,7 @@ export function openOutsideCalls(
   setting: NodeSetting,
   options: Omit<OutsideCallsOptions, 'regions' | 'rows' | 'secrets' | 'logger'>,
 ): OutsideCalls {
-  const { secrets, logger } = setting.ports;
+  const { secrets, logger, askSupervisor } = setting.ports;
   const rows = new RowCalls({
     get topology() {
       return setting.topology;
@@ -90,6 +90,7 @@ export function openOutsideCalls(
     sanctionCalls: sanctionCalls(setting, options),
     logger,
     rows,
+    askSupervisor,
     get regions() {
       return setting.topology.regions;
     },

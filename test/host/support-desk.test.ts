@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { feature, holdings, t as type, table, takes, world as studioWorld } from 'bluemarble';
-import { storyIn } from '../../src/host/audit/audit-lines.ts';
+import { describeMove, storyIn } from '../../src/host/audit/audit-lines.ts';
 import { keepCode, remembered } from '../../src/host/core/kept-code.ts';
 import { readWorldFile } from '../../src/host/core/world-file.ts';
 import { dataTablesOf } from '../../src/host/page/data-tables.ts';
@@ -44,8 +44,8 @@ test("support sees a player's rank in each season, and their history with the ne
 
   const story = await ask({ kind: 'history', of: 'player', id: ann.player });
   assert.ok(story?.kind === 'history');
-  assert.deepEqual(story.lines[0]?.changes, [`5 × gems comes to player ${ann.player}`]);
-  assert.match(story.lines[0].cause, /^holdings.give by ole/);
+  assert.deepEqual(story.lines[0]?.moves.map(describeMove), [`5 × gems comes to player ${ann.player}`]);
+  assert.equal(story.lines[0].staff?.by, 'ole');
 
   const found = await ask({ kind: 'rows-about', player: ann.player });
   assert.ok(found?.kind === 'rows-about');
@@ -56,7 +56,7 @@ test("support sees a player's rank in each season, and their history with the ne
   );
 });
 
-test('a long history leaves the process free for other work, and says where it stops', async (t) => {
+test('a long history leaves the process free for other work, and its pages skip no line', async (t) => {
   const staffed = await StaffedWorld.open(t, []);
   const world = findWorld(staffed.folder) ?? assert.fail('the folder has a world');
   const node = join(staffed.folder, 'global-1');
@@ -79,15 +79,23 @@ test('a long history leaves the process free for other work, and says where it s
   const newest = await storyIn(staffed.folder, subject, {}, { lines: 3_000 });
   assert.deepEqual([newest.lines[0]?.order, newest.isCut], [3_001, true]);
 
-  const ask = async () => {
-    const story = await askDesk({ kind: 'history', of: 'player', id: 77 }, { world, clock: staffed.waitingClock });
+  const ask = async (page: { readonly beforeMs?: number } = {}) => {
+    const story = await askDesk(
+      { kind: 'history', of: 'player', id: 77, ...page },
+      { world, clock: staffed.waitingClock },
+    );
     return story.kind === 'history' ? story : assert.fail('the desk answers');
   };
   const story = await ask();
-  const read = () => readStory(subject, world, staffed.waitingClock);
+  const read = () => readStory(subject, { lines: 1 }, world, staffed.waitingClock);
   const [, , , , refused] = await Promise.all([read(), read(), read(), read(), read()]);
-  assert.deepEqual(story.lines[0]?.changes, ['6000 gold comes to player 77']);
-  assert.match(story.notes.join(), /Older lines weren't read. Run `bluemarble world audit player 77`/);
+  const pages = [story];
+  for (let beforeMs = story.nextMs; beforeMs !== undefined; beforeMs = pages.at(-1)?.nextMs)
+    pages.push(await ask({ beforeMs }));
+  assert.deepEqual(
+    pages.flatMap(({ lines }) => lines.map(({ order }) => order)),
+    Array.from({ length: 6_000 }, (_, at) => 6_000 - at),
+  );
   assert.match(refused.notes.join(), /4 other histories/);
   writeFileSync(fileOf(6_001), new Uint8Array([1, 0, 0, 0, 7]));
   assert.match((await ask()).notes.join(), /damaged/);

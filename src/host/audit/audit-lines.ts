@@ -123,6 +123,18 @@ export interface Story {
 export interface StoryLimit {
   /** Only this many of the newest lines about the subject are kept. */
   readonly lines: number;
+  /** Only earlier lines count. */
+  readonly beforeMs?: number | null;
+  /** These select calls of the staff log: by this person, and about this player. */
+  readonly by?: string | null;
+  readonly player?: number | null;
+}
+
+/** Returns whether the limit wants a line of this time, with this staff call. */
+export function isWithin({ beforeMs, by, player }: StoryLimit, atMs: number, staff?: StaffCall): boolean {
+  if (atMs >= (beforeMs ?? Infinity)) return false;
+  const isBy = (by ?? staff?.by) === staff?.by || by === staff?.confirmedBy;
+  return isBy && (player ?? staff?.player) === staff?.player;
 }
 
 const NO_LIMIT: StoryLimit = { lines: Infinity };
@@ -163,7 +175,9 @@ async function storyInCopies(
     isCut ||= found.isCut;
     spans.push(...found.spans);
   }
-  return { lines, staff: history.of(subject, lines), isCut, spans };
+  const staff = history.of(subject, lines).filter((call) => isWithin(limit, call.atMs, call));
+  if (subject.id !== 0 || staff.length <= limit.lines) return { lines, staff, isCut, spans };
+  return { lines, staff: staff.slice(-limit.lines), isCut: true, spans };
 }
 
 interface CopySearch {
@@ -184,7 +198,8 @@ async function storyInCopy(
   const read = new ReadSpans(group, Math.max(0, files[0]?.place ?? 0));
   for await (const page of auditPages(files, search)) {
     read.note(page);
-    for (const line of storyOf(subject, history.reading(page.map((each) => ({ group, ...each }))))) lines.push(line);
+    for (const line of storyOf(subject, history.reading(page.map((each) => ({ group, ...each })))))
+      if (isWithin(limit, line.atMs)) lines.push(line);
     if (lines.length <= limit.lines) continue;
     lines.splice(0, lines.length - limit.lines);
     isCut = true;

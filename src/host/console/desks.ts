@@ -1,13 +1,12 @@
 // Lists the console's desks, and gives each question to its own.
 //
-// `open-console.ts` asks, once a gateway has confirmed who is signed in.
+// `console-service.ts` and `relayed-desks.ts` ask, once a gateway has confirmed who is signed in.
 import { consoleRefusal } from '../../wire/console/session.ts';
 import { isObject } from '../../wire/json-checks.ts';
 import { approvalsDesks } from './approvals-desk.ts';
 import { callDesks } from './call-desk.ts';
 import type { Desk, Visit } from './desk.ts';
 import { historyDesks } from './history-desk.ts';
-import { reportDesks } from './report-desk.ts';
 import { rowDesks } from './row-desk.ts';
 import { staffLogDesks } from './staff-log-desk.ts';
 import { supportDesks } from './support-desk.ts';
@@ -17,7 +16,6 @@ export const DESKS: readonly Desk[] = [
   ...approvalsDesks,
   ...callDesks,
   ...historyDesks,
-  ...reportDesks,
   ...rowDesks,
   ...staffLogDesks,
   ...supportDesks,

@@ -2,35 +2,29 @@
 //
 // It comes from files that no gateway decides about. So a gateway allows the look first, and records whom it's about.
 import { t } from '../../wire/columns.ts';
+import type { HistoryLine } from '../../wire/console/player-questions.ts';
 import { HISTORY, playersOfHistory } from '../../wire/staff/gateway-questions.ts';
-import type { HistoryLine } from '../../wire/staff/support-questions.ts';
-import { staffLine } from '../audit/staff-history.ts';
-import { type AuditLineWithStaff, causeOf, changesOf } from '../staff/audit.ts';
-import { readStory } from '../staff/limited-story.ts';
+import type { AuditLineWithStaff } from '../audit/staff-lines.ts';
+import { PAGE_LINES_MAX, readStory } from '../staff/limited-story.ts';
 import { allowLook, type Desk, desk, lookReason } from './desk.ts';
-
-/** `bluemarble world audit` shows the older ones. */
-const LINES_MAX = 100;
 
 const history = desk(
   'history',
-  { of: t.word('player', 'item'), id: t.int(1), why: lookReason },
-  async ({ of, id, why }, visit) => {
+  { of: t.word('player', 'item'), id: t.int(1), beforeMs: t.int.optional, why: lookReason },
+  async ({ of, id, beforeMs, why }, visit) => {
     const barred = await allowLook(visit, { right: HISTORY });
     if (barred !== undefined) return barred;
-    const { told, notes } = await readStory({ kind: of, id }, visit.world, visit.clock);
-    const shown = told.slice(-LINES_MAX);
-    const unnoted = await allowLook(visit, { right: HISTORY, players: playersOfHistory({ of, id }, shown), why });
-    return unnoted ?? { kind: 'history', lines: shown.map(lineOf).toReversed(), count: told.length, notes };
+    const page = await readStory({ kind: of, id }, { lines: PAGE_LINES_MAX, beforeMs }, visit.world, visit.clock);
+    // Only the staff log says who has looked at a player.
+    const lines = page.lines.filter(({ staff }) => staff?.staffCall !== 0).map(lineOf);
+    const unnoted = await allowLook(visit, { right: HISTORY, players: playersOfHistory({ of, id }, lines), why });
+    return unnoted ?? { kind: 'history', ...page, lines };
   },
 );
 
 export const historyDesks: readonly Desk[] = [history];
 
 function lineOf(line: AuditLineWithStaff): HistoryLine {
-  const { atMs, staff, call, player, moves, facts = [], group: log, order } = line;
-  const changes = changesOf(line);
-  // The page shows the time by itself.
-  const cause = staff === undefined || changes.length > 0 ? causeOf(line) : staffLine(staff).replace(/^\S+\s+/, '');
-  return { atMs, cause, changes, call, player, moves, facts, log, order, ...(staff && { staff }) };
+  const { group: log, order, atMs, call, player, commandId, moves, facts = [], staff } = line;
+  return { log, order, atMs, call, player, commandId, moves, facts, ...(staff && { staff }) };
 }

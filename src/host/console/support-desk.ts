@@ -4,11 +4,9 @@
 import { t } from '../../wire/columns.ts';
 import type { AnswerTo } from '../../wire/console/questions.ts';
 import { FIND_PERSONAL, type PersonalPlace } from '../../wire/personal.ts';
-import { PLAYERS_MAX } from '../../wire/staff/staff-calls.ts';
 import type { ShownRow } from '../../wire/staff/support-questions.ts';
 import { studioFeatures } from '../../world/core/stock-mark.ts';
 import { callWorld } from '../staff/calls.ts';
-import { namesOf } from '../staff/cases.ts';
 import { findPlayers } from '../staff/find-player.ts';
 import type { ArgsOf } from '../staff/operator-calls.ts';
 import { nameInRegion } from '../staff/same-rows.ts';
@@ -32,14 +30,8 @@ const player = desk('player', { text: t.text(SEARCH_MAX), why: lookReason }, asy
   return { kind: 'player', shown: await lookAt(world, first, why, clock) };
 });
 
-const names = desk('names', { players: t.list(t.player, 10 * PLAYERS_MAX) }, async ({ players }, visit) => {
-  const found = await namesOf(visit.world, players, visit);
-  return { kind: 'names', names: [...found].map(([each, name]) => ({ player: each, name })) };
-});
-
 export const supportDesks: readonly Desk[] = [
   player,
-  names,
   desk('rows-about', { player: t.player, why: lookReason }, rowsAbout),
 ];
 

@@ -28,6 +28,10 @@ import { playerMeant } from './find-player.ts';
 import { plainText, printResult } from '../core/lines.ts';
 import { LOOKS, STAFF_CALLS } from '../../wire/staff/staff-records.ts';
 import { madeBy, type StaffCall, StaffHistory, staffLine } from '../audit/staff-history.ts';
+import { type AuditLineWithStaff, lineOfCall } from '../audit/staff-lines.ts';
+import { worldIn } from './calls.ts';
+import { storyAtGateway } from './gateway-story.ts';
+import { staffKey } from '../../adapters/node/keys/staff-key.ts';
 import { operatedWorld } from '../machines/operators-folder.ts';
 import { findWorld, type World } from '../core/world-folder.ts';
 import { TOPOLOGY_CHANGES } from '../../wire/topology/topology-calls.ts';
@@ -48,10 +52,7 @@ const IDS_SHOWN_MAX = 4;
 /** Labels for entries caused by a timer, or by another log's event that names no command. */
 const BY_ITSELF: Readonly<Record<string, string>> = { time: 'by time', '': 'by an event' };
 
-/** An audit line, with the staff call that caused it. */
-export interface AuditLineWithStaff extends GroupAuditLine {
-  readonly staff?: StaffCall;
-}
+export type { AuditLineWithStaff };
 
 export interface AuditRequest {
   readonly kind: Subject['kind'] | 'bag';
@@ -65,6 +66,7 @@ export async function showAudit(
   ports: CommandPorts,
 ): Promise<number> {
   const { terminal } = ports;
+  if (staffKey() !== undefined) return showWithKey({ kind, of }, { folder, isJson }, ports);
   const world = findWorld(folder);
   const others = await openOthers(folder);
   if (others === undefined && world === undefined) {
@@ -78,13 +80,37 @@ export async function showAudit(
     { folder, others, topology: world?.topology ?? others?.topology, clock: ports.clock, progress: terminal.note },
     terminal,
   );
-  const none = `The audit log has nothing about ${kind}${subject.id === 0 ? '' : ` ${subject.id}`}.`;
-  const isWhole = missing.length + silent.length === 0;
-  printResult(terminal, isJson, told, told.length === 0 && isWhole ? [none] : told.map(textOf));
+  printStory(told, { kind, id: subject.id, isWhole: missing.length + silent.length === 0, isJson }, terminal);
   const last = told.findLast(({ moves }) => moves.length > 0);
   if (last !== undefined && !isJson)
     terminal.note(`To run a call again, name its log and entry: \`bluemarble replay ${last.group}:${last.order}\`.\n`);
   return reportMissing({ silent, missing, expected }, terminal);
+}
+
+/** A person with a staff key has no files to read, so a gateway's supervisor reads them. */
+async function showWithKey(
+  request: AuditRequest,
+  { folder, isJson }: AskOptions,
+  ports: CommandPorts,
+): Promise<number> {
+  const world = worldIn(folder, ports.terminal);
+  const subject = await subjectOf(request, world, ports);
+  if (typeof subject === 'number') return subject;
+  const story = world && (await storyAtGateway(subject, world, ports));
+  if (story === undefined) return EXIT_NOT_DONE;
+  const { lines, notes, isWhole } = story;
+  printStory(lines, { kind: request.kind, id: subject.id, isWhole, isJson }, ports.terminal);
+  for (const note of notes) ports.terminal.note(`${plainText(note)}\n`);
+  return isWhole ? 0 : EXIT_NOT_DONE;
+}
+
+function printStory(
+  told: readonly AuditLineWithStaff[],
+  o: { readonly kind: string; readonly id: number; readonly isWhole: boolean; readonly isJson: boolean },
+  terminal: Terminal,
+): void {
+  const none = `The audit log has nothing about ${o.kind}${o.id === 0 ? '' : ` ${o.id}`}.`;
+  printResult(terminal, o.isJson, told, told.length === 0 && o.isWhole ? [none] : told.map(textOf));
 }
 
 /** Prints what a history lacks, and returns the exit code. */
@@ -178,20 +204,7 @@ export function withStaff(
     shown.add(call);
     return { ...line, staff: call };
   });
-  const others = staff
-    .filter((call) => !shown.has(call))
-    .map((call): AuditLineWithStaff => {
-      return {
-        group: '',
-        order: 0,
-        atMs: call.atMs,
-        call: call.call,
-        player: 0,
-        commandId: call.command,
-        moves: [],
-        staff: call,
-      };
-    });
+  const others = staff.filter((call) => !shown.has(call)).map(lineOfCall);
   return [...told, ...others].toSorted((one, other) => one.atMs - other.atMs);
 }
 
@@ -286,7 +299,7 @@ export function textOf(line: AuditLineWithStaff): string {
 }
 
 /** Names the call of a line, and who made it. */
-export function causeOf({ call, player, commandId, staff }: AuditLineWithStaff): string {
+function causeOf({ call, player, commandId, staff }: AuditLineWithStaff): string {
   if (staff !== undefined) return madeBy(staff);
   const by = BY_ITSELF[call] ?? `${call}${player === 0 ? '' : ` by player ${player}`}`;
   const ids = commandId === '' ? [] : commandId.split(' ');
@@ -295,6 +308,6 @@ export function causeOf({ call, player, commandId, staff }: AuditLineWithStaff):
 }
 
 /** Describes each move of a line, and each change of properties. */
-export function changesOf({ moves, facts = [] }: AuditLineWithStaff): readonly string[] {
+function changesOf({ moves, facts = [] }: AuditLineWithStaff): readonly string[] {
   return [...moves.map(describeMove), ...facts.map((fact) => plainText(describeProps(fact)))];
 }

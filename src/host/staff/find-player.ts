@@ -1,9 +1,10 @@
-// Finds players by their number, log-in name, name in the game, or ID at another service.
+// Finds players by their number, log-in name, name in the game, address, or ID at another service.
 //
 // Every command that acts on a player uses it. If a text matches two players, the command lists both and does nothing.
 // `#12` always means player 12, because no name contains `#`.
 import type { Clock } from '../../runtime/ports.ts';
 import { CHARACTERS_OF } from '../../wire/accounts/character-calls.ts';
+import { readAddress } from '../../wire/accounts/email.ts';
 import { bagNumberIn } from '../../wire/economy/bags.ts';
 import type { FoundPlayer } from '../../wire/staff/support-questions.ts';
 import { isInRanges } from '../../system/account-numbers.ts';
@@ -40,18 +41,23 @@ export async function findPlayers(
     refused?.(sentenceOf('The look-up', '', outcome));
     return undefined;
   };
-  const [byLogIn, byName, byService] = await Promise.all([
+  const address = readAddress(text);
+  const [byLogIn, byName, byService, byAddress] = await Promise.all([
     ask('accounts.find', { text, players: numbers }),
     ask('names.find', { name: text, players: [] }),
     ask('proofs.find', { subject: text }),
+    address === undefined || address === text ? [] : ask('proofs.find', { subject: address }),
   ]);
-  if (byLogIn === undefined || byName === undefined || byService === undefined) return undefined;
+  if (byLogIn === undefined || byName === undefined || byService === undefined || byAddress === undefined)
+    return undefined;
   // A removed guest has no account, but their number stays in its range.
   const unknown = numbers.filter((each) => !byLogIn.some(({ player }) => player === each));
   const ranges = unknown.length === 0 ? [] : await ask('accounts.ranges', { from: 1 });
   if (ranges === undefined) return undefined;
   const removed = unknown.filter((each) => isInRanges(each, ranges));
-  const players = [...new Set([...[...byLogIn, ...byName].map(({ player }) => player), ...byService, ...removed])];
+  const players = [
+    ...new Set([...[...byLogIn, ...byName].map(({ player }) => player), ...byService, ...byAddress, ...removed]),
+  ];
   if (players.length === 0) return [];
   const [logIns, names] = await Promise.all([
     ask('accounts.find', { text: '', players }),

@@ -46,7 +46,7 @@ import type {
   RealmClosing,
   UNREACHED_LOGS,
 } from '../../wire/staff/sanction-calls.ts';
-import type { LOOK, LookRequest, StaffPerson, WHO_AM_I } from '../../wire/staff/gateway-questions.ts';
+import type { DESK, LOOK, LookRequest, StaffPerson, WHO_AM_I } from '../../wire/staff/gateway-questions.ts';
 import type { Amounts } from '../../wire/staff/moved-goods.ts';
 
 /** Bytes travel as base64url. */
@@ -120,6 +120,7 @@ interface OtherCalls {
   readonly 'undo.giveBack': WithStacks<'giveBack'>;
   readonly 'undo.take': WithStacks<'take'>;
   readonly [WHO_AM_I]: Typed<null, StaffPerson>;
+  readonly [DESK]: { readonly args: object; readonly value: unknown };
   readonly [LOOK]: Typed<LookRequest, null>;
   readonly [FIND_PERSONAL]: TypesOf<typeof findPersonal>;
   readonly [FIND_PLAYED]: TypesOf<typeof findPlayed>;

@@ -6,6 +6,7 @@
 // - `global-node.ts` runs groups, the logs that Raft replicates.
 // - `region-node.ts` runs copies of regions, and the gateway for players.
 // - `combined-node.ts` runs both in one process.
+import type { RelayedQuestion } from '../../wire/staff/gateway-questions.ts';
 import type { Mail } from '../../wire/accounts/email.ts';
 import type { NodeId } from '../../base/id.ts';
 import type { LimitQuery } from '../../base/query-runner.ts';
@@ -184,6 +185,8 @@ export interface NodePorts {
   readonly cache?: Cache | undefined;
   /** Verifies the ID tokens by which players log in. Without it, no issuer can be reached. */
   readonly issuers?: Issuers | undefined;
+  /** Passes a person's question to this machine's supervisor. It returns `undefined` if that doesn't answer. */
+  readonly askSupervisor?: ((question: RelayedQuestion) => Promise<unknown>) | undefined;
   /** Gets the world's mails in place of the studio's mailer, as in `dev` and in tests. */
   readonly showMail?: ((mail: Mail) => void) | undefined;
   /** Runs the studio's effects. Without it, each effect ends as `uncertain` at once. */

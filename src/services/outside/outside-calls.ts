@@ -54,7 +54,7 @@ import { explained, faultIn, refused, whyNot } from './refusals.ts';
 import { withSanctionSpan } from './sanction-spans.ts';
 import { readKey, type ServiceKey } from './service-key.ts';
 import { StaffCalls, type StaffCallsOptions } from './staff-calls.ts';
-import { StaffQuestions } from './staff-questions.ts';
+import { type AskingPerson, type AskSupervisor, StaffQuestions } from './staff-questions.ts';
 import { APPROVE, WaitingGuard } from './waiting-guard.ts';
 import { followConfirmed, followRow, type Hop, withZoneNamed } from './zone-hops.ts';
 import type { Salts } from '../topology/salts.ts';
@@ -117,6 +117,7 @@ export interface OutsideCallsOptions {
   readonly profiles?: Pick<GatewayParts['profiles'], 'of'>;
   /** Calls that logs answer by themselves. */
   readonly rows?: RowCalls;
+  readonly askSupervisor?: AskSupervisor | undefined;
 }
 
 /** A call that its log can take. */
@@ -131,14 +132,9 @@ interface Prepared {
 }
 
 /** A person, or a program with a key that can be revoked. */
-interface StaffCaller {
-  readonly by: string;
+interface StaffCaller extends AskingPerson {
   /** Among whose calls an id is looked for. */
   readonly scope: string;
-  /** 0 for somebody who has the world's key. */
-  readonly keyNumber: number;
-  /** The person calls from the console, which does nothing to servers. */
-  readonly isInConsole?: boolean;
 }
 
 export class OutsideCalls {
@@ -162,6 +158,7 @@ export class OutsideCalls {
     this.#looks = new Looks(options);
     this.#questions = new StaffQuestions({
       looks: this.#looks,
+      askSupervisor: options.askSupervisor,
       barred: (caller, call, role) => this.#refusalOf(caller, { call, role, isForPeople: true }),
       people: () => this.#stockQuery('staff.callers', { programs: false }),
     });

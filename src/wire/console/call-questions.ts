@@ -5,6 +5,7 @@ import type { Stacks } from '../economy/goods.ts';
 import type { Form } from '../schema.ts';
 import type { StaffAnswer } from '../staff/outside-call.ts';
 import type { LeastRole } from '../staff/staff-calls.ts';
+import type { StoryPage } from './story-page.ts';
 
 /** A call that the person may make. */
 export interface OfferedCall {
@@ -79,6 +80,8 @@ export interface StaffLogLine {
   readonly state: string;
   /** Why it was refused. */
   readonly reason: string;
+  /** Its command in the audit log. It's empty if the call was sent to no log. */
+  readonly command: string;
   /** 0 if it names none. */
   readonly player: number;
 }
@@ -102,14 +105,14 @@ export interface CallQuestions {
     readonly asks: { readonly after?: number };
     readonly answer: { readonly kind: 'waiting'; readonly calls: readonly AwaitedCall[] };
   };
-  /** A page has the newest lines before `beforeMs`. `nextMs` begins the next one. `notes` say what couldn't be read. */
+  /** A page has about `max` lines before `beforeMs`, and 100 unless it's given. `by` also finds a second person. */
   readonly 'staff-log': {
-    readonly asks: { readonly by?: string; readonly player?: number; readonly beforeMs?: number };
-    readonly answer: {
-      readonly kind: 'staff-log';
-      readonly lines: readonly StaffLogLine[];
-      readonly nextMs?: number;
-      readonly notes: readonly string[];
+    readonly asks: {
+      readonly by?: string;
+      readonly player?: number;
+      readonly beforeMs?: number;
+      readonly max?: number;
     };
+    readonly answer: { readonly kind: 'staff-log' } & StoryPage<StaffLogLine>;
   };
 }

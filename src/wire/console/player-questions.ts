@@ -1,8 +1,11 @@
-// Describes the console's questions about players: who they are, what they did, and what others reported.
+// Describes the console's questions about players: who they are, what they did, and which rows speak of them.
 //
-// `host/console/support-desk.ts`, `history-desk.ts` and `report-desk.ts` answer them.
+// `host/console/support-desk.ts`, `history-desk.ts` and `row-desk.ts` answer them.
 import type { RowValues } from '../personal.ts';
-import type { ListedPlayer, ShownRow, SupportAnswer } from '../staff/support-questions.ts';
+import type { Fact, Move } from '../staff/audit-log.ts';
+import type { ShownRow, SupportAnswer } from '../staff/support-questions.ts';
+import type { StaffLogLine } from './call-questions.ts';
+import type { StoryPage } from './story-page.ts';
 
 type Answer<Kind extends SupportAnswer['kind']> = Extract<SupportAnswer, { readonly kind: Kind }>;
 
@@ -11,17 +14,31 @@ interface Reason {
   readonly why?: string;
 }
 
+/** What one command, timer or event did to a player's goods or to an item. */
+export interface HistoryLine {
+  /** These name the entry for `bluemarble replay`. They are empty and 0 for a staff call that moved nothing. */
+  readonly log: string;
+  readonly order: number;
+  readonly atMs: number;
+  /** `feature.call`, `time` for a timer, or empty for an event. */
+  readonly call: string;
+  /** The player who made the call, or 0. */
+  readonly player: number;
+  readonly commandId: string;
+  readonly moves: readonly Move[];
+  /** The changed properties of items. */
+  readonly facts: readonly Fact[];
+  /** The staff call that caused it. */
+  readonly staff?: StaffLogLine;
+}
+
 export interface PlayerQuestions {
   /** `text` is any name of a player, an address, or `#12`. */
   readonly player: { readonly asks: { readonly text: string } & Reason; readonly answer: Answer<'player'> };
-  /** Players without a name are left out. */
-  readonly names: {
-    readonly asks: { readonly players: readonly number[] };
-    readonly answer: { readonly kind: 'names'; readonly names: readonly ListedPlayer[] };
-  };
+  /** A page has up to 1,000 lines before `beforeMs`. */
   readonly history: {
-    readonly asks: { readonly of: 'player' | 'item'; readonly id: number } & Reason;
-    readonly answer: Answer<'history'>;
+    readonly asks: { readonly of: 'player' | 'item'; readonly id: number; readonly beforeMs?: number } & Reason;
+    readonly answer: { readonly kind: 'history' } & StoryPage<HistoryLine>;
   };
   readonly 'rows-about': {
     readonly asks: { readonly player: number } & Reason;
@@ -33,6 +50,4 @@ export interface PlayerQuestions {
     readonly asks: { readonly row: ShownRow; readonly set: RowValues; readonly why: string; readonly id: string };
     readonly answer: Answer<'staff-call'>;
   };
-  readonly reports: { readonly asks: unknown; readonly answer: Answer<'reports'> };
-  readonly case: { readonly asks: { readonly case: number }; readonly answer: Answer<'case'> };
 }

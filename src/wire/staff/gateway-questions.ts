@@ -11,6 +11,8 @@ import { PLAYERS_MAX, type StaffRole } from './staff-calls.ts';
 export const WHO_AM_I = '$me';
 /** Allows and records a look at data that no log has, such as an audit log's files. */
 export const LOOK = '$look';
+/** Takes one of the console's questions, and returns the answer of the gateway's supervisor. */
+export const DESK = '$desk';
 /** These name rows of the table of roles. */
 export const HISTORY = '$history';
 export const STAFF_LOG = '$staff-log';
@@ -25,6 +27,14 @@ export interface StaffPerson {
     readonly itemsADay: number;
     readonly itemsToday: number;
   };
+}
+
+/** What a gateway sends its supervisor for `DESK`, once it has checked the key. */
+export interface RelayedQuestion {
+  readonly kind: typeof DESK;
+  readonly person: StaffPerson;
+  readonly keyNumber: number;
+  readonly question: unknown;
 }
 
 const look = {

@@ -27,6 +27,11 @@ export function withoutSecrets(args: string, why: string): { readonly args: stri
   };
 }
 
+/** Leaves out the digests of reset codes, from which a reader could find a code that still works. */
+export function withoutCodes(args: string): string {
+  return args.replaceAll(SECRET, (field) => (field.startsWith('"code"') ? '"code":""' : field));
+}
+
 /** The player doesn't see the arguments of a call that acted on other players, too. */
 export function readableCall(row: Row, player: number): Row {
   const { args, why } = withoutSecrets(String(row['shownArgs']), String(row['why']));

@@ -66,7 +66,12 @@ test('support and a lead work in the console under their own names', async (t) =
     assert.equal(found.kind === 'player' && found.shown?.player, ann.player);
     const story = await mara.ask({ kind: 'history', of: 'player', id: ann.player, why: 'ticket 2' });
     assert.ok(story.kind === 'history');
-    assert.ok(story.lines.some(({ cause, moves }) => cause.includes('by mara and lea') && moves.length === 1));
+    assert.ok(
+      story.lines.some(
+        ({ staff: made, moves }) => made?.by === 'mara' && made.confirmedBy === 'lea' && moves.length === 1,
+      ),
+    );
+    assert.ok(story.lines.every(({ call: name }) => name !== 'who'));
     staffed.moment();
     const barred = await mara.ask({ kind: 'staff-log' });
     assert.equal(barred.kind === 'refused' && barred.reason, 'not-allowed');

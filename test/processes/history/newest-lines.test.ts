@@ -53,7 +53,7 @@ test('a history has the newest call, or says which nodes keep it from knowing', 
     const ended = Promise.all([text(audit.stdout), once(audit, 'exit')]);
     const [note, page] = await Promise.all([
       once(audit.stderr, 'data'),
-      readStory({ kind: 'player', id: 1 }, found, systemClock),
+      readStory({ kind: 'player', id: 1 }, { lines: 100 }, found, systemClock),
     ]).finally(() => signal('SIGCONT'));
     assert.match(String(note), /This command waits/);
     assert.match(JSON.stringify(page), MAY_LACK);

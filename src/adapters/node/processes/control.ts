@@ -112,6 +112,12 @@ export async function askControl(
   });
 }
 
+/** Returns the supervisor's answer, or `undefined` if there is none. */
+export async function answerOfSupervisor(folder: string, question: object): Promise<unknown> {
+  const reply = await askControl(folder, question);
+  return reply.kind === 'answered' ? reply.answer : undefined;
+}
+
 function serveOne(link: Socket, answer: (question: unknown) => Promise<unknown>): void {
   // A link that breaks has nobody left to tell.
   link.on('error', () => link.destroy());
