@@ -25,7 +25,9 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   adapters: ['base', 'wire', 'runtime'],
   client: ['base', 'wire', 'presets'],
   react: ['base', 'client'],
-  dashboard: ['base', 'wire', 'client'],
+  forms: ['base', 'wire'],
+  dashboard: ['base', 'wire', 'client', 'forms'],
+  console: ['base', 'wire', 'forms'],
   verify: ['base'],
   crowd: PARTS,
   codegen: ['base', 'wire'],
@@ -240,7 +242,7 @@ function restrictImports(
     patterns.push({ group: ['**/runtime/*', '!**/ports.ts'], message: 'Adapters know the ports alone.' });
   }
   if (room !== 'adapters' && room !== 'cli' && room !== 'vite') {
-    const outside = room === 'dashboard' || room === 'react' ? '^node:' : '^[^.]';
+    const outside = ['dashboard', 'console', 'react'].includes(room) ? '^node:' : '^[^.]';
     patterns.push({ regex: outside, message: 'Only adapters and cli reach outside: ask through a port.' });
   }
   return { files, rules: { 'eslint/no-restricted-imports': ['error', { patterns }] } };

@@ -58,8 +58,8 @@ export const SUBJECTS: Readonly<Record<string, readonly string[]>> = {
   client: ['src/client/', 'src/react/', 'src/wire/', '/live-', '/watched/', 'clients/vectors/'],
   code: ['/code/', '/hangs/', 'hanging', 'watchdog', 'stray-faults', 'world-file'],
   csharp: ['clients/csharp/', 'clients/cpp/', 'clients/vectors/', '/codegen/', 'src/host/types/', 'types-command'],
-  console: ['/console/', 'console-', 'page-replies'],
-  dashboard: ['/dashboard/', '/page/', 'page-server', 'monitoring', '/status/'],
+  console: ['/console/', '/forms/', 'console-', 'page-replies'],
+  dashboard: ['/dashboard/', '/forms/', '/page/', 'page-server', 'monitoring', '/status/'],
   deploy: ['deploy', '/ship'],
   dev: ['/dev', '/vite/', 'twin'],
   engines: [

@@ -1,34 +1,45 @@
-// Builds the page that shows the world: one script, one style sheet and the frame that they hang in.
+// Builds the dashboard and the console. Each has one script, one style sheet and an HTML frame.
 //
 // `launch.cjs` calls it in a clone when a source is newer than what was built, npm when it installs from git, and
-// `pack.ts` for the package. What it makes is served by `src/adapters/node/http/page-server.ts`.
-import { cpSync, existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
+// `pack.ts` for the package. The servers in `src/adapters/node/http` serve the files.
+import { cpSync, existsSync, globSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { rolldown } from 'rolldown';
 
 const ROOT: string = join(import.meta.dirname, '..');
-const SOURCES: string = join(ROOT, 'src/dashboard');
-const FOLDER: string = join(ROOT, 'dist/dashboard');
+const PAGES: readonly string[] = ['dashboard', 'console'];
 
-/** Puts the page into a folder, as a whole or not at all. */
-export async function buildPage(folder: string): Promise<void> {
+/** Puts each page into a folder of its name, inside this one. */
+export async function buildPages(folder: string): Promise<void> {
+  await Promise.all(PAGES.map((page) => buildPage(join(ROOT, 'src', page), join(folder, page))));
+}
+
+/** Puts a page into a folder, as a whole or not at all. */
+async function buildPage(sources: string, folder: string): Promise<void> {
   const draft = `${folder}.${process.pid}.draft`;
   mkdirSync(draft, { recursive: true });
   try {
     const bundle = await rolldown({
-      input: join(SOURCES, 'main.tsx'),
+      input: join(sources, 'main.tsx'),
       platform: 'browser',
-      tsconfig: join(SOURCES, 'tsconfig.json'),
+      tsconfig: join(sources, 'tsconfig.json'),
     });
     await bundle.write({ file: join(draft, 'main.js'), format: 'esm', minify: true });
     await bundle.close();
-    for (const name of ['index.html', 'style.css']) cpSync(join(SOURCES, name), join(draft, name));
+    cpSync(join(sources, 'index.html'), join(draft, 'index.html'));
+    writeFileSync(join(draft, 'style.css'), stylesIn(sources));
     mkdirSync(dirname(folder), { recursive: true });
     rmSync(folder, { recursive: true, force: true });
     moveInto(draft, folder);
   } finally {
     rmSync(draft, { recursive: true, force: true });
   }
+}
+
+/** Joins a page's style sheets. `style.css` comes first, so that those of subfolders can override it. */
+function stylesIn(sources: string): string {
+  const files = ['style.css', ...globSync('*/**/*.css', { cwd: sources }).toSorted()];
+  return files.map((file) => readFileSync(join(sources, file), 'utf8')).join('');
 }
 
 /** Where another process has built the same meanwhile, its page is as good. */
@@ -40,4 +51,4 @@ function moveInto(draft: string, folder: string): void {
   }
 }
 
-if (import.meta.main) await buildPage(process.argv[2] ?? FOLDER);
+if (import.meta.main) await buildPages(process.argv[2] ?? join(ROOT, 'dist'));

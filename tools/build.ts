@@ -1,10 +1,10 @@
-// Builds all that the package has and the sources do not: the program, its types, and the page that shows the world.
+// Builds all that the package has and the sources do not: the program, its types, the dashboard and the console.
 //
 // npm calls it when it installs from git, and `pack.ts` for the archive.
 import { spawnSync } from 'node:child_process';
 import { copyFileSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { buildPage } from './build-page.ts';
+import { buildPages } from './build-page.ts';
 import { buildProgram, exported } from './build-program.ts';
 import { unlinkUnpublished } from './published-documents.ts';
 import { publishedManifest } from './published-manifest.ts';
@@ -14,7 +14,7 @@ const RELATIVE_IMPORT = /\b(?:from |import[ (])["'](\.\.?\/[^"']+)\.[jt]s["']/g;
 
 /** Throws when a step fails. */
 export async function buildAll(folder: string): Promise<void> {
-  await Promise.all([buildProgram(folder), buildPage(join(folder, 'dashboard'))]);
+  await Promise.all([buildProgram(folder), buildPages(folder)]);
   const compiler = join(ROOT, 'node_modules/typescript/bin/tsc');
   // The checks of the tree find wrong types. To look for them here, too, would take most of the build.
   const words = [compiler, '-p', join(ROOT, 'tsconfig.build.json'), '--outDir', folder, '--noCheck'];

@@ -23,7 +23,7 @@ const ENTRIES = ['src/cli/node.ts', 'src/host/up.ts', 'src/crowd/crowd.ts'];
 const PAGE = {
   tool: 'tools/build-page.ts',
   built: 'dist/dashboard/main.js',
-  sources: ['src/dashboard', 'src/client', 'src/wire', 'src/base', 'package-lock.json'],
+  sources: ['src/dashboard', 'src/console', 'src/forms', 'src/client', 'src/wire', 'src/base', 'package-lock.json'],
 };
 const PROGRAM = {
   tool: 'tools/build-program.ts',
@@ -49,7 +49,7 @@ function launch(words) {
     installWhenNeeded();
     linkCommand();
     if (!build(PAGE, node))
-      finder.say('the page that shows the world in a browser could not be built; all else works.');
+      finder.say('the dashboard and the console could not be built; all else works.');
     if (target.isBuilt && build(PROGRAM, node)) {
       newNode.runProgram(node, path.join(ROOT, PROGRAM.built), target.words, COMPILED);
       return;

@@ -4,8 +4,8 @@ import { useState } from 'preact/hooks';
 import type { Place } from '../wire/calls/calls.ts';
 import type { Form } from '../wire/schema.ts';
 import type { CallFacts } from '../wire/page/watch.ts';
-import { type Field, fieldsOf, hintOf, orSentence, type Typed, valueOf } from './forms.ts';
-import { areStacks, isSpan } from './typed-values.ts';
+import { type Field, fieldsOf, hintOf, orSentence, type Typed, valueOf } from '../forms/fields.ts';
+import { areStacks, isSpan } from '../forms/typed-values.ts';
 
 export interface AskProps {
   readonly calls: readonly CallFacts[];

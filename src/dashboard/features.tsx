@@ -6,7 +6,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { type Outcome, rejected } from '../base/errors.ts';
 import type { ShownCall, ShownFeature, ShownTable } from '../wire/calls/world-description.ts';
 import { Input, typedIn } from './ask.tsx';
-import { fieldsOf, orSentence, valueOf } from './forms.ts';
+import { fieldsOf, orSentence, valueOf } from '../forms/fields.ts';
 import {
   type DataTables,
   countText,

@@ -8,7 +8,7 @@ import type { Point } from '../base/tile-grid.ts';
 import type { Place } from '../wire/calls/calls.ts';
 import type { SeenThing } from '../wire/space/things.ts';
 import type { CallFacts } from '../wire/page/watch.ts';
-import { callsToName } from './forms.ts';
+import { callsToName } from './named-calls.ts';
 import { directionOf, isWay, STEP_MS, stepBy, stepTowards } from './gait.ts';
 import type { LatLon } from './globe/camera.ts';
 import type { OwnPlayer } from './maps/map-stage.ts';

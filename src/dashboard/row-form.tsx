@@ -5,7 +5,7 @@ import type { JSX, TargetedEvent } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { EditableColumns, ShownRow } from '../wire/staff/support-questions.ts';
 import { typedIn } from './ask.tsx';
-import { changedColumns, columnText, orSentence } from './forms.ts';
+import { changedColumns, columnText, orSentence } from '../forms/fields.ts';
 import { type Asking, wordsOf } from './support-words.ts';
 
 interface RowFormProps {

@@ -16,7 +16,7 @@ import type {
 } from '../wire/staff/support-questions.ts';
 import { Input, typedIn } from './ask.tsx';
 import { Rows } from './features.tsx';
-import { fieldsOf, orSentence, valueOf } from './forms.ts';
+import { fieldsOf, orSentence, valueOf } from '../forms/fields.ts';
 import { Reports } from './reports.tsx';
 import { Characters } from './support-characters.tsx';
 import { Goods, isItemsView } from './support-goods.tsx';

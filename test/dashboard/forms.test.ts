@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { knownCalls } from '../../src/client/known-calls.ts';
-import { callsToName, changedColumns, fieldsOf, hintOf, valueOf } from '../../src/dashboard/forms.ts';
+import { callsToName } from '../../src/dashboard/named-calls.ts';
+import { changedColumns, fieldsOf, hintOf, valueOf } from '../../src/forms/fields.ts';
 import { factsOf } from '../../src/host/page/page-facts.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { makeOffer } from '../../src/system/trade.ts';

@@ -163,7 +163,8 @@ test('what npm installs from git is built, and brings no Node', { skip: untilNig
   install(`bluemarble-from-git@git+${pathToFileURL(root)}`);
   const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
   assert.equal(run(process.execPath, join(fromGit, 'bin/bluemarble.js'), '--version').trim(), version);
-  for (const home of [installed, fromGit]) assert.ok(existsSync(join(home, 'dist/dashboard/main.js')), home);
+  for (const home of [installed, fromGit])
+    for (const page of ['dashboard', 'console']) assert.ok(existsSync(join(home, 'dist', page, 'main.js')), home);
   const packages = readdirSync(join(user, 'node_modules'));
   assert.deepEqual(
     packages.filter((name) => name.startsWith('node-')),

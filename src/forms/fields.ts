@@ -1,29 +1,21 @@
 // What a person typed as the arguments of a call: text by the path of its field, turned into the JSON that it means.
 //
-// `ask.tsx` and `features.tsx` make the fields out of the same description. `typed-values.ts` reads each field. Pure.
+// The dashboard and the console make their fields out of the same description. `typed-values.ts` reads each field. Pure.
 import { InvalidInputError } from '../base/errors.ts';
-import type { OwnCalls } from '../wire/calls/feature-calls.ts';
-import { stockCalls } from '../wire/calls/stock-facts.ts';
 import { placesText } from '../wire/decimals.ts';
-import type { CallFacts } from '../wire/page/watch.ts';
 import type { ShownForm } from '../wire/calls/world-description.ts';
-import type { Row } from './tables.ts';
 import { areStacks, exampleOf, isPlain, isSpan, typedValue } from './typed-values.ts';
 
 /** By path: `give.gold`. Absent: left empty. */
 export type Typed = Readonly<Record<string, string>>;
+
+type Row = Readonly<Record<string, unknown>>;
 
 export interface Field {
   readonly path: string;
   readonly form: ShownForm;
   /** What the world takes where it is left empty; `undefined` where it must be filled in. */
   readonly fallback?: unknown;
-}
-
-/** The calls that the page's client has to be told of: a studio's, and those of later stock features. */
-export function callsToName(calls: readonly CallFacts[]): OwnCalls {
-  const told = calls.filter(({ name, isOwn }) => isOwn || !stockCalls.has(name));
-  return Object.fromEntries(told.map(({ name, ...call }) => [name, call]));
 }
 
 /** The fields that are asked for, in the order of the description; objects are taken apart. */

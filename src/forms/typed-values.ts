@@ -1,6 +1,6 @@
 // Reads the text of one field as a value of the field's form.
 //
-// All forms of the page read with it. It refuses a text that it can't read, so no slip becomes `null`, zero or `false`.
+// All forms of the dashboard and the console read with it. It refuses a text that it can't read, so no slip becomes `null`, zero or `false`.
 // The world checks the limits. Pure.
 import { InvalidInputError } from '../base/errors.ts';
 import { FOR_GOOD, parseDecimal, parseJson, parseSpan, parseStacks, parseWhole } from '../base/typed-amounts.ts';

@@ -1,0 +1,272 @@
+// The history of a player or of an item, the newest first, with a button beside each loss that returns it.
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import type { Move } from '../../wire/staff/audit-log.ts';
+import type { HistoryLine } from '../../wire/staff/support-questions.ts';
+import { type Address, numberIn } from '../kit/address.ts';
+import { callTitle, type NameOf, thingOf } from '../kit/call-words.ts';
+import { Badge, Card, DownloadCsv, Facts, Heading, Note, Time } from '../kit/parts.tsx';
+import { namesOf, PlayerLink } from '../kit/players.tsx';
+import { ask, may } from '../kit/server.ts';
+import { authorsOf, deedOf, stateOf } from '../kit/staff-words.ts';
+import { Loaded, useAnswer } from '../kit/use-answer.tsx';
+import { valueText } from '../kit/words.ts';
+import { ItemLink } from './goods.tsx';
+import { itemMark, lastMoves, lastProps, lossIn, returnsIn } from './losses.ts';
+import { ReturnButton } from './return-button.tsx';
+import type { Who } from './sanctions.tsx';
+
+interface Story {
+  readonly lines: readonly HistoryLine[];
+  readonly notes: readonly string[];
+  readonly nameOf: NameOf;
+}
+
+const PAGE_LINES = 50;
+
+async function readStory(of: 'player' | 'item', id: number): Promise<Story> {
+  const { lines: all, notes } = await ask({ kind: 'history', of, id });
+  // The staff log has the looks.
+  const lines = all.filter(({ staff }) => staff?.staffCall !== 0);
+  const players = lines.flatMap(({ player, moves, staff }) => [
+    player,
+    staff?.player ?? 0,
+    ...moves.flatMap(({ from, to }) => [from, to]),
+  ]);
+  return { lines, notes, nameOf: await namesOf(players) };
+}
+
+export function PlayerHistory({ who: { player } }: { readonly who: Who }): JSX.Element {
+  const reading = useAnswer(() => readStory('player', player), [player]);
+  return <Loaded from={reading}>{(story) => <Lines story={story} player={player} file={`player-${player}`} />}</Loaded>;
+}
+
+export function ItemPage({ parts: [first] }: Address): JSX.Element {
+  const item = numberIn(first);
+  return item === undefined ? (
+    <Heading title="No such item">An item's address ends with its number.</Heading>
+  ) : (
+    <Item key={item} item={item} />
+  );
+}
+
+function Item({ item }: { readonly item: number }): JSX.Element {
+  const reading = useAnswer(() => readStory('item', item), [item]);
+  const last = lastMoves(reading.value?.lines ?? []).get(item);
+  const props = lastProps(reading.value?.lines ?? []);
+  return (
+    <>
+      <Heading title={last === undefined ? `Item #${item}` : thingOf(last)}>
+        An item, from its making until now.
+      </Heading>
+      <Loaded from={reading}>
+        {(story) => (
+          <>
+            {last !== undefined && <ItemNow last={last} props={props} nameOf={story.nameOf} />}
+            <Lines story={story} file={`item-${item}`} />
+          </>
+        )}
+      </Loaded>
+    </>
+  );
+}
+
+function ItemNow({
+  last,
+  props,
+  nameOf,
+}: {
+  readonly last: Move;
+  readonly props: object | undefined;
+  readonly nameOf: NameOf;
+}): JSX.Element {
+  const { from, to } = last;
+  const isGone = to === 0 && 'item' in last;
+  const mayReturn = isGone && may('holdings.give');
+  return (
+    <Card
+      title="Now"
+      actions={
+        mayReturn && <ReturnButton loss={{ player: from, move: last, mark: itemMark(last.item) }} name={nameOf(from)} />
+      }
+    >
+      <Facts
+        rows={[
+          isGone && ['State', <Badge tone="bad">destroyed</Badge>],
+          [isGone ? 'Last owner' : 'Owner', <PlayerLink player={to || from} name={nameOf(to || from)} />],
+          props !== undefined && ['Properties', <bdi>{valueText(props)}</bdi>],
+        ]}
+      />
+    </Card>
+  );
+}
+
+interface LinesProps {
+  readonly story: Story;
+  /** It's absent in an item's history. */
+  readonly player?: number;
+  readonly file: string;
+}
+
+function Lines({ story: { lines, notes, nameOf }, player, file }: LinesProps): JSX.Element {
+  const [sought, setSought] = useState('');
+  const [pages, setPages] = useState(1);
+  const words = sought.toLowerCase().split(/\s+/);
+  const found =
+    sought === ''
+      ? lines
+      : lines.filter((line) => words.every((word) => textsOf(line, nameOf).join(' ').toLowerCase().includes(word)));
+  const [returns, last] = [returnsIn(lines), lastMoves(lines)];
+  const offer = (line: HistoryLine, place: number): JSX.Element | false => {
+    const loss = player === undefined ? undefined : lossIn(line, place, player);
+    if (loss === undefined || ('item' in loss.move && last.get(loss.move.item) !== loss.move)) return false;
+    const earlier = returns.get(loss.mark);
+    if (earlier === undefined) return may('holdings.give') && <ReturnButton loss={loss} name={nameOf(loss.player)} />;
+    return earlier.state === 'done' ? (
+      <Badge tone="good">returned by {earlier.by}</Badge>
+    ) : (
+      <Badge tone="warn">a return waits</Badge>
+    );
+  };
+  const rows = () => [
+    ['Time', 'Cause', 'Changes'],
+    ...found.map((line) => [new Date(line.atMs).toJSON(), ...textsOf(line, nameOf)]),
+  ];
+  return (
+    <Card title="History" actions={<DownloadCsv name={file} rows={rows} />}>
+      {notes.map((note) => (
+        <Note tone="warn">{note}</Note>
+      ))}
+      <input
+        type="search"
+        aria-label="Filter the history"
+        placeholder="Filter by an item, a player or a cause"
+        onInput={(event) => setSought(event.currentTarget.value)}
+      />
+      {found.length === 0 && (
+        <p class="empty">{lines.length === 0 ? 'Nothing has happened yet.' : 'No line has these words.'}</p>
+      )}
+      <ol class="plain history">
+        {found.slice(0, pages * PAGE_LINES).map((line) => (
+          <Line
+            key={`${line.log} ${line.order} ${line.call} ${line.player} ${line.staff?.staffCall} ${line.facts.length}`}
+            line={line}
+            player={player}
+            nameOf={nameOf}
+            offer={(place) => offer(line, place)}
+          />
+        ))}
+      </ol>
+      {found.length > pages * PAGE_LINES && (
+        <button type="button" onClick={() => setPages(pages + 1)}>
+          Show older lines
+        </button>
+      )}
+    </Card>
+  );
+}
+
+interface LineProps {
+  readonly line: HistoryLine;
+  readonly player: number | undefined;
+  readonly nameOf: NameOf;
+  offer(place: number): JSX.Element | false;
+}
+
+function Line({ line, player, nameOf, offer }: LineProps): JSX.Element {
+  const { atMs, moves, facts, staff } = line;
+  return (
+    <li>
+      <Time atMs={atMs} />
+      <div>
+        {moves.map((move, place) => (
+          <div class="heading">
+            <MoveText move={move} player={player} nameOf={nameOf} />
+            {offer(place)}
+          </div>
+        ))}
+        {facts.length > 0 && <p>{propsText(line)}</p>}
+        {staff !== undefined && moves.length === 0 && (
+          <p>
+            {deedOf(staff, nameOf)} {stateOf(staff) !== '' && <Badge tone="warn">{stateOf(staff)}</Badge>}
+          </p>
+        )}
+        <small>{causeOf(line, nameOf, player)}</small>
+      </div>
+    </li>
+  );
+}
+
+function MoveText({
+  move,
+  player,
+  nameOf,
+}: { readonly move: Move } & Pick<LineProps, 'player' | 'nameOf'>): JSX.Element {
+  const { from, to, isLocked } = move;
+  const thing =
+    'item' in move && player !== undefined ? <ItemLink item={move.item} kind={move.kind} /> : <b>{thingOf(move)}</b>;
+  const link = (owner: number): JSX.Element => <PlayerLink player={owner} name={nameOf(owner)} />;
+  if (from === to)
+    return (
+      <p class="soft">
+        {thing} {isLocked ? 'is set aside' : 'is free again'}
+      </p>
+    );
+  if (to === player)
+    return (
+      <p>
+        <span class="sign good" aria-hidden="true">
+          +
+        </span>
+        Got {thing}
+        {from !== 0 && <> from {link(from)}</>}
+      </p>
+    );
+  if (from === player)
+    return (
+      <p>
+        <span class="sign bad" aria-hidden="true">
+          −
+        </span>
+        {to === 0 ? (
+          <>Spent or lost {thing}</>
+        ) : (
+          <>
+            Gave {thing} to {link(to)}
+          </>
+        )}
+      </p>
+    );
+  if (from === 0) return <p>{link(to)} got it new</p>;
+  return to === 0 ? (
+    <p>{link(from)} spent or lost it</p>
+  ) : (
+    <p>
+      {link(from)} gave it to {link(to)}
+    </p>
+  );
+}
+
+function propsText(line: HistoryLine): string {
+  return `Its properties are now ${valueText(lastProps([line]) ?? 'the defaults')}`;
+}
+
+/** `known` is the player whose page this is. */
+function causeOf({ call, player, staff }: HistoryLine, nameOf: NameOf, known?: number): string {
+  if (staff !== undefined) return `By ${authorsOf(staff)} of the staff: ${staff.why}`;
+  if (call === 'time' || call === '') return call === '' ? 'By an event in the game' : 'By a timer';
+  return player === 0 || player === known ? callTitle(call) : `${callTitle(call)}, by ${nameOf(player)}`;
+}
+
+/** Returns a line's cause and its changes, for the filter and the download. */
+function textsOf(line: HistoryLine, nameOf: NameOf): readonly [string, string] {
+  const { moves, facts, staff } = line;
+  const changes = moves.map((move) => {
+    const { from, to, isLocked } = move;
+    if (from === to) return `${thingOf(move)} ${isLocked ? 'set aside' : 'free again'}`;
+    return `${thingOf(move)} ${from === 0 ? 'made' : `from ${nameOf(from)}`} ${to === 0 ? 'spent or lost' : `to ${nameOf(to)}`}`;
+  });
+  const others =
+    facts.length > 0 ? propsText(line) : staff === undefined ? '' : `${deedOf(staff, nameOf)} ${stateOf(staff)}`.trim();
+  return [causeOf(line, nameOf), changes.join(', ') || others];
+}

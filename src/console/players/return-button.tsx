@@ -1,0 +1,69 @@
+// The button that gives a player back what they have lost.
+//
+// Its preview reads the histories again, because a colleague may have returned the goods meanwhile.
+import type { JSX } from 'preact';
+import { useRef } from 'preact/hooks';
+import { ActionButton } from '../kit/action-form.tsx';
+import { thingOf } from '../kit/call-words.ts';
+import { namesOf } from '../kit/players.tsx';
+import { ask, type Call } from '../kit/server.ts';
+import { Trouble } from '../kit/trouble.ts';
+import { timeText, valueText } from '../kit/words.ts';
+import { giftOf, lastMoves, lastProps, type Loss, returnsIn } from './losses.ts';
+
+interface Return {
+  readonly call: Call;
+  readonly details: readonly string[];
+}
+
+export function ReturnButton({ loss, name }: { readonly loss: Loss; readonly name: string }): JSX.Element {
+  const details = useRef<readonly string[]>([]);
+  const deed = `Return ${thingOf(loss.move)} to ${name}`;
+  const toCall = async (): Promise<Call> => {
+    const planned = await returnOf(loss, name);
+    details.current = planned.details;
+    return planned.call;
+  };
+  return (
+    <ActionButton
+      name={`return ${loss.player} ${loss.mark}`}
+      title={deed}
+      verb="Return"
+      look="small"
+      toCall={toCall}
+      says={() => [deed, ...details.current]}
+      whyMark={loss.mark}
+    />
+  );
+}
+
+async function returnOf(loss: Loss, name: string): Promise<Return> {
+  const { player, move, mark } = loss;
+  const [own, ofItem] = await Promise.all([
+    ask({ kind: 'history', of: 'player', id: player }),
+    'item' in move ? ask({ kind: 'history', of: 'item', id: move.item }) : undefined,
+  ]);
+  const earlier = returnsIn(own.lines).get(mark);
+  if (earlier !== undefined)
+    throw new Trouble(
+      `${earlier.by} ${earlier.state === 'done' ? 'returned' : 'asked to return'} this on ${timeText(earlier.atMs)}.`,
+    );
+  const holder = (ofItem && 'item' in move ? lastMoves(ofItem.lines).get(move.item)?.to : undefined) ?? move.to;
+  if (holder === player) throw new Trouble(`${name} has this item again.`);
+  const props = lastProps(ofItem?.lines ?? []);
+  const keeper = holder === 0 ? '' : (await namesOf([holder]))(holder);
+  const details = [
+    'item' in move &&
+      `They get a new ${move.kind}${props === undefined ? '' : ` with the same properties (${valueText(props)})`}.`,
+    keeper !== '' &&
+      ('item' in move
+        ? `The original is with ${keeper}, and stays there. So there will be two.`
+        : `It went to ${keeper}, and isn't taken from there.`),
+    own.notes.length + (ofItem?.notes.length ?? 0) > 0 &&
+      'A part of the history is missing, so this may overlook an earlier return or a later change.',
+  ];
+  return {
+    call: { call: 'holdings.give', args: giftOf(loss, props) },
+    details: details.filter((sentence) => sentence !== false),
+  };
+}
