@@ -22,7 +22,7 @@ import { mirrorFeatures } from './mirrors/mirror-features.ts';
 import { takeLevel, type WithoutLevel } from './options/former-level.ts';
 import { markGuarded, withGuards } from './options/hand-written.ts';
 import { withSealedPlans } from './options/sealed-features.ts';
-import { Names, type MadeStock } from './core/names.ts';
+import { isMadeStock, Names, type MadeStock } from './core/names.ts';
 import type { SomeFeature } from './core/plan.ts';
 import { repliesFeature } from './requests/replies-feature.ts';
 import { requestsFeature } from './requests/requests-feature.ts';
@@ -134,7 +134,10 @@ function worldFrom(
   const ofGuilds = Object.entries(features).flatMap(([name, each]) => guildBagFeatures(describedIn(name, each, whole)));
   all.push(...new Set(ofGuilds));
   if (requests !== undefined) all.push(...carriersOf(requests, whole));
-  all.push(...helpers);
+  all.push(
+    ...helpers,
+    ...Object.values(features).flatMap((each) => (isMadeStock(each) ? ((each['~helpers'] ?? []) as Feature[]) : [])),
+  );
   if (maps?.atlas.hasRealms === true) all.push(travelFeature as Feature);
   if (whole.isAmongBags) all.push(bagStaff());
   const plans = Object.values(features).map(({ '~plan': plan }) => plan);

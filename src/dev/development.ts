@@ -210,7 +210,7 @@ export class Development {
       clock: nodesClock,
       entropy,
       secrets: openSecrets(folder.key),
-      effects: openEffectHost({ logsMessages: true }),
+      effects: openEffectHost({ logsMessages: true, pretends: {} }),
       parcelOf: (place) => cellOf(place, PARCEL_RESOLUTION),
       loadLand: () => isLand,
       threw: (fault, keep) => this.#threw(fault, keep),

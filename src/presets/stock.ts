@@ -32,6 +32,8 @@ import type { MirrorableInEconomy } from '../authoring/mirrors/mirror-source.ts'
 import { type GuildMirror, guildMirror } from '../stock/guild-mirror.ts';
 
 export { type Parties, parties, type PartyMirror } from '../stock/parties.ts';
+export { type PaidOrder, type Purchases, purchases } from '../stock/purchases/purchases.ts';
+export type { Gives, Product, PurchaseOptions } from '../stock/purchases/purchase-options.ts';
 export type { GuildMembership, GuildMirror } from '../stock/guild-mirror.ts';
 export type { PartyOptions } from '../stock/party-options.ts';
 // A studio's declarations name the type of `party.nextAction`.

@@ -511,6 +511,8 @@ export interface Logger {
 export interface EffectHost {
   /** An error's message may hold secrets, so only `dev` and tests set this. */
   readonly logsMessages: boolean;
+  /** Only `dev` and tests set this. A developer pays pretended orders at `checkout`. */
+  readonly pretends?: { readonly checkout?: string | undefined } | undefined;
   /** Returns the value of an environment variable. */
   secret(name: string): string | undefined;
   /** Runs a studio's function, so that no work which it leaves behind can end the process. */

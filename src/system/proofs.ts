@@ -562,11 +562,19 @@ export function opened(state: Desk, player: number, device: NewDevice | null): S
 
 /** Returns the session that this entry opens for an account. It changes nothing. */
 export function sessionOf(state: Desk, player: number): Session {
-  const { accounts, identities, cautions, rules, order, now } = state;
-  const isGuest = !hasPassword(accounts.of(player)) && identities.countBy('player', player) === 0;
+  const { accounts, cautions, rules, order, now } = state;
+  const isGuest = isGuestAccount(state, player);
   const isBound = (isGuest && rules.get(ONLY)?.mayGuestsGive !== true) || cautions.get(player) !== undefined;
   const session = accounts.sessionAt(order);
   return { player, session: isBound ? session + BOUND_SESSIONS : session, expiresAtMs: now + SESSION_OPEN_MS, isGuest };
+}
+
+/** Returns whether only a device can log in to this account. */
+export function isGuestAccount(
+  { accounts, identities }: Pick<Desk, 'accounts' | 'identities'>,
+  player: number,
+): boolean {
+  return !hasPassword(accounts.of(player)) && identities.countBy('player', player) === 0;
 }
 
 function hasPassword(account: Pick<Account, 'credential'> | undefined): boolean {

@@ -61,6 +61,8 @@ export interface MadeStock<Name extends string = string> extends SomeFeature {
   readonly name: Name;
   /** Throws `InvalidInputError` if the feature can't work beside the studio's features. Your rules don't use it. */
   readonly '~stock': (own: readonly SomeFeature[]) => void;
+  /** Lists the hidden features that come with it, such as one in another log. Your rules don't use it. */
+  readonly '~helpers'?: readonly object[];
   /** Returns the plan for a world with or without realms. Your rules don't use it. */
   readonly '~planFor'?: (world: { readonly hasRealms: boolean }) => SomeFeature['~plan'];
 }

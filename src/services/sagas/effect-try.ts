@@ -32,7 +32,7 @@ export interface TryPorts {
   readonly logger?: Logger | undefined;
 }
 
-export type TriedEffect = Pick<KnownEffect, 'secrets' | 'tryMs' | 'refuses' | 'readInput' | 'readResult' | 'run'>;
+export type TriedEffect = Omit<KnownEffect, 'tries' | 'withinMs' | 'atOnce' | 'result'>;
 
 /** Calls `answer` exactly once. `effect` is `undefined` if a publish has removed it. */
 export function tryEffect(
@@ -44,6 +44,11 @@ export function tryEffect(
   if (host === undefined) return answer(refused(EFFECTS_OFF));
   if (effect === undefined) return answer(failed(NO_SUCH_EFFECT));
   const secrets = Object.fromEntries(effect.secrets.map((name) => [name, host.secret(name) ?? '']));
+  const pretended =
+    host.pretends && Object.values(secrets).every((value) => value === '')
+      ? pretendedAnswer(effect, args, host.pretends.checkout)
+      : undefined;
+  if (pretended !== undefined) return answer(pretended);
   const controller = new AbortController();
   let [fault, message] = ['its input no longer fits `takes`', ''];
   const end = answerWithin(clock, effect.tryMs, (said) => {
@@ -59,7 +64,7 @@ export function tryEffect(
     try {
       const input = effect.readInput(fromJsonBytes(args));
       fault = 'its function threw';
-      const means = { key, secrets, retryAfter, signal: controller.signal };
+      const means = { key, secrets, retryAfter, signal: controller.signal, isRealWorld: host.pretends === undefined };
       const said: unknown = await withinBudget(call, () => effect.run(input, means));
       fault = "its result doesn't fit `returns`";
       return answerFor(said, effect, Object.values(secrets));
@@ -69,6 +74,11 @@ export function tryEffect(
     }
   };
   void host.contain(run).then(end);
+}
+
+/** Returns `undefined` for an effect that can't pretend. Only stock features have effects that can. */
+export function pretendedAnswer(effect: TriedEffect, args: Uint8Array, checkout?: string): Answer | undefined {
+  return effect.pretend && answerFor(effect.pretend(effect.readInput(fromJsonBytes(args)), checkout), effect, []);
 }
 
 /** Such an answer uses up none of the effect's `tries`. */

@@ -6,6 +6,7 @@
 import { ByteReader } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Random } from '../../base/random.ts';
+import { pretendedAnswer } from '../../services/sagas/effect-try.ts';
 import { type AskOutside, shapeOf } from '../../services/sagas/outside.ts';
 import { type Answer, done, failed, refused } from '../../services/sagas/step-answer.ts';
 import type { StepToDo } from '../../wire/calls/saga-calls.ts';
@@ -72,7 +73,9 @@ export class Outside {
     const { network, queue, random } = this.#o;
     return (feature, step, answer) => {
       life.touch();
-      const standIn = hasEffects(feature) ? this.standInFor?.(feature, step.call) : undefined;
+      const standIn = hasEffects(feature)
+        ? (this.standInFor?.(feature, step.call) ?? pretenceOf(feature, step))
+        : undefined;
       if (standIn !== undefined)
         return standIn(step, (said) => queue.after(ANSWER_US, () => life.take('frames', () => answer(said))));
       const silences = this.#silences.get(step.key) ?? 0;
@@ -101,6 +104,13 @@ export class Outside {
     this.#said.set(key, said);
     return said;
   }
+}
+
+/** An effect that can pretend always answers, so that a test needn't wait for its retries. */
+function pretenceOf({ effects }: HasEffects, { call, args }: StepToDo): StandIn | undefined {
+  const effect = effects.get(call);
+  const said = effect && pretendedAnswer(effect, args);
+  return said && ((_step, answer) => answer(said));
 }
 
 /** Draws one of the effect's refusals, or a result that fits. */

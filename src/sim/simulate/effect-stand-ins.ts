@@ -30,11 +30,14 @@ type ByName<Named> = {
 
 /**
  * Gives each effect a function that runs in place of its own. With `{ secrets }`, its own function runs with these
- * secrets, and virtual time waits for it. Point them at a server of your test.
+ * secrets, and virtual time waits for it. Point them at a server of your test. A feature's name gives secrets to all its
+ * effects.
  */
 export type EffectStandIns<Of> =
   Of extends World<infer F, infer _Stock>
-    ? ByName<{ [Name in keyof F]: NamedIn<Name, F[Name]['parts']> }[keyof F]>
+    ? ByName<{ [Name in keyof F]: NamedIn<Name, F[Name]['parts']> }[keyof F]> & {
+        readonly [Name in keyof F]?: WithSecrets;
+      }
     : AnyStandIns;
 
 interface TestedWorld {
@@ -45,15 +48,22 @@ interface TestedWorld {
 
 export function useStandIns(given: AnyStandIns, tested: TestedWorld): void {
   const { features, outside, dice } = tested.judged.cluster.world;
-  const unknown = Object.keys(given).find((name) => features.find(hasEffects)?.effects.has(name) !== true);
+  const known = [...(features.find(hasEffects)?.effects.keys() ?? [])];
+  const namesOf = (name: string) =>
+    typeof given[name] === 'function' ? known : known.flatMap((each) => [each, featureOf(each)]);
+  const unknown = Object.keys(given).find((name) => !namesOf(name).includes(name));
   if (unknown !== undefined)
     throw new InvalidInputError(`the world has no effect "${unknown}": name it as feature.part in effects`);
   if (dice !== undefined) outside.randomFor = (call) => dice.forOutcome(call);
   const logger = failureLogger(tested.story);
   outside.standInFor = ({ effects }, name) => {
-    const [effect, own] = [effects.get(name), given[name]];
+    const [effect, own] = [effects.get(name), given[name] ?? given[featureOf(name)]];
     return effect && own && standInOf(effect, own, tested, logger);
   };
+}
+
+function featureOf(effect: string): string {
+  return effect.slice(0, effect.indexOf('.'));
 }
 
 /** A test may want a try to fail, so it goes on. Each effect's first failure is printed, and the story has all. */
@@ -78,11 +88,11 @@ function standInOf(
   const effects = testEffectHost(typeof own === 'function' ? {} : own.secrets);
   if (typeof own === 'function') {
     const ports = { effects, logger, clock: virtualClock(judged) };
-    return (step, answer) => tryEffect({ ...effect, run: own, secrets: [] }, step, ports, answer);
+    return (step, answer) => tryEffect({ ...effect, run: own, secrets: [], pretend: undefined }, step, ports, answer);
   }
   return (step, answer) => {
     const release = time.hold();
-    tryEffect(effect, step, { effects, logger, clock: realClock }, (said) => {
+    tryEffect({ ...effect, pretend: undefined }, step, { effects, logger, clock: realClock }, (said) => {
       answer(said);
       release();
     });
@@ -90,7 +100,7 @@ function standInOf(
 }
 
 export function testEffectHost(secrets: WithSecrets['secrets']): EffectHost {
-  return { logsMessages: true, secret: (name) => secrets[name], contain: (run) => run() };
+  return { logsMessages: true, pretends: {}, secret: (name) => secrets[name], contain: (run) => run() };
 }
 
 function virtualClock({ queue }: JudgedWorld): StepClock {

@@ -18,6 +18,8 @@ export interface WebhookRequest {
 
 /** The second argument of a webhook's `read`. */
 export interface WebhookMeans<Secret extends string = string> {
+  /** It's false under `dev` and `simulate`. */
+  readonly isRealWorld: boolean;
   /** Holds the environment variables that the webhook lists in `secrets`. */
   readonly secrets: Readonly<Record<Secret, string>>;
   /** It aborts when the time for `read` is over. Pass it to `fetch`. */

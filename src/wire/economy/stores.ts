@@ -83,6 +83,8 @@ export interface StoreOrder {
   readonly refundedAmount?: number;
   /** A partial refund has covered this many of `quantity`. Their goods are taken back. */
   readonly refundedQuantity?: number;
+  /** `finish` has run for it. Such an order needs its tag, or staff, to find a player. */
+  readonly isFinished?: boolean;
   /** No real money has moved. Take this from the store's answer, and never from a client. */
   readonly isSandbox: boolean;
 }

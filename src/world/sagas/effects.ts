@@ -28,6 +28,8 @@ export interface EffectTry<Secret extends string = string> {
   readonly signal: AbortSignal;
   /** Holds the environment variables that the effect lists in `secrets`. */
   readonly secrets: Readonly<Record<Secret, string>>;
+  /** It's false under `dev` and `simulate`. */
+  readonly isRealWorld: boolean;
   /** Return its result to try again after this pause. That uses up none of the effect's `tries`. */
   readonly retryAfter: (ms: number) => RetryAfter;
 }
@@ -53,6 +55,8 @@ export interface KnownEffect extends EffectLimits {
   readInput(given: unknown): unknown;
   readResult(given: unknown): unknown;
   run(input: unknown, means: EffectTry): unknown;
+  /** Answers at once in place of `run`, if none of the secrets is set. A real world never calls it. */
+  readonly pretend?: ((input: unknown, checkout: string | undefined) => unknown) | undefined;
 }
 
 export interface HasEffects {

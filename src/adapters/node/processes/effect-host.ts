@@ -18,15 +18,17 @@ let blocksSinceMs: number | undefined;
 interface HostOptions {
   readonly environment?: NodeJS.ProcessEnv;
   readonly logsMessages?: boolean;
+  readonly pretends?: EffectHost['pretends'];
 }
 
 /** Returns `undefined` if the environment turns effects off. */
-export function openEffectHost({ environment = process.env, logsMessages = false }: HostOptions = {}):
+export function openEffectHost({ environment = process.env, logsMessages = false, pretends }: HostOptions = {}):
   | EffectHost
   | undefined {
   if (environment[VARIABLE] === 'off') return undefined;
   return {
     logsMessages,
+    pretends,
     secret: (name) => (Object.hasOwn(environment, name) ? environment[name] : undefined),
     contain(run) {
       checkFreeSteps(endEndlessLoop);
