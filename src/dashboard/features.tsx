@@ -22,7 +22,7 @@ import {
 import type { FoundRow } from '../wire/staff/row-search.ts';
 import { RowFinder } from './row-finder.tsx';
 import { PickedRow } from './row-form.tsx';
-import type { Asking } from './support-words.ts';
+import type { Asking } from './row-answers.ts';
 
 const CELL_CHARACTERS_MAX = 80;
 /** Shorter ones need no room of their own. */

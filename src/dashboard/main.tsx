@@ -22,7 +22,6 @@ import { Replay } from './replay.tsx';
 import { Stage } from './stage.ts';
 import { Story } from './story.ts';
 import { Names, Stream } from './stream.ts';
-import type { SupportProps } from './support.tsx';
 import { countsIn, Tables } from './tables.ts';
 import { nearestTown } from './town-names.ts';
 import { WorldModel } from './world-model.ts';
@@ -60,11 +59,8 @@ let tab: Tab = 'Health';
 let drill: Drill | undefined;
 let answer = '';
 let chosen = 0;
-/** Whom support looks at: any name of a player. */
-let supported = '';
 /** The realm whose maps are shown. Without one, a world with realms shows their globe. */
 let realm: string | undefined;
-let searches = 0;
 let isShowing = false;
 /** The nodes that the world had when this page was loaded. */
 let firstNodes: WorldFacts['nodes'] | undefined;
@@ -319,11 +315,6 @@ async function callAsPlayer(call: string, args: unknown): Promise<Outcome<unknow
 /** By his number here, by his name in the world. */
 function find(whom: string): void {
   const name = whom.trim();
-  // Without a name there are the reports.
-  if (operator.mayOrder && (name !== '' || tab === 'Support')) {
-    [supported, searches, tab] = [name, searches + 1, 'Support'];
-    show();
-  }
   const number = Number(name.replace(/^player\s+/i, ''));
   if (name === '') return;
   if (Number.isSafeInteger(number)) went({ name, player: number });
@@ -333,9 +324,7 @@ function find(whom: string): void {
 function went({ name, player: found }: Pick<PlayerFound, 'name' | 'player'>): void {
   if (found !== null && found > 0 && hasMaps()) return follow(found);
   const isThere = found !== null && stage.find(found);
-  // Support says it, too.
-  if (!isThere && !operator.mayOrder)
-    say(found === null ? `Nobody is called ${name}.` : `${name} is not in the world now.`);
+  if (!isThere) say(found === null ? `Nobody is called ${name}.` : `${name} is not in the world now.`);
 }
 
 /** At most once a frame, however much changed. */
@@ -354,8 +343,8 @@ function show(): void {
   });
 }
 
-/** One function for ever: another one would read the player anew. */
-const askSupport = (question: SupportQuestion): Promise<SupportAnswer | undefined> => operator.ask(question);
+/** One function for ever: another one would read the columns again. */
+const askRows = (question: SupportQuestion): Promise<SupportAnswer | undefined> => operator.ask(question);
 
 function featuresShown(regions: readonly string[]): FeaturesProps {
   const counts = countsIn(shown.look?.audits ?? []);
@@ -364,20 +353,9 @@ function featuresShown(regions: readonly string[]): FeaturesProps {
     mayLook: operator.mayOrder,
     regions,
     counts,
-    ask: askSupport,
+    ask: askRows,
     caller: player.isIn ? player.name : '',
     onCall: callAsPlayer,
-  };
-}
-
-function supportShown(): SupportProps {
-  return {
-    mayLook: operator.mayOrder,
-    whom: supported,
-    searches,
-    hasReports: hasStock('reports'),
-    ask: askSupport,
-    onFind: find,
   };
 }
 
@@ -427,8 +405,7 @@ function growthShown(): GrowthProps {
 
 function mapsShown(): MapNotesProps | undefined {
   if (shown.facts?.hasMaps !== true || showsRealms(shown.facts)) return undefined;
-  const onSupport = operator.mayOrder ? (whom: number) => find(String(whom)) : undefined;
-  return { stage: maps, isPast: replay !== undefined, nameOf, onSupport };
+  return { stage: maps, isPast: replay !== undefined, nameOf, consoleAddress: shown.facts.console };
 }
 
 function themed(): void {
@@ -471,7 +448,6 @@ function draw(into: Element): void {
       growth={growthShown()}
       changes={changes}
       features={featuresShown(regions)}
-      support={supportShown()}
       play={playShown()}
       onTab={(next) => {
         tab = next;

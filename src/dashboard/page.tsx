@@ -11,14 +11,13 @@ import { Maps } from './maps/map-list.tsx';
 import { MapNotes, type MapNotesProps } from './maps/map-notes.tsx';
 import { Play, type PlayProps } from './play.tsx';
 import { ReplayBar, type ReplayProps } from './replay.tsx';
-import { Support, type SupportProps } from './support.tsx';
 import { TimeLine, type TimeProps } from './time-line.tsx';
 import { clock, stateOf, whole } from './words.ts';
 import { Work } from './work.tsx';
 import type { WorldModel } from './world-model.ts';
 import { RealmChoice, type RealmChoiceProps } from './realm-stage.tsx';
 
-export const TABS = ['Health', 'Numbers', 'Features', 'Support', 'Play'] as const;
+export const TABS = ['Health', 'Numbers', 'Features', 'Play'] as const;
 export type Tab = (typeof TABS)[number];
 
 export interface PageProps {
@@ -29,7 +28,6 @@ export interface PageProps {
   readonly growth: GrowthProps;
   readonly changes: Changes;
   readonly features: FeaturesProps;
-  readonly support: SupportProps;
   readonly play: PlayProps;
   readonly time: TimeProps;
   /** It's `undefined` in a world without maps. */
@@ -58,6 +56,11 @@ export function Page(props: PageProps): JSX.Element {
         </p>
         {props.realms !== undefined && <RealmChoice {...props.realms} />}
         <Find onFind={props.onFind} />
+        {model.facts?.console !== undefined && (
+          <a class="button" href={model.facts.console} target="_blank" rel="noreferrer">
+            Staff console
+          </a>
+        )}
         <button type="button" class="quiet" onClick={props.onTheme} aria-label="Light or dark">
           ◐
         </button>
@@ -72,7 +75,6 @@ export function Page(props: PageProps): JSX.Element {
           )}
           {tab === 'Numbers' && <Work model={model} />}
           {tab === 'Features' && <Features {...props.features} />}
-          {tab === 'Support' && <Support key={props.support.searches} {...props.support} />}
           {tab === 'Play' && <Play {...play} />}
         </div>
       </aside>

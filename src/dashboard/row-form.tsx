@@ -1,12 +1,12 @@
 // Lets staff correct one row, with a reason.
 //
-// The tabs Support and Features show it. A row that has changed since it was read stays as it is.
+// The tab Features shows it. A row that has changed since it was read stays as it is.
 import type { JSX, TargetedEvent } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { EditableColumns, ShownRow } from '../wire/staff/support-questions.ts';
 import { typedIn } from './ask.tsx';
 import { changedColumns, columnText, orSentence } from '../forms/fields.ts';
-import { type Asking, wordsOf } from './support-words.ts';
+import { type Asking, wordsOf } from './row-answers.ts';
 
 interface RowFormProps {
   readonly shown: ShownRow;
@@ -17,7 +17,7 @@ interface RowFormProps {
 }
 
 /** Returns what staff can correct, by `feature.table`. It asks the world each time that `isWanted` becomes true. */
-export function useEditableColumns(ask: Asking, isWanted: boolean): (table: string) => EditableColumns {
+function useEditableColumns(ask: Asking, isWanted: boolean): (table: string) => EditableColumns {
   const [known, setKnown] = useState<Readonly<Record<string, EditableColumns>> | string>('Reading …');
   useEffect(() => {
     if (!isWanted) return;
@@ -29,7 +29,7 @@ export function useEditableColumns(ask: Asking, isWanted: boolean): (table: stri
 }
 
 /** Each column can be typed over. What would change is shown before the reason is asked. */
-export function RowForm({ shown, columns, ask, onDone }: RowFormProps): JSX.Element {
+function RowForm({ shown, columns, ask, onDone }: RowFormProps): JSX.Element {
   const { row } = shown;
   const [set, setSet] = useState<ShownRow['row']>({});
   const [answer, setAnswer] = useState('');

@@ -25,7 +25,7 @@ export interface DevPage extends Pick<OpenedPage, 'operatorAddress' | 'close'> {
 /** Throws `StartError` where no port is to be had for it. */
 export async function openDevPage(
   world: DevWorld,
-  { kept, clock }: { kept(): World; readonly clock: Clock },
+  { kept, clock, console }: { kept(): World; readonly clock: Clock; readonly console: string },
 ): Promise<DevPage> {
   const copies = openCopies(kept);
   const answer = async (question: unknown): Promise<Answer | ChangeAnswer> => {
@@ -40,7 +40,7 @@ export async function openDevPage(
     await watch.look();
     return kind === 'realms' ? listRealms(world.topology, watch.view) : statusAnswer(watch.view);
   };
-  const page = await openPage({ world: kept, clock, answer, isOneProcess: true });
+  const page = await openPage({ world: kept, clock, answer, isOneProcess: true, console });
   const watch = new Watch({
     get topology() {
       return world.topology;

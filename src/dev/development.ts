@@ -137,17 +137,17 @@ export class Development {
     if (isInForce) this.#digest = read?.digest ?? '';
     for (const node of world.topology.nodes)
       this.#open.push(await openNodeServer(world, node, folder.key, this.#o.ping));
-    this.#page = await openDevPage(world, { kept: () => folder.world ?? notBegun(), clock });
-    const page = this.#page;
     const staff = await openDevConsole({
       world: () => folder.world ?? notBegun(),
       clock,
       failed: (cause) => this.#consoleFailed(cause),
     });
+    this.#open.push(() => staff.close());
+    this.#page = await openDevPage(world, { kept: () => folder.world ?? notBegun(), clock, console: staff.address });
+    const page = this.#page;
     // Players hear from their nodes that they are to go, before the ports close.
     this.#open.push(
       () => page.close(),
-      () => staff.close(),
       () => world.stop(),
     );
     notify({

@@ -237,11 +237,10 @@ function Proposal({ plan: { deed, details, needsSecond }, why, onWhy }: Proposal
             pattern=".*\S.*"
             maxLength={WHY_MAX}
             autocomplete="off"
-            placeholder="ticket 812"
             aria-describedby={`${id}-preview`}
             data-after-preview
           />
-          <small>Recorded as {me().name}. Name the ticket, and no people.</small>
+          <small>Recorded as {me().name}. Write the ticket's number, and nobody's name.</small>
         </div>
       )}
     </>

@@ -1,18 +1,19 @@
 // The history of a player or of an item, the newest first, with a button beside each loss that returns it.
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 import type { Move } from '../../wire/staff/audit-log.ts';
-import type { HistoryLine } from '../../wire/staff/support-questions.ts';
+import type { HistoryLine } from '../../wire/console/player-questions.ts';
 import { type Address, numberIn } from '../kit/address.ts';
 import { callTitle, type NameOf, thingOf } from '../kit/call-words.ts';
 import { Badge, Card, DownloadCsv, Facts, Heading, Note, Time } from '../kit/parts.tsx';
 import { namesOf, PlayerLink } from '../kit/players.tsx';
-import { ask, may } from '../kit/server.ts';
+import { may } from '../kit/server.ts';
 import { authorsOf, deedOf, stateOf } from '../kit/staff-words.ts';
-import { Loaded, useAnswer } from '../kit/use-answer.tsx';
+import { Loaded, type Reading, refresh, useAnswer } from '../kit/use-answer.tsx';
 import { valueText } from '../kit/words.ts';
 import { ItemLink } from './goods.tsx';
 import { itemMark, lastMoves, lastProps, lossIn, returnsIn } from './losses.ts';
+import { PAGES_MAX, readHistory } from './read-history.ts';
 import { ReturnButton } from './return-button.tsx';
 import type { Who } from './sanctions.tsx';
 
@@ -20,24 +21,37 @@ interface Story {
   readonly lines: readonly HistoryLine[];
   readonly notes: readonly string[];
   readonly nameOf: NameOf;
+  /** It's absent once all lines are read. */
+  readonly readOlder: (() => void) | undefined;
 }
 
 const PAGE_LINES = 50;
 
-async function readStory(of: 'player' | 'item', id: number): Promise<Story> {
-  const { lines: all, notes } = await ask({ kind: 'history', of, id });
-  // The staff log has the looks.
-  const lines = all.filter(({ staff }) => staff?.staffCall !== 0);
-  const players = lines.flatMap(({ player, moves, staff }) => [
-    player,
-    staff?.player ?? 0,
-    ...moves.flatMap(({ from, to }) => [from, to]),
-  ]);
-  return { lines, notes, nameOf: await namesOf(players) };
+function useStory(of: 'player' | 'item', id: number): Reading<Story> {
+  const wanted = useRef(1);
+  return useAnswer(async () => {
+    const { lines, notes, nextMs } = await readHistory(of, id, (_, pages) => pages >= wanted.current);
+    const players = lines.flatMap(({ player, moves, staff }) => [
+      player,
+      staff?.player ?? 0,
+      ...moves.flatMap(({ from, to }) => [from, to]),
+    ]);
+    const readOlder = (): void => {
+      wanted.current += 1;
+      refresh();
+    };
+    const isAtLimit = nextMs !== undefined && wanted.current >= PAGES_MAX;
+    return {
+      lines,
+      notes: isAtLimit ? [...notes, 'This history is longer. An operator can read all of it in a terminal.'] : notes,
+      nameOf: await namesOf(players),
+      readOlder: nextMs === undefined || isAtLimit ? undefined : readOlder,
+    };
+  }, [of, id]);
 }
 
 export function PlayerHistory({ who: { player } }: { readonly who: Who }): JSX.Element {
-  const reading = useAnswer(() => readStory('player', player), [player]);
+  const reading = useStory('player', player);
   return <Loaded from={reading}>{(story) => <Lines story={story} player={player} file={`player-${player}`} />}</Loaded>;
 }
 
@@ -51,9 +65,8 @@ export function ItemPage({ parts: [first] }: Address): JSX.Element {
 }
 
 function Item({ item }: { readonly item: number }): JSX.Element {
-  const reading = useAnswer(() => readStory('item', item), [item]);
+  const reading = useStory('item', item);
   const last = lastMoves(reading.value?.lines ?? []).get(item);
-  const props = lastProps(reading.value?.lines ?? []);
   return (
     <>
       <Heading title={last === undefined ? `Item #${item}` : thingOf(last)}>
@@ -62,7 +75,7 @@ function Item({ item }: { readonly item: number }): JSX.Element {
       <Loaded from={reading}>
         {(story) => (
           <>
-            {last !== undefined && <ItemNow last={last} props={props} nameOf={story.nameOf} />}
+            {last !== undefined && <ItemNow last={last} story={story} />}
             <Lines story={story} file={`item-${item}`} />
           </>
         )}
@@ -71,15 +84,9 @@ function Item({ item }: { readonly item: number }): JSX.Element {
   );
 }
 
-function ItemNow({
-  last,
-  props,
-  nameOf,
-}: {
-  readonly last: Move;
-  readonly props: object | undefined;
-  readonly nameOf: NameOf;
-}): JSX.Element {
+function ItemNow({ last, story: { lines, nameOf } }: { readonly last: Move; readonly story: Story }): JSX.Element {
+  const props = lastProps(lines);
+  const atMs = lines.find(({ moves }) => moves.includes(last))?.atMs ?? 0;
   const { from, to } = last;
   const isGone = to === 0 && 'item' in last;
   const mayReturn = isGone && may('holdings.give');
@@ -87,7 +94,9 @@ function ItemNow({
     <Card
       title="Now"
       actions={
-        mayReturn && <ReturnButton loss={{ player: from, move: last, mark: itemMark(last.item) }} name={nameOf(from)} />
+        mayReturn && (
+          <ReturnButton loss={{ player: from, move: last, atMs, mark: itemMark(last.item) }} name={nameOf(from)} />
+        )
       }
     >
       <Facts
@@ -108,7 +117,7 @@ interface LinesProps {
   readonly file: string;
 }
 
-function Lines({ story: { lines, notes, nameOf }, player, file }: LinesProps): JSX.Element {
+function Lines({ story: { lines, notes, nameOf, readOlder }, player, file }: LinesProps): JSX.Element {
   const [sought, setSought] = useState('');
   const [pages, setPages] = useState(1);
   const words = sought.toLowerCase().split(/\s+/);
@@ -160,6 +169,11 @@ function Lines({ story: { lines, notes, nameOf }, player, file }: LinesProps): J
       {found.length > pages * PAGE_LINES && (
         <button type="button" onClick={() => setPages(pages + 1)}>
           Show older lines
+        </button>
+      )}
+      {found.length <= pages * PAGE_LINES && readOlder !== undefined && (
+        <button type="button" onClick={() => (setPages(pages + 1), readOlder())}>
+          Read further back
         </button>
       )}
     </Card>

@@ -6,13 +6,14 @@ import { parseJson } from '../../base/typed-amounts.ts';
 import type { StaffLogLine } from '../../wire/console/call-questions.ts';
 import { isObject } from '../../wire/json-checks.ts';
 import type { Move } from '../../wire/staff/audit-log.ts';
-import type { HistoryLine } from '../../wire/staff/support-questions.ts';
+import type { HistoryLine } from '../../wire/console/player-questions.ts';
 
-type Line = Pick<HistoryLine, 'moves' | 'facts' | 'log' | 'order' | 'staff'>;
+type Line = Pick<HistoryLine, 'moves' | 'facts' | 'log' | 'order' | 'atMs' | 'staff'>;
 
 export interface Loss {
   readonly player: number;
   readonly move: Move;
+  readonly atMs: number;
   /** The reason of its return ends with this. */
   readonly mark: string;
 }
@@ -24,10 +25,10 @@ export function itemMark(item: number): string {
 }
 
 /** Returns the loss, if this move of the line took goods from the player. */
-export function lossIn({ moves, log, order }: Line, place: number, player: number): Loss | undefined {
+export function lossIn({ moves, log, order, atMs }: Line, place: number, player: number): Loss | undefined {
   const move = moves[place];
   if (move === undefined || move.from !== player || move.to === player) return undefined;
-  return { player, move, mark: 'item' in move ? itemMark(move.item) : `(returns ${log}:${order}.${place})` };
+  return { player, move, atMs, mark: 'item' in move ? itemMark(move.item) : `(returns ${log}:${order}.${place})` };
 }
 
 /** Finds the gifts that return a loss, by their marks. One that waits counts too, but a refused one doesn't. */

@@ -6,10 +6,11 @@ import { useRef } from 'preact/hooks';
 import { ActionButton } from '../kit/action-form.tsx';
 import { thingOf } from '../kit/call-words.ts';
 import { namesOf } from '../kit/players.tsx';
-import { ask, type Call } from '../kit/server.ts';
+import type { Call } from '../kit/server.ts';
 import { Trouble } from '../kit/trouble.ts';
 import { timeText, valueText } from '../kit/words.ts';
 import { giftOf, lastMoves, lastProps, type Loss, returnsIn } from './losses.ts';
+import { readHistory } from './read-history.ts';
 
 interface Return {
   readonly call: Call;
@@ -38,11 +39,15 @@ export function ReturnButton({ loss, name }: { readonly loss: Loss; readonly nam
 }
 
 async function returnOf(loss: Loss, name: string): Promise<Return> {
-  const { player, move, mark } = loss;
+  const { player, move, mark, atMs } = loss;
   const [own, ofItem] = await Promise.all([
-    ask({ kind: 'history', of: 'player', id: player }),
-    'item' in move ? ask({ kind: 'history', of: 'item', id: move.item }) : undefined,
+    readHistory('player', player, (lines) => lines.some((line) => line.atMs <= atMs)),
+    'item' in move ? readHistory('item', move.item, (lines) => lines.some(({ facts }) => facts.length > 0)) : undefined,
   ]);
+  if (!own.lines.some((line) => line.atMs <= atMs) || ofItem?.lines.length === 0)
+    throw new Trouble(
+      `The history can't be read back to this loss now, so nobody knows if it was returned. ${[...own.notes, ...(ofItem?.notes ?? [])].join(' ')}`,
+    );
   const earlier = returnsIn(own.lines).get(mark);
   if (earlier !== undefined)
     throw new Trouble(
@@ -59,7 +64,7 @@ async function returnOf(loss: Loss, name: string): Promise<Return> {
       ('item' in move
         ? `The original is with ${keeper}, and stays there. So there will be two.`
         : `It went to ${keeper}, and isn't taken from there.`),
-    own.notes.length + (ofItem?.notes.length ?? 0) > 0 &&
+    !(own.isWhole && (ofItem?.isWhole ?? true)) &&
       'A part of the history is missing, so this may overlook an earlier return or a later change.',
   ];
   return {

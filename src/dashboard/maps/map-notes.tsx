@@ -16,8 +16,8 @@ export interface MapNotesProps {
   /** Whether the page shows an earlier moment. */
   readonly isPast: boolean;
   nameOf(player: number): string;
-  /** It's `undefined` without the operator's key. */
-  readonly onSupport: ((player: number) => void) | undefined;
+  /** It's `undefined` if the world serves no console. */
+  readonly consoleAddress: string | undefined;
 }
 
 type Props = MapNotesProps & { readonly map: SceneMap };
@@ -94,7 +94,7 @@ function Legend({ map, stage }: Props): JSX.Element {
   );
 }
 
-function Card({ map, stage, nameOf, onSupport }: Props): JSX.Element | null {
+function Card({ map, stage, nameOf, consoleAddress }: Props): JSX.Element | null {
   const { request, selectedRows: rows, isFollowing } = stage.model;
   const { player, thing } = request;
   if (rows === undefined || (player === 0 && thing === null)) return null;
@@ -132,10 +132,10 @@ function Card({ map, stage, nameOf, onSupport }: Props): JSX.Element | null {
               Follow
             </button>
           )}
-          {onSupport !== undefined && (
-            <button type="button" onClick={() => onSupport(player)}>
-              Open in Support
-            </button>
+          {consoleAddress !== undefined && (
+            <a class="button" href={`${consoleAddress}#/players/${player}`} target="_blank" rel="noreferrer">
+              Open in the console
+            </a>
           )}
         </div>
       )}

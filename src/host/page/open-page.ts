@@ -55,6 +55,7 @@ export function openBroadcaster(o: {
   readonly clock: Clock;
   readonly build: string;
   readonly isOneProcess?: boolean;
+  readonly console?: string | undefined;
 }): PageBroadcaster {
   const key = sharedHalfOf(keyIn(o.world().folder));
   return new PageBroadcaster({
@@ -66,6 +67,7 @@ export function openBroadcaster(o: {
       return {
         ...factsOf(topology, { all: worldFeatures(own), own }, o.build),
         ...(o.isOneProcess === true && { isOneProcess: true }),
+        ...(o.console !== undefined && { console: o.console.replace(/#.*/, '') }),
       };
     },
     authorization: () => bearer(supervisorToken(key, o.world().topology.salts?.tokens)),
@@ -101,6 +103,8 @@ export async function openPage(o: {
   answer(question: unknown): Promise<unknown>;
   /** As `WorldFacts` has it. */
   readonly isOneProcess?: boolean;
+  /** The dashboard links to this address of the staff console, without its key. */
+  readonly console?: string | undefined;
 }): Promise<OpenedPage> {
   const { folder, basePort } = o.world();
   const page = loadPage();

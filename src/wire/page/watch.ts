@@ -35,6 +35,8 @@ export interface WorldFacts {
   readonly hasMaps?: boolean;
   /** Names the realms that aren't merged. It's absent while the world is one realm. */
   readonly realms?: readonly string[];
+  /** The address of the staff console, without a key. */
+  readonly console?: string;
 }
 
 /** Units of 1e-7 degree; from west (included) eastward to east (excluded). */

@@ -1,4 +1,4 @@
-// Says whether a player is online, for `bluemarble player who` and the dashboard.
+// Says whether a player is online, for `bluemarble player who` and the console.
 import type { ShownPlayer } from './support-questions.ts';
 
 /** Gateways name no region for a player who is hidden, or who has no position. */

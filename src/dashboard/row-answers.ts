@@ -1,15 +1,8 @@
-// What all parts of the support panel have in common: how they ask, and what came of a call by staff, in a sentence.
+// How the tab Features asks about rows, and what came of a correction, in a sentence.
 import type { SupportAnswer, SupportQuestion } from '../wire/staff/support-questions.ts';
 
 /** `undefined` where the world doesn't answer. */
 export type Asking = (question: SupportQuestion) => Promise<SupportAnswer | undefined>;
-
-export interface Correcting {
-  readonly player: number;
-  readonly ask: Asking;
-  /** Something has changed. */
-  onDone(): void;
-}
 
 export type Tried = Extract<SupportAnswer, { kind: 'staff-call' }>;
 
