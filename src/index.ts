@@ -5,6 +5,11 @@
 /// <reference path="./data-files.d.ts" />
 export { smtpMailer, type SmtpOptions } from './adapters/mail/smtp.ts';
 export { steamLogIn, type SteamOptions } from './adapters/issuers/steam.ts';
+export { appleStore, type AppleStoreOptions } from './adapters/stores/apple.ts';
+export { googleStore, type GoogleStoreOptions } from './adapters/stores/google.ts';
+export { steamStore, type SteamStoreOptions } from './adapters/stores/steam.ts';
+export type { SteamListing } from './adapters/stores/steam-listing.ts';
+export { stripeStore, type StripeStoreOptions } from './adapters/stores/stripe.ts';
 export type { Capability } from './authoring/core/capability.ts';
 export type { PlayerGroups, SightContext } from './authoring/builder/audience-types.ts';
 export type {

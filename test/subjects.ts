@@ -147,6 +147,7 @@ export const SUBJECTS: Readonly<Record<string, readonly string[]>> = {
     '/counts/',
     '/findings/',
   ],
+  stores: ['adapters/stores/', 'economy/stores', 'stock/purchases', 'webhook'],
   templates: ['src/cli/new.ts', 'project-files', 'bin/new-game/', 'examples/phaser/', 'tools/pack', 'tools/published-'],
   tools: ['tools/release'],
   undo: ['undo', '/taint/'],

@@ -1,6 +1,6 @@
 // Fetches from another company's server, and reads only an answer of a bounded length.
 //
-// Every request to an issuer or to Steam goes through it. The caller's signal bounds the time.
+// Every request to an issuer or to a store goes through it. The caller's signal bounds the time.
 import { InvalidInputError } from '../../base/errors.ts';
 
 const ANSWER_BYTES_MAX: number = 256 * 1024;
@@ -18,14 +18,15 @@ interface Request {
 export async function fetchBounded(
   url: string,
   { method, headers, redirect, body, signal }: Request,
+  bytesMax: number = ANSWER_BYTES_MAX,
 ): Promise<Response> {
-  const form = body instanceof URLSearchParams ? body : null;
+  const form = body instanceof URLSearchParams || typeof body === 'string' ? body : null;
   const response = await fetch(url, { method, headers, redirect, body: form, signal: signal ?? null });
   const parts: Uint8Array[] = [];
   let bytes = 0;
   for await (const part of response.body ?? []) {
     bytes += part.length;
-    if (bytes > ANSWER_BYTES_MAX) throw new InvalidInputError(`an answer of more than ${ANSWER_BYTES_MAX} bytes`);
+    if (bytes > bytesMax) throw new InvalidInputError(`an answer of more than ${bytesMax} bytes`);
     parts.push(part);
   }
   const { status, statusText } = response;

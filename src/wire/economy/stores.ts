@@ -123,6 +123,8 @@ export interface StoreNotice {
 export interface Store<Listing = unknown> {
   /** Names the environment variables that the methods get. Stores that lack one wait, and delay no other store. */
   readonly secrets: readonly string[];
+  /** Names the optional packages that the methods load. */
+  readonly packages?: readonly string[];
   /** Names the entry of `logIns` that a buyer must have linked, such as `steam`. */
   readonly logIn?: string;
   /** Nobody can guess a receipt. So an order without a tag goes to the first player who redeems it. */
