@@ -122,6 +122,8 @@ export const SUBJECTS: Readonly<Record<string, readonly string[]>> = {
   restore: ['restore', 'rewind', '/checkpoints/'],
   sanctions: [
     'sanction',
+    '/door',
+    'world-door',
     '/ban-',
     '-bans',
     'moderation',

@@ -62,6 +62,10 @@ const online = scene('players online', 100, async (size, ending) => {
     await one(turn).erasures.ask().orThrow();
     return one(turn).erasures.cancel();
   }, 5),
+  'moderation.announce: to all who are online': mayGrow(
+    operated(({ game }, turn) => game.call('moderation.announce', { text: `Fair ${turn}`, untilMs: null, by: 'ada' }), 5),
+  ),
+  'moderation.door': operated(({ game }) => game.call('moderation.door')),
   'sessions: an idle second': mayGrow(passing('1 s')),
 });
 
@@ -86,6 +90,22 @@ const sanctions = scene('sanctions in force', 200, async (size, ending) => {
   'sanctions: an idle second': passing('1 s'),
 });
 
+const waiting = scene('players who wait at the door', 100, async (size, ending) => {
+  const game = await openGame(town, ending);
+  const mia = await game.player('mia');
+  const crowd = await crowdIn(game, size, async () => {});
+  await game.door.addStaff(mia);
+  await game.door.startMaintenance('New lands');
+  const refused = (): number => crowd.filter(({ session }) => session.door.refusal === 'maintenance').length;
+  return { game, mia, check: async () => mustEqual('the players who wait', refused(), size) };
+}).cases({
+  'moderation.startMaintenance: a new text': mayGrow(
+    operated(({ game }, turn) => game.call('moderation.startMaintenance', { text: `Step ${turn}`, by: 'ada' }), 5),
+  ),
+  'door: a call of staff during maintenance': called(({ mia }) => mia.avatars.look(LOOK)),
+  'door: a second of maintenance': mayGrow(passing('1 s')),
+});
+
 const points = scene('spawn points', 50, async (size, ending) => {
   const game = await openGame(town, ending);
   const ann = await game.player('ann');
@@ -98,4 +118,4 @@ const points = scene('spawn points', 50, async (size, ending) => {
   'spawns.set': operated(({ set }) => set(1)),
 });
 
-export const PLAYER_SCENES: readonly Scene[] = [online, sanctions, points];
+export const PLAYER_SCENES: readonly Scene[] = [online, sanctions, waiting, points];

@@ -34,7 +34,7 @@ export function repeatedLines(
       lifted.map((each) => `${each.kind} ${subjectOf(each)}`),
     ),
     line(
-      'the door, as `bluemarble world door` shows it',
+      'the door, as `bluemarble world door show` shows it',
       door.map(({ call }) => call.slice(call.indexOf('$') + 1)),
     ),
     line('passwords of players', passwords),

@@ -24,7 +24,7 @@ import type { GatewayParts } from './gateway-parts.ts';
 import { TokenBucket } from './token-bucket.ts';
 
 const LOOK_EVERY_MS = 1_000;
-/** Waiting clients ask again within a window that grows with their number: about 200 in a second, up to 12,000 clients. */
+/** Waiting clients ask again within a window that grows with their number: about 270 in a second, up to 12,000 clients. */
 const WINDOW_MS = { min: 4_000, perLink: 5, max: 60_000 };
 /** Multiples of it spread evenly between 0 and 1, however many there are. */
 const GOLDEN = 0.618_033_988_75;

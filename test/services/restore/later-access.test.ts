@@ -11,6 +11,7 @@ import { AddedEntries, openPastLog, rowsIn } from '../../../src/services/restore
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { noteKey } from '../../../src/system/account-notes.ts';
 import { EMAIL_ISSUER } from '../../../src/wire/accounts/email.ts';
+import { commonDoorOf } from '../../../src/wire/staff/door-calls.ts';
 import { isInForce, type Sanction } from '../../../src/wire/staff/sanction-calls.ts';
 import { REVISE } from '../../../src/world/core/revision.ts';
 
@@ -118,6 +119,19 @@ function moderated() {
   lost.do('proofs.setPassword', { player: 3, session, name: null, credential: NEW, device: null });
   return { lost, atCut };
 }
+
+test('the latest maintenance outlasts a restore, with its start and its expected end', () => {
+  const lost = new Timeline();
+  const plan = { text: 'New lands', by: 'mara', startsAtMs: 3_600_000, expectedEndMs: null };
+  lost.do('moderation.startMaintenance', plan);
+  const atCut = lost.entries;
+  lost.do('moderation.startMaintenance', { ...plan, startsAtMs: null, expectedEndMs: 7_200_000 });
+  lost.do('moderation.noteVersion', { version: '1.4' });
+  const { world, lines } = restore(atCut, [lost]);
+  const doorOf = (each: Timeline) => commonDoorOf(each.rows<Sanction>('moderation.list'), lost.nowMs);
+  assert.deepEqual([doorOf(world), doorOf(world).maintenance?.isOn], [doorOf(lost), true]);
+  assert.equal(lines[1], '  the door, as `bluemarble world door show` shows it: maintenance');
+});
 
 test('later sanctions hold until their own end, a lifted one stays lifted, and the restore says so', () => {
   const { lost, atCut } = moderated();

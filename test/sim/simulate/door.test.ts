@@ -5,6 +5,7 @@ import { feature, t, table, takes, tilemaps, world } from 'bluemarble';
 import { CallError } from 'bluemarble/client';
 import { simulate } from 'bluemarble/test';
 import type { Outcome } from '../../../src/base/errors.ts';
+import type { SimulatedGame } from '../../../src/sim/simulate/game.ts';
 import type { DoorState } from '../../../src/system/door.ts';
 
 const inn = feature('linearizable', { lines: table({ line: t.id, text: t.text(100) }) })
@@ -233,6 +234,25 @@ test('a realm that is cut off keeps the announcement, and begins planned mainten
     await mia.position.enter().orThrow();
     await game.pass('1 s');
     assert.deepEqual([ann.session.realm, [...mia.position.others.keys()]], ['east', [ann.session.player]]);
+  }));
+
+test('a gateway that restarts in a cut realm still refuses players, and admits staff', () =>
+  simulate(vale, { realms: ['west', 'east'] }, async (game) => {
+    const [ann, mia] = [await game.player('ann', 'east'), await game.player('mia', 'east')];
+    await game.door.addStaff(mia);
+    await game.door.startMaintenance('New lands');
+    game.cut('east');
+    const simulated = game as unknown as SimulatedGame;
+    const { cluster } = simulated.judged;
+    const refusals = new Set<string | null>();
+    const stop = ann.session.onDoor(({ refusal }) => refusals.add(refusal));
+    for (const node of cluster.regions.keys()) cluster.kill(node, true);
+    for (const node of cluster.regions.keys()) cluster.start(node);
+    simulated.relink();
+    assert.equal(mia.session.state, 'connecting');
+    await simulated.wait(20_000);
+    stop();
+    assert.deepEqual([ann.session.state, mia.session.state, refusals.has(null)], ['connecting', 'ready', false]);
   }));
 
 test('a muted player sees the reason and the end, and can appeal once', () =>
