@@ -63,7 +63,10 @@ const online = scene('players online', 100, async (size, ending) => {
     return one(turn).erasures.cancel();
   }, 5),
   'moderation.announce: to all who are online': mayGrow(
-    operated(({ game }, turn) => game.call('moderation.announce', { text: `Fair ${turn}`, untilMs: null, by: 'ada' }), 5),
+    operated(
+      ({ game }, turn) => game.call('moderation.announce', { text: `Fair ${turn}`, untilMs: null, by: 'ada' }),
+      5,
+    ),
   ),
   'moderation.door': operated(({ game }) => game.call('moderation.door')),
   'sessions: an idle second': mayGrow(passing('1 s')),

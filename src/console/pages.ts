@@ -1,7 +1,9 @@
 // Lists the console's pages, in the order of its navigation. To add a page, add one line.
 import type { JSX } from 'preact';
 import { Approvals } from './approvals/approvals.tsx';
+import { Calendar } from './calendar/calendar.tsx';
 import { Cases } from './cases/cases.tsx';
+import { DoorPage } from './door/door.tsx';
 import type { Address } from './kit/address.ts';
 import { ItemPage } from './players/history.tsx';
 import { Players } from './players/players.tsx';
@@ -25,6 +27,8 @@ export const pages: readonly ConsolePage[] = [
   { path: 'items', title: 'Items', needs: '$history', View: ItemPage, isUnlisted: true },
   { path: 'cases', title: 'Cases', needs: 'moderation.appeals', View: Cases },
   { path: 'approvals', title: 'Approvals', needs: 'staff.waiting', View: Approvals },
+  { path: 'calendar', title: 'Calendar', needs: '$calendar.settings', View: Calendar },
+  { path: 'door', title: 'Door', needs: 'moderation.door', View: DoorPage },
   { path: 'tools', title: 'Tools', needs: hasTools, View: Tools },
   { path: 'staff-log', title: 'Staff log', needs: '$staff-log', View: StaffLog },
 ];

@@ -5,12 +5,14 @@
 // 2. Only `endMaintenance` opens the world. Neither the expected end nor a new plan does.
 // 3. A lowest version needs `force` unless a player has logged in with a version that it's near.
 import type { FeatureState } from '../authoring/core/feature-state.ts';
-import { call, type ObjectOf, reject, t } from '../authoring/index.ts';
+import { call, reject, t } from '../authoring/index.ts';
 import { versionNumbers } from '../wire/clients/door.ts';
 import {
   ANNOUNCEMENT_ROW,
   commonDoorOf,
   compareVersions,
+  type DoorState,
+  doorState,
   isPass,
   MAINTENANCE_ROW,
   passRowOf,
@@ -71,17 +73,6 @@ type DoorRow = Pick<StoredRow, 'call' | 'reason' | 'untilMs' | 'by'> &
 const words = t.visibleText(SANCTION_REASON_MAX);
 const someTime = t.time.optional;
 const version = t.text(1, 64);
-const shownText = t.text(SANCTION_REASON_MAX);
-const doorState = {
-  announcement: t.object({ text: shownText, untilMs: someTime }).optional,
-  maintenance: t.object({ text: shownText, startsAtMs: t.time, expectedEndMs: someTime, isOn: t.flag }).optional,
-  lowestVersion: version.optional,
-  /** Players have lately logged in with these versions. The highest comes first. */
-  seenVersions: t.list(version, SANCTION_REASON_MAX / 2),
-  /** Maintenance admits this many players and characters. */
-  staffPlayers: t.int,
-};
-export type DoorState = ObjectOf<typeof doorState>;
 
 /** Each returns the door after the change. */
 export const doorCommands = {

@@ -51,6 +51,25 @@ const SENTENCES: Readonly<Record<string, (said: Said) => string>> = {
   'moderation.release': ({ who }) => `Release the goods of ${who}`,
   'moderation.close': ({ args }) => `Close ${args['call']} for all players`,
   'moderation.open': ({ args }) => `Open ${args['call']} for all players`,
+  'moderation.announce': ({ args }) =>
+    `Announce "${args['text']}"${typeof args['untilMs'] === 'number' ? ` ${untilText(args['untilMs'])}` : ''}`,
+  'moderation.endAnnouncement': () => 'Take the announcement down',
+  'moderation.startMaintenance': ({ args }) =>
+    `Close the world ${args['startsAtMs'] ? `on ${valueText(args['startsAtMs'], 'atMs')}` : 'now'}, with the text "${args['text']}"`,
+  'moderation.endMaintenance': () => 'End the maintenance',
+  'moderation.requireVersion': ({ args }) => `Admit only games of version ${args['version']} or later`,
+  'moderation.allowAllVersions': () => 'Admit games of any version',
+  '$calendar.plan': ({ args }) => {
+    const values = Object.entries(isObject(args['values']) ? args['values'] : {});
+    const where = Array.isArray(args['realms']) ? ` in ${joined(args['realms'])}` : '';
+    const times = ['from', 'until'].flatMap((end) =>
+      args[end] ? ` ${end} ${String(args[end]).replace('T', ' ')}` : [],
+    );
+    const clock = times.length === 0 ? '' : args['isLocal'] ? ' local time' : ' UTC';
+    return `Set ${joined(values.map(([name, value]) => `${name} to ${valueText(value)}`))}${where}${times.join('')}${clock}`;
+  },
+  '$calendar.end': ({ args }) => `End entry ${args['entry']} of the calendar`,
+  '$calendar.setTimeZone': ({ args }) => `Set the time zone of ${args['realm'] ?? 'the world'} to ${args['timeZone']}`,
   'moderation.decideAppeal': ({ args, who }) => `${args['isAccepted'] ? 'Accept' : 'Reject'} the appeal of ${who}`,
   'cases.close': ({ args, who }) =>
     `Close report ${args['case']} about ${who} as "${args['isActedOn'] ? 'acted on' : 'no rule broken'}"`,
@@ -77,6 +96,7 @@ export function callSentence(
   nameOf: NameOf,
   atMs: number,
 ): string {
+  if ((args ?? null) === null && Object.hasOwn(SENTENCES, call)) return callSentence({ call, args: {} }, nameOf, atMs);
   if (!isObject(args)) return `${callTitle(call)}${args === null || args === undefined ? '' : `: ${valueText(args)}`}`;
   if (call.endsWith(`.${CORRECT}`)) return correctionText(call, args);
   const { player, by: _by, ...others } = args;

@@ -1,7 +1,7 @@
 // `bluemarble world door`: shows or changes the announcement, maintenance and the lowest version.
 //
 // Each change is one staff call, which is safe to repeat. The command names the logs that the change hasn't reached.
-import type { DoorState } from '../../system/door.ts';
+import type { DoorState } from '../../wire/staff/door-calls.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../core/commands.ts';
 import { doorSentences } from '../core/door-lines.ts';
 import { count, plainText, printResult } from '../core/lines.ts';

@@ -6,9 +6,9 @@
 import { shape } from '../calls/call-shape.ts';
 import type { ServiceCall } from '../calls/command.ts';
 import type { Door } from '../clients/door.ts';
-import { schemaOf, t } from '../columns.ts';
+import { type ObjectOf, schemaOf, t } from '../columns.ts';
 import { nothing } from '../schema.ts';
-import { isInForce, MODERATION, type Sanction } from './sanction-calls.ts';
+import { isInForce, MODERATION, type Sanction, SANCTION_REASON_MAX } from './sanction-calls.ts';
 
 const PREFIX = 'account.$';
 /** Its `reason` is the text. */
@@ -75,7 +75,22 @@ export function compareVersions(one: string, other: string): number {
   return 0;
 }
 
-export const seenVersion = { version: t.text(1, 64) };
+const someTime = t.time.optional;
+const version = t.text(1, 64);
+const shownText = t.text(SANCTION_REASON_MAX);
+/** Staff read this with `moderation.door`, and each change of the door returns it. */
+export const doorState = {
+  announcement: t.object({ text: shownText, untilMs: someTime }).optional,
+  maintenance: t.object({ text: shownText, startsAtMs: t.time, expectedEndMs: someTime, isOn: t.flag }).optional,
+  lowestVersion: version.optional,
+  /** Players have lately logged in with these versions. The highest comes first. */
+  seenVersions: t.list(version, SANCTION_REASON_MAX / 2),
+  /** Maintenance admits this many players and characters. */
+  staffPlayers: t.int,
+};
+export type DoorState = ObjectOf<typeof doorState>;
+
+export const seenVersion = { version };
 /** A gateway reports a version that the door's rows lack. */
 export const noteVersion = {
   name: `${MODERATION}.noteVersion`,

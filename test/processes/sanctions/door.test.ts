@@ -48,7 +48,10 @@ test('the door of a real world holds through a restart, and everybody returns', 
   const old = released && kept(await released.connect<unknown>(urls, PATIENT).enter({ ...mia, name: 'old' }));
 
   await t.test('a preview changes nothing, and an announcement reaches a player who is online', async () => {
-    assert.match(await door('maintenance', 'New lands', '--preview', ...WHY), /^Nothing was changed.*\nMaintenance is on/);
+    assert.match(
+      await door('maintenance', 'New lands', '--preview', ...WHY),
+      /^Nothing was changed.*\nMaintenance is on/,
+    );
     assert.match(await door('show'), /^The world is open to all games\.\nPlayers have logged in with: 1\.4\.2\.$/);
     await door('announce', 'Fair tonight', '--for', '1h', ...WHY);
     await waitUntil('ann reads it', () => ann.session.door.announcement?.text === 'Fair tonight');
@@ -56,7 +59,9 @@ test('the door of a real world holds through a restart, and everybody returns', 
 
   await t.test('maintenance refuses each way in, makes no account, and admits staff', async () => {
     const before = await accounts();
-    const { maintenance, staffPlayers } = JSON.parse(await door('maintenance', 'New lands', '--for', '1h', '--json', ...WHY));
+    const { maintenance, staffPlayers } = JSON.parse(
+      await door('maintenance', 'New lands', '--for', '1h', '--json', ...WHY),
+    );
     assert.deepEqual([maintenance.isOn, staffPlayers], [true, 1]);
     await waitUntil('ann is out', () => ann.session.state === 'connecting');
     const ways = [
@@ -69,7 +74,10 @@ test('the door of a real world holds through a restart, and everybody returns', 
       game().resume(ann.session.stored ?? assert.fail()),
     ];
     for (const [at, outcome] of (await Promise.all(ways.map((way) => way.outcome()))).entries())
-      assert.deepEqual([at, outcome.kind === 'rejected' && outcome.reason, outcome.door?.maintenance], [at, 'maintenance', maintenance]);
+      assert.deepEqual(
+        [at, outcome.kind === 'rejected' && outcome.reason, outcome.door?.maintenance],
+        [at, 'maintenance', maintenance],
+      );
     assert.equal(await accounts(), before);
     kept(await game().enter(mia));
     await waitUntil('status says so', async () => /DOOR +Maintenance is on/.test(await statusOf(folder)));
@@ -92,7 +100,10 @@ test('the door of a real world holds through a restart, and everybody returns', 
     world = up(t, folder, ...words);
     await until(world, allUp);
     await assert.rejects(game().enter({ ...mia, name: 'ann' }), { reason: 'maintenance' });
-    assert.deepEqual([page.get().state, ann.session.state, old?.session.state ?? 'connecting'], ['entering', 'connecting', 'connecting']);
+    assert.deepEqual(
+      [page.get().state, ann.session.state, old?.session.state ?? 'connecting'],
+      ['entering', 'connecting', 'connecting'],
+    );
     for (let time = 0; time < 2; time++) assert.match(await door('open', ...WHY), /^The world is open/);
     assert.equal((await entered)?.session.player, guest.session.player);
     await waitUntil('all are back', () => [ann, old ?? ann].every(({ session }) => session.state === 'ready'));

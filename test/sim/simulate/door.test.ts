@@ -6,7 +6,7 @@ import { CallError } from 'bluemarble/client';
 import { simulate } from 'bluemarble/test';
 import type { Outcome } from '../../../src/base/errors.ts';
 import type { SimulatedGame } from '../../../src/sim/simulate/game.ts';
-import type { DoorState } from '../../../src/system/door.ts';
+import type { DoorState } from '../../../src/wire/staff/door-calls.ts';
 
 const inn = feature('linearizable', { lines: table({ line: t.id, text: t.text(100) }) })
   .commands({ write: takes({ text: t.visibleText(100) }, ({ lines }, { text }) => void lines.insert({ text })) })
