@@ -68,7 +68,6 @@ export function Sheet({ sheet, list, find }: SheetProps): JSX.Element {
     event.preventDefault();
     location.hash = addressOf(['calendar', 'sheets', sheet.name], { find: typed.trim() });
   };
-  const next = page.value?.next ?? undefined;
   return (
     <Card title={`Sheet ${sheet.name}`}>
       <p class="soft">
@@ -96,24 +95,28 @@ export function Sheet({ sheet, list, find }: SheetProps): JSX.Element {
           />
         )}
       </Loaded>
-      {(starts.length > 1 || next !== undefined) && (
-        <div class="row">
-          <button
-            type="button"
-            aria-disabled={starts.length === 1}
-            onClick={() => starts.length > 1 && setTrail({ find, starts: starts.slice(0, -1) })}
-          >
-            Previous page
-          </button>
-          <button
-            type="button"
-            aria-disabled={next === undefined}
-            onClick={() => next !== undefined && setTrail({ find, starts: [...starts, next] })}
-          >
-            Next page
-          </button>
-        </div>
-      )}
+      <Pager starts={starts} next={page.value?.next ?? null} onTurn={(now) => setTrail({ find, starts: now })} />
     </Card>
+  );
+}
+
+interface PagerProps {
+  readonly starts: readonly number[];
+  readonly next: number | null;
+  onTurn(starts: number[]): void;
+}
+
+/** The buttons stay while a page loads, so a keyboard keeps its place. */
+function Pager({ starts, next, onTurn }: PagerProps): JSX.Element {
+  const isFirst = starts.length === 1;
+  return (
+    <div class="row" hidden={isFirst && next === null}>
+      <button type="button" aria-disabled={isFirst} onClick={() => isFirst || onTurn(starts.slice(0, -1))}>
+        Previous page
+      </button>
+      <button type="button" aria-disabled={next === null} onClick={() => next === null || onTurn([...starts, next])}>
+        Next page
+      </button>
+    </div>
   );
 }
