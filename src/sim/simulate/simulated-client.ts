@@ -158,7 +158,10 @@ export class SimulatedClient {
   }
 
   call(request: Omit<Request, 'ticket'>, settle: Settle): void {
-    this.#session.stands(this.#o.cluster.world.standsIn?.(playerId(this.#session.player)) ?? this.#o.region.name);
+    // A session has no player while it logs in again. Its calls then keep the region that they had.
+    const { player, region } = this.#session;
+    if (player > 0 || region === undefined)
+      this.#session.stands(this.#o.cluster.world.standsIn?.(playerId(player)) ?? this.#o.region.name);
     this.#run(this.#session.call({ ...request, ticket: this.#ticketFor(settle) }, this.#nowMs));
   }
 
