@@ -305,6 +305,12 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
       rounds: 3,
       run: async (rounds) => (await import('./quest-shards.ts')).benchQuestShards(rounds),
     },
+    seasons: {
+      measures: 'the longest entries while a season ranks and pays all its players',
+      words: 'the number of players, by default 100000',
+      rounds: 1,
+      run: async (_rounds, words) => (await import('./seasons.ts')).benchSeasons(words),
+    },
     shards: { measures: 'gifts inside a shard and between two', rounds: 5, run: benchShards },
     sim: { measures: 'the speed of the simulator', rounds: 5, run: benchSim },
     simulate: { measures: "the speed of a studio's tests", rounds: 5, run: benchSimulate },

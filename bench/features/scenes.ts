@@ -8,6 +8,7 @@ import { PLAYER_SCENES } from './players.ts';
 import { REALM_SCENES } from './realms.ts';
 import { REAL_SCENES } from './real-world.ts';
 import type { Scene } from './scene.ts';
+import { SEASON_SCENES } from './seasons.ts';
 import { SHEET_SCENES } from './sheets.ts';
 import { SOCIAL_SCENES } from './social.ts';
 import { TABLE_SCENES } from './tables.ts';
@@ -16,6 +17,7 @@ export const SCENES: readonly Scene[] = [
   ...TABLE_SCENES,
   ...GOODS_SCENES,
   ...SOCIAL_SCENES,
+  ...SEASON_SCENES,
   ...PLAYER_SCENES,
   ...DEMO_SCENES,
   ...ACROSS_SCENES,

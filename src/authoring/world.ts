@@ -22,7 +22,7 @@ import { mirrorFeatures } from './mirrors/mirror-features.ts';
 import { takeLevel, type WithoutLevel } from './options/former-level.ts';
 import { markGuarded, withGuards } from './options/hand-written.ts';
 import { withSealedPlans } from './options/sealed-features.ts';
-import { isMadeStock, Names, type MadeStock } from './core/names.ts';
+import { Names, type MadeStock } from './core/names.ts';
 import type { SomeFeature } from './core/plan.ts';
 import { repliesFeature } from './requests/replies-feature.ts';
 import { requestsFeature } from './requests/requests-feature.ts';
@@ -92,14 +92,14 @@ export function world<F extends Features, Listed extends ListedFeature | MadeSto
   standIn?.prepareSealing?.();
   const { isDivisible, options: withLevel } = takeDivisible(options);
   const { hasSetup, hasShortKeys, options: rest } = takeLevel(withLevel);
-  const { features: all, options: last } = takeMadeStock(features, rest);
+  const { features: all, helpers: ofStock, options: last } = takeMadeStock(features, rest);
   const hasOptions = isOptions(last);
   const further = hasOptions || last === undefined ? others : [last as Feature, ...others];
   refuseMisplaced([...Object.values(all), ...further]);
   const sealed = withSealedPlans(withFormerPositions(all, options));
   const built = worldFrom(
     isDivisible ? withFindings(sealed) : sealed,
-    { options: hasOptions ? last : undefined, hasSetup },
+    { options: hasOptions ? last : undefined, hasSetup, ofStock },
     further.map((each) => withGuards(each, { isDivisible, hasShortKeys })),
   );
   const list: readonly Feature[] = (isDivisible ? built : built.map(asIndivisible)).map(markGuarded);
@@ -108,7 +108,7 @@ export function world<F extends Features, Listed extends ListedFeature | MadeSto
 
 function worldFrom(
   features: Features,
-  { options, hasSetup }: Pick<WithoutLevel, 'options' | 'hasSetup'>,
+  { options, hasSetup, ofStock }: Pick<WithoutLevel, 'options' | 'hasSetup'> & { readonly ofStock: readonly Feature[] },
   further: readonly Feature[],
 ): readonly Feature[] {
   // An invalid entry of `further` has no name. The check of the whole world file reports it.
@@ -134,10 +134,7 @@ function worldFrom(
   const ofGuilds = Object.entries(features).flatMap(([name, each]) => guildBagFeatures(describedIn(name, each, whole)));
   all.push(...new Set(ofGuilds));
   if (requests !== undefined) all.push(...carriersOf(requests, whole));
-  all.push(
-    ...helpers,
-    ...Object.values(features).flatMap((each) => (isMadeStock(each) ? ((each['~helpers'] ?? []) as Feature[]) : [])),
-  );
+  all.push(...helpers);
   if (maps?.atlas.hasRealms === true) all.push(travelFeature as Feature);
   if (whole.isAmongBags) all.push(bagStaff());
   const plans = Object.values(features).map(({ '~plan': plan }) => plan);
@@ -147,7 +144,7 @@ function worldFrom(
     catalogue,
     loggedFeature,
   );
-  return [...setup, ...added, ...copies, ...goods.first, ...all, ...senders, ...goods.last, ...further];
+  return [...setup, ...added, ...copies, ...ofStock, ...goods.first, ...all, ...senders, ...goods.last, ...further];
 }
 
 interface WholeWorld extends Pick<Assembled, 'names' | 'requests'> {

@@ -36,6 +36,9 @@ export { type PaidOrder, type Purchases, purchases } from '../stock/purchases/pu
 export type { Gives, Product, PurchaseOptions } from '../stock/purchases/purchase-options.ts';
 export type { GuildMembership, GuildMirror } from '../stock/guild-mirror.ts';
 export type { PartyOptions } from '../stock/party-options.ts';
+export { type SeasonPlace, type Seasons, seasons } from '../stock/seasons/seasons.ts';
+export type { PointsPart, SeasonPoints } from '../stock/seasons/points.ts';
+export type { Prize, SeasonOptions } from '../stock/seasons/season-options.ts';
 // A studio's declarations name the type of `party.nextAction`.
 export type { DrawDeed } from '../world/test-players/deed.ts';
 

@@ -1,5 +1,6 @@
 // Checks the options of `parties()` while a world file loads. Each error says what to write.
 import { InvalidInputError } from '../base/errors.ts';
+import { fieldsOf, isWithin } from './given-options.ts';
 
 /** The players of a full party fit into one event, and into one row of a mirror. */
 export const PARTY_MEMBERS_MAX = 40;
@@ -25,11 +26,11 @@ const EXAMPLE = 'write parties({ max: 5, queues: { vault: { size: 3 } } })';
 
 /** Node runs world files without checking their types. Throws `InvalidInputError`. */
 export function readPartyOptions(options: unknown): PartySizes {
-  const { max, queues = {} } = fieldsOf(options, 'parties()', ['max', 'queues']);
+  const { max, queues = {} } = fieldsOf(options, { owner: 'parties()', example: EXAMPLE }, ['max', 'queues']);
   if (!isWithin(max, 2, PARTY_MEMBERS_MAX)) {
     throw new InvalidInputError(`max of parties() must be a whole number from 2 to ${PARTY_MEMBERS_MAX}: ${EXAMPLE}`);
   }
-  const named = Object.entries(fieldsOf(queues, 'queues of parties()'));
+  const named = Object.entries(fieldsOf(queues, { owner: 'queues of parties()', example: EXAMPLE }));
   if (named.length > QUEUES_MAX) {
     throw new InvalidInputError(`parties() has ${named.length} queues: keep ${QUEUES_MAX} at most`);
   }
@@ -40,20 +41,7 @@ function sizeOf(name: string, queue: unknown, max: number): number {
   if (!/^[\w-]+$/.test(name) || name.length > QUEUE_NAME_MAX) {
     throw new InvalidInputError(`"${name}" can't name a queue: use 1 to ${QUEUE_NAME_MAX} letters, digits, _ or -`);
   }
-  const { size } = fieldsOf(queue, `the queue "${name}"`, ['size']);
+  const { size } = fieldsOf(queue, { owner: `the queue "${name}"`, example: EXAMPLE }, ['size']);
   if (isWithin(size, 1, max)) return size;
   throw new InvalidInputError(`the size of the queue "${name}" must be a whole number from 1 to max, which is ${max}`);
-}
-
-function fieldsOf(given: unknown, owner: string, known?: readonly string[]): Readonly<Record<string, unknown>> {
-  if (typeof given !== 'object' || given === null || Array.isArray(given)) {
-    throw new InvalidInputError(`${owner} needs an object: ${EXAMPLE}`);
-  }
-  const unknown = known && Object.keys(given).find((key) => !known.includes(key));
-  if (unknown !== undefined) throw new InvalidInputError(`${owner} has no option "${unknown}": ${EXAMPLE}`);
-  return { ...given };
-}
-
-function isWithin(value: unknown, min: number, max: number): value is number {
-  return typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max;
 }

@@ -1,6 +1,7 @@
 // A capability gives a feature typed methods for a stock feature of its log, and keeps that feature's state from it.
 import type { EventShape } from '../../wire/events/events.ts';
 import type { EntryContext, Surroundings } from '../../world/core/feature.ts';
+import type { UpdateContext } from '../../world/convergent/feature.ts';
 import type { HeldTable } from '../../world/goods/held-rows.ts';
 import type { Restriction } from '../../wire/economy/restriction-calls.ts';
 import type { Decision } from '../../base/errors.ts';
@@ -28,6 +29,14 @@ export interface Capability<Api, Needs extends string> {
   open(state: unknown, call: CallUnderWay, held?: HeldTable): Api;
   /** Returns the methods for a query. They only read. */
   look(state: unknown): Partial<Api>;
+  /** Returns the methods for a rule of a convergent or tunable feature. */
+  openInCopy?(rule: RuleInCopy): Api;
+}
+
+/** The running rule of a feature without a log, as a capability sees it. */
+export interface RuleInCopy extends Pick<UpdateContext, 'errand' | 'nowMs'> {
+  /** Returns a text that no other call of this method returns, on any copy. */
+  nextKey(): string;
 }
 
 /** Says which of a studio's rules runs. */

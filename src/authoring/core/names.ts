@@ -1,6 +1,8 @@
 // Finds the name that `world({ … })` gives a feature, because a feature doesn't know its own.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { EventShape } from '../../wire/events/events.ts';
+import type { Catalogue } from '../../wire/economy/item-catalogue.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { eventSchema, fallbacksOf, personalEvent } from './event-schema.ts';
 import type { SomeFeature } from './plan.ts';
 import { partNamed } from './push.ts';
@@ -61,17 +63,25 @@ export interface MadeStock<Name extends string = string> extends SomeFeature {
   readonly name: Name;
   /** Throws `InvalidInputError` if the feature can't work beside the studio's features. Your rules don't use it. */
   readonly '~stock': (own: readonly SomeFeature[]) => void;
-  /** Lists the hidden features that come with it, such as one in another log. Your rules don't use it. */
-  readonly '~helpers'?: readonly object[];
-  /** Returns the plan for a world with or without realms. Your rules don't use it. */
-  readonly '~planFor'?: (world: { readonly hasRealms: boolean }) => SomeFeature['~plan'];
+  /** Returns the plan that fits a world. Your rules don't use it. */
+  readonly '~planFor'?: (world: StockSetting) => SomeFeature['~plan'];
+  /** Returns the hidden features that it needs in other logs. Your rules don't use it. */
+  readonly '~helpers'?: (world: StockSetting) => readonly Feature[];
+}
+
+/** Describes the world that lists a stock feature with options. */
+export interface StockSetting {
+  /** The studio's features. */
+  readonly own: readonly SomeFeature[];
+  readonly hasRealms: boolean;
+  readonly catalogue: Catalogue | undefined;
 }
 
 export function isMadeStock(value: unknown): value is MadeStock {
   return typeof value === 'object' && value !== null && '~stock' in value;
 }
 
-export function notListed({ name }: MadeStock): InvalidInputError {
+export function notListed({ name }: Pick<MadeStock, 'name'>): InvalidInputError {
   return new InvalidInputError(
     `"${name}" is a stock feature: call ${name}() once, and list its result in world({ … }, { stock: [ … ] })`,
   );

@@ -40,6 +40,7 @@ import {
 } from '../../wire/staff/row-search.ts';
 import { correctMerged, searchMerged } from './merged-staff.ts';
 import { tableFieldsOf } from './table-fields.ts';
+import { type Capability, isCapability } from '../core/capability.ts';
 import { tablePlan, withTimelessIndexes } from '../core/table-plans.ts';
 import { correctable } from '../staff/row-edits.ts';
 
@@ -56,7 +57,10 @@ export function mergingFeature(
   basisOf?: WatchedOptions<View>['basisOf'],
 ): ConvergentFeature<View> {
   const { type, opened, personal, tableFields, observerOf } = keptBy(name, plan);
-  const place = { name, plan, opened, pushes: sentPushes(name, plan.parts) };
+  const capabilities = Object.entries(plan.parts).flatMap(([part, each]) =>
+    isCapability(each) && each.openInCopy !== undefined ? [[part, each] as const] : [],
+  );
+  const place = { name, plan, opened, capabilities, pushes: sentPushes(name, plan.parts) };
   const commands = Object.entries(plan.commands).map(([call, run]) => [call, commandOf(place, call, run)]);
   const queries = Object.entries(plan.queries).map(([call, run]) => [call, queryOf(place, call, run)]);
   const watched = watchedQueries<View>({
@@ -204,6 +208,7 @@ interface OpenedFeature extends Pick<Kept, 'opened'> {
   readonly name: string;
   readonly plan: FeaturePlan;
   readonly pushes: SentPushes;
+  readonly capabilities: readonly (readonly [string, Capability<unknown, string>])[];
 }
 
 function commandOf(place: OpenedFeature, call: string, run: Run): Command<View> {
@@ -226,13 +231,15 @@ function takerOf(place: OpenedFeature, { event: name, shape, run }: TakenRun): E
   });
 }
 
-function contextOf({ opened, pushes }: OpenedFeature, view: View, context: Omit<UpdateContext, 'player'>): object {
+function contextOf(place: OpenedFeature, view: View, context: Omit<UpdateContext, 'player'>): object {
+  const { opened, pushes } = place;
   const { nowMs, order, replica, errand } = context;
   return {
     replica,
     order,
     errand,
     ...opened(view, context),
+    ...openCapabilities(place, context),
     now: nowMs,
     random: context.chance,
     tell(to: number, push: string, value: unknown) {
@@ -240,6 +247,14 @@ function contextOf({ opened, pushes }: OpenedFeature, view: View, context: Omit<
       context.tell(playerId(to), sent.name, sent.valueOf(value));
     },
   };
+}
+
+function openCapabilities({ capabilities }: OpenedFeature, context: Omit<UpdateContext, 'player'>): object | undefined {
+  if (capabilities.length === 0) return undefined;
+  const { nowMs, order, replica, errand } = context;
+  let keys = 0;
+  const rule = { nowMs, errand, nextKey: () => `${replica} ${order} ${nowMs} ${keys++}` };
+  return Object.fromEntries(capabilities.map(([name, part]) => [name, part.openInCopy?.(rule)]));
 }
 
 function queryOf({ name, opened }: OpenedFeature, call: string, run: Run): Query<View> {

@@ -3,9 +3,11 @@
 // `world()` moves them from `stock` to the studio's features. Their options are code, so the digest must name them.
 // They're then kept, published, replayed and retired like the studio's own.
 import { InvalidInputError } from '../../base/errors.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import type { SomeFeature } from '../core/plan.ts';
-import { type MadeStock, isMadeStock, notListed } from '../core/names.ts';
+import { type MadeStock, isMadeStock, notListed, type StockSetting } from '../core/names.ts';
 import { atlasesIn } from '../maps/world-maps.ts';
+import { catalogueIn } from './world-options.ts';
 
 type Features = Readonly<Record<string, SomeFeature>>;
 
@@ -14,13 +16,26 @@ export type WithMadeStock<F, Listed> = [Extract<Listed, MadeStock>] extends [nev
   ? F
   : F & { readonly [Made in Extract<Listed, MadeStock> as Made['name']]: Made };
 
-/** Returns all features that `world()` builds, and its options without those. Throws `InvalidInputError`. */
-export function takeMadeStock(own: Features, options: unknown): { features: Features; options: unknown } {
+export interface TakenStock {
+  /** Has all features that `world()` builds. */
+  readonly features: Features;
+  /** These hidden features come before them. */
+  readonly helpers: readonly Feature[];
+  /** The options of `world()` without the stock features that have options. */
+  readonly options: unknown;
+}
+
+/** Throws `InvalidInputError`. */
+export function takeMadeStock(own: Features, options: unknown): TakenStock {
   const misplaced = [...Object.values(own), options].find(isMadeStock);
   if (misplaced !== undefined) throw notListed(misplaced);
   const { stock } = Object(options) as { readonly stock?: unknown };
   const made = Array.isArray(stock) ? stock.filter(isMadeStock) : [];
-  if (!Array.isArray(stock) || made.length === 0) return { features: own, options };
+  // A later check reports entries that aren't features.
+  const parts = Object.values(own).flatMap((each) => Object.values(each?.parts ?? {}));
+  for (const { '~stockName': name } of parts as readonly { readonly '~stockName'?: string }[])
+    if (name !== undefined && made.every((each) => each.name !== name)) throw notListed({ name });
+  if (!Array.isArray(stock) || made.length === 0) return { features: own, helpers: [], options };
   for (const [place, { name, '~stock': check }] of made.entries()) {
     if (made.findIndex((other) => other.name === name) !== place) {
       throw new InvalidInputError(`stock lists "${name}" twice: call ${name}() once, and use its result everywhere`);
@@ -32,14 +47,15 @@ export function takeMadeStock(own: Features, options: unknown): { features: Feat
     }
     check(Object.values(own));
   }
+  const hasRealms = Object.values(own).some((each) => atlasesIn(each?.parts ?? {}).some((atlas) => atlas.hasRealms));
+  const world = { own: Object.values(own), hasRealms, catalogue: catalogueIn(parts) };
   return {
-    features: { ...Object.fromEntries(made.map((each) => [each.name, fitted(each, own)])), ...own },
+    features: { ...Object.fromEntries(made.map((each) => [each.name, fitted(each, world)])), ...own },
+    helpers: made.flatMap((each) => each['~helpers']?.(world) ?? []),
     options: { ...(options as object), stock: stock.filter((each) => !isMadeStock(each)) },
   };
 }
 
-/** A later check reports entries that aren't features. */
-function fitted(made: MadeStock, own: Features): MadeStock {
-  const hasRealms = Object.values(own).some((each) => atlasesIn(each?.parts ?? {}).some((atlas) => atlas.hasRealms));
-  return { ...made, '~plan': made['~planFor']?.({ hasRealms }) ?? made['~plan'] };
+function fitted(made: MadeStock, world: StockSetting): MadeStock {
+  return { ...made, '~plan': made['~planFor']?.(world) ?? made['~plan'] };
 }

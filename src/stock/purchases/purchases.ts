@@ -101,7 +101,7 @@ export function purchases<Product extends string, Stores extends SomeStores = Re
     parts,
     name: 'purchases',
     '~plan': withOutcomes(bare, shop),
-    '~helpers': [buyers],
+    '~helpers': () => [buyers],
     '~stock': (own) => refuseUnknownKinds(shop, catalogueIn(own.flatMap((each) => Object.values(each?.parts ?? {})))),
   };
   // The rules know the names of products and stores only as texts.

@@ -1,0 +1,197 @@
+// The state of `$season-board` in one shard: the calendar, the scores of open seasons, and the final ranks.
+//
+// The hub's state counts, and every other shard has a copy. So players read the ranking in their own realm.
+// 1. A score is the sum of its shares, and a share only rises. So their order and their repeats change nothing.
+// 2. Ranks never tie. Of two equal scores, the one that was reached first is ahead, and then the lower player number.
+import { Ranking } from '../../authoring/core/ranking.ts';
+import { boolean, list, nullable, object, text } from '../../wire/schema.ts';
+import { SANCTIONS } from '../../wire/staff/sanction-calls.ts';
+import type { NeededStates } from '../../world/core/feature.ts';
+import { exclusionAmong } from '../../world/core/player-status.ts';
+import type { SanctionList } from '../../world/core/sanctions.ts';
+import { PLAYER_MARK } from '../../world/hooks/personal-rules.ts';
+import { createTable } from '../../world/tables/of-tables.ts';
+import type { RowOf } from '../../world/tables/plan.ts';
+import type { Table } from '../../world/tables/table.ts';
+import { UndoLog } from '../../world/tables/undo-log.ts';
+import { OWN } from './helper-feature.ts';
+import {
+  BOARD,
+  count,
+  POINTS_MAX,
+  resultColumns,
+  type Season,
+  seasonAt,
+  seasonColumns,
+  type Share,
+  shareColumns,
+} from './season-news.ts';
+import type { Schedule } from './season-options.ts';
+
+const dueMs = nullable(count);
+
+const headColumns = {
+  id: count,
+  /** Numbers the changes of scores and results, so that the hub knows what each copy lacks. */
+  change: count,
+  /** The hub has dealt with the accepted loss that has this mark. */
+  loss: count,
+  /** The shard then looks at its calendar, and drops old rows. */
+  dueMs: count,
+};
+
+const scoreColumns = {
+  /** Names a season by its beginning. */
+  season: count,
+  player: count,
+  shares: list(object(shareColumns), Number.MAX_SAFE_INTEGER),
+  /** Repeats `season` if the player is ranked. */
+  board: nullable(count),
+  /** Counts down from `POINTS_MAX`, so that all columns of the index ascend. */
+  lacking: count,
+  at: count,
+  isOut: boolean(),
+  isRemoved: boolean(),
+  change: count,
+};
+export type Score = RowOf<typeof scoreColumns>;
+
+/** The hub has one row for each log that counts points. */
+const logColumns = {
+  log: count,
+  name: text(0, 200),
+  /** A zone belongs to this region. Any other log has its own number here. */
+  region: count,
+  isShard: boolean(),
+  /** The hub has all points that the log has counted before this time. */
+  through: count,
+  /** A shard has all changes up to these. */
+  scoresSent: count,
+  resultsSent: count,
+  isTaught: boolean(),
+  isAsked: boolean(),
+  dueMs,
+};
+export type KnownLog = RowOf<typeof logColumns>;
+
+/** Only the hub uses the further columns. */
+const ownSeasonColumns = {
+  ...seasonColumns,
+  /** The hub then asks for missing reports. */
+  askAt: count,
+  /** It has looked at `passed` scores, and has given out `ranked` ranks. */
+  passed: count,
+  ranked: count,
+  /** It had listed all prizes by then. */
+  listedAt: nullable(count),
+};
+export type OwnSeason = RowOf<typeof ownSeasonColumns>;
+export const NO_PROGRESS = { askAt: 0, passed: 0, ranked: 0, listedAt: null } as const;
+
+// oxlint-disable-next-line typescript/explicit-module-boundary-types -- the tables' types are inferred
+export function createBoard(needed: NeededStates, schedule: Schedule) {
+  const undoLog = new UndoLog();
+  const ofPlayers = { ...OWN, by: ['player'], personal: { player: PLAYER_MARK }, isOrdered: true } as const;
+  const named = {
+    head: createTable({ ...OWN, name: `${BOARD}.head`, columns: headColumns, key: 'id' }, undoLog),
+    seasons: createTable(
+      { ...OWN, name: `${BOARD}.seasons`, columns: ownSeasonColumns, key: 'beginsAt', isOrdered: true },
+      undoLog,
+    ),
+    logs: createTable({ ...OWN, name: `${BOARD}.logs`, columns: logColumns, key: 'log', ordered: ['dueMs'] }, undoLog),
+    scores: createTable(
+      {
+        ...ofPlayers,
+        name: `${BOARD}.scores`,
+        columns: scoreColumns,
+        key: ['season', 'player'],
+        ordered: ['change'],
+        compound: new Map([['ranks', ['board', 'lacking', 'at', 'player']]]),
+      },
+      undoLog,
+    ),
+    results: createTable(
+      {
+        ...ofPlayers,
+        name: `${BOARD}.results`,
+        columns: { ...resultColumns, change: count },
+        key: ['season', 'rank'],
+        ordered: ['change'],
+      },
+      undoLog,
+    ),
+  };
+  const ranks = new Ranking(named.scores as unknown as Table<Readonly<Record<string, unknown>>>, 'ranks');
+  const sanctions = needed.get(SANCTIONS) as SanctionList;
+  return { undoLog, schedule, sanctions, ranks, ...named, tables: Object.values(named) };
+}
+export type Board = ReturnType<typeof createBoard>;
+
+/** The hub's board, in a world whose regional rules may award points. */
+export interface Hub {
+  readonly board: Board;
+  readonly hasRegions: boolean;
+}
+
+export function headOf({ head }: Board): RowOf<typeof headColumns> {
+  return head.get(0) ?? { id: 0, change: 0, loss: 0, dueMs: 0 };
+}
+
+export function nextChange(board: Board): number {
+  const head = headOf(board);
+  return board.head.put({ ...head, change: head.change + 1 }).change;
+}
+
+/** Makes the shard look at its calendar in the next entry. */
+export function wake(board: Board): void {
+  board.head.put({ ...headOf(board), dueMs: 0 });
+}
+
+/** Returns the season that follows the last one. A publish that changes the options changes no earlier season. */
+export function nextSeason({ schedule }: Board, last: Season | undefined, nowMs: number): OwnSeason {
+  const beginsAt = last?.endsAt ?? schedule.lastEnd(nowMs);
+  const [number, endsAt] = [(last?.number ?? 0) + 1, schedule.nextEnd(beginsAt)];
+  return { number, beginsAt, endsAt, state: 'open', players: 0, ...NO_PROGRESS };
+}
+
+export function isBarred({ sanctions }: Board, player: number, nowMs: number): boolean {
+  return exclusionAmong(sanctions.of(player), nowMs) !== undefined;
+}
+
+export function pointsOf({ lacking }: Score): number {
+  return POINTS_MAX - lacking;
+}
+
+export function scoreOf({ scores }: Board, season: number, player: number): Score | undefined {
+  return scores.get(scores.keyOf({ season, player } as Score));
+}
+
+/** Returns a player's score, or an empty one. */
+export function scoreOrNone(board: Board, season: number, player: number, nowMs: number): Score {
+  const empty = { shares: [], board: null, lacking: POINTS_MAX, at: 0, isRemoved: false, change: 0 };
+  return scoreOf(board, season, player) ?? { ...empty, season, player, isOut: isBarred(board, player, nowMs) };
+}
+
+/** Stores a score whose shares or standing have changed. */
+export function putScore(board: Board, score: Score): void {
+  const { season, shares, isOut } = score;
+  const points = shares.reduce((sum, share) => Math.min(POINTS_MAX, sum + share.points), 0);
+  const at = shares.reduce((last, share) => Math.max(last, share.at), 0);
+  const ranked = { board: isOut || points === 0 ? null : season, lacking: POINTS_MAX - points, at };
+  board.scores.put({ ...score, ...ranked, change: nextChange(board) });
+}
+
+/** Takes the totals of open seasons, and ignores the others. */
+export function mergeShares(board: Board, shares: readonly Share[], nowMs: number): void {
+  const seasons = board.seasons.inOrder();
+  for (const { player, isOut: told, ...share } of shares) {
+    const season = seasonAt(seasons, share.from);
+    if (season?.state !== 'open') continue;
+    const score = scoreOrNone(board, season.beginsAt, player, nowMs);
+    const known = score.shares.find(({ log, from }) => log === share.log && from === share.from);
+    const [isHigher, isOut] = [share.points > (known?.points ?? 0), told ?? score.isOut];
+    if (isHigher)
+      putScore(board, { ...score, isOut, shares: [...score.shares.filter((each) => each !== known), share] });
+    else if (isOut !== score.isOut) putScore(board, { ...score, isOut });
+  }
+}

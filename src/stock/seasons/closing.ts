@@ -1,0 +1,114 @@
+// Closes an ended season in the hub: it waits for every log's report, and then gives out the ranks.
+//
+// `board-feature.ts` calls it, and staff can end the wait. From the first rank on, the season's scores never change.
+import { realmWithLog } from '../../wire/topology/realms.ts';
+import type { EntryContext, Surroundings } from '../../world/core/feature.ts';
+import { homeHooksOf } from '../../world/division/home-hooks.ts';
+import { realmsIn } from '../../world/realms/realms-feature.ts';
+import { type Board, headOf, type Hub, isBarred, nextChange, type OwnSeason, pointsOf, wake } from './board.ts';
+import { copyAllAgain, copySoon, knownLog, teachAll } from './copies.ts';
+import { prizesDue, type Report, type Season } from './season-news.ts';
+import { DAY_MS } from './season-options.ts';
+
+// Logs replay by these figures, so they must stay.
+const RANKS_PER_STEP = 500;
+const STEP_MS = 200;
+/** Logs report by themselves. The hub asks only in case a restore has lost a report. */
+const ASK_EVERY_MS = 600_000;
+/** After an accepted loss, the hub checks the prizes of seasons that it has paid within this time. */
+const DOUBT_MS = 7 * DAY_MS;
+
+export interface AwaitedLog {
+  readonly log: number;
+  readonly name: string;
+  readonly realm: string | null;
+}
+
+export function takeReport(board: Board, log: number, { through, zones, ...named }: Report): void {
+  for (const zone of zones) board.logs.put({ ...knownLog(board, zone), region: log });
+  const known = knownLog(board, log);
+  board.logs.update(log, { ...named, through: Math.max(known.through, through), isTaught: false, dueMs: 0 });
+  wake(board);
+}
+
+/** Lists the logs that may still have points of a season. */
+export function awaitedLogs({ board, hasRegions }: Hub, { endsAt }: Season, here: Surroundings): readonly AwaitedLog[] {
+  const realms = realmsIn(here);
+  const all = new Set([
+    here.number,
+    ...realms.flatMap(({ shard, state }) => (shard === null || state === 'merged' ? [] : shard)),
+    ...(hasRegions ? here.otherRegions : []),
+    ...Array.from(board.logs).flatMap(({ log, isShard }) => (isShard || hasRegions ? log : [])),
+  ]);
+  return Array.from(all).flatMap((log) => {
+    const { name = '', through = 0, region = log } = board.logs.get(log) ?? {};
+    if (through >= endsAt) return [];
+    return { log, name: name || `log ${log}`, realm: realmWithLog(realms, region)?.name ?? null };
+  });
+}
+
+/** Does the next step for the oldest season that isn't final. Returns when the step after it is due. */
+export function closeSeasons(hub: Hub, context: EntryContext): number {
+  const [{ board }, { here, nowMs }] = [hub, context];
+  followLoss(board, context);
+  const unfinished = board.seasons.inOrder().filter(({ state, endsAt }) => state !== 'final' && endsAt <= nowMs);
+  const ranking = unfinished.find(({ state }) => state === 'ranking');
+  if (ranking !== undefined) rankSome(board, ranking, context);
+  let dueMs = ranking === undefined ? Infinity : nowMs + STEP_MS;
+  for (const season of unfinished.filter(({ state }) => state === 'open')) {
+    const awaited = awaitedLogs(hub, season, here);
+    if (awaited.length === 0) beginRanking(board, season);
+    dueMs = Math.min(dueMs, awaited.length === 0 ? nowMs + STEP_MS : ask(board, season, awaited, nowMs));
+  }
+  return dueMs;
+}
+
+function ask(board: Board, { beginsAt, askAt }: OwnSeason, awaited: readonly AwaitedLog[], nowMs: number): number {
+  if (nowMs < askAt) return askAt;
+  if (askAt > 0) for (const { log } of awaited) board.logs.put({ ...knownLog(board, log), isAsked: true, dueMs: 0 });
+  return board.seasons.update(beginsAt, { askAt: nowMs + ASK_EVERY_MS }).askAt;
+}
+
+export function beginRanking(board: Board, { beginsAt }: Season): void {
+  board.seasons.update(beginsAt, { state: 'ranking', players: board.ranks.count({ board: beginsAt }) });
+  wake(board);
+}
+
+function rankSome(board: Board, season: OwnSeason, context: EntryContext): void {
+  const { seasons, scores, results, ranks } = board;
+  const { beginsAt, passed } = season;
+  const next = scores.inOrder(
+    ranks.index,
+    ranks.bounds({ where: { board: beginsAt }, offset: passed, max: RANKS_PER_STEP }),
+  );
+  let { ranked } = season;
+  for (const score of next) {
+    // A ban may have come after the scores stopped changing.
+    if (isBarred(board, score.player, context.nowMs)) continue;
+    const rank = ++ranked;
+    results.put({ season: beginsAt, rank, player: score.player, points: pointsOf(score), change: nextChange(board) });
+  }
+  seasons.update(beginsAt, { passed: passed + next.length, ranked });
+  copySoon(board, context);
+  if (next.length === RANKS_PER_STEP || !announcePrizes(season, context)) return;
+  seasons.update(beginsAt, { state: 'final', players: ranked });
+  teachAll(board);
+}
+
+function announcePrizes({ number }: Season, { emit, here }: EntryContext): boolean {
+  return emit(prizesDue, { season: number }, { to: here.number, keep: 'always' });
+}
+
+export function mayOwePrizes({ state, listedAt }: OwnSeason, nowMs: number): boolean {
+  return state === 'final' && (listedAt === null || nowMs < listedAt + DOUBT_MS);
+}
+
+/** A restored shard may have lost prizes. Players keep a receipt for each, so a second round pays only those. */
+function followLoss(board: Board, context: EntryContext): void {
+  const loss = homeHooksOf(context)?.lostIds ?? 0;
+  if (loss === headOf(board).loss) return;
+  const recent = board.seasons.inOrder().filter((season) => mayOwePrizes(season, context.nowMs));
+  if (!recent.every((season) => announcePrizes(season, context))) return;
+  copyAllAgain(board);
+  board.head.put({ ...headOf(board), loss });
+}

@@ -1,0 +1,107 @@
+// The events by which logs exchange a season's points and ranks, and the pace at which they send them.
+//
+// `tally.ts` and the board's features use them. Points travel as totals, so an event may arrive twice or get lost.
+import type { EventShape } from '../../wire/events/events.ts';
+import { boolean, type Infer, integer, list, nullable, object, oneOf, type Schema, text } from '../../wire/schema.ts';
+import { eventStateIn } from '../../world/core/events.ts';
+import type { EntryContext } from '../../world/core/feature.ts';
+import { runningFeaturesOf } from '../../world/core/log-features.ts';
+import { hasSpareRoom } from '../../world/visits/spare-room.ts';
+
+export const SEASONS = 'seasons';
+/** Counts the points of linearizable rules, in each shard. */
+export const TALLY = '$season-tally';
+/** Counts the points of regional rules, in each region and zone. */
+export const REGION_TALLY = '$season-region-tally';
+export const BOARD = '$season-board';
+
+// Logs replay by these figures, so they must stay.
+/** So many of the largest rows fit into an event. */
+export const ROWS_PER_EVENT = 48;
+/** The world remembers so many seasons. */
+export const SEASONS_MAX = 50;
+/** A log that is away gets nothing, and the sender looks again after this time. */
+export const AWAY_WAIT_MS = 30_000;
+const AWAY_AFTER_MS = 5_000;
+/** Sums stay safe integers. */
+export const POINTS_MAX = 1e15;
+export const ZONES_MAX = 500;
+
+export const count: Schema<number> = integer(0, Number.MAX_SAFE_INTEGER);
+
+/** One log's total for a player, in the period that the log began at `from`. `at` is the time of the last point. */
+export const shareColumns = { log: count, from: count, points: count, at: count };
+const share = object({ ...shareColumns, player: count, isOut: nullable(boolean()) });
+/** Only the hub knows `isOut`. */
+export type Share = Infer<typeof share>;
+
+export const sharesSent: EventShape<readonly Share[]> = {
+  name: `${BOARD}.shares`,
+  args: list(share, ROWS_PER_EVENT),
+};
+
+export const resultColumns = { season: count, rank: count, player: count, points: count };
+const result = object(resultColumns);
+export type Result = Infer<typeof result>;
+
+export const resultsSent: EventShape<readonly Result[]> = {
+  name: `${BOARD}.results`,
+  args: list(result, ROWS_PER_EVENT),
+};
+
+/** A zone names its `region`. Any other log names itself there. */
+const report = object({
+  name: text(0, 200),
+  region: count,
+  isShard: boolean(),
+  through: count,
+  zones: list(count, ZONES_MAX),
+});
+export type Report = Infer<typeof report>;
+
+/** A log tells the hub that it has sent all points from before `through`. A region also names its zones. */
+export const reported: EventShape<Report> = { name: `${BOARD}.reported`, args: report };
+
+export const seasonColumns = {
+  number: count,
+  beginsAt: count,
+  endsAt: count,
+  /** An `open` season takes points, also after its end. The hub then gives out the ranks. */
+  state: oneOf(['open', 'ranking', 'final']),
+  /** Counts the ranked players, once the season isn't open any more. */
+  players: count,
+};
+const season = object(seasonColumns);
+export type Season = Infer<typeof season>;
+
+const calendar = object({ seasons: list(season, SEASONS_MAX), wantsAll: boolean() });
+export type Calendar = Infer<typeof calendar>;
+
+/** The hub tells a log its seasons, oldest first. With `wantsAll`, the log sends its totals and its report again. */
+export const calendarSent: EventShape<Calendar> = { name: `${BOARD}.calendar`, args: calendar, isShared: true };
+
+/** The hub tells itself that a season's prizes are due, or are in doubt after an accepted loss. */
+export const prizesDue: EventShape<{ readonly season: number }> = {
+  name: `${SEASONS}.$due`,
+  args: object({ season: count }),
+};
+
+export function seasonAt<Each extends Season>(seasons: readonly Each[], atMs: number): Each | undefined {
+  return seasons.findLast(({ beginsAt, endsAt }) => beginsAt <= atMs && atMs < endsAt);
+}
+
+/** Returns `false` while a log takes no events. Totals then wait in their tables, and leave the outbox to players. */
+export function takesNews(context: EntryContext, log: number): boolean {
+  const outboxes = eventStateIn(runningFeaturesOf(context))?.outboxes;
+  return hasSpareRoom(context, log) && outboxes?.waitsSince(log, context.nowMs - AWAY_AFTER_MS) === false;
+}
+
+export function sendRows<Row>(
+  { emit }: EntryContext,
+  event: EventShape<readonly Row[]>,
+  rows: readonly Row[],
+  to: number,
+): void {
+  for (let at = 0; at < rows.length; at += ROWS_PER_EVENT)
+    emit(event, rows.slice(at, at + ROWS_PER_EVENT), { to, keep: 'always' });
+}

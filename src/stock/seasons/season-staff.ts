@@ -1,0 +1,136 @@
+// The calls by which staff and a studio's services look after seasons.
+//
+// `seasons.ts` adds them to its feature. They run in the hub, and each is safe to repeat.
+import { call, reject, t } from '../../authoring/index.ts';
+import type { EntryContext } from '../../world/core/feature.ts';
+import { reach } from '../../world/findings/rule-reach.ts';
+import { extendCalendar } from './board-feature.ts';
+import { type Board, isBarred, mergeShares, putScore, type Score, scoreOf, scoreOrNone } from './board.ts';
+import { awaitedLogs, beginRanking } from './closing.ts';
+import { copySoon } from './copies.ts';
+import { awardColumns } from './points.ts';
+import { POINTS_MAX, seasonAt, SEASONS_MAX } from './season-news.ts';
+import { DAY_MS } from './season-options.ts';
+import type { SeasonState } from './season-tables.ts';
+import { begunSeasons, chosenSeason, placeOf, summaryColumns, summaryOf } from './standings.ts';
+
+/** A repeat of `award` within this time changes nothing. */
+const KEY_KEPT_MS = 7 * DAY_MS;
+const LISTED_MAX = 100;
+/** No log has this number, so it names the share of `award`. */
+const CALLS_LOG = 0;
+
+const realm = t.text(32).kept;
+const awaited = t.list(t.object({ log: t.int, name: t.text(200).kept, realm: realm.optional }), LISTED_MAX);
+const ofPlayer = { player: t.player, season: t.int.optional };
+
+type Reading = Pick<SeasonState, 'board' | 'now'>;
+type Looking = Reading & {
+  readonly lines: Pick<SeasonState['lines'], 'all'>;
+  readonly owed: Pick<SeasonState['owed'], 'countBy'>;
+};
+
+function momentOf({ now }: Reading): Pick<EntryContext, 'here' | 'nowMs'> {
+  return { here: reach.log as EntryContext['here'], nowMs: now };
+}
+
+// oxlint-disable-next-line typescript/explicit-module-boundary-types -- staff take their types from the inferred one
+export function staffQueries(hasRegions: boolean) {
+  return {
+    /** Lists the seasons with the logs that each waits for, and the prizes that have yet to reach each realm. */
+    status: call(
+      {
+        returns: {
+          seasons: t.list(t.object({ ...summaryColumns, waitsFor: awaited }), SEASONS_MAX),
+          owed: t.list(t.object({ realm, prizes: t.int }), 255),
+        },
+      },
+      (state: Looking) => {
+        const [{ board, lines, owed, now }, { here }] = [state, momentOf(state)];
+        const seasons = begunSeasons(board.rows, now).map((season) => {
+          const waits = season.state === 'open' && season.endsAt <= now;
+          const waitsFor = waits ? awaitedLogs({ board: board.rows, hasRegions }, season, here) : [];
+          return { ...summaryOf(board.rows, season, now), waitsFor: waitsFor.slice(0, LISTED_MAX) };
+        });
+        return { seasons, owed: lines.all().map(({ realm }) => ({ realm, prizes: owed.countBy('line', { realm }) })) };
+      },
+    ),
+    /** Returns a player's rank and points, and says whether staff have removed them. */
+    of: call(
+      {
+        takes: ofPlayer,
+        returns: { season: t.int, rank: t.int.optional, points: t.int, isRemoved: t.flag },
+        refuses: ['no-such-season'],
+      },
+      ({ board, now }: Reading, { player, season: number }) => {
+        const season = chosenSeason(board.rows, number, now);
+        if (season === undefined) return reject('no-such-season');
+        const score = scoreOf(board.rows, season.beginsAt, player);
+        const { rank = null, points = POINTS_MAX - (score?.lacking ?? POINTS_MAX) } =
+          placeOf(board.rows, season, player) ?? {};
+        return { season: season.number, rank, points, isRemoved: score?.isRemoved ?? false };
+      },
+    ),
+  };
+}
+
+function standing(isRemoved: boolean) {
+  const shape = { takes: ofPlayer, refuses: ['no-such-season', 'season-closed'], role: 'moderator' } as const;
+  return call(shape, (state: SeasonState, { player, season: number }) => {
+    const { board, now } = state;
+    extendCalendar(board.rows, now, now);
+    const season = chosenSeason(board.rows, number, now);
+    if (season?.state !== 'open') return reject(season === undefined ? 'no-such-season' : 'season-closed');
+    return review(state, { ...scoreOrNone(board.rows, season.beginsAt, player, now), isRemoved });
+  });
+}
+
+export const staffCommands = {
+  /** Takes a player out of a season's ranking. Their points go on counting, in case staff reinstate them. */
+  remove: standing(true),
+  reinstate: standing(false),
+  /** Gives out the ranks of an ended season without the logs that haven't reported. Their missing points are lost. */
+  close: call(
+    { takes: { season: t.int }, refuses: ['no-such-season', 'season-runs'], role: 'lead', needsSecond: true },
+    ({ board, now }: SeasonState, { season: number }) => {
+      const season = chosenSeason(board.rows, number, now);
+      if (season === undefined) return reject('no-such-season');
+      if (now < season.endsAt) return reject('season-runs');
+      if (season.state === 'open') beginRanking(board.rows, season);
+      return undefined;
+    },
+  ),
+};
+
+export const serviceCommands = {
+  /** Adds points to the season in which they were earned. Convergent rules, sagas and a studio's services call it. */
+  award: call({ takes: awardColumns, refuses: ['season-closed'] }, (state: SeasonState, args) => {
+    const [{ board, awarded, now }, { player, key }] = [state, args];
+    if (awarded.get(key)) return undefined;
+    extendCalendar(board.rows, now, now);
+    const at = Math.min(now, args.earnedAt ?? now);
+    const season = seasonAt(board.rows.seasons.inOrder(), at);
+    if (season?.state !== 'open') return reject('season-closed');
+    const from = season.beginsAt;
+    const before = scoreOf(board.rows, from, player)?.shares.find(({ log }) => log === CALLS_LOG);
+    const points = Math.min(POINTS_MAX, (before?.points ?? 0) + args.points);
+    const share = { log: CALLS_LOG, from, player, points, at: Math.max(at, before?.at ?? 0), isOut: null };
+    mergeShares(board.rows, [share], now);
+    copySoon(board.rows, momentOf(state));
+    awarded.insert({ key, forgottenAt: now + KEY_KEPT_MS });
+    return undefined;
+  }),
+};
+
+/** Takes a banned, deleted or erased player out of the open seasons, and puts them back if they return. */
+export function followStatus(state: Reading & { readonly player: number }): void {
+  const board: Board = state.board.rows;
+  for (const score of board.scores.by('player', state.player))
+    if (board.seasons.get(score.season)?.state === 'open') review(state, score);
+}
+
+function review(state: Reading, score: Score): undefined {
+  const { board, now } = state;
+  putScore(board.rows, { ...score, isOut: score.isRemoved || isBarred(board.rows, score.player, now) });
+  copySoon(board.rows, momentOf(state));
+}

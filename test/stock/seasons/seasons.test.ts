@@ -1,0 +1,231 @@
+// Seasons in a world of one realm: points, ranks, prizes, staff and publishes.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { feature, world } from 'bluemarble';
+import { seasons } from 'bluemarble/stock';
+import { simulate } from 'bluemarble/test';
+import {
+  boardOf,
+  DAY_MS,
+  enter,
+  goldOf,
+  goldOfAll,
+  idOf,
+  passToEnd,
+  seasonWorld,
+  startSeasons,
+  statusOf,
+} from '../../support/season-world.ts';
+
+const STAFF = { reason: 'cheats', by: 'mia' };
+
+async function three(options: Parameters<typeof startSeasons>[0] = {}, made = seasonWorld({}, false)) {
+  const game = await startSeasons(options, made);
+  const [ann, bob, cid] = [await enter(game, 'ann'), await enter(game, 'bob'), await enter(game, 'cid')];
+  return { game, ann, bob, cid };
+}
+
+for (const [shape, options] of Object.entries({ 'one log': {}, 'shards and a ping': { shards: 3, pingMs: 150 } })) {
+  test(`with ${shape}, points of every guarantee make one ranking, which pays each rank once`, async () => {
+    const { game, ann, bob, cid } = await three(options);
+    const dan = await enter(game, 'dan');
+    const paid: number[] = [];
+    bob.seasons.paid.on(({ rank }) => paid.push(rank));
+    await ann.field.earn({ points: 5 }).orThrow();
+    await bob.field.earn({ points: 4 }).orThrow();
+    await bob.shop.earn({ points: 4 }).orThrow();
+    await cid.notes.earn({ points: 2 }).orThrow();
+    await dan.shop.earn({ points: 1 }).orThrow();
+    await game.pass('15 s');
+    const ranking = [
+      [idOf(bob), 8],
+      [idOf(ann), 5],
+      [idOf(cid), 3],
+      [idOf(dan), 1],
+    ];
+    for (const player of [ann, bob, cid, dan]) assert.deepEqual(await boardOf(player), ranking);
+    const { mine, rows } = await dan.seasons.around({ max: 3 }).orThrow();
+    assert.deepEqual([mine?.rank, rows.map(({ rank }) => rank)], [4, [2, 3, 4]]);
+
+    await passToEnd(game, ann, 10_000);
+    assert.deepEqual(await goldOfAll(ann, bob, cid, dan), [100, 1_000, 10, 0]);
+    assert.deepEqual([await boardOf(cid), await boardOf(cid, 1), paid], [[], ranking, [1]]);
+    assert.equal((await dan.seasons.around({ season: 1 }).orThrow()).mine?.rank, 4);
+    await game.pass('15 d');
+    assert.deepEqual(await goldOfAll(ann, bob, cid, dan), [100, 1_000, 10, 0]);
+    assert.deepEqual([await ann.titles.mine().orThrow(), await dan.titles.mine().orThrow()], [[2], []]);
+    const listed = await ann.seasons.list().orThrow();
+    assert.deepEqual(
+      listed.map(({ season, state, players }) => `${season} ${state} ${players}`),
+      ['4 running 0', '3 final 0', '2 final 0', '1 final 4'],
+    );
+    game.check();
+  });
+}
+
+test('a point counts for the season in which it was earned, and the earlier of two equal scores wins', async () => {
+  const { game, ann, bob, cid } = await three();
+  await passToEnd(game, ann, -3_000);
+  for (const player of [cid, ann]) {
+    await player.field.earn({ points: 5 }).orThrow();
+    await game.pass('1 s');
+  }
+  await game.pass('1100 ms');
+  await bob.field.earn({ points: 9 }).orThrow();
+  await game.pass('15 s');
+  assert.deepEqual(await boardOf(ann, 1), [
+    [idOf(cid), 5],
+    [idOf(ann), 5],
+  ]);
+  assert.deepEqual(await boardOf(ann), [[idOf(bob), 9]]);
+});
+
+test('a refused rule awards nothing, also if another log refuses it, and a client has no call for points', async () => {
+  const { game, ann, bob } = await three();
+  assert.equal((await ann.shop.fail({ points: 5 })).kind, 'rejected');
+  assert.equal((await ann.field.buy({ isPaid: false })).kind, 'rejected');
+  await bob.field.buy({ isPaid: true }).orThrow();
+  await game.pass('15 s');
+  assert.deepEqual(await boardOf(ann), [[idOf(bob), 7]]);
+  const offered = seasonWorld().find(({ name }) => name === 'seasons')!.commands;
+  assert.deepEqual(
+    Object.keys(offered).filter((name) => offered[name]!.by === 'player'),
+    ['claim'],
+  );
+});
+
+test("a service's award counts once for its key, and not after its season has closed", async () => {
+  const { game, ann } = await three();
+  const award = { player: idOf(ann), points: 3, key: 'match 1', earnedAt: Math.round(ann.session.now) };
+  for (const args of [award, award, { ...award, key: 'match 2' }]) await game.call('seasons.award', args).orThrow();
+  assert.deepEqual(await boardOf(ann), [[idOf(ann), 6]]);
+  await passToEnd(game, ann, 10_000);
+  assert.partialDeepStrictEqual(await game.call('seasons.award', { ...award, key: 'late' }), {
+    reason: 'season-closed',
+  });
+});
+
+test('a watch follows the ranking, and moves on to the next season', async () => {
+  const { game, ann, bob } = await three({ shards: 3 });
+  let seen = '';
+  ann.seasons.top.watch({}, ({ season, rows }) => (seen = `${season}: ${rows.map(({ points }) => points).join()}`));
+  await bob.field.earn({ points: 5 }).orThrow();
+  await game.pass('20 s');
+  assert.equal(seen, '1: 5');
+  await passToEnd(game, ann, 20_000);
+  assert.equal(seen, '2: ');
+});
+
+test('a prize waits for room in a bag, and reaches a player whose goods are held', async () => {
+  const prize = { gold: 5, items: ['crown'], stacks: { gems: 2 } };
+  const { game, ann, bob, cid } = await three({ shards: 3 }, seasonWorld({ pays: () => prize }, false));
+  for (const player of [ann, bob, cid]) await player.field.earn({ points: 1 }).orThrow();
+  for (const player of [ann, cid]) await player.shop.fill().orThrow();
+  await passToEnd(game, ann, -5_000);
+  await game.call('moderation.hold', { player: idOf(bob), ...STAFF, forMs: DAY_MS }).orThrow();
+  await game.pass('2 h');
+  assert.deepEqual(await goldOfAll(ann, bob, cid), [0, 5, 0]);
+  assert.partialDeepStrictEqual(await ann.seasons.prizes().orThrow(), [{ season: 1, rank: 1, items: ['crown'] }]);
+  assert.deepEqual(await ann.seasons.claim().orThrow(), { waiting: 1 });
+
+  for (const player of [ann, cid]) await player.shop.empty().orThrow();
+  assert.deepEqual(await ann.seasons.claim().orThrow(), { waiting: 0 });
+  await game.pass('1 d');
+  for (const player of [ann, bob, cid]) {
+    const { gold, items, stacks } = await player.holdings.mine().orThrow();
+    assert.deepEqual(
+      [gold, items.map(({ kind }) => kind), stacks],
+      [5, ['crown'], [{ kind: 'gems', count: 2, locked: 0 }]],
+    );
+  }
+  game.check();
+});
+
+test('banned, erased and removed players get no rank, and the others move up', async () => {
+  const { game, ann, bob, cid } = await three({ shards: 3 });
+  const [dan, eve, fay] = [await enter(game, 'dan'), await enter(game, 'eve'), await enter(game, 'fay')];
+  for (const [at, player] of [ann, bob, cid, dan, eve, fay].entries())
+    await player.field.earn({ points: 10 - at }).orThrow();
+  // Their points haven't reached the hub yet.
+  for (const player of [cid, eve]) await game.call('seasons.remove', { player: idOf(player) }).orThrow();
+  await game.pass('15 s');
+  await game.call('moderation.ban', { player: idOf(ann), ...STAFF, forMs: 20 * DAY_MS }).orThrow();
+  await game.call('erasures.erase', { player: idOf(bob), by: 'mia', days: 0 }).orThrow();
+  await game.call('moderation.ban', { player: idOf(dan), ...STAFF, forMs: 60_000 }).orThrow();
+  await game.pass('15 s');
+  assert.deepEqual(await boardOf(fay), [[idOf(fay), 5]]);
+  const removed = await game.call('seasons.of', { player: idOf(cid) }).orThrow();
+  assert.deepEqual(removed, { season: 1, rank: null, points: 8, isRemoved: true });
+  await game.call('seasons.reinstate', { player: idOf(eve) }).orThrow();
+
+  await passToEnd(game, fay, 10_000);
+  assert.deepEqual(await boardOf(fay, 1), [
+    [idOf(dan), 7],
+    [idOf(eve), 6],
+    [idOf(fay), 5],
+  ]);
+  assert.partialDeepStrictEqual(await game.call('holdings.audit').orThrow(), { goldMinted: 1_110 });
+  assert.deepEqual(await goldOfAll(cid, eve, fay), [0, 100, 10]);
+  const late = await game.call('seasons.remove', { player: idOf(fay), season: 1 });
+  assert.partialDeepStrictEqual(late, { reason: 'season-closed' });
+});
+
+test('a publish changes the prizes and later seasons, but not the end of the running one', async () => {
+  const { game, ann } = await three({ shards: 3 });
+  await ann.field.earn({ points: 1 }).orThrow();
+  const { endsAt } = await ann.seasons.top({}).orThrow();
+  await game.publish(seasonWorld({ days: 1, beginsAt: 3_600_000, pays: () => ({ gold: 7 }) }, false));
+  await ann.field.earn({ points: 1 }).orThrow();
+  await passToEnd(game, ann, 10_000);
+  await ann.field.earn({ points: 5 }).orThrow();
+  assert.partialDeepStrictEqual(await ann.seasons.top({}).orThrow(), { beginsAt: endsAt, endsAt: endsAt + 3_600_000 });
+  await passToEnd(game, ann, 10_000);
+  assert.deepEqual([await boardOf(ann, 1), await boardOf(ann, 2)], [[[idOf(ann), 2]], [[idOf(ann), 5]]]);
+  assert.equal(await goldOf(ann), 14);
+  game.check();
+});
+
+test('an old season keeps its best hundred, and the world remembers fifty seasons', async () => {
+  const { game, ann } = await three({ shards: 2 }, seasonWorld({ days: 1, pays: undefined }, false));
+  for (let player = 1; player <= 120; player++)
+    await game.call('seasons.award', { player, points: player, key: `${player}` }).orThrow();
+  const lastOf = async () => (await ann.seasons.top({ season: 1, offset: 95, max: 50 }).orThrow()).rows.at(-1)?.rank;
+  await passToEnd(game, ann, 10_000);
+  assert.equal(await lastOf(), 120);
+  await game.pass('9 d');
+  assert.equal(await lastOf(), 100);
+  await game.pass('45 d');
+  assert.partialDeepStrictEqual(await ann.seasons.top({ season: 1 }), { reason: 'no-such-season' });
+  assert.equal((await statusOf(game)).seasons.length, 50);
+});
+
+test('a world without a catalogue or regions pays gold and items', async () => {
+  const season = seasons({ days: 1, pays: (_rank, players) => ({ gold: players, items: ['cup'] }) });
+  const play = feature('linearizable', { points: season.points }).commands({
+    win: ({ points, player }) => points.award(player, 1),
+  });
+  const game = await simulate(world({ play }, { stock: [season] }));
+  const ann = await game.player('ann');
+  await ann.play.win().orThrow();
+  await game.pass('25 h');
+  assert.partialDeepStrictEqual(await ann.holdings.mine().orThrow(), { gold: 1, items: [{ kind: 'cup' }] });
+});
+
+test('a mistake in the options stops the world file, and says what to write', () => {
+  const season = seasons({ days: 1 });
+  const mistakes: readonly [() => unknown, RegExp][] = [
+    [() => seasons({ days: 0.5 }), /days of seasons\(\) must be a whole number/],
+    [() => seasons({ days: 7, weeks: 1 } as never), /has no option "weeks"/],
+    [() => seasons({ days: 7, beginsAt: 'monday' as never }), /write Date\.UTC/],
+    [() => seasonWorld({ pays: () => 500 as never }), /the prize for rank 1 needs an object/],
+    [() => seasonWorld({ pays: (rank) => ({ gold: 100 / rank }) }), /rank 3 needs a whole number/],
+    [() => seasonWorld({ pays: () => ({ items: ['crwon'] }) }), /lists "crwon" in items/],
+    [() => seasonWorld({ pays: () => ({ stacks: { crown: 1 } }) }), /has "crown" in stacks/],
+    [() => world({ play: feature('regional', { points: season.points }) }), /list its result in world/],
+    [
+      () => world({ play: feature('regional', {}).on(season, 'placed', () => {}) }, { stock: [season] }),
+      /linearizable/,
+    ],
+  ];
+  for (const [make, sentence] of mistakes) assert.throws(make, sentence);
+});
