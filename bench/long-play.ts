@@ -61,7 +61,7 @@ async function playRounds(play: Play, minutes: number): Promise<readonly number[
     } while (performance.now() < startMs + round * roundMinutes * 60_000);
     resident.push(...samples);
     assert.deepEqual(await pidsOf(play), pids, 'a node has restarted');
-    const points = sumOf((await play.watcher.ladder.best().orThrow()).rows.map((row) => row.points));
+    const points = sumOf((await play.watcher.seasons.top({}).orThrow()).rows.map((row) => row.points));
     // A new season starts at 0, so the sum may also fall.
     assert.notEqual(points, pointsBefore, 'the bots slew nothing in this round');
     pointsBefore = points;

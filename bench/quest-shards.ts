@@ -109,13 +109,13 @@ function playRound(homes: LinkedHomes, heroes: readonly Hero[], atMs: number, is
   // A gateway asks once for all its players, unless the query reads `player`.
   const lots = homes.nearby.map((home, at) => {
     const resident = at + homes.nearby.length;
-    if (atMs % BEST_MS === 0) home.query(resident, 'ladder.best');
+    if (atMs % BEST_MS === 0) home.query(resident, 'seasons.top', { season: null, offset: 0, max: 10 });
     return home.query(resident, 'market.lots').value;
   });
   for (const hero of heroes) {
     hero.act(lots[(hero.player + Number(isCrossing)) % lots.length]);
     if ((atMs + hero.player * ROUND_MS) % AROUND_MS === 0)
-      homes.routes.get(hero.player).query(hero.player, 'ladder.around');
+      homes.routes.get(hero.player).query(hero.player, 'seasons.around', { season: null, max: 5 });
   }
   homes.settle();
   for (const hero of heroes) hero.takeAnswer();

@@ -71,7 +71,7 @@ export async function benchReplacedCode(publishes: number, words: readonly strin
     return { publishes: last, memories: await Promise.all(processes.map(({ pid }) => memoryOf(pid, folder))) };
   };
   const samples = [await sampleAfter(1), await sampleAfter(2), await sampleAfter(3), await sampleAfter(4)] as const;
-  const { rows: scores } = await play.me.ladder.best().orThrow();
+  const { rows: scores } = await play.me.seasons.top({}).orThrow();
   play.me.session.close();
   assert.deepEqual(await world.stop(), [], 'the world found problems when it stopped');
   const [, half, , end] = samples;

@@ -28,15 +28,15 @@ export const START_MS = 0.25;
 export const ADDRESS = 'ws://127.0.0.1:1';
 
 /** Listens as a game does. The result returns a digest of all events in their order, and of all that is in sight. */
-export function digestEvents({ position, field, holdings, parties, market, ladder, chat }: Me): () => string {
+export function digestEvents({ position, field, holdings, parties, market, seasons, chat }: Me): () => string {
   const hash = createHash('sha256');
   const note = (value: unknown): void => void hash.update(JSON.stringify(value));
   position.onThing(note);
   // Corrections depend on the bot's steps, which a tape lacks.
   position.on((motion) => motion.kind === 'correction' || note(motion.kind === 'map' ? motion.map.id : motion));
   for (const push of [field.slew, chat.said]) push.on(note);
-  for (const query of [field.me, holdings.mine, parties.mine, market.lots, ladder.best, ladder.around])
-    query.watch(note);
+  for (const query of [field.me, holdings.mine, parties.mine, market.lots]) query.watch(note);
+  for (const query of [seasons.top, seasons.around]) query.watch({}, note);
   return () => {
     note([...position.things, ...position.others]);
     return hash.copy().digest('hex');

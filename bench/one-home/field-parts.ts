@@ -2,12 +2,13 @@
 import { event, feature, mirror, t, tilemaps } from 'bluemarble';
 import { goods } from '../../examples/quest/rules/goods.ts';
 import { heroParts } from '../../examples/quest/rules/hero-parts.ts';
+import { season } from '../../examples/quest/rules/season.ts';
 
 const plain = { width: 4_000, height: 4_000, objects: [{ type: 'spawn', x: 0.5, y: 0.5 }] };
 
 export const fieldParts = feature('regional', {
   maps: tilemaps({ plain }, { start: 'plain', metresPerTile: 1, realms: true }),
-  scored: event({ player: t.player, points: t.int }),
+  points: season.points,
   climbed: event({ player: t.player }),
   gear: mirror(goods),
   experience: mirror(heroParts, 'experience'),

@@ -11,7 +11,7 @@ import { REALM } from './realm.ts';
 const OWN_CALLS = { slay: 210, pick: 224, sellStack: 27, equip: 21, drink: 20, sell: 16, buy: 13 };
 /** They also bid this often in their first three minutes. Here each lot gets one bid, which buys it. */
 const SALES = 15;
-/** The field sends a hero's score once a minute. */
+/** A hero scores once a minute. */
 export const CALLS_PER_HOUR = { ...OWN_CALLS, open: SALES, bid: SALES, score: 60 };
 export type Action = keyof typeof CALLS_PER_HOUR;
 
@@ -65,7 +65,7 @@ export class Hero {
     );
     if (number % HEROES_PER_WATCHER === 0) {
       await watched('market.lots', (shown, refused) => me.market.lots.watch(shown, refused));
-      await watched('ladder.best', (shown, refused) => me.ladder.best.watch(shown, refused));
+      await watched('seasons.top', (shown, refused) => me.seasons.top.watch({}, shown, refused));
     }
     return hero;
   }

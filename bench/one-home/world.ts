@@ -2,8 +2,8 @@
 import { feature, t, table, takes, world } from 'bluemarble';
 import { item, kind, props } from '../../examples/quest/rules/goods.ts';
 import { heroes } from '../../examples/quest/rules/heroes.ts';
-import { ladder } from '../../examples/quest/rules/ladder.ts';
 import { market } from '../../examples/quest/rules/market.ts';
+import { season } from '../../examples/quest/rules/season.ts';
 import { shop } from '../../examples/quest/rules/shop.ts';
 import { fieldParts } from './field-parts.ts';
 import { FIRST_GOODS } from './first-goods.ts';
@@ -17,7 +17,7 @@ const field = fieldParts
       { x: t.int, y: t.int },
       ({ maps, move, player }, at) => void move(player, maps.get('plain').placeOf(at)),
     ),
-    score: takes({ points: t.int }, ({ send, player }, { points }) => void send('scored', { player, points })),
+    score: takes({ points: t.int }, ({ points, player }, score) => points.award(player, score.points)),
     climb: ({ send, player }) => void send('climbed', { player }),
     pick: takes({ ...ware, props: t.object(props).optional }, ({ ask }, drop) => ask(heroes, 'loot', drop)),
     drink: takes({}, ({ ask }) => ask(heroes, 'drink', {})),
@@ -27,7 +27,7 @@ const field = fieldParts
   })
   .queries({ xp: ({ experience, player }) => experience.get(player)?.xp ?? 0 });
 
-/** Quest's own ladder reaches the hub only when a season ends. So `central.ts` uses this worldwide one. */
+/** A season's points reach the hub in batches. `central.ts` measures this ladder, which gets an event for each. */
 const board = feature('linearizable', {
   ranks: table({ player: t.player.key, points: t.counter }).index({ board: ['points', 'player'] }),
 })
@@ -35,6 +35,6 @@ const board = feature('linearizable', {
   .queries({ total: ({ ranks }) => ranks.all().reduce((sum, { points }) => sum + points, 0) });
 
 export default world(
-  { heroes, shop, market, ladder, board, field },
-  { trade: false, stock: [], newPlayers: FIRST_GOODS },
+  { heroes, shop, market, board, field },
+  { trade: false, stock: [season], newPlayers: FIRST_GOODS },
 );

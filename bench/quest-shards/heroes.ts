@@ -15,7 +15,7 @@ for (const file of [
   'heroes',
   'shop',
   'market',
-  'ladder',
+  'season',
   'dungeon',
   'field-parts',
   'fighters',
@@ -24,7 +24,7 @@ for (const file of [
   'monsters',
 ])
   Object.assign(quest, await import(new URL(`rules/${file}.ts`, QUEST).href));
-const { heroes, shop, market, ladder, ITEMS } = quest;
+const { heroes, shop, market, ITEMS } = quest;
 const LOOT = readFileSync(new URL('data/loot.csv', QUEST), 'utf8')
   .split('\n')
   .map((line) => line.split(','));
@@ -35,8 +35,7 @@ const field = quest.fieldParts
   .commandsBy('service', {
     slay: takes({ player: t.player, xp: t.int }, (it, { player, xp }) => quest.earn(it, player, xp)),
   })
-  .queriesBy('operator', { sheet: takes({ player: t.player }, (it, { player }) => quest.sheetOf(it, player)) })
-  .at('gains.sendsAt', quest.sendGain);
+  .queriesBy('operator', { sheet: takes({ player: t.player }, (it, { player }) => quest.sheetOf(it, player)) });
 const hands = feature('regional', {}).commands({
   ask: takes({ call: t.text(32), json: t.text(200) }, ({ ask }: Loose, { call, json }) => {
     const [name = '', request] = call.split('.');
@@ -44,8 +43,8 @@ const hands = feature('regional', {}).commands({
   }),
 });
 export const game = world(
-  { heroes, shop, market, ladder, field, hands, dungeon: quest.dungeon },
-  { stock: [quest.party], newPlayers: { gold: 60, items: ['dagger', 'flask'] } },
+  { heroes, shop, market, field, hands, dungeon: quest.dungeon },
+  { stock: [quest.party, quest.season], newPlayers: { gold: 60, items: ['dagger', 'flask'] } },
 );
 
 type Steps = Generator<number, void>;
@@ -96,10 +95,7 @@ export class Hero {
       rest[kind] = (rest[kind] ?? 0) - count;
     for (const [kind, count] of Object.entries(rest)) mustEqual(`the missing ${kind} of hero ${player}`, count, 0);
     const sheet = region.query(0, 'field.sheet', { player }).value;
-    const score = routes
-      .get(player)
-      .query(player, 'ladder.around')
-      .value.rows.find((row: Loose) => row.player === player);
+    const score = routes.get(player).query(player, 'seasons.around', { season: null, max: 5 }).value.mine;
     mustEqual('the mirrored experience', sheet.xp, this.#xp);
     mustEqual('the mirrored armor', sheet.armor, this.#wornPower('armor'));
     mustEqual('the score', score?.points ?? 0, this.#xp);

@@ -55,15 +55,15 @@ export class Books {
   /** Lists each wrong amount, and each live query that doesn't show what its query returns. */
   async differences(): Promise<readonly string[]> {
     const bot = this.#bot;
-    const { holdings, field, shop, parties, market, ladder } = bot.me;
+    const { holdings, field, shop, parties, market, seasons } = bot.me;
     const [goods, sheet, catalogue, party, lots, best, around] = await Promise.all([
       untilDone(() => holdings.mine()),
       untilDone(() => field.me()),
       untilDone(() => shop.catalogue()),
       untilDone(() => parties.mine()),
       untilDone(() => market.lots()),
-      untilDone(() => ladder.best()),
-      untilDone(() => ladder.around()),
+      untilDone(() => seasons.top({})),
+      untilDone(() => seasons.around({})),
     ]);
     const stale = Object.entries({ goods, sheet, catalogue, party, lots, best, around })
       .filter(([name, value]) => !isDeepStrictEqual(Reflect.get(bot, name), value))

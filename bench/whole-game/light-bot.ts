@@ -21,8 +21,8 @@ export class LightBot extends Bot {
     super(me);
     const ignore = (): void => {};
     me.shop.catalogue.watch((wares) => (this.catalogue = wares), ignore);
-    me.ladder.best.watch((board) => (this.best = board), ignore);
-    me.ladder.around.watch((board) => (this.around = board), ignore);
+    me.seasons.top.watch({}, (board) => (this.best = board), ignore);
+    me.seasons.around.watch({}, (board) => (this.around = board), ignore);
     for (const [number, thing] of me.position.things) this.#seen.get(thing.of)?.set(number, thing);
     me.position.onThing(({ kind, thing }) => {
       const table = this.#seen.get(thing.of);

@@ -29,23 +29,15 @@ class Hero {
   }
 
   async goToMeadow(): Promise<void> {
-    const { position, places, field, holdings, shop, parties, market, ladder, chat } = this.#me;
+    const { position, places, field, holdings, shop, parties, market, seasons, chat } = this.#me;
     await position.enter().orThrow();
     await sleep(5 * FRAME_MS);
     const [portal = assert.fail('the town has a portal')] = this.#nearest('places.scenery', 'portal');
     while (position.walkTo(portal.point, FRAME_MS) === 'walking') await sleep(FRAME_MS);
     await sleep(3 * FRAME_MS);
     await places.travel({ portal: portal.key }).orThrow();
-    for (const query of [
-      field.me,
-      holdings.mine,
-      shop.catalogue,
-      parties.mine,
-      market.lots,
-      ladder.best,
-      ladder.around,
-    ])
-      query.watch(() => {});
+    for (const query of [field.me, holdings.mine, shop.catalogue, parties.mine, market.lots]) query.watch(() => {});
+    for (const query of [seasons.top, seasons.around]) query.watch({}, () => {});
     chat.said.on(() => (this.deeds.lines += 1));
     await sleep(3 * FRAME_MS);
   }

@@ -4,9 +4,9 @@ import { chat } from 'bluemarble/stock';
 import { dungeon, party } from '../../examples/quest/rules/dungeon.ts';
 import { field } from '../../examples/quest/rules/field.ts';
 import { heroes } from '../../examples/quest/rules/heroes.ts';
-import { ladder } from '../../examples/quest/rules/ladder.ts';
 import { market } from '../../examples/quest/rules/market.ts';
 import { places } from '../../examples/quest/rules/places.ts';
+import { season } from '../../examples/quest/rules/season.ts';
 import { shop, vendor } from '../../examples/quest/rules/shop.ts';
 
 const columns = { player: t.player.key, count: t.counter };
@@ -31,6 +31,6 @@ const stored = feature('tunable', { counts: table(columns) }).commands({
 });
 
 export default world(
-  { heroes, shop, market, ladder, places, field, vendor, dungeon, grouped, nearby, stored },
-  { stock: [party, chat], newPlayers: { gold: 60, items: ['dagger', 'flask'] } },
+  { heroes, shop, market, places, field, vendor, dungeon, grouped, nearby, stored },
+  { stock: [party, season, chat], newPlayers: { gold: 60, items: ['dagger', 'flask'] } },
 );

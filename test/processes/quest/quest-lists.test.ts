@@ -1,23 +1,23 @@
-// Quest's auction and ladder, from a stored world to prizes in two realms.
+// Quest's auction and season, from a stored world to prizes in two realms.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import 'bluemarble/register';
-import { feature, t, table, takes, world } from 'bluemarble';
+import { feature, removed, t, table, takes, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
 import type { Loose } from '../../support/linked-homes.ts';
 
 const quest: Loose = {};
-for (const file of ['goods', 'market', 'ladder', 'field-parts', 'hero-parts', 'dungeon'])
+for (const file of ['goods', 'market', 'season', 'field-parts', 'hero-parts', 'dungeon'])
   Object.assign(quest, await import(`../../../examples/quest/rules/${file}.ts`));
-const { goods, market, ladder, dungeon } = quest;
+const { goods, market, dungeon } = quest;
 const WEEK_MS = 7 * 86_400_000;
 const OPTIONS = {
   topology: 'small',
-  stock: [quest.party],
+  stock: [quest.party, quest.season],
   newPlayers: { gold: 60, items: ['dagger'] },
 } as const;
 const field = quest.fieldParts.commands({
-  score: takes({ points: t.int }, ({ send, player }: Loose, { points }) => send('scored', { player, points })),
+  score: takes({ points: t.int }, ({ points, player }: Loose, score) => points.award(player, score.points)),
 });
 const rest = { field, heroes: quest.heroParts, dungeon };
 
@@ -52,12 +52,12 @@ const stored = {
   }),
 };
 
-test('a stored quest keeps its lots and scores, and its prizes go to the best unbanned heroes of all realms', async () => {
+test('a stored quest keeps its lots, and its prizes go to the best unbanned heroes of all realms', async () => {
   const game: Loose = await simulate(world({ ...stored, ...rest }, OPTIONS));
   const [seller, bidder] = [await game.player('ann'), await game.player('bob')];
   await seller.market.sellTo({ bidder: bidder.session.player }).orThrow();
   await seller.ladder.score().orThrow();
-  await game.publish(world({ market, ladder, ...rest }, OPTIONS));
+  await game.publish(world({ market, ...rest }, OPTIONS), { retired: ['ladder'] });
   await game.addRealm('asia');
   const heroes = [seller, bidder];
   for (const name of ['chen', 'dan', 'eve']) heroes.push(await game.player(name, 'asia'));
@@ -68,6 +68,7 @@ test('a stored quest keeps its lots and scores, and its prizes go to the best un
   await chen.market.bid({ seller: lot.seller, lot: lot.lot, gold: 20 }).orThrow();
 
   for (const [hero, points] of [
+    [ann, 30],
     [bob, 10],
     [chen, 40],
     [dan, 20],
@@ -77,11 +78,11 @@ test('a stored quest keeps its lots and scores, and its prizes go to the best un
   await ann.session.travel('asia').orThrow();
   const ban = { reason: 'Cheating.', note: '', report: null, by: 'mia', forMs: 2 * WEEK_MS };
   await game.call('moderation.ban', { player: eve.session.player, ...ban }).orThrow();
-  await game.pass('5 s');
-  const { rows } = await dan.ladder.best().orThrow();
+  await game.pass('15 s');
+  const { rows } = await dan.seasons.top({}).orThrow();
   assert.deepEqual(
     rows.map(({ points }: Loose) => points),
-    [40, 30, 20],
+    [40, 30, 20, 10],
   );
   for (let day = 0; day < 9; day++) await game.pass('1 d');
   const golds = await Promise.all(
@@ -91,17 +92,23 @@ test('a stored quest keeps its lots and scores, and its prizes go to the best un
   game.check();
 });
 
-test('no prize is paid again for a realm that was cut off for the whole counting', async () => {
+test('a quest with realms drops its own ladder in two publishes, as the upgrade page says', async () => {
+  const ladder = feature('linearizable', { scores: stored.ladder.parts.scores.ownedBy('player') }).commands({
+    score: ({ scores, player }) => scores.add({ season: 1, player }, { points: 1 }),
+  });
   const game: Loose = await simulate(world({ ladder, ...rest }, OPTIONS), { realms: ['eu', 'asia'] });
-  const heroes = [await game.player('ann', 'eu'), await game.player('bao', 'asia')];
-  for (const [at, hero] of heroes.entries()) {
-    await hero.position.enter();
-    await hero.field.score({ points: at + 1 }).orThrow();
-  }
-  await game.pass('2 s');
-  game.cut('asia');
-  for (const span of ['7 d', '2 d']) await game.pass(span);
-  await game.heal();
-  for (const span of ['10 s', '2 d']) await game.pass(span);
-  assert.equal((await game.call('holdings.audit').orThrow()).goldMinted, 60 + 60 + 500);
+  const bao = await game.player('bao', 'asia');
+  await bao.ladder.score().orThrow();
+  const retire = () => game.publish(world(rest, OPTIONS), { retired: ['ladder'] });
+  await assert.rejects(retire, /removed/);
+  await game.publish(
+    world({ ladder: feature('linearizable', { scores: removed, finalists: removed }), ...rest }, OPTIONS),
+  );
+  await game.pass('5 s');
+  await retire();
+  await bao.position.enter();
+  await bao.field.score({ points: 1 }).orThrow();
+  await game.pass('8 d');
+  assert.equal((await bao.holdings.mine().orThrow()).gold, 60 + 500);
+  game.check();
 });

@@ -8,7 +8,7 @@ import { sentenceFor } from './sentences.ts';
 
 /** The world file gives the types of all calls. Its code never reaches the browser. */
 export type Me = Player<typeof world>;
-export type AnswerOf<Call extends () => { orThrow(): Promise<unknown> }> = Awaited<
+export type AnswerOf<Call extends (args: never) => { orThrow(): Promise<unknown> }> = Awaited<
   ReturnType<ReturnType<Call>['orThrow']>
 >;
 export type Bag = AnswerOf<Me['holdings']['mine']>;
