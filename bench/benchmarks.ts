@@ -4,6 +4,7 @@ import { benchArchive } from './archive.ts';
 import { asNode } from './as-node.ts';
 import { benchBackup } from './backup.ts';
 import { benchBan } from './ban.ts';
+import { benchCharts } from './charts.ts';
 import { benchBattle } from './battle.ts';
 import { benchCheckpoints } from './checkpoints.ts';
 import { benchCrc32c } from './crc32c.ts';
@@ -110,6 +111,12 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
       run: asNode(benchAccounts),
     },
     archive: { measures: 'entries a second into the archive', rounds: 3, run: benchArchive },
+    charts: {
+      measures: "the time of the economy's chart, with many moves",
+      rounds: 5,
+      words: 'millions of moves (default: 10), and any of none, sqlite and postgres',
+      run: benchCharts,
+    },
     backup: {
       measures: 'what a continuous backup costs the whole game, and the time of a restore',
       rounds: 3,

@@ -126,6 +126,8 @@ const bank = scene('audit lines, with ten rows for each', 2_000, openBank).cases
   status: command(({ run }) => run('status')),
   'player who': command(({ run, player }) => run('player', 'who', String(player))),
   'world audit player': command(({ run, player }) => run('world', 'audit', 'player', String(player))),
+  'world charts economy': mayGrow(command(({ run }) => run('world', 'charts', 'economy'))),
+  'world charts players': command(({ run }) => run('world', 'charts', 'players')),
   'player export': command(({ run, player }) => run('player', 'export', String(player))),
   'rows find': command(({ run, player }) => run('rows', 'find', 'bank.receipts', `player=${player}`)),
   'feature types': command(({ run, project }) =>

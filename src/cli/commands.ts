@@ -9,6 +9,7 @@ import { chaosCommand } from './chaos.ts';
 import { completionCommand } from './completion-command.ts';
 import { deployCommand } from './deploy-command.ts';
 import { shipCommand } from './ship-command.ts';
+import { chartsCommand } from './charts-command.ts';
 import { devCommand } from './dev.ts';
 import { doorCommands } from './door-commands.ts';
 import { erasureCommands } from './erasure-commands.ts';
@@ -169,6 +170,7 @@ function worldGroup(program: Command, script: string): void {
   siteCommand(world);
   membersCommand(world);
   moveLogCommand(world);
+  chartsCommand(world);
   auditCommand(world);
   undoCommand(world);
   archiveCommand(world);

@@ -4,6 +4,7 @@ import { Approvals } from './approvals/approvals.tsx';
 import { Calendar } from './calendar/calendar.tsx';
 import { Cases } from './cases/cases.tsx';
 import { DoorPage } from './door/door.tsx';
+import { Charts } from './charts/charts.tsx';
 import type { Address } from './kit/address.ts';
 import { ItemPage } from './players/history.tsx';
 import { Players } from './players/players.tsx';
@@ -29,6 +30,7 @@ export const pages: readonly ConsolePage[] = [
   { path: 'approvals', title: 'Approvals', needs: 'staff.waiting', View: Approvals },
   { path: 'calendar', title: 'Calendar', needs: '$calendar.settings', View: Calendar },
   { path: 'door', title: 'Door', needs: 'moderation.door', View: DoorPage },
+  { path: 'charts', title: 'Charts', needs: '$charts', View: Charts },
   { path: 'tools', title: 'Tools', needs: hasTools, View: Tools },
   { path: 'staff-log', title: 'Staff log', needs: '$staff-log', View: StaffLog },
 ];

@@ -258,8 +258,7 @@ export class DevWorld {
       keepFailedCall: openFailedCalls(`${folder.path}/${plan.name}`, (cause) =>
         this.#o.reachedLimit?.(`A failed call can't be kept for \`bluemarble replay\`: ${String(cause)}`),
       ),
-      // The console's charts and histories read the groups' lines. Nothing would trim those of regions here.
-      ...(plan.kind === 'global' && { openBooks: (log: string) => this.#openAuditLog(plan, log) }),
+      openBooks: (log) => this.#openAuditLog(plan, log),
       noteIncident: openIncidents(`${folder.path}/${plan.name}`, (cause) =>
         this.#o.reachedLimit?.(`A failed or slow call can't be kept for the console: ${String(cause)}`),
       ),
@@ -276,7 +275,9 @@ export class DevWorld {
     };
   }
 
-  #openAuditLog({ name }: NodePlan, log: string): AuditLogWriter {
+  /** The console's charts and histories read the groups' lines. Nothing would trim those of regions here. */
+  #openAuditLog({ name }: NodePlan, log: string): AuditLogWriter | undefined {
+    if (this.topology.regions.some((region) => region.name === log)) return undefined;
     return openAuditLog(`${this.#o.folder.path}/${name}`, log, (cause) =>
       this.#o.reachedLimit?.(`The audit log of ${log} can't be written: ${String(cause)}`),
     );

@@ -126,7 +126,7 @@ export class Run {
   /** The supervisor reads it once, at its start. A later read would replace a lost key. */
   #key: Uint8Array | undefined;
   #looks: { stop(): Promise<void> } | undefined;
-  #charts: { stop(): void } | undefined;
+  #charts: { stop(): Promise<void> } | undefined;
   #crowd: CrowdProcess | undefined;
   #stopBots: (() => void) | undefined;
   #page: OpenedPage | undefined;
@@ -233,7 +233,7 @@ export class Run {
       this.#crowd?.abort();
       this.#stopBots?.();
       this.#backup.stop();
-      this.#charts?.stop();
+      void this.#charts?.stop();
       await this.#page?.close();
       await this.#looks?.stop();
       await this.#supervisor.stop();

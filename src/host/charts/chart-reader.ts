@@ -19,6 +19,7 @@ import { INCIDENT_DAYS } from '../../wire/status/incidents.ts';
 import { askSums, COUNT_MS_MAX } from '../archive/daily-sums.ts';
 import { hasStockFeature } from '../core/stock-in-world.ts';
 import { DEV_WORLD, type World } from '../core/world-folder.ts';
+import { isOperatorsFolder } from '../machines/operators-folder.ts';
 import { callWorld, type OperatorsCall } from '../staff/calls.ts';
 import type { AnswerOf, CallName } from '../staff/operator-calls.ts';
 import { earnersOf, economyOf, USUAL_DAYS } from './economy-chart.ts';
@@ -35,6 +36,8 @@ export interface ChartSetting {
   readonly clock: Clock;
   /** Whether the person may see players' numbers and names. */
   readonly showsPlayers: boolean;
+  /** How long the sums may catch up. The default suits a page. */
+  readonly countMs?: number;
 }
 
 type Asking = Omit<ChartSetting, 'showsPlayers'>;
@@ -54,14 +57,14 @@ export function readChart(question: ChartQuestion, setting: ChartSetting): Promi
     case 'revenue':
       return readRevenue(span, setting);
     case 'calls':
-      return readCalls({ fromDay: Math.max(span.fromDay, toDay - INCIDENT_DAYS + 1), toDay }, setting);
+      return readCalls({ fromDay: Math.max(span.fromDay, toDay - INCIDENT_DAYS + 1), toDay }, question.rule, setting);
   }
 }
 
 async function readEconomy(span: Span, day: number, setting: ChartSetting): Promise<Chart> {
   const { world, showsPlayers } = setting;
   const wanted = { ...span, fromDay: span.fromDay - USUAL_DAYS, earnersDay: showsPlayers ? day : undefined };
-  const sums = await sumsOf(world, wanted);
+  const sums = await sumsOf(world, wanted, setting.countMs);
   const logs = logsWith('holdings', sums.value, world);
   const [isCounting, hasGaps] = [logs.some(({ isBehind }) => isBehind), logs.some(({ gaps }) => gaps.length > 0)];
   // The audit counts every player, so only a chart that needs it asks.
@@ -94,16 +97,16 @@ export async function countAndKeepPlayers(setting: Asking): Promise<Gathered<Kep
   const counted = await countPlayerDays(sums.playerDays, clock.wallMs(), (day) => attendedOn(day, setting));
   // The known days may be another machine's, and this machine may outlive it.
   const playerDays = [...sums.playerDays, ...counted.finished];
-  const isNew = counted.finished.length > 0;
+  const isNew = counted.finished.length > 0 && !isOperatorsFolder(world.folder);
   const kept = isNew ? await askSums(world.folder, { span: NO_DAYS, playerDays, countMs: 0 }) : undefined;
   if (kept === undefined || kept.kind === 'done')
     return { value: { ...counted, storedDay: playerDays.at(-1)?.day }, notes };
   return { value: counted, notes: [...notes, `The counts of players can't be stored: ${kept.why}.`] };
 }
 
-async function readRevenue(span: Span, { world }: ChartSetting): Promise<Chart> {
+async function readRevenue(span: Span, { world, countMs }: ChartSetting): Promise<Chart> {
   const head = { chart: 'revenue', ...span } as const;
-  const sums = await sumsOf(world, { ...span, hasPayments: true });
+  const sums = await sumsOf(world, { ...span, hasPayments: true }, countMs);
   const { logs } = sums.value;
   const isDev = world.topology.world === DEV_WORLD;
   const payments = logs.flatMap((log) => log.payments);
@@ -141,9 +144,12 @@ function salesOf(rows: readonly Sales[]): readonly Sales[] {
   }).toSorted((one, other) => one.day - other.day);
 }
 
-async function readCalls(span: Span, setting: ChartSetting): Promise<Chart> {
+/** Each player in a chart is a recorded look, so only one rule lists its players. */
+async function readCalls(span: Span, asked: string | null, setting: ChartSetting): Promise<Chart> {
   const { value, notes } = await gatherIncidents(setting.world);
-  const all = troubledRulesOf(value, span.fromDay);
+  const all = troubledRulesOf(value, span.fromDay).map((each) =>
+    each.rule === asked ? each : { ...each, latest: [] },
+  );
   const rules = setting.showsPlayers ? all : all.map(withoutPlayers);
   const incidents = rules.flatMap(({ latest }) => latest);
   return { chart: 'calls', ...span, notes, isCounting: false, rules, names: await namesOf(incidents, setting) };

@@ -24,8 +24,8 @@ export interface UpkeepPorts {
   failed(cause: unknown): void;
 }
 
-/** The first round comes after a pause, so that it never slows a start down. `stop` waits for no round. */
-export function startChartUpkeep(world: () => World, ports: UpkeepPorts): { stop(): void } {
+/** The first round comes after a pause, so that it never slows a start down. `stop` resolves when a round under way has ended. */
+export function startChartUpkeep(world: () => World, ports: UpkeepPorts): { stop(): Promise<void> } {
   const { clock, isIdle = hasIdleTime } = ports;
   let [isFirst, isStopped, countedDay] = [true, false, 0];
   const round = async (): Promise<void> => {
@@ -41,7 +41,7 @@ export function startChartUpkeep(world: () => World, ports: UpkeepPorts): { stop
   return {
     stop() {
       isStopped = true;
-      void rounds.stop();
+      return rounds.stop();
     },
   };
 }

@@ -9,6 +9,7 @@ import { askSums, mergedPlayerDays, type SumsQuestion } from '../archive/daily-s
 import type { World } from '../core/world-folder.ts';
 import { askFolders, NO_REMOTE_ANSWERS, openOthers } from '../machines/far-world.ts';
 import { type FolderQuestion, incidentsIn } from '../machines/machine-questions.ts';
+import { isOperatorsFolder } from '../machines/operators-folder.ts';
 
 /** Copies that are this close count as equally new. */
 const SAME_TIME_MS = 60_000;
@@ -20,14 +21,15 @@ export interface Gathered<Value> {
 }
 
 export async function gatherSums(world: World, question: SumsQuestion): Promise<Gathered<EngineAnswer<DailySums>>> {
-  const isShared = world.topology.engines?.archive?.startsWith('postgres') === true;
+  const isAway = isOperatorsFolder(world.folder);
+  const isShared = !isAway && world.topology.engines?.archive?.startsWith('postgres') === true;
   const [here, others] = await Promise.all([
-    askSums(world.folder, question),
+    isAway ? [] : askSums(world.folder, question),
     isShared ? NO_REMOTE_ANSWERS : askOthers(world, { kind: 'daily-sums', ...question }),
   ]);
-  const answers = [here, ...others.reported.flatMap((each) => (each.kind === 'daily-sums' ? [each.sums] : []))];
+  const answers = [here, others.reported.flatMap((each) => (each.kind === 'daily-sums' ? [each.sums] : []))].flat();
   const found = answers.flatMap((answer) => (answer.kind === 'done' ? [answer.value] : []));
-  if (found.length === 0) return { value: here, notes: [] };
+  if (found.length === 0) return { value: answers[0] ?? { kind: 'unavailable', why: 'no machine answers' }, notes: [] };
   const failures = new Set(answers.flatMap((answer) => (answer.kind === 'done' ? [] : [answer.why])));
   const copies = found.flatMap(({ logs }) => logs);
   const logs = Array.from(Map.groupBy(copies, ({ log }) => log).values(), (each) => each.reduce(betterOf));
@@ -40,7 +42,8 @@ export async function gatherSums(world: World, question: SumsQuestion): Promise<
 export async function gatherIncidents(world: World): Promise<Gathered<readonly RuleIncidents[]>> {
   const { reported, silent } = await askOthers(world, { kind: 'incidents' });
   const elsewhere = reported.flatMap((each) => (each.kind === 'incidents' ? each.rules : []));
-  return { value: [...incidentsIn(world.folder), ...elsewhere], notes: silenceOf(silent) };
+  const here = isOperatorsFolder(world.folder) ? [] : incidentsIn(world.folder);
+  return { value: [...here, ...elsewhere], notes: silenceOf(silent) };
 }
 
 async function askOthers({ folder }: World, question: FolderQuestion): ReturnType<typeof askFolders> {

@@ -5,6 +5,7 @@ import { consoleRefusal } from '../../wire/console/session.ts';
 import { isObject } from '../../wire/json-checks.ts';
 import { approvalsDesks } from './approvals-desk.ts';
 import { callDesks } from './call-desk.ts';
+import { chartDesks } from './chart-desk.ts';
 import type { Desk, Visit } from './desk.ts';
 import { historyDesks } from './history-desk.ts';
 import { rowDesks } from './row-desk.ts';
@@ -15,6 +16,7 @@ import { supportDesks } from './support-desk.ts';
 export const DESKS: readonly Desk[] = [
   ...approvalsDesks,
   ...callDesks,
+  ...chartDesks,
   ...historyDesks,
   ...rowDesks,
   ...staffLogDesks,

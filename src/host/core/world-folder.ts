@@ -70,6 +70,7 @@ const GENERATED_NAMES = [
     'certs',
     '*.key',
     'archive.db*',
+    'charts.db*',
     'players.json',
     'players-*.json',
     'row-previews',

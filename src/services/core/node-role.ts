@@ -148,7 +148,7 @@ export interface NodePorts {
   /** Moves a damaged or closed copy's folder aside, where an operator can find it. The next `openCopy` returns an empty one. */
   setCopyAside(region: string): void;
   /** Opens the audit log of a group or region. Without this method, the node keeps no audit log. */
-  openBooks?(log: string): AuditLogWriter;
+  openBooks?(log: string): AuditLogWriter | undefined;
   /** Reads and fills the audit logs. Without it, their history doesn't move between nodes. */
   readonly history?: AuditHistory;
   /** Opens the folder for the checksums of outcomes. Without it, replays aren't checked. */

@@ -2,6 +2,7 @@
 //
 // Gateways decide by this table (`permissions.ts`), and `npm run reference` writes the manual's table from it.
 // Logs record the role with each call, so a change here doesn't change how old entries replay.
+import { CHART_PLAYERS, CHARTS } from '../../wire/staff/charts.ts';
 import { HISTORY, STAFF_LOG } from '../../wire/staff/gateway-questions.ts';
 import type { StaffRight } from '../../world/hooks/stock-traits.ts';
 
@@ -23,6 +24,8 @@ export const staffRights: readonly StaffRight[] = [
   },
   { role: 'support', does: 'read the history of a player or an item', calls: HISTORY },
   { role: 'support', does: 'see the announcement, maintenance and the lowest version', calls: 'moderation.door' },
+  { role: 'staff', does: 'read the charts', calls: CHARTS },
+  { role: 'support', does: 'see the top earners, and the players of errors and slow calls', calls: CHART_PLAYERS },
   { role: 'support', does: 'list the bags that hold goods', calls: 'holdings.bags' },
   { role: 'support', does: 'see what a player sees, also their letters', calls: AS_PLAYER },
   {

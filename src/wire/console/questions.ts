@@ -2,6 +2,7 @@
 //
 // To add a kind, describe it in a file of this folder, and name that here. Then list its desk in `host/console/desks.ts`.
 import type { CallQuestions } from './call-questions.ts';
+import type { ChartQuestions } from './chart-questions.ts';
 import type { PlayerQuestions } from './player-questions.ts';
 import type { Refused } from './session.ts';
 
@@ -9,6 +10,7 @@ import type { Refused } from './session.ts';
 // prettier-ignore
 export type Questions =
   & CallQuestions
+  & ChartQuestions
   & PlayerQuestions;
 
 export type QuestionKind = keyof Questions;

@@ -21,6 +21,8 @@ export const chartQuestion = {
   days: t.int(1, CHART_DAYS_MAX).default(CHART_DAYS_USUAL),
   /** The day of the top earners. The default is today. */
   earnersDay: t.int(0, 1_000_000).optional,
+  /** The chart of calls lists the incidents of this rule. */
+  rule: t.text(256).optional,
 };
 export type ChartQuestion = ObjectOf<typeof chartQuestion>;
 
@@ -109,7 +111,7 @@ export interface TroubledRule {
   readonly longestMs?: number | undefined;
   /** A message may quote a player's row, so a role that sees no players gets none. */
   readonly error?: string | undefined;
-  /** The newest comes first. For a role that sees no players, each `player` is 0. */
+  /** Only the rule that was asked for has any. The newest comes first. For a role that sees no players, each `player` is 0. */
   readonly latest: readonly Incident[];
 }
 

@@ -1,0 +1,121 @@
+// The sums of a world's folder: without an archive and with one, through a trim and a restore.
+import assert from 'node:assert/strict';
+import { existsSync, mkdirSync, rmSync } from 'node:fs';
+import test, { type TestContext } from 'node:test';
+import { systemClock as clock } from '../../../src/adapters/node/clock.ts';
+import type { Terminal } from '../../../src/adapters/node/terminal.ts';
+import { fillArchive } from '../../../src/host/archive/command.ts';
+import { readDailySums } from '../../../src/host/archive/daily-sums.ts';
+import { readChart } from '../../../src/host/charts/chart-reader.ts';
+import { startChartUpkeep } from '../../../src/host/charts/chart-upkeep.ts';
+import type { World } from '../../../src/host/core/world-folder.ts';
+import { rewindByLoss } from '../../../src/services/topology/rewind.ts';
+import type { Topology } from '../../../src/services/topology/topology.ts';
+import { DAY_MS, dayOf } from '../../../src/wire/accounts/attendance-calls.ts';
+import { type AuditLine, markOf, RESUMED } from '../../../src/wire/staff/audit-log.ts';
+import type { EconomyChart } from '../../../src/wire/staff/charts.ts';
+import { NO_DAYS } from '../../../src/wire/staff/daily-sums.ts';
+import { loadOrCreateWorldKey } from '../../../src/adapters/node/keys/world-key.ts';
+import { valueOf } from '../../support/archive-contract.ts';
+import { saveChartedWorld, writeEconomyFile } from '../../support/charted-folder.ts';
+import { freeBasePort } from '../../support/free-base-port.ts';
+import { folderOf } from '../../support/real-world.ts';
+import { waitUntil } from '../../support/wait-until.ts';
+
+const TODAY = dayOf(Date.now());
+const QUIET = { print() {}, note() {} } as unknown as Terminal;
+
+function made(order: number, daysAgo: number, gold: number): AuditLine {
+  const moves = [{ from: 0, to: 1, isLocked: false, gold }];
+  return { order, atMs: (TODAY - daysAgo) * DAY_MS + order, call: 'quests.claim', player: 1, commandId: '', moves };
+}
+
+async function worldOf(t: TestContext, more: Partial<Topology> = {}) {
+  const [folder, port] = [folderOf(t), await freeBasePort()];
+  mkdirSync(folder, { recursive: true });
+  loadOrCreateWorldKey(`${folder}/world.key`);
+  const save = (changes: Partial<Topology> = {}): World => saveChartedWorld(folder, port, { ...more, ...changes });
+  const enter = (options: object = {}) =>
+    fillArchive({ folder, address: undefined, isRebuilt: false, isJson: false, ...options }, QUIET);
+  return { world: save(), save, enter };
+}
+
+async function economyOf(world: World): Promise<EconomyChart> {
+  const question = { chart: 'economy', days: 7, earnersDay: null, rule: null } as const;
+  const chart = await readChart(question, { world, clock, showsPlayers: false, countMs: Infinity });
+  return chart.chart === 'economy' ? chart : assert.fail();
+}
+
+const supplyOf = async (world: World) => (await economyOf(world)).days.at(-1)?.supply;
+
+test('a world without an archive keeps its supply through a trim, although nobody has looked before', async (t) => {
+  const { world, enter } = await worldOf(t);
+  const first = writeEconomyFile(world, [made(1, 3, 100), made(2, 2, 20)]);
+  writeEconomyFile(world, [made(3, 1, 3)]);
+  assert.equal(await enter({ trims: 1 }), 0);
+  assert.equal(existsSync(first), false);
+  const { days, notes } = await economyOf(world);
+  assert.deepEqual([days.at(-1)?.supply, notes], [123, []]);
+});
+
+test('a question without time for counting says that it is behind, and the next one goes on', async (t) => {
+  const { world } = await worldOf(t);
+  writeEconomyFile(world, [made(1, 3, 100)]);
+  const behind = async (countMs: number) =>
+    valueOf(await readDailySums(world, { span: NO_DAYS, countMs })).logs.map(({ isBehind }) => isBehind);
+  assert.deepEqual([await behind(0), await behind(Infinity)], [[true], [false]]);
+});
+
+test('a chart of a stopped world shows no supply after a gap, and says why', async (t) => {
+  const { world } = await worldOf(t);
+  writeEconomyFile(world, [made(1, 4, 100)]);
+  writeEconomyFile(world, [made(2, 3, 1)]);
+  writeEconomyFile(world, [markOf(RESUMED, 9, (TODAY - 2) * DAY_MS)]);
+  const { days, notes } = await economyOf(world);
+  const known = days.filter(({ day }) => day >= TODAY - 4 && day < TODAY);
+  assert.deepEqual(
+    known.map(({ supply, hasGap }) => `${supply} ${hasGap}`),
+    ['100 false', 'null true', 'null true', 'null false'],
+  );
+  assert.match(notes.join(), /lacks entries.*supply after a gap is unknown/);
+});
+
+for (const archive of [undefined, 'sqlite:']) {
+  test(`after a restore, no chart has lost gold: ${archive ? 'an archive' : "the world's own sums"}`, async (t) => {
+    const { world, save, enter } = await worldOf(t, archive === undefined ? {} : { engines: { archive } });
+    const file = writeEconomyFile(world, [made(1, 3, 100), made(2, 2, 5_000)]);
+    if (archive !== undefined) await enter();
+    assert.equal(await supplyOf(world), 5_100);
+    rmSync(file);
+    writeEconomyFile(world, [made(1, 3, 100), made(2, 1, 20), made(3, 1, 3)]);
+    const restored = save({ rewind: rewindByLoss(undefined, (TODAY - 1) * DAY_MS) });
+    if (archive !== undefined) {
+      await assert.rejects(supplyOf(restored), /world archive --rebuild/);
+      await enter({ isRebuilt: true });
+    }
+    assert.equal(await supplyOf(restored), 123);
+  });
+}
+
+test('a supervisor lets the sums catch up by itself, but only on an idle machine', async (t) => {
+  const { world } = await worldOf(t);
+  writeEconomyFile(world, [made(1, 3, 100)]);
+  const isBehind = async () => valueOf(await readDailySums(world, { span: NO_DAYS, countMs: 0 })).logs[0]?.isBehind;
+  const hurried = {
+    wallMs: () => clock.wallMs(),
+    monotonicMs: () => clock.monotonicMs(),
+    wakeAt: (atMs: number, wake: () => void) => clock.wakeAt(Math.min(atMs, clock.monotonicMs() + 100), wake),
+  };
+  let [asked, isIdle] = [0, false];
+  const upkeep = startChartUpkeep(() => world, {
+    clock: hurried as typeof clock,
+    isIdle: async () => ((asked += 1), isIdle),
+    failed: (cause) => assert.fail(String(cause)),
+  });
+  t.after(() => upkeep.stop());
+  await waitUntil('two rounds have passed', () => asked >= 2);
+  assert.equal(await isBehind(), true);
+  isIdle = true;
+  await waitUntil('the sums have caught up', async () => !(await isBehind()));
+  await upkeep.stop();
+});
