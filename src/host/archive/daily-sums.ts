@@ -19,8 +19,10 @@ import { otherHistoryIn, readersOf } from './rebuild.ts';
 
 /** A page must open within a second, also while the sums are far behind. */
 export const COUNT_MS_MAX = 300;
-/** Until a gap is this old, another node may still supply its lines. */
-const GAP_MS = 600_000;
+/** Until a gap is this old, another node may still supply its lines. Those of other machines must be fetched first. */
+const GAP_MS = { oneMachine: 30_000, several: 600_000 };
+/** An archive that works is never further behind than this. */
+const LAG_MS_MAX = 10_000;
 /** One thread runs at a time. Further questions are refused. */
 const WAITING_MAX = 16;
 
@@ -120,9 +122,6 @@ async function sumOlder(archive: Archive, world: World, hasTime: () => boolean):
   return { kind: 'done', value: round.value.filter(({ nextAtMs = Infinity }) => nextAtMs < lateMs).map(logOf) };
 }
 
-/** An archive that works is never further behind than this. */
-const LAG_MS_MAX = 10_000;
-
 async function fillOwnSums(archive: Archive, world: World, hasTime: () => boolean): Promise<EngineAnswer<string[]>> {
   const places = await archive.places();
   if (places.kind !== 'done') return places;
@@ -139,7 +138,7 @@ async function fillOwnSums(archive: Archive, world: World, hasTime: () => boolea
     readers: groupReadersOf(world),
     notify: (progress) => (nextAtMs = progress.nextAtMs ?? 0),
     isOurs: hasTime,
-    mayPassGap: () => systemClock.wallMs() - nextAtMs >= GAP_MS,
+    mayPassGap: () => systemClock.wallMs() - nextAtMs >= GAP_MS[world.here === undefined ? 'oneMachine' : 'several'],
   }).round();
   if (round.kind !== 'done') return round;
   return { kind: 'done', value: round.value.filter(({ isBehind }) => isBehind).map(logOf) };

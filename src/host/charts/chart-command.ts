@@ -34,7 +34,7 @@ export async function showChart(question: ChartQuestion, options: AskOptions, po
   if (chart === undefined) return EXIT_NOT_DONE;
   printResult(terminal, options.isJson, chart, chartLines(chart, question.rule));
   for (const note of chart.notes) terminal.note(`${note}\n`);
-  return chart.isCounting ? EXIT_NOT_DONE : 0;
+  return chart.isWhole ? 0 : EXIT_NOT_DONE;
 }
 
 async function whenCounted(read: Read, { terminal, clock }: CommandPorts): Promise<Chart | undefined> {

@@ -24,7 +24,7 @@ import { callWorld, type OperatorsCall } from '../staff/calls.ts';
 import type { AnswerOf, CallName } from '../staff/operator-calls.ts';
 import { earnersOf, economyOf, USUAL_DAYS } from './economy-chart.ts';
 import { cohortsOf, type CountedDays, countPlayerDays } from './player-counts.ts';
-import { troubledRulesOf, withoutPlayers } from './troubled-rules.ts';
+import { troubledRulesOf, withoutLostReplays, withoutPlayers } from './troubled-rules.ts';
 import { type Gathered, gatherIncidents, gatherSums } from './world-sums.ts';
 
 /** `names.find` takes so many players. Further ones show by number. */
@@ -80,14 +80,18 @@ async function readEconomy(span: Span, day: number, setting: ChartSetting): Prom
   if (showsPlayers && day <= span.toDay - EARNERS_DAYS_KEPT)
     notes.push(`Earners are kept for ${EARNERS_DAYS_KEPT} days.`);
   const [earners, names] = [showsPlayers ? { day, players } : undefined, await namesOf(players, setting)];
-  return { chart: 'economy', ...span, notes, isCounting, days, rules, earners, names };
+  const isWhole = !isCounting && sums.notes.length === 0;
+  // A shard's gold may be a large part of the supply, so no figure is better than the rest.
+  const lacksShard = !isWhole && holdersOf('holdings', world).some((name) => !logs.some(({ log }) => log === name));
+  const shown = lacksShard ? days.map((each) => ({ ...each, supply: null })) : days;
+  return { chart: 'economy', ...span, notes, isCounting, isWhole, days: shown, rules, earners, names };
 }
 
 async function readPlayers(span: Span, setting: ChartSetting): Promise<Chart> {
   const { value, notes } = await countAndKeepPlayers(setting);
   const missing = value.isWhole ? [] : [`${NO_ANSWER}, so the latest days are missing.`];
   const days = cohortsOf(value.days, span.fromDay, span.toDay);
-  return { chart: 'players', ...span, notes: [...notes, ...missing], isCounting: false, days };
+  return { chart: 'players', ...span, notes: [...notes, ...missing], isCounting: false, isWhole: value.isWhole, days };
 }
 
 /** Call it at least once in 30 days, or the days between are lost. Throws like `readChart`. */
@@ -114,15 +118,16 @@ async function readRevenue(span: Span, { world, countMs }: ChartSetting): Promis
   const left = payments.reduce((sum, { isSandbox, orders }) => sum + (isSandbox ? orders : 0), 0);
   const notes = [...sums.notes, ...countingNotes(logs)];
   if (left > 0) notes.push(isDev ? 'These orders are pretend ones.' : `Sandbox orders are left out: ${left}.`);
-  if (payments.length === 0 && !hasPurchases(world))
+  if (payments.length === 0 && holdersOf('purchases', world).length === 0)
     notes.push("This world sells nothing for real money. To begin, add `purchases` from 'bluemarble/stock'.");
   if (logsWith('purchases', { logs }, world).some(({ gaps }) => gaps.some(({ toDay }) => toDay >= span.fromDay)))
     notes.push('The audit log lacks entries of these days, so orders may be missing.');
-  return { ...head, notes, isCounting: logs.some(({ isBehind }) => isBehind), sales };
+  const isCounting = logs.some(({ isBehind }) => isBehind);
+  return { ...head, notes, isCounting, isWhole: !isCounting && sums.notes.length === 0, sales };
 }
 
-function hasPurchases({ topology }: World): boolean {
-  return topology.groups.some(({ features }) => features.includes('purchases'));
+function holdersOf(feature: string, { topology }: World): readonly string[] {
+  return topology.groups.filter(({ features }) => features.includes(feature)).map(({ name }) => name);
 }
 
 /** Merges the rows of payments and refunds. */
@@ -147,12 +152,13 @@ function salesOf(rows: readonly Sales[]): readonly Sales[] {
 /** Each player in a chart is a recorded look, so only one rule lists its players. */
 async function readCalls(span: Span, asked: string | null, setting: ChartSetting): Promise<Chart> {
   const { value, notes } = await gatherIncidents(setting.world);
-  const all = troubledRulesOf(value, span.fromDay).map((each) =>
+  const all = troubledRulesOf(withoutLostReplays(value, setting.world.topology.rewind), span.fromDay).map((each) =>
     each.rule === asked ? each : { ...each, latest: [] },
   );
   const rules = setting.showsPlayers ? all : all.map(withoutPlayers);
   const incidents = rules.flatMap(({ latest }) => latest);
-  return { chart: 'calls', ...span, notes, isCounting: false, rules, names: await namesOf(incidents, setting) };
+  const names = await namesOf(incidents, setting);
+  return { chart: 'calls', ...span, notes, isCounting: false, isWhole: notes.length === 0, rules, names };
 }
 
 async function sumsOf(world: World, span: SumsSpan, countMs = COUNT_MS_MAX): Promise<Gathered<DailySums>> {
@@ -162,8 +168,8 @@ async function sumsOf(world: World, span: SumsSpan, countMs = COUNT_MS_MAX): Pro
 }
 
 /** A gap in a log without the feature hides nothing. A log that has left the world still has its days. */
-function logsWith(feature: string, { logs }: Pick<DailySums, 'logs'>, { topology }: World): readonly LogSums[] {
-  const holders = topology.groups.filter(({ features }) => features.includes(feature)).map(({ name }) => name);
+function logsWith(feature: string, { logs }: Pick<DailySums, 'logs'>, world: World): readonly LogSums[] {
+  const holders = holdersOf(feature, world);
   const hasGold = ({ days, before }: LogSums): boolean => feature === 'holdings' && days.length + before.length > 0;
   return logs.filter((each) => holders.includes(each.log) || hasGold(each));
 }

@@ -1,6 +1,7 @@
 // Merges the errors and slow calls of all nodes into one list of rules. It's pure.
 //
 // `chart-reader.ts` calls it. Every copy of a log runs each entry, so one entry counts once, however many nodes name it.
+import type { Rewind } from '../../services/topology/rewind.ts';
 import { DAY_MS } from '../../wire/accounts/attendance-calls.ts';
 import type { TroubledRule } from '../../wire/staff/charts.ts';
 import { type Incident, INCIDENTS_MAX, type RuleIncidents } from '../../wire/status/incidents.ts';
@@ -20,6 +21,19 @@ export function troubledRulesOf(seen: readonly RuleIncidents[], fromDay: number)
     })
     .toArray()
     .toSorted((one, other) => other.lastAtMs - one.lastAtMs);
+}
+
+/** After a restore or a loss, the number of a lost entry names another call. */
+export function withoutLostReplays(
+  seen: readonly RuleIncidents[],
+  rewind: Rewind | undefined,
+): readonly RuleIncidents[] {
+  if (rewind === undefined) return seen;
+  const mayBeLost = ({ atMs }: Incident): boolean => atMs < rewind.atMs && atMs > (rewind.kept?.toMs ?? 0);
+  return seen.map((each) => ({
+    ...each,
+    latest: each.latest.map((incident) => (mayBeLost(incident) ? { ...incident, replay: undefined } : incident)),
+  }));
 }
 
 /** Leaves out all that could tell of a player. */

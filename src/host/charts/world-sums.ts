@@ -3,11 +3,12 @@
 // `chart-reader.ts` calls it. A machine has sums only of the logs that it holds, unless all share one PostgreSQL.
 // Several machines hold each log, so this picks one of them for each.
 import type { EngineAnswer } from '../../runtime/ports.ts';
+import { storingHosts } from '../../services/topology/network.ts';
 import type { DailySums, LogSums } from '../../wire/staff/daily-sums.ts';
 import type { RuleIncidents } from '../../wire/status/incidents.ts';
 import { askSums, mergedPlayerDays, type SumsQuestion } from '../archive/daily-sums.ts';
 import type { World } from '../core/world-folder.ts';
-import { askFolders, NO_REMOTE_ANSWERS, openOthers } from '../machines/far-world.ts';
+import { askFoldersExcept, NO_REMOTE_ANSWERS, openOthers } from '../machines/far-world.ts';
 import { type FolderQuestion, incidentsIn } from '../machines/machine-questions.ts';
 import { isOperatorsFolder } from '../machines/operators-folder.ts';
 
@@ -46,9 +47,17 @@ export async function gatherIncidents(world: World): Promise<Gathered<readonly R
   return { value: [...here, ...elsewhere], notes: silenceOf(silent) };
 }
 
-async function askOthers({ folder }: World, question: FolderQuestion): ReturnType<typeof askFolders> {
+async function askOthers({ folder, here = [] }: World, question: FolderQuestion): ReturnType<typeof askFoldersExcept> {
   const others = await openOthers(folder);
-  return others === undefined ? NO_REMOTE_ANSWERS : askFolders(others, question);
+  if (others === undefined) return NO_REMOTE_ANSWERS;
+  // A machine that is cut off has just missed a poll. Asking it again would hold the page up for a minute.
+  const isHere = (host: string): boolean =>
+    others.topology.nodes.some((node) => node.host === host && here.includes(node.name));
+  const away = [...storingHosts(others.topology)].filter((host) => !others.machines.reports.has(host) && !isHere(host));
+  const { reported, silent } = await askFoldersExcept(new Set(away), others, question).finally(() =>
+    others.caller.close(),
+  );
+  return { reported, silent: [...away, ...silent] };
 }
 
 function silenceOf(silent: readonly string[]): readonly string[] {

@@ -33,13 +33,15 @@ interface ChartBase {
   readonly notes: readonly string[];
   /** The figures are incomplete, and grow with the next question. */
   readonly isCounting: boolean;
+  /** It's false while the sums are counting, and if a machine or the world didn't answer. */
+  readonly isWhole: boolean;
 }
 
 export interface GoldDay {
   readonly day: number;
   readonly made: number;
   readonly destroyed: number;
-  /** All gold at the end of the day. It's `null` if a later gap hides it. */
+  /** All gold at the end of the day. It's `null` if a gap or a missing shard hides it. */
   readonly supply: number | null;
   /** The audit log lacks entries of this day. */
   readonly hasGap: boolean;

@@ -5,7 +5,8 @@ import { IncidentBook } from '../../../src/adapters/node/files/incident-file.ts'
 import { RuleMeter, SURELY_SLOW_MS } from '../../../src/adapters/node/processes/rule-meter.ts';
 import { noteCall } from '../../../src/base/rule-call.ts';
 import { hearSlowRuns, type SlowRun } from '../../../src/base/slow-runs.ts';
-import { troubledRulesOf, withoutPlayers } from '../../../src/host/charts/troubled-rules.ts';
+import { troubledRulesOf, withoutLostReplays, withoutPlayers } from '../../../src/host/charts/troubled-rules.ts';
+import { rewindToBackup } from '../../../src/services/topology/rewind.ts';
 import { DAY_MS } from '../../../src/wire/accounts/attendance-calls.ts';
 import * as limits from '../../../src/wire/status/incidents.ts';
 
@@ -38,6 +39,15 @@ test('an entry that three copies ran counts once, and the queries of two nodes a
     ],
   );
   assert.doesNotMatch(JSON.stringify(rules.map(withoutPlayers)), /sold out|"player":[1-9]/);
+});
+
+test('after a restore, a lost entry keeps its player and loses its replay', () => {
+  const seen = bookOf([thrown(10, 7), thrown(20, 8), thrown(30, 9)]).list();
+  const [rule] = troubledRulesOf(withoutLostReplays(seen, rewindToBackup(DAY * DAY_MS + 15, DAY * DAY_MS + 25)), DAY);
+  assert.deepEqual(
+    rule?.latest.map(({ player, replay }) => `${player} ${replay}`),
+    ['9 economy:30', '8 undefined', '7 economy:10'],
+  );
 });
 
 test('a player who repeats a failing call pushes nobody out, and each call still counts', () => {
