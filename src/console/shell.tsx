@@ -135,10 +135,16 @@ function Page({ page, address }: { readonly page: ConsolePage | undefined; reado
   );
 }
 
-/** A notice stays until the next one, or until somebody closes it. So slow readers miss nothing. */
+/** A notice stays until somebody closes it, opens a form or follows a link. So slow readers miss nothing. */
 function Notices(): JSX.Element {
   const shown = useCell(notice);
   const [first, ...others] = shown?.lines ?? [];
+  useEffect(() => {
+    const leave = ({ target }: MouseEvent): void =>
+      void (target instanceof Element && target.closest('a') && notice.set(undefined));
+    addEventListener('click', leave);
+    return () => removeEventListener('click', leave);
+  }, []);
   return (
     <div class="notices" role="status">
       {shown !== undefined && (

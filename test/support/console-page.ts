@@ -2,7 +2,7 @@
 //
 // Set CONSOLE_PICTURES to a folder, and `inspect` also saves a wide, a narrow and a dark screenshot there.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
@@ -10,6 +10,11 @@ import type { AxeResults } from 'axe-core';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { openBrowser, openWindow, type Window } from './browser.ts';
 import { devProject } from './dev-project.ts';
+import { freeBasePort } from './free-base-port.ts';
+import { runCommand } from './program.ts';
+import { allUp, folderOf, until, type Up, up } from './real-world.ts';
+import { studioFolder } from './studio-folder.ts';
+import { waitUntil } from './wait-until.ts';
 
 const PICTURES = process.env['CONSOLE_PICTURES'];
 const AXE = fileURLToPath(import.meta.resolve('axe-core/axe.min.js'));
@@ -34,9 +39,59 @@ export async function devConsole(t: TestContext, source: string, ...words: reado
   return { address: ready.console.replace(/#.*/, ''), gateway: ready.address, browser, command: project.command };
 }
 
+/** Runs `bluemarble up` with a console, on the text of a world file. `words` are further options of `up`. */
+export async function realConsole(
+  t: TestContext,
+  source: string,
+  ...words: readonly string[]
+): Promise<ConsoleWorld & { readonly up: Up }> {
+  const file = join(studioFolder(t), 'world.ts');
+  writeFileSync(file, source);
+  const address = await freeConsoleAddress();
+  const world = up(
+    t,
+    folderOf(t),
+    '--world',
+    file,
+    '--port',
+    String(await freeBasePort()),
+    '--console',
+    address,
+    ...words,
+  );
+  const { nodes } = await until(world, allUp);
+  const gateway = nodes.flatMap(({ playersAt }) => playersAt ?? [])[0] ?? '';
+  return { ...(await consoleOf(world, address, await openBrowser(t))), gateway, up: world };
+}
+
+/** Returns a value for `up --console`. */
+export async function freeConsoleAddress(): Promise<string> {
+  return `http://localhost:${await freeBasePort()}`;
+}
+
+/** Waits for the console of a world that a test has started itself. */
+export async function consoleOf(
+  { folder }: Up,
+  address: string,
+  browser: Browser,
+): Promise<Omit<ConsoleWorld, 'gateway'>> {
+  await waitUntil('the console answers', () =>
+    fetch(address).then(
+      ({ ok }) => ok,
+      () => false,
+    ),
+  );
+  const command = async (...words: readonly string[]): Promise<string> => {
+    const { code, out, err } = await runCommand([...words, '--data', folder]);
+    assert.equal(code, 0, err);
+    return out;
+  };
+  return { address: `${address}/`, browser, command };
+}
+
 /** Adds a person to the staff, and signs them in by their key. `words` are further options of `access staff add`. */
 export async function signInAs(
-  world: ConsoleWorld,
+  world: Omit<ConsoleWorld, 'gateway'>,
   name: string,
   role: string,
   ...words: readonly string[]
@@ -49,7 +104,10 @@ export async function signInAs(
   return window;
 }
 
-export async function openAsStranger({ browser, address }: ConsoleWorld, hash: string = ''): Promise<Window> {
+export async function openAsStranger(
+  { browser, address }: Pick<ConsoleWorld, 'browser' | 'address'>,
+  hash: string = '',
+): Promise<Window> {
   const window = await openWindow(browser, address + hash);
   await window.page.setViewportSize(WIDE);
   return window;

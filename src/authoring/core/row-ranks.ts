@@ -1,4 +1,4 @@
-// Ranks one row in each compound index of its table, for the support console.
+// Ranks one row in each compound index of its table, for the console.
 //
 // `table-plans.ts` puts this into the table's plan, and `world/personal/find-rows.ts` calls it for a player's rows.
 import type { RowRank } from '../../wire/personal.ts';

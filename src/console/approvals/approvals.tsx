@@ -9,7 +9,7 @@ import { type Address, addressOf, numberIn } from '../kit/address.ts';
 import { callSentence, changeSentences, type NameOf, playersIn } from '../kit/call-words.ts';
 import { Card, Facts, Heading, Note, Time } from '../kit/parts.tsx';
 import { namesOf, PlayerLink } from '../kit/players.tsx';
-import { ask, may, me } from '../kit/server.ts';
+import { ask, callFacts, may, me } from '../kit/server.ts';
 import { deedOf } from '../kit/staff-words.ts';
 import { Trouble } from '../kit/trouble.ts';
 import { Loaded, useAnswer } from '../kit/use-answer.tsx';
@@ -73,6 +73,9 @@ interface RequestProps {
 function Request({ waiting, nameOf }: RequestProps): JSX.Element {
   const { staffCall, by, why, atMs, totals, notes, args } = waiting;
   const [player] = playersIn(args);
+  const details = Object.entries(isObject(args) ? args : {}).filter(
+    ([name, value]) => name !== 'player' && name !== 'by' && valueText(value, name) !== 'none',
+  );
   return (
     <Card title={`Request ${staffCall}`} actions={<Decision waiting={waiting} nameOf={nameOf} />}>
       <p class="question">{requestText(waiting, nameOf)}</p>
@@ -90,7 +93,7 @@ function Request({ waiting, nameOf }: RequestProps): JSX.Element {
             </>,
           ],
           ['Reason', <bdi>{why}</bdi>],
-          args !== undefined && ['Details', <bdi>{valueText(args)}</bdi>],
+          details.length > 0 && ['Details', <bdi>{valueText(Object.fromEntries(details))}</bdi>],
         ]}
       />
       {totals === null && <Note tone="warn">Look again before you approve this.</Note>}
@@ -142,7 +145,9 @@ function Decision({ waiting, nameOf }: RequestProps): JSX.Element {
 /** Tries the call as the world is now. A failed try only warns, because the approver's own try may differ. */
 async function previewOf({ call, args }: AwaitedCall): Promise<readonly string[]> {
   try {
-    const tried = args === undefined ? undefined : await tryOut({ call, args: withoutAuthor(args) });
+    // The list doesn't say which region a call is for.
+    const isTriable = args !== undefined && callFacts(call)?.isRegional === false;
+    const tried = !isTriable ? undefined : await tryOut({ call, args: withoutAuthor(args) });
     return tried === undefined
       ? ["The world can't try this call beforehand."]
       : changeSentences({ call }, tried, await namesOf(playersIn(args, tried.moves)));

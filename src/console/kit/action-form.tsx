@@ -7,8 +7,8 @@ import { useEffect, useId, useLayoutEffect, useRef, useState } from 'preact/hook
 import type { Typed } from '../../forms/fields.ts';
 import type { StaffAnswer } from '../../wire/staff/outside-call.ts';
 import { WHY_MAX } from '../../wire/staff/staff-calls.ts';
-import { type Action, type Plan, type Planning, planOf } from './action.ts';
-import { attempt, attempts, draftName } from './attempts.ts';
+import { type Action, hindranceOf, type Plan, type Planning, planOf } from './action.ts';
+import { attempt, attempts, draftName, notice } from './attempts.ts';
 import { useCell } from './cell.ts';
 import { FieldInput } from './field-input.tsx';
 import type { Field } from './field-values.ts';
@@ -69,7 +69,7 @@ function OwnButton({ title, label, look, children, ...action }: ButtonProps): JS
         class={`${look ?? ''} ${action.isDanger ? 'danger' : ''}`}
         aria-haspopup="dialog"
         aria-label={look === 'small' ? title : undefined}
-        onClick={() => setOpen(true)}
+        onClick={() => (notice.set(undefined), setOpen(true))}
       >
         {label ?? action.verb}
       </button>
@@ -97,8 +97,7 @@ function OpenForm({ action, mayCancel, onClose }: OpenProps): JSX.Element {
   const [draft, setDraft] = useDraft(name);
   const { planning, setPlanning, look, form } = usePlanning(action);
   const open = useCell(attempts).find((each) => each.form === name);
-  /** Whether this form's first try is on its way. A click that comes with it must find the same button. */
-  const [isSending, setSending] = useState(false);
+  const { isSending, sendOnce } = useSending();
   const plan = planning?.kind === 'planned' ? planning.plan : undefined;
   const faults = planning?.kind === 'faults' ? planning.faults : {};
   const settled = (answer: StaffAnswer | undefined, call: Call): void => {
@@ -112,17 +111,15 @@ function OpenForm({ action, mayCancel, onClose }: OpenProps): JSX.Element {
   const submit = async (event: TargetedEvent<HTMLFormElement>): Promise<void> => {
     event.preventDefault();
     if (plan === undefined) return look(draft.typed);
-    if (attempts.value.some((each) => each.form === name)) return;
-    setSending(true);
-    const answer = await attempt({
-      form: name,
-      id: draft.id,
-      call: plan.call,
-      deed: plan.deed,
-      why: marked(draft.why ?? plan.why, action.whyMark),
+    await sendOnce(async () => {
+      const sentence = await hindranceOf(action);
+      if (sentence !== undefined) return setPlanning({ kind: 'refused', sentence });
+      // Somebody who closes the form during the check has changed their mind.
+      if (form.current === null) return;
+      const why = marked(draft.why ?? plan.why, action.whyMark);
+      const answer = await attempt({ form: name, id: draft.id, call: plan.call, deed: plan.deed, why });
+      if (answer !== undefined) settled(answer, plan.call);
     });
-    if (answer !== undefined) settled(answer, plan.call);
-    if (answer === undefined || answer.kind === 'rejected') setSending(false);
   };
   const type = (field: string, text: string): void => {
     setDraft({ ...draft, typed: { ...draft.typed, [field]: text } });
@@ -170,6 +167,19 @@ function Fields({ fields, typed, faults, isLocked, onText }: FieldsProps): JSX.E
   );
 }
 
+/** Ignores the button while the form's first try is on its way. */
+function useSending(): { readonly isSending: boolean; sendOnce(send: () => Promise<void>): Promise<void> } {
+  const [isSending, setSending] = useState(false);
+  // The state changes only at the next drawing, and a second press may come before that.
+  const isBusy = useRef(false);
+  const sendOnce = async (send: () => Promise<void>): Promise<void> => {
+    if (isBusy.current) return;
+    setSending((isBusy.current = true));
+    await send().finally(() => setSending((isBusy.current = false)));
+  };
+  return { isSending, sendOnce };
+}
+
 function useDraft(name: string): readonly [Draft, (draft: Draft) => void] {
   const [draft, setDraft] = useState(() => readKept<Draft>(draftName(name)) ?? { id: newKey(), typed: {} });
   useLayoutEffect(() => keep(draftName(name), draft), [draft]);
@@ -215,7 +225,7 @@ interface ProposalProps {
   onWhy(why: string): void;
 }
 
-function Proposal({ plan: { deed, details, needsSecond }, why, onWhy }: ProposalProps): JSX.Element {
+function Proposal({ plan: { deed, details, second }, why, onWhy }: ProposalProps): JSX.Element {
   const id = useId();
   return (
     <>
@@ -224,7 +234,7 @@ function Proposal({ plan: { deed, details, needsSecond }, why, onWhy }: Proposal
         {details.map((sentence) => (
           <p>{sentence}</p>
         ))}
-        {needsSecond && <p>A second person must approve this first.</p>}
+        {second !== undefined && <p>{second}</p>}
       </div>
       {why !== undefined && (
         <div class="field">
@@ -265,7 +275,13 @@ function Buttons({ action: { verb, isDanger }, plan, isSending, onCancel }: Butt
         aria-disabled={isSending}
         onClick={onClick}
       >
-        {isSending ? 'Sending …' : plan === undefined ? 'Preview' : plan.needsSecond ? 'Ask a second person' : verb}
+        {isSending
+          ? 'Sending …'
+          : plan === undefined
+            ? 'Preview'
+            : plan.second === undefined
+              ? verb
+              : 'Ask a second person'}
       </button>
       {onCancel !== undefined && !isSending && (
         <button type="button" onClick={onCancel}>

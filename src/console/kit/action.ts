@@ -6,7 +6,7 @@ import type { Preview } from '../../wire/calls/preview.ts';
 import { callSentence, changeSentences, playersIn } from './call-words.ts';
 import { type Field, readFields, type Values } from './field-values.ts';
 import { namesOf } from './players.tsx';
-import { type Call, callFacts, preview } from './server.ts';
+import { type Call, callFacts, me, preview } from './server.ts';
 import { refusalText, SILENT, Trouble } from './trouble.ts';
 
 export interface Action {
@@ -23,6 +23,8 @@ export interface Action {
    * `tried` is absent if the world can't try the call. It may throw `Trouble`.
    */
   says?(call: Call, tried: Preview | undefined): readonly string[] | Promise<readonly string[]>;
+  /** Runs again just before the call, for what the world doesn't check itself. It throws `Trouble` to stop the call. */
+  check?(): Promise<unknown>;
   /** Proposes the reason for the staff log. */
   why?(values: Values): string;
   /** The staff log gets this after the reason. */
@@ -41,7 +43,8 @@ export interface Plan {
   readonly deed: string;
   readonly details: readonly string[];
   readonly why: string;
-  readonly needsSecond: boolean;
+  /** Says why a second person must approve it, if one must. */
+  readonly second: string | undefined;
 }
 
 export type Planning =
@@ -57,12 +60,40 @@ export async function planOf(action: Action, typed: Typed): Promise<Planning> {
     const call = await action.toCall(values);
     const tried = await tryOut(call);
     const [deed = action.verb, ...details] = await (action.says ?? usualSentences)(call, tried);
-    const needsSecond = call.confirms === undefined && callFacts(call.call)?.needsSecond === true;
-    return { kind: 'planned', plan: { call, deed, details, why: action.why?.(values) ?? '', needsSecond } };
+    return {
+      kind: 'planned',
+      plan: { call, deed, details, why: action.why?.(values) ?? '', second: whySecond(call, tried) },
+    };
   } catch (cause) {
     if (cause instanceof Trouble) return { kind: 'refused', sentence: cause.message };
     throw cause;
   }
+}
+
+/** Returns a sentence if the call must not be sent after all. */
+export async function hindranceOf({ check }: Action): Promise<string | undefined> {
+  try {
+    await check?.();
+    return undefined;
+  } catch (cause) {
+    if (cause instanceof Trouble) return cause.message;
+    throw cause;
+  }
+}
+
+/** The gateway decides. It also counts goods that a preview doesn't show, so its answer may still be `waiting`. */
+function whySecond({ call, confirms }: Call, tried: Preview | undefined): string | undefined {
+  if (confirms !== undefined) return undefined;
+  if (callFacts(call)?.needsSecond === true) return 'A second person must approve this first.';
+  const { limits } = me();
+  if (limits === undefined || tried === undefined) return undefined;
+  const moves = tried.moves.filter(({ from, to }) => from !== to);
+  const gold = moves.reduce((sum, move) => sum + ('gold' in move ? move.gold : 0), 0);
+  const items = moves.reduce((sum, move) => sum + ('gold' in move ? 0 : 'count' in move ? move.count : 1), 0);
+  const isOver =
+    (gold > 0 && limits.goldToday + gold > limits.goldADay) ||
+    (items > 0 && limits.itemsToday + items > limits.itemsADay);
+  return isOver ? 'This exceeds your daily limit, so a lead must approve it first.' : undefined;
 }
 
 /** Returns `undefined` for a call that can't be tried. Throws `Trouble` if it would be refused. */

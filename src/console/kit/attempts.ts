@@ -5,7 +5,7 @@
 import type { StaffAnswer } from '../../wire/staff/outside-call.ts';
 import { Cell } from './cell.ts';
 import { keep, readKept } from './kept.ts';
-import { type Call, send } from './server.ts';
+import { type Call, me, send } from './server.ts';
 import { refusalText } from './trouble.ts';
 import { refresh } from './use-answer.tsx';
 
@@ -49,7 +49,10 @@ export async function attempt(wanted: Omit<Attempt, 'state'>): Promise<StaffAnsw
   if (former === 'sending') return undefined;
   const save = saver(wanted.id);
   save({ ...wanted, state: 'sending' });
+  const { name } = me();
   const answer = await send(wanted.call, wanted);
+  // A colleague has signed in meanwhile. The sender finds the call again at their next sign-in.
+  if (me().name !== name) return undefined;
   // A refusal without a record, such as for an ended sign-in, says nothing about the earlier try.
   const isBlind = former === 'uncertain' && answer.kind === 'rejected' && answer.staffCall === undefined;
   if (isBlind || answer.kind === 'uncertain' || answer.kind === 'unavailable') {

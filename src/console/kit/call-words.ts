@@ -172,7 +172,7 @@ function rowSentence({ of, key, row }: Fact, nameOf: NameOf): string {
   const { player, ...others } = row;
   const whose =
     typeof player === 'number' && player > 0 ? `The row of ${nameOf(player)} in ${of}` : `The row ${key} of ${of}`;
-  return `${whose} then has ${valueText(others)}.`;
+  return `${whose} becomes (${valueText(others)}).`;
 }
 
 /** Lists the players whom these sentences name. */

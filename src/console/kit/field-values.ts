@@ -4,8 +4,9 @@
 // by its field's label.
 import { InvalidInputError } from '../../base/errors.ts';
 import { grouped } from '../../base/grouped.ts';
+import { parseSpan } from '../../base/typed-amounts.ts';
 import { fieldsOf, type Typed } from '../../forms/fields.ts';
-import { exampleOf, isSpan, mayLastForGood, typedValue } from '../../forms/typed-values.ts';
+import { exampleOf, mayLastForGood, typedValue } from '../../forms/typed-values.ts';
 import type { ShownForm } from '../../wire/calls/world-description.ts';
 import { Trouble } from './trouble.ts';
 import { capitalized, isDate, labelOf, spanText, valueText } from './words.ts';
@@ -13,7 +14,7 @@ import { capitalized, isDate, labelOf, spanText, valueText } from './words.ts';
 export type Choice = readonly [text: string, label: string];
 
 export interface Field {
-  /** The argument's path, such as `gold` or `prize.gold`. `forMs` takes a span, and `endsAtMs` a date. */
+  /** The argument's path, such as `gold` or `prize.gold`. `endsAtMs` takes a date, and `forMs` a span. */
   readonly name: string;
   readonly label: string;
   readonly form: ShownForm;
@@ -64,9 +65,9 @@ export function hintOf({ name, form, hint, choices }: Field): string {
   const inner = withoutOptional(form);
   if (choices !== undefined || ['text', 'word', 'flag'].includes(inner.kind)) return '';
   if (takesDate(name, form)) return "In your computer's time zone.";
-  if (inner.kind === 'integer' && !isSpan(name) && inner.max < 1e9)
+  if (inner.kind === 'integer' && !takesSpan(name, form) && inner.max < 1e9)
     return `From ${grouped(inner.min)} to ${grouped(inner.max)}.`;
-  return `${capitalized(exampleOf(form, name))}.`;
+  return `${capitalized(exampleFor(name, form))}.`;
 }
 
 export function choicesOf({ form, choices }: Field): readonly Choice[] | undefined {
@@ -124,21 +125,40 @@ function valueOf(field: Field, text: string): unknown {
 function typedIn({ name, form }: Field, text: string): unknown {
   if (withoutOptional(form).kind === 'text') return text;
   const refusal = new Trouble(
-    `${text === '' ? 'Fill this in' : `"${text}" isn't clear`}. Write ${exampleOf(form, name)}.`,
+    `${text === '' ? 'Fill this in' : `"${text}" isn't clear`}. Write ${exampleFor(name, form)}.`,
   );
-  // Nobody means `1440` as a second and a half.
-  if (isSpan(name) && /^[\d,]+$/.test(text) && text !== '0') throw refusal;
+  if (takesSpan(name, form)) {
+    if (mayLastForGood(form, name) && /^(?:(?:for )?good|for ?ever|permanent(?:ly)?)$/i.test(text)) return null;
+    const spanMs = spanIn(text);
+    if (spanMs === undefined) throw refusal;
+    return spanMs;
+  }
   try {
-    return typedValue(form, isSpan(name) ? spanAsTyped(text) : text, name);
+    return typedValue(form, text, name);
   } catch (cause) {
     throw cause instanceof InvalidInputError ? refusal : cause;
   }
 }
 
-/** Accepts `2 Weeks`, `an hour` and `for good`. `1M` stays unclear, because it may mean a month. */
-function spanAsTyped(text: string): string {
-  const lower = /\d ?M$/.test(text) ? text : text.toLowerCase();
-  return lower.replace(/^(?:for ?ever|for good|permanent(?:ly)?)$/, 'good').replace(/^(?:an?|one) /, '1 ');
+/** No label names milliseconds, so each field that counts them needs a unit. */
+export function takesSpan(name: string, form: ShownForm): boolean {
+  return /[a-z]Ms$/.test(name) && !isDate(name) && withoutOptional(form).kind === 'integer';
+}
+
+function exampleFor(name: string, form: ShownForm): string {
+  return exampleOf(form, takesSpan(name, form) && name !== 'forMs' ? 'durationMs' : name);
+}
+
+/** Reads `2 Weeks`, `an hour` or `1d 12h`. It refuses `1440`, which has no unit, and `1M`, which may be a month. */
+function spanIn(text: string): number | undefined {
+  if (text === '0') return 0;
+  if (/\d ?M\b/.test(text)) return undefined;
+  const parts = text
+    .toLowerCase()
+    .replace(/^(?:an?|one) /, '1 ')
+    .split(/(?<=[a-z])(?:,? and |,? ?)(?=\d)/)
+    .map(parseSpan);
+  return parts.every((part) => part !== undefined) ? parts.reduce((sum, part) => sum + part, 0) : undefined;
 }
 
 /** Returns a time as an input for dates shows it, in the browser's zone. */
@@ -159,7 +179,7 @@ function brokenLimit(form: ShownForm, value: unknown, name: string): string | un
     return [...value].length > form.max ? `Write at most ${grouped(form.max)} characters.` : undefined;
   }
   if (form.kind !== 'integer' || typeof value !== 'number' || isDate(name)) return undefined;
-  const said = isSpan(name) ? spanText : grouped;
+  const said = takesSpan(name, form) ? spanText : grouped;
   if (value < form.min) return `It must be at least ${said(form.min)}.`;
   return value > form.max ? `It can be at most ${said(form.max)}.` : undefined;
 }

@@ -87,6 +87,9 @@ export interface Column<Row> {
   readonly isActions?: boolean;
 }
 
+/** On a phone, a table with more columns shows each row as a list. */
+const NARROW_COLUMNS_MAX = 3;
+
 interface TableProps<Row> {
   /** Names the table for screen readers. It must differ from the title of its card. */
   readonly label: string;
@@ -104,7 +107,7 @@ export function Table<Row>({ label, rows, columns, empty, keyOf }: TableProps<Ro
     column.isNumber || column.isActions ? 'number' : undefined;
   return (
     <div class="scrolls" role="group" aria-label={label} tabIndex={0}>
-      <table>
+      <table class={columns.length > NARROW_COLUMNS_MAX ? 'stacks' : undefined}>
         <thead>
           <tr>
             {columns.map((column) => (
@@ -118,7 +121,9 @@ export function Table<Row>({ label, rows, columns, empty, keyOf }: TableProps<Ro
           {rows.map((row, place) => (
             <tr key={keyOf?.(row) ?? place}>
               {columns.map((column) => (
-                <td class={classOf(column)}>{column.cell(row)}</td>
+                <td class={classOf(column)} data-title={column.isActions ? undefined : column.title}>
+                  {column.cell(row)}
+                </td>
               ))}
             </tr>
           ))}

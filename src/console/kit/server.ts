@@ -64,6 +64,11 @@ export function may(call: string): boolean {
   return callFacts(call) !== undefined || working().rights.includes(call);
 }
 
+/** A studio may have its own feature of that name, but hardly one with this call for every role. */
+export function hasStockPurchases(): boolean {
+  return callFacts('purchases.revenue')?.role === 'staff';
+}
+
 /** Returns the answer of a desk. Throws `Trouble` if the server refuses, or doesn't answer. */
 export async function ask<Kind extends QuestionKind>(
   question: { readonly kind: Kind } & ConsoleQuestion<Kind>,

@@ -1,6 +1,7 @@
 // Says what a recorded staff call did, for histories, approvals and the staff log. Pure.
 import { parseJson } from '../../base/typed-amounts.ts';
 import type { StaffLogLine } from '../../wire/console/call-questions.ts';
+import { DECLINED } from '../../wire/staff/staff-calls.ts';
 import { callSentence, callTitle, type NameOf } from './call-words.ts';
 import { labelOf } from './words.ts';
 
@@ -16,7 +17,8 @@ export function deedOf(
 
 /** Returns an empty text for a call that is done. */
 export function stateOf({ state, reason }: Pick<StaffLogLine, 'state' | 'reason'>): string {
-  if (state === 'refused') return reason === 'declined' ? 'declined' : `refused: ${labelOf(reason).toLowerCase()}`;
+  if (state === 'refused')
+    return reason.startsWith(DECLINED) ? reason.replace(':', '') : `refused: ${labelOf(reason).toLowerCase()}`;
   return state === 'waiting' ? 'waits for a second person' : state === 'asked' ? 'not answered yet' : '';
 }
 

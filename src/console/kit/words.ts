@@ -1,5 +1,6 @@
 // Writes times, spans, names of calls and values as people say them. Pure.
 import { grouped } from '../../base/grouped.ts';
+import { decimalsOf } from '../../wire/economy/currencies.ts';
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 86_400_000;
@@ -11,6 +12,8 @@ const UNITS: readonly (readonly [string, number])[] = [
 ];
 /** A `Date` can't hold a later time. */
 const DATE_MS_MAX = 8.64e15;
+/** A number from here on is a date since 2001, and no span or level. */
+const EARLIEST_MS = 1e12;
 const formats = new Map<string, Intl.DateTimeFormat>();
 
 /** `6 January, 10:00`, with the year if that isn't the current one. The default zone is the browser's. */
@@ -70,7 +73,7 @@ export function capitalized(text: string): string {
 
 /** Whether a field of this name holds a date in Unix milliseconds. */
 export function isDate(name: string): boolean {
-  return /(?:^|\.)(?:at|until|from|since|time)Ms$|[a-z](?:At|Until|Since)Ms$/.test(name);
+  return /(?:^|\.)(?:at|until|from|to|since|before|day|time)Ms$|[a-z](?:At|Until|Since)Ms$/.test(name);
 }
 
 /** Writes any JSON value without its syntax. The field's name says whether a number is a date or a span. */
@@ -81,7 +84,7 @@ export function valueText(value: unknown, name: string = ''): string {
   if (typeof value !== 'object') return value === '' ? 'empty' : String(value);
   if (Array.isArray(value)) {
     const each = value.map((one) =>
-      typeof one === 'object' && !isStack(one) ? `(${valueText(one)})` : valueText(one, name),
+      typeof one === 'object' && one !== null && !isStack(one) ? `(${valueText(one)})` : valueText(one, name),
     );
     return each.join(', ') || 'none';
   }
@@ -94,6 +97,7 @@ export function valueText(value: unknown, name: string = ''): string {
 
 function numberText(value: number, name: string): string {
   if (isDate(name)) return value === 0 ? 'never' : timeText(value);
+  if (/[a-z](?:Ms|At|Until)$/.test(name) && value >= EARLIEST_MS) return timeText(value);
   if (name.endsWith('Ms') && value >= 0) return spanText(value);
   // People copy a number that names something, so it gets no commas.
   const isName = /(?:^|\.)(?:id|players?|items?|number|case|year)$|Id$/.test(name);
@@ -107,6 +111,12 @@ function isStack(value: unknown): value is { readonly kind: string; readonly cou
 /** `€4.99`. `amount` counts the currency's smallest unit. */
 export function moneyText(amount: number, currency: string): string {
   if (!/^[a-z]{3}$/i.test(currency)) return `${amount} ${currency}`;
-  const format = new Intl.NumberFormat('en', { style: 'currency', currency });
-  return format.format(amount / 10 ** (format.resolvedOptions().maximumFractionDigits ?? 2));
+  const digits = decimalsOf(currency);
+  const format = new Intl.NumberFormat('en', {
+    style: 'currency',
+    currency,
+    minimumFractionDigits: digits,
+    maximumFractionDigits: digits,
+  });
+  return format.format(amount / 10 ** digits);
 }

@@ -1,5 +1,6 @@
 // A player's orders for real money, and their debts after refunds. Only worlds with `purchases` have them.
 import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
 import { grouped } from '../../base/grouped.ts';
 import { ActionButton } from '../kit/action-form.tsx';
 import { Badge, Card, type Column, Table, Time, type Tone } from '../kit/parts.tsx';
@@ -34,6 +35,8 @@ interface Debt {
   readonly count: number;
 }
 
+/** `purchases.of` lists this many at once. */
+const PAGE_ORDERS = 50;
 const STATES: Readonly<Record<string, readonly [string, Tone]>> = {
   begun: ['not paid', 'plain'],
   paid: ['paid, not delivered', 'warn'],
@@ -44,21 +47,39 @@ const STATES: Readonly<Record<string, readonly [string, Tone]>> = {
 
 export function Orders({ who }: { readonly who: Who }): JSX.Element {
   const { player } = who;
+  const [before, setBefore] = useState<number | null>(null);
   const reading = useAnswer(
-    () => query<{ readonly orders: readonly Order[]; readonly debts: readonly Debt[] }>('purchases.of', { player }),
-    [player],
+    () =>
+      query<{ readonly orders: readonly Order[]; readonly debts: readonly Debt[] }>('purchases.of', { player, before }),
+    [player, before],
   );
   return (
     <Loaded from={reading}>
       {({ orders, debts }) => (
         <>
           {debts.length > 0 && <Debts who={who} debts={debts} />}
-          <Card title="Orders">
+          <Card title={before === null ? 'Orders' : 'Older orders'}>
             <OrderTable orders={orders} />
+            {(orders.length >= PAGE_ORDERS || before !== null) && (
+              <button type="button" onClick={() => setBefore(orders[PAGE_ORDERS - 1]?.order ?? null)}>
+                {orders.length >= PAGE_ORDERS ? 'Show older orders' : 'Show the newest orders'}
+              </button>
+            )}
           </Card>
         </>
       )}
     </Loaded>
+  );
+}
+
+/** Somebody has paid for these, and got nothing. So the search shows them until staff have found the buyers. */
+export function UnclaimedOrders(): JSX.Element | null {
+  const orders = useAnswer(() => query<readonly Order[]>('purchases.unclaimed'), []).value ?? [];
+  if (orders.length === 0) return null;
+  return (
+    <Card title="Paid orders without a player">
+      <OrderTable orders={orders} />
+    </Card>
   );
 }
 
@@ -146,8 +167,12 @@ function State({
   );
 }
 
-function OrderButton({ order: { order, player, state, store, id } }: { readonly order: Order }): JSX.Element | null {
-  if (player === null && state === 'paid' && may('purchases.assign'))
+function OrderButton({
+  order: { order, player, state, reason, store, id },
+}: {
+  readonly order: Order;
+}): JSX.Element | null {
+  if ((player === null || reason === 'not-open') && state === 'paid' && may('purchases.assign'))
     return (
       <ActionButton
         name={`assign order ${order}`}

@@ -6,7 +6,7 @@ import type { ShownPlayer, ShownSection } from '../../wire/staff/support-questio
 import { addressOf } from '../kit/address.ts';
 import { Badge, Card, Heading, Note, Tabs } from '../kit/parts.tsx';
 import { lookUp, nameOfFound } from '../kit/players.tsx';
-import { may } from '../kit/server.ts';
+import { hasStockPurchases, may } from '../kit/server.ts';
 import { Trouble } from '../kit/trouble.ts';
 import { Loaded, useAnswer } from '../kit/use-answer.tsx';
 import { Value } from '../kit/values.tsx';
@@ -51,7 +51,7 @@ const WITH_CARDS: readonly string[] = [
 const TABS: readonly Tab[] = [
   { path: '', title: 'Overview', isOffered: () => true, View: Overview },
   { path: 'history', title: 'History', isOffered: () => may('$history'), View: PlayerHistory },
-  { path: 'orders', title: 'Orders', isOffered: () => may('purchases.of'), View: Orders },
+  { path: 'orders', title: 'Orders', isOffered: hasStockPurchases, View: Orders },
   { path: 'rows', title: 'Rows', isOffered: () => may('$personal'), View: PlayerRows },
   {
     path: 'tools',

@@ -5,11 +5,11 @@ import type { FoundPlayer } from '../../wire/staff/support-questions.ts';
 import { type Address, addressOf, numberIn } from '../kit/address.ts';
 import { Card, Heading, Table } from '../kit/parts.tsx';
 import { lookUp, nameOfFound, namesOf, PlayerLink } from '../kit/players.tsx';
-import { may, send } from '../kit/server.ts';
+import { hasStockPurchases, send } from '../kit/server.ts';
 import { valueIn } from '../kit/trouble.ts';
 import { Loaded, useAnswer } from '../kit/use-answer.tsx';
 import { count } from '../kit/words.ts';
-import { type Order, OrderTable } from './orders.tsx';
+import { type Order, OrderTable, UnclaimedOrders } from './orders.tsx';
 import { PlayerPage } from './player.tsx';
 
 /** An e-mail address is the longest thing that people look for. */
@@ -28,7 +28,7 @@ function Search(): JSX.Element {
     setSought({ text: String(new FormData(event.currentTarget).get('sought')).trim(), turn: sought.turn + 1 });
   };
   useEffect(() => document.getElementById('sought')?.focus(), []);
-  const ways = `name, log-in name, number, e-mail address${may('purchases.find') ? ', Steam ID or order' : ' or Steam ID'}`;
+  const ways = `name, log-in name, number, e-mail address${hasStockPurchases() ? ', Steam ID or order' : ' or Steam ID'}`;
   return (
     <>
       <Heading title="Players">Find somebody by their whole {ways}.</Heading>
@@ -49,6 +49,7 @@ function Search(): JSX.Element {
       <div class="stack" aria-live="polite">
         {sought.text !== '' && <Results key={sought.turn} text={sought.text} />}
       </div>
+      {sought.text === '' && hasStockPurchases() && <UnclaimedOrders />}
     </>
   );
 }
@@ -81,7 +82,7 @@ function Results({ text }: { readonly text: string }): JSX.Element {
 }
 
 async function ordersNamed(id: string): Promise<readonly Order[]> {
-  if (!may('purchases.find')) return [];
+  if (!hasStockPurchases()) return [];
   const answer = await send<readonly Order[]>({ call: 'purchases.find', args: { id } });
   return answer.kind === 'rejected' && answer.reason === 'bad-arguments' ? [] : valueIn(answer);
 }

@@ -1,6 +1,6 @@
 // The button that gives a player back what they have lost.
 //
-// Its preview reads the histories again, because a colleague may have returned the goods meanwhile.
+// It reads the histories for its preview and before its call, because a colleague may have returned the goods meanwhile.
 import type { JSX } from 'preact';
 import { useRef } from 'preact/hooks';
 import { ActionButton } from '../kit/action-form.tsx';
@@ -32,6 +32,7 @@ export function ReturnButton({ loss, name }: { readonly loss: Loss; readonly nam
       verb="Return"
       look="small"
       toCall={toCall}
+      check={() => returnOf(loss, name)}
       says={() => [deed, ...details.current]}
       whyMark={loss.mark}
     />

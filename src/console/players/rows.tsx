@@ -8,13 +8,13 @@ import { OPEN_REQUESTS } from '../../wire/events/requests.ts';
 import { CORRECT } from '../../wire/staff/row-search.ts';
 import type { EditableColumns, ShownRow } from '../../wire/staff/support-questions.ts';
 import { ActionButton } from '../kit/action-form.tsx';
-import { dateInputText, type Field, takesDate, type Values } from '../kit/field-values.ts';
+import { dateInputText, type Field, takesDate, takesSpan, type Values } from '../kit/field-values.ts';
 import { Card, Note, Table } from '../kit/parts.tsx';
 import { ask, type Call, may } from '../kit/server.ts';
 import { Trouble } from '../kit/trouble.ts';
 import { Loaded, useAnswer } from '../kit/use-answer.tsx';
 import { cellOf, columnsOf } from '../kit/values.tsx';
-import { labelOf, valueText } from '../kit/words.ts';
+import { labelOf, spanText, valueText } from '../kit/words.ts';
 import type { Who } from './sanctions.tsx';
 
 export function PlayerRows({ who: { player } }: { readonly who: Who }): JSX.Element {
@@ -123,8 +123,9 @@ function CorrectButton({
 }): JSX.Element {
   const { log, of, key, row } = shown;
   const fields = Object.entries(columns).map(([name, form]): Field => {
-    const initial =
-      takesDate(name, form) && typeof row[name] === 'number' ? dateInputText(row[name]) : columnText(row[name]);
+    const value = row[name];
+    const textOf = takesDate(name, form) ? dateInputText : takesSpan(name, form) ? spanText : columnText;
+    const initial = typeof value === 'number' ? textOf(value) : columnText(value);
     return { name, label: labelOf(name), form, initial, isOnlyIfChanged: true };
   });
   const toCall = (set: Values): Call => {

@@ -11,7 +11,7 @@ import { FieldInput } from '../kit/field-input.tsx';
 import { type Field, fieldsFor, isOptional, readFields, type Values } from '../kit/field-values.ts';
 import { Card } from '../kit/parts.tsx';
 import { findOnePlayer } from '../kit/players.tsx';
-import { type Call, offeredCalls, send, world } from '../kit/server.ts';
+import { type Call, hasStockPurchases, offeredCalls, send, world } from '../kit/server.ts';
 import { valueIn } from '../kit/trouble.ts';
 import { Loaded, useAnswer } from '../kit/use-answer.tsx';
 import { Value } from '../kit/values.tsx';
@@ -28,10 +28,12 @@ const REGION = '$region';
 /** These stock calls name a player, and have no form of their own. */
 const STOCK_TOOLS: readonly string[] = ['mail.post', 'land.assign', 'erasures.erase', 'erasures.keep'];
 /** The engine adds these to every feature, for the command line. */
-const ADDED = /\.(?:\$.*|rows-of|row-counts)$/;
+const ADDED = /^\$|\.(?:\$.*|rows-of|row-counts)$/;
+/** The stock `purchases` is kept like a studio's code. Other pages have these of its calls. */
+const OF_ORDERS = /^purchases\.(?:find|of|unclaimed|revenue|check|assign|forgive)$/;
 
 export function isStudios({ name, isOwn }: OfferedCall): boolean {
-  return isOwn && !ADDED.test(name);
+  return isOwn && !ADDED.test(name) && !(OF_ORDERS.test(name) && hasStockPurchases());
 }
 
 export function callsAboutPlayers(): readonly OfferedCall[] {

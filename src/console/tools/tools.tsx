@@ -11,7 +11,7 @@ export function hasTools(): boolean {
 export function Tools(): JSX.Element {
   return (
     <>
-      <Heading title="Tools">What your studio's engineers have written for your role.</Heading>
+      <Heading title="Tools">Your game's own calls that your role may make.</Heading>
       <CallCards calls={offeredCalls().filter(isStudios)} />
     </>
   );

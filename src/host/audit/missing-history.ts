@@ -1,6 +1,6 @@
 // Says in sentences what a history lacks, so that no command shows a part as the whole.
 //
-// `world audit`, `player export` and the support console call it with what all machines and the archive have sent.
+// `world audit`, `player export` and the console call it with what all machines and the archive have sent.
 import { TRIMMED, UNRECORDED } from '../../wire/staff/audit-log.ts';
 import { type LogSpan, missingFrom, uncovered } from '../../wire/staff/audit-spans.ts';
 import type { ArchivedLog, ArchiveGap } from '../../runtime/ports.ts';

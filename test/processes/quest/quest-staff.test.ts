@@ -1,35 +1,25 @@
-// Staff act on a player of the example game in the dashboard, and the player's page shows it.
+// Staff act on a player of the example game in the console and the dashboard, and the player's page shows it.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import test from 'node:test';
 import type { Locator, Page } from 'playwright-core';
 import { openGamePage } from '../../../src/adapters/node/http/game-page.ts';
 import { openWindow, withoutBrowser } from '../../support/browser.ts';
+import { confirm, consoleOf, freeConsoleAddress, preview, signInAs } from '../../support/console-page.ts';
 import { untilNight } from '../../support/nightly.ts';
-import { addressOf, insist } from '../../support/page-player.ts';
+import { addressOf } from '../../support/page-player.ts';
 import { urlOf } from '../../support/players.ts';
 import { GAME, openGame, picture, press, sees } from '../../support/quest-page.ts';
 import { allUp, until, type Up, upSixNodes } from '../../support/real-world.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
-/** Fills the form of a staff call, and asks for its preview. */
-async function preview(desk: Page, call: string, fields: Readonly<Record<string, string>>): Promise<Locator> {
-  const form = desk.locator('.correction', { has: desk.locator('button', { hasText: new RegExp(`^${call} …`) }) });
-  if (await form.isHidden()) await form.locator('xpath=../summary').click();
-  for (const [name, text] of Object.entries(fields)) await form.locator(`[name=${name}]`).fill(text);
-  await form.getByRole('button').first().click();
-  return form;
-}
-
-async function confirm(form: Locator): Promise<void> {
+async function confirmRow(form: Locator): Promise<void> {
   await form.getByPlaceholder('ticket 812').fill('ticket 1');
   await form.getByRole('button', { name: 'Do it' }).click();
 }
 
-async function make(desk: Page, call: string, fields: Readonly<Record<string, string>> = {}): Promise<void> {
-  const form = await preview(desk, call, fields);
-  await confirm(form);
-  await form.getByText(/^Done/).waitFor();
+async function make(desk: Page, button: string, fields: Readonly<Record<string, string>> = {}): Promise<void> {
+  await confirm(await preview(desk, button, fields));
 }
 
 async function useKey(desk: Page, address: string): Promise<void> {
@@ -42,22 +32,20 @@ async function useKey(desk: Page, address: string): Promise<void> {
 }
 
 async function sanction(world: Up, desk: Page, game: Page): Promise<void> {
-  await (await preview(desk, 'mute', { reason: 'spam' })).getByText('forMs is empty').waitFor();
-  await make(desk, 'mute', { forMs: 'good' });
+  await make(desk, 'Mute', { 'How long': 'for good', 'What the player reads': 'spam' });
   await sees(game, 'sanctions', 'You are muted for good: spam');
-  await (await preview(desk, 'mute', { forMs: '1m' })).getByText('To shorten it, use "replace"').waitFor();
   await game.reload();
   await sees(game, 'hint', /\w/);
   await game.getByLabel('Your appeal').fill('It was my cat.');
   await picture(game, 'muted');
   await press(game, 'Appeal');
   await sees(game, 'sanctions', 'Your appeal waits');
-  await make(desk, 'unmute');
+  await make(desk, 'End the mute of Ada');
 
-  await make(desk, 'ban', { reason: 'bot', forMs: '1d' });
+  await make(desk, 'Ban', { 'How long': '1d', 'What the player reads': 'bot' });
   await sees(game, 'sanctions', /^You are banned until .*: bot/);
   await until(world, ({ regions }) => regions.every(({ players }) => players === 0));
-  await make(desk, 'unban');
+  await make(desk, 'End the ban of Ada');
   await game.locator('#sanctions:empty').waitFor({ state: 'attached' });
 }
 
@@ -67,7 +55,7 @@ async function correctRows(desk: Page): Promise<void> {
   const correct = () => fighters.getByRole('button', { name: 'Correct' }).first().click();
   await correct();
   await fighters.locator('[name=hp]').fill('5,000');
-  await confirm(fighters);
+  await confirmRow(fighters);
   await fighters.getByText(/hp can be \d+ at most/).waitFor();
   await fighters.getByLabel('Find rows').press('Enter');
   await fighters.locator('[name=hp]').waitFor({ state: 'detached' });
@@ -78,7 +66,7 @@ async function correctRows(desk: Page): Promise<void> {
     await correct();
     await fighters.locator('[name=armor]').fill(text);
     await fighters.getByText(`becomes ${shown}`).waitFor();
-    await confirm(fighters);
+    await confirmRow(fighters);
     await fighters.getByText(/^Done/).waitFor();
     await fighters.locator('td:text-is("axe")').waitFor({ state: text === '' ? 'detached' : 'visible' });
   }
@@ -89,7 +77,8 @@ test(
   'staff and the player both see what a sanction or a correction does',
   { skip: untilNight || withoutBrowser },
   async (t) => {
-    const { world, basePort } = await upSixNodes(t, '--world', join(GAME, 'world.ts'));
+    const staffAddress = await freeConsoleAddress();
+    const { world, basePort } = await upSixNodes(t, '--world', join(GAME, 'world.ts'), '--console', staffAddress);
     await until(world, allUp);
     const served = await openGamePage({ folder: join(GAME, 'page'), port: 0, gateways: () => urlOf(basePort + 4) });
     t.after(() => served.close());
@@ -107,22 +96,14 @@ test(
     assert.ok(crash && hint.y + hint.height <= crash.y, 'the hint leaves the kill button free');
 
     const address = await addressOf(world);
-    const { page: desk } = await openWindow(game.context().browser() ?? assert.fail(), address.replace(/#.*/, ''));
+    const browser = game.context().browser() ?? assert.fail();
+    const { page: desk } = await openWindow(browser, address.replace(/#.*/, ''));
     await desk.setViewportSize({ width: 1_000, height: 700 });
     await useKey(desk, address);
-    const search = desk.getByRole('searchbox', { name: 'Find a player' });
-    await search.fill('Ada');
-    await insist(() => search.press('Enter'), desk.getByRole('region', { name: /^Player/ }));
-    await desk.getByText('of goods and staff calls').click();
-    await make(desk, 'give', { gold: '1,000' });
-    await desk
-      .getByRole('log')
-      .getByText(/1,?000 gold/)
-      .waitFor();
-    await make(desk, 'assign', { name: 'Bea' });
-    await desk.getByRole('heading', { name: /^Bea player/ }).waitFor();
-
-    await sanction(world, desk, game);
+    const { page: staff } = await signInAs(await consoleOf(world, staffAddress, browser), 'milo', 'moderator');
+    await staff.getByRole('searchbox', { name: 'Find a player' }).fill('Ada');
+    await staff.keyboard.press('Enter');
+    await sanction(world, staff, game);
     await until(world, ({ regions }) => regions.some(({ players }) => players === 1));
     await correctRows(desk);
 

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import test from 'node:test';
 import { openBrowser, openWindow, withoutBrowser } from '../../support/browser.ts';
+import { consoleOf, freeConsoleAddress, signInAs } from '../../support/console-page.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { addressOf, enter } from '../../support/page-player.ts';
 import { player, valueOf } from '../../support/players.ts';
@@ -48,7 +49,15 @@ test(
   async (t) => {
     const file = join(studioFolder(t), 'own.ts');
     writeFileSync(file, OWN_WORLD);
-    const { world, basePort } = await upSixNodes(t, '--world', file, '--engine', 'archive=sqlite:');
+    const { world, basePort } = await upSixNodes(
+      t,
+      '--world',
+      file,
+      '--engine',
+      'archive=sqlite:',
+      '--console',
+      await freeConsoleAddress(),
+    );
     await until(world, allUp);
     const ann = await player(t, { name: 'ann', ports: [basePort + 4], calls: SAY });
     valueOf(await ann.call('holdings.open', null));
@@ -149,16 +158,28 @@ async function testDashboard(t: test.TestContext, world: Up): Promise<void> {
   await look('Features', 'chat');
   await look('Health', 'use chat');
   await look('Numbers', 'Your features');
-  assert.doesNotMatch(await look('Support', 'none open'), /Reports/);
   await enter(page, 'bob');
   assert.doesNotMatch(await look('Play', '0 gold'), /This land/);
   await look('Features', 'good morning');
   await page.getByRole('textbox', { name: 'words' }).fill('hello');
   await page.getByRole('button', { name: 'say' }).click();
   assert.equal(await page.locator('output').innerText(), 'done');
-  await page.getByRole('searchbox', { name: 'Find a player' }).fill('ann');
-  await page.keyboard.press('Enter');
-  assert.doesNotMatch(await look('Support', 'log-in ann'), /reports|cases|guild|can't be read/i);
+
+  const address = await page.getByRole('link', { name: 'Staff console' }).getAttribute('href');
+  const browser = page.context().browser() ?? assert.fail();
+  const { page: desk } = await signInAs(
+    await consoleOf(world, new URL(address ?? '').origin, browser),
+    'otto',
+    'operator',
+  );
+  await desk.getByRole('link', { name: 'Cases' }).click();
+  await desk.getByText('No appeal is open.').waitFor();
+  assert.doesNotMatch(await desk.getByRole('main').innerText(), /Reports/);
+  await desk.getByRole('link', { name: 'Players' }).click();
+  await desk.getByRole('searchbox').fill('ann');
+  await desk.keyboard.press('Enter');
+  await desk.getByText('Log-in name', { exact: true }).waitFor();
+  assert.doesNotMatch(await desk.getByRole('main').innerText(), /reports|guild|letter|orders|can't be read/i);
   assert.deepEqual(errors, []);
 }
 

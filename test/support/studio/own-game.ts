@@ -1,4 +1,4 @@
-// A world with designers' data, a catalogue, characters, a ladder and a request. Tests show it to C# and to support.
+// A world with designers' data, a catalogue, characters, a ladder and a request. Tests show it to C# and in the dashboard.
 import { dataTable, feature, holdings, reject, t, table, takes, world } from 'bluemarble';
 import rows from './own-game.csv';
 

@@ -1,0 +1,56 @@
+// The console finds in a history what a player has lost, and whether staff have returned it.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { giftOf, lastMoves, lastProps, lossIn, returnsIn } from '../../src/console/players/losses.ts';
+import type { StaffLogLine } from '../../src/wire/console/call-questions.ts';
+import type { Move } from '../../src/wire/staff/audit-log.ts';
+
+const sword = { item: 77, kind: 'sword', isLocked: false };
+const lineOf = (order: number, ...moves: Move[]) => ({ log: 'economy', order, atMs: order, moves, facts: [] });
+const gift = (why: string, state: string, call = 'holdings.give') => ({
+  ...lineOf(9),
+  staff: { call, why, state } as StaffLogLine,
+});
+
+test('only goods that left the player are a loss, and its return gives the same goods', () => {
+  const line = lineOf(
+    4,
+    { from: 2, to: 0, isLocked: false, gold: 10 },
+    { from: 2, to: 3, isLocked: false, kind: 'gems', count: 5 },
+    { ...sword, from: 2, to: 0 },
+    { ...sword, from: 0, to: 2 },
+    { ...sword, from: 2, to: 2, isLocked: true },
+  );
+  const losses = line.moves.flatMap((_, place) => lossIn(line, place, 2) ?? []);
+  assert.deepEqual(
+    losses.map((loss) => [loss.mark, giftOf(loss)]),
+    [
+      ['(returns economy:4.0)', { player: 2, gold: 10 }],
+      ['(returns economy:4.1)', { player: 2, stacks: [{ kind: 'gems', count: 5 }] }],
+      ['(returns item 77)', { player: 2, items: ['sword'] }],
+    ],
+  );
+});
+
+test('a return counts once it is asked for, unless it was refused', () => {
+  const lines = [
+    gift('a (returns item 1)', 'done'),
+    gift('b (returns item 2)', 'waiting'),
+    gift('c (returns item 3)', 'refused'),
+    gift('d (returns item 4)', 'done', 'holdings.take'),
+    gift('like (returns item 5) (returns item 6)', 'asked'),
+  ];
+  assert.deepEqual([...returnsIn(lines).keys()], ['(returns item 1)', '(returns item 2)', '(returns item 6)']);
+});
+
+test("an item's newest move and properties count", () => {
+  const back = { ...sword, from: 3, to: 2 };
+  assert.equal(
+    lastMoves([lineOf(2, { ...sword, from: 4, to: 3 }, back), lineOf(1, { ...sword, from: 2, to: 4 })]).get(77),
+    back,
+  );
+  const facts = [null, { props: '{"bonus":4}' }, { props: '{"bonus":3}' }].map((row) => ({
+    facts: [{ of: 'props', key: 77, row }],
+  }));
+  assert.deepEqual(lastProps(facts), { bonus: 4 });
+});
