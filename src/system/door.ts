@@ -4,6 +4,7 @@
 // 1. Passes precede the maintenance in the list, so a gateway that reads it in order never sends staff out.
 // 2. Only `endMaintenance` opens the world. Neither the expected end nor a new plan does.
 // 3. A lowest version needs `force` unless a player has logged in with a version that it's near.
+import { rejected } from '../base/errors.ts';
 import type { FeatureState } from '../authoring/core/feature-state.ts';
 import { call, reject, t } from '../authoring/index.ts';
 import { versionNumbers } from '../wire/clients/door.ts';
@@ -145,12 +146,13 @@ export const doorCommands = {
 export const doorUpkeep = {
   noteVersion: call({ takes: seenVersion, fromGateway: true }, (state: Writing, { version: seen }) => {
     const known = seenVersionsOf(state.list.by('player', EVERYBODY));
-    if (!isRevised(state.here, 'door') || versionNumbers(seen) !== seen || known.includes(seen)) return;
+    const refused = beforeUpgrade(state);
+    if (refused !== undefined || versionNumbers(seen) !== seen || known.includes(seen)) return refused;
     const all = [seen, ...known].join(' ');
     const reason = all.length > SANCTION_REASON_MAX ? all.slice(0, all.lastIndexOf(' ', SANCTION_REASON_MAX)) : all;
     put(state, { call: SEEN_ROW, reason, untilMs: null, by: THE_WORLD });
   }),
-  renewPasses: call({}, (state: Writing) => renewPasses(state, wantedPasses(state))),
+  renewPasses: call({}, (state: Writing) => beforeUpgrade(state) ?? renewPasses(state, wantedPasses(state))),
 };
 
 export const doorQueries = {
@@ -192,9 +194,9 @@ function renewPasses(state: Writing, wanted: ReadonlyMap<number, number>): void 
 }
 
 /** Nodes of the previous release would admit everybody. They know none of these calls, so all copies answer alike. */
-function beforeUpgrade({ here }: Writing): DoorState | undefined {
+function beforeUpgrade({ here }: Writing): undefined {
   // The world's own refusals stand in no call's type.
-  return isRevised(here, 'door') ? undefined : (reject('unknown-call' as never) as never);
+  return isRevised(here, 'door') ? undefined : (rejected('unknown-call') as never);
 }
 
 function timeFault({ now }: Reading, name: string, atMs: number | null, fromMs: number) {

@@ -1,6 +1,7 @@
 // Sanctions and identities beside the previous release: both decide each entry alike.
 import test from 'node:test';
 import { Random } from '../../src/base/random.ts';
+import { doorCommands, doorUpkeep } from '../../src/system/door.ts';
 import { BOUND_SESSIONS } from '../../src/wire/calls/command.ts';
 import { formerCode } from '../released/former-code.ts';
 import { ComparedLogs } from '../support/compared-logs.ts';
@@ -40,4 +41,13 @@ test('random bans, links and reset codes come to the same replies and bytes as i
     );
     logs.pass(10_000);
   }
+});
+
+test("until the last node is new, the door's commands get the answer of e418477, and change nothing", async () => {
+  const former = await formerCode('e418477');
+  const logs = new ComparedLogs({ former, features: ['accounts', 'sanctions', 'moderation'], seen: new Set() });
+  const said = { text: 'New lands', version: '1.4', force: true, by: 'mara' };
+  const never = { untilMs: null, startsAtMs: null, expectedEndMs: null };
+  for (const name of [...Object.keys(doorCommands), ...Object.keys(doorUpkeep)])
+    logs.serve(`moderation.${name}`, logs.today.argsOf(`moderation.${name}`, { ...said, ...never }));
 });
