@@ -27,7 +27,7 @@ export type {
 export type { Guarantee, Other } from './authoring/core/plan.ts';
 export { call, type CallShape, type DescribedCall } from './authoring/builder/call.ts';
 export { type Crdt, crdt } from './authoring/merging/crdt.ts';
-export { type DataOptions, type DataTable, dataTable } from './authoring/data/data-table.ts';
+export { type DataOptions, type DataTable, dataTable, type OverridableTable } from './authoring/data/data-table.ts';
 export { decimal } from './authoring/data/decimal.ts';
 export { feature } from './authoring/define-feature.ts';
 export type { Calls, ContextOf, Feature as AuthoredFeature, LooksAround } from './authoring/builder/feature.ts';
@@ -68,6 +68,7 @@ export { type Positions, positions } from './authoring/core/positions.ts';
 export { type Pose, pose } from './authoring/places/pose.ts';
 export type { TellNearOptions } from './authoring/core/tell-near.ts';
 export { type Event, event, eventTo, type Push, push } from './authoring/core/push.ts';
+export { type Settings, settings, type SettingsMark } from './authoring/settings/settings.ts';
 export { reject } from './authoring/core/reject.ts';
 export type { StackCounts } from './wire/economy/goods.ts';
 export type { Cost, CostRefusal } from './authoring/region-goods/cost-types.ts';

@@ -46,6 +46,7 @@ import { RejectedEvent } from '../world/core/skipped-events.ts';
 import { fateOf } from './events/rejected-events.ts';
 import { isRevised } from '../world/core/revision.ts';
 import type { Requests } from './requests/requests.ts';
+import { settingsAmong } from './settings/settings.ts';
 
 /** Adds what only the assembly needs to know of a feature. */
 export interface Assembled extends Described {
@@ -80,7 +81,8 @@ function withGoods(o: Described, written: WrittenCommand, bare: Command<FeatureS
     noteCall(options.at, context.player, args, made.args);
     return runCommand(state, context, (given) => run(withoutAsk(given), args));
   };
-  return withCost(made, { costs: run.costs, options, apply, index });
+  const settings = settingsAmong(o.plan.parts).map(([name]) => name);
+  return withCost(made, { costs: run.costs, options, apply, index, settings });
 }
 
 export function commandOf(o: Assembled, call: string, own: Run): Command<FeatureState> {

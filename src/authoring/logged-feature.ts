@@ -196,7 +196,9 @@ function hasEvents({ taken, parts }: Described['plan']): boolean {
 }
 
 function goodsReached({ name, plan }: Described): Pick<Feature, 'payingTables' | 'isSelfContained'> {
-  const hasOnlyOwnParts = Object.values(plan.parts).every(({ kind }) => ['table', 'push', 'removed'].includes(kind));
+  const hasOnlyOwnParts = Object.values(plan.parts).every(({ kind }) =>
+    ['table', 'push', 'removed', 'settings'].includes(kind),
+  );
   // A regional command may ask another log without a part for that.
   const isSelfContained = plan.guarantee === 'linearizable' && hasOnlyOwnParts && !hasBags(plan);
   return { payingTables: payingTables(name, plan), isSelfContained };

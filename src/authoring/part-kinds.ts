@@ -16,6 +16,7 @@ import { layerKind } from './layers/layer-kind.ts';
 import type { PartKind } from './core/part-kind.ts';
 import { poseKind } from './places/pose.ts';
 import { checkStatus } from './players/player-status.ts';
+import { settingsKind } from './settings/settings-kind.ts';
 
 export const PART_KINDS: readonly PartKind[] = [
   tableKind,
@@ -29,4 +30,5 @@ export const PART_KINDS: readonly PartKind[] = [
   crdtKind,
   featureKind,
   poseKind,
+  settingsKind,
 ];

@@ -59,6 +59,9 @@ import { refuseRepeatedClaims } from './travel/repeated-claims.ts';
 import { travelFeature } from './travel/travel-feature.ts';
 import { refuseTravelRules } from './travel/travel-rules.ts';
 import { regionsInRealms } from './travel/realm-routes.ts';
+import { calendarFeatures } from './settings/calendar/calendar-features.ts';
+import { stockFeature } from './stock-feature.ts';
+import type { FeatureState } from './core/feature-state.ts';
 
 type Features = Readonly<Record<string, SomeFeature>>;
 /** The properties of items, if one of the features has a part from `holdings.with()`. */
@@ -144,13 +147,30 @@ function worldFrom(
     catalogue,
     loggedFeature,
   );
-  return [...setup, ...added, ...copies, ...ofStock, ...goods.first, ...all, ...senders, ...goods.last, ...further];
+  const calendar = calendarFeatures({ features, hasRealms: maps?.atlas.hasRealms === true, assemble: hiddenFeature });
+  return [
+    ...setup,
+    ...calendar,
+    ...added,
+    ...copies,
+    ...ofStock,
+    ...goods.first,
+    ...all,
+    ...senders,
+    ...goods.last,
+    ...further,
+  ];
 }
 
 interface WholeWorld extends Pick<Assembled, 'names' | 'requests'> {
   readonly features: Features;
   readonly maps: WorldMaps | undefined;
   readonly isAmongBags: boolean;
+}
+
+/** It's written as a stock feature is, but comes and goes with the studio's code. */
+function hiddenFeature(name: string, rules: SomeFeature): Feature<FeatureState> {
+  return { ...(stockFeature(name, rules) as Feature<FeatureState>), stockName: undefined };
 }
 
 function bagStaff(): Feature {

@@ -17,6 +17,8 @@ import type { Clock } from '../runtime/ports.ts';
 import type { GroupCalls } from './calls/group-calls.ts';
 import { Visits } from './gateway/visits.ts';
 import { sanctionCalls } from './sanctions/sanction-desk.ts';
+import { calendarReach } from './settings/calendar-reach.ts';
+import { CALENDAR_REACH } from '../wire/settings/calendar-calls.ts';
 import { callsTo } from './placement/calls-to.ts';
 
 export function openRegionCalls(setting: NodeSetting, options: Omit<RegionCallsOptions, 'regions'>): RegionCalls {
@@ -87,7 +89,13 @@ export function openOutsideCalls(
     homes: () => openHomes(setting.topology),
     isFenced: () => isClosed(setting),
     hasMixedCode: () => setting.releases?.isMixed === true,
-    sanctionCalls: sanctionCalls(setting, options),
+    sanctionCalls: new Map([
+      ...sanctionCalls(setting, options),
+      [
+        CALENDAR_REACH,
+        { isCommand: false, right: CALENDAR_REACH, answer: () => calendarReach(setting.topology, options) },
+      ],
+    ]),
     logger,
     rows,
     askSupervisor,

@@ -266,6 +266,7 @@ export class FeatureMachine implements StateMachine {
     if (kind === 'command' && this.#division.lacksNumbers(this.#index) && (this.#commandIn(request)?.player ?? 0) > 0)
       return true;
     if (this.#division.isPreparing(this.goal.wanted !== undefined && !this.goal.isRefused)) return true;
+    if (this.#division.calendarWait?.holdsBack(request, kind) === true) return true;
     if (kind === 'command' && this.#division.isPaused && this.#division.holdsBack(this.#commandIn(request)))
       return true;
     if (kind === 'command' && this.settings.awaitsSecret(request)) return true;

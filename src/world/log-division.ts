@@ -34,6 +34,7 @@ import { GOODS } from '../wire/economy/orders.ts';
 import { deliveryIn } from './changes/early-events.ts';
 import { lacksLayout } from './maps/realm-layout.ts';
 import { PLOTS } from './terrain/terrain.ts';
+import { CalendarWait } from './division/calendar-wait.ts';
 import { RealmEnd } from './realms/realm-end.ts';
 
 type Call = LocatedCall<Command>;
@@ -45,6 +46,8 @@ export class LogDivision {
   answers: Pick<ZoneLog, 'keepsAnswer' | 'completed'> | undefined;
   /** Names the features whose due work doesn't run. It's set before a realm has its maps, and after its merge. */
   stopped: ReadonlySet<string> | undefined;
+  /** It's set until the log has had the calendar of settings once. */
+  calendarWait: CalendarWait | undefined;
   readonly zones: ZoneHolder = new ZoneHolder();
   readonly #homes = new HomeHolder();
   readonly #realms: RealmLessons;
@@ -82,6 +85,7 @@ export class LogDivision {
     followHubMark(means.here, features);
     this.#realms.settle(means.here, features);
     this.#end = RealmEnd.of(means.here, features);
+    this.calendarWait = CalendarWait.of(parts.all);
     this.#followRealm();
     this.zones.settle(means.here, parts, means);
     this.#homes.settle(means.here, parts.all, means);
@@ -98,7 +102,7 @@ export class LogDivision {
 
   /** Call it after each entry, and before each query. Returns `true` if homes have begun, so that the log must settle. */
   follow(): boolean {
-    if (this.#end !== undefined) this.#followRealm();
+    if (this.#end !== undefined || this.calendarWait !== undefined) this.#followRealm();
     if (this.#homes.part === undefined) return false;
     this.#homes.follow();
     const hadHomes = this.#hadHomes;
@@ -110,6 +114,9 @@ export class LogDivision {
     this.#awaitsLayout = this.#end?.mayBeOpening === true && lacksLayout(this.#here);
     this.stopped = this.#awaitsLayout ? new Set(this.#end?.names).add(PLOTS) : this.#end?.stopped();
     this.#isClosed = this.stopped !== undefined || this.#end?.isFrozen === true;
+    if (this.calendarWait?.isOver === true) this.calendarWait = undefined;
+    if (this.calendarWait !== undefined)
+      this.stopped = this.calendarWait.stopped.union(this.stopped ?? new Set<string>());
   }
 
   /** The log's own state chooses a home's features, because a node's topology may be outdated. */

@@ -112,6 +112,10 @@ export class RulesChange {
   #checkedNext(before: RunningFeatures, change: NextFeatures, order: number): RunningFeatures {
     const { rules, here, division, settings } = this.#o;
     const next = change.build(order, { number: here.number, here, revision: settings.revision });
+    for (const { feature, state, since } of next.all) {
+      const misfit = since === order ? feature.refusesChange?.(state) : undefined;
+      if (misfit !== undefined) throw new RulesRefused(misfit);
+    }
     division.checkChange(before, next);
     checkMapEdits(before, next, rules);
     checkReachableBags(before, next);

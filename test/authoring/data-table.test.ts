@@ -156,7 +156,7 @@ test('wrong use gets a sentence, because Node checks no types', () => {
   assert.throws(() => dataTable('items.csv' as never, COLUMNS), /Write import rows from/);
   assert.throws(() => dataTable({ items: [] } as never, COLUMNS), /the list in its field "items"/);
   assert.throws(() => dataTable([], { price: 5 } as never), /"price" is no column/);
-  assert.throws(() => dataTable([], COLUMNS, { decimal: ',' } as never), /has one option/);
+  assert.throws(() => dataTable([], COLUMNS, { decimal: ',' } as never), /has two options/);
 });
 
 test('a field that stands beside a column in any row is no misspelling of it', () => {

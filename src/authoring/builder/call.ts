@@ -54,7 +54,7 @@ export function call<
   Paid extends Cost | undefined = undefined,
   Asks = false,
 >(
-  shape: CallShape<Args, R, Reason> & Costing<ArgsOf<Args>, Paid> & CommandLooks<Context, ArgsOf<Args>, Sees>,
+  shape: CallShape<Args, R, Reason> & Costing<ArgsOf<Args>, Paid, Context> & CommandLooks<Context, ArgsOf<Args>, Sees>,
   run: (
     context: Context & Seeing<Sees>,
     args: ArgsOf<Args>,

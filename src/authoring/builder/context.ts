@@ -15,6 +15,7 @@ import type { Removed } from '../../wire/columns.ts';
 import type { Impossible, Merged, Rows, Table, ToRead } from '../core/table.ts';
 import type { Effect, EffectStarter } from '../effects/effect.ts';
 import type { Merging, Other, PartsThatAre } from '../core/plan.ts';
+import type { Settings } from '../settings/settings.ts';
 
 export type Part =
   | Table
@@ -27,6 +28,7 @@ export type Part =
   | Other
   | Positions
   | Pose
+  | Settings
   | Removed;
 /** The parts of a feature, such as tables, pushes, events and capabilities, under the names that its rules use. */
 export type Parts = Readonly<Record<string, Part>>;
@@ -105,7 +107,9 @@ type Written<K, P> =
             ? Tiles<Tile>
             : P extends Effect<infer Given>
               ? EffectStarter<Given>
-              : never;
+              : P extends Settings<infer Values>
+                ? Values
+                : never;
 /** The members of a capability that only read. */
 type Reader =
   | 'get'
@@ -138,9 +142,11 @@ type Read<P> =
           ? TablesOf<Parts>
           : P extends Layer<infer Tile>
             ? TilesToRead<Tile>
-            : never;
+            : P extends Settings<infer Values>
+              ? Values
+              : never;
 
-type InContext = 'table' | 'layer' | 'capability' | 'crdt' | 'feature';
+type InContext = 'table' | 'layer' | 'capability' | 'crdt' | 'feature' | 'settings';
 /** The parts of a feature that a query can read. */
 export type ReadParts<P> = { readonly [Name in PartsThatAre<P, InContext>]: Read<P[Name]> };
 interface Changing<P> {

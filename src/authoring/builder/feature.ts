@@ -65,6 +65,7 @@ import type { PartKind } from '../core/part-kind.ts';
 import type { SomePart, SomeParts } from '../core/some-part.ts';
 import { capabilityKind, removedKind, tableKind } from '../core/basic-kinds.ts';
 import { allWithPerRealm, type PerRealm } from '../homes/per-realm.ts';
+import type { NamedSettings } from '../settings/settings.ts';
 import type { Trip } from '../travel/travel-rules.ts';
 
 /**
@@ -161,6 +162,7 @@ export interface Feature<
     readonly things: ThingsIn<P>;
     readonly layers: LayersIn<P>;
     readonly pose: PoseIn<P>;
+    readonly settings: NamedSettings<P>;
     /** The calls for operators and services. */
     readonly outside: O;
   };

@@ -42,17 +42,19 @@ type ShownFault<K extends Guarantee, Part> = K extends 'regional'
       : never;
 type MergingFault<K extends Merging, Part> = Part extends Other
   ? `a ${K} feature reads its own tables alone`
-  : Part extends { readonly kind: 'effect' }
-    ? `a ${K} feature has no log that could start effects`
-    : Part extends Event
-      ? `a ${K} feature has no log that could send events`
-      : Part extends Table<unknown, unknown, unknown, unknown, infer Marks>
-        ? Marks extends `auto:${infer Column}`
-          ? `copies of a ${K} feature change apart, so none can count "${Column}" up: choose a key that players bring`
-          : Marks extends `unique:${infer Column}`
-            ? `copies of a ${K} feature change apart, so none can guarantee that "${Column}" is unique`
-            : ShownFault<K, Part>
-        : never;
+  : Part extends { readonly kind: 'settings' }
+    ? `a ${K} feature has no log, so its copies couldn't agree on when a setting changes: make it regional or linearizable`
+    : Part extends { readonly kind: 'effect' }
+      ? `a ${K} feature has no log that could start effects`
+      : Part extends Event
+        ? `a ${K} feature has no log that could send events`
+        : Part extends Table<unknown, unknown, unknown, unknown, infer Marks>
+          ? Marks extends `auto:${infer Column}`
+            ? `copies of a ${K} feature change apart, so none can count "${Column}" up: choose a key that players bring`
+            : Marks extends `unique:${infer Column}`
+              ? `copies of a ${K} feature change apart, so none can guarantee that "${Column}" is unique`
+              : ShownFault<K, Part>
+          : never;
 
 export type Faults<K extends Guarantee, P> = { [Name in keyof P]: Fault<K, Name, P[Name]> }[keyof P];
 /** The parts, with a sentence in place of each that does not fit. */

@@ -29,7 +29,7 @@ export function takes<
   run: (context: Context & Seeing<Sees>, args: ArgsOf<Args>) => Result,
   options: { readonly spends?: (args: ArgsOf<Args>) => Spending } & PerZone &
     Pick<Carried, 'anyRegion'> &
-    Costing<ArgsOf<Args>, Paid> &
+    Costing<ArgsOf<Args>, Paid, Context> &
     CommandLooks<Context, ArgsOf<Args>, Sees> = {},
 ): Taking<Context, Args, Result | Unpaid<Paid>> {
   return Object.assign(

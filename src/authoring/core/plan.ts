@@ -27,7 +27,7 @@ export interface Run extends LookOptions {
   /** Whether a player may make the regional command in a region in which they don't stand. */
   readonly anyRegion?: boolean | undefined;
   /** Returns the price of a regional command. */
-  readonly costs?: (args: unknown) => unknown;
+  readonly costs?: (args: unknown, settings?: unknown) => unknown;
   /** A refusal by the economy leaves the command's rows. */
   readonly keepsRows?: boolean | undefined;
   /** Only a command of `webhook()` has it. */

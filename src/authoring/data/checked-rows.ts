@@ -85,7 +85,7 @@ function repeatFinder(columns: Columns): (row: DataRow, given: GivenRow) => read
 }
 
 /** A rule that changed a row would change it on one server only. */
-function frozen<Value>(value: Value): Value {
+export function frozen<Value>(value: Value): Value {
   if (typeof value !== 'object' || value === null) return value;
   for (const inner of Object.values(value)) frozen(inner);
   return Object.freeze(value);

@@ -7,6 +7,7 @@ import { soughtIn } from '../../wire/decimals.ts';
 import { RowKey } from '../../world/tables/compound-key.ts';
 import { type DataRow, namesWith } from './checked-rows.ts';
 import type { Atlas } from '../../world/terrain/atlas.ts';
+import type { OverridableSheet } from './overridable-sheet.ts';
 import { type DataOrigin, type Reference, referencesInColumn, referencesOnMaps, refuseBroken } from './references.ts';
 
 const NONE: readonly DataRow[] = Object.freeze([]);
@@ -20,8 +21,15 @@ export class DataRows {
   readonly #key: RowKey;
   readonly #byKey: ReadonlyMap<unknown, DataRow>;
   readonly #indexes = new Map<string, ReadonlyMap<unknown, readonly DataRow[]>>();
+  readonly #sheet: OverridableSheet | undefined;
 
-  constructor(rows: readonly DataRow[], columns: Columns, origin: DataOrigin) {
+  /** Returns the sheet of a table with the option `overridable`, or `undefined` for any other value. */
+  static sheetOf(table: unknown): OverridableSheet | undefined {
+    return table instanceof DataRows ? table.#sheet : undefined;
+  }
+
+  constructor(rows: readonly DataRow[], columns: Columns, origin: DataOrigin, sheet?: OverridableSheet) {
+    this.#sheet = sheet;
     this.#origin = origin;
     this.columns = columns;
     this.count = rows.length;
@@ -54,6 +62,7 @@ export class DataRows {
   }
 
   by(column: string, value: unknown): readonly DataRow[] {
+    this.#sheet?.refuseInRule(column);
     const index = this.#indexes.get(column);
     if (index === undefined) throw new InvalidInputError(`"${column}" has no index: write .index behind the column`);
     return index.get(soughtIn(this.columns[column]?.['~column'].kept.form, value)) ?? NONE;
@@ -68,6 +77,7 @@ export class DataRows {
     }
     const table = { rows: this.#rows, columns: this.columns, origin: this.#origin };
     target.#mustHave(referencesInColumn(column, table), except);
+    this.#sheet?.refers(column, new Set([...target.#byKey.keys(), ...except]), target.#origin.name);
     return this;
   }
 

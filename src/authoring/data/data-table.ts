@@ -12,6 +12,7 @@ import { csvRows } from './csv-rows.ts';
 import { DataRows } from './data-rows.ts';
 import type { GivenRows } from './given-rows.ts';
 import { jsonRows } from './json-rows.ts';
+import { OverridableSheet } from './overridable-sheet.ts';
 
 /** A read-only table of designers' data. `dataTable()` makes one. Its rows keep the order of the file. */
 export interface DataTable<Row = unknown, Key = never, Found = never> extends Iterable<Readonly<Row>> {
@@ -46,6 +47,20 @@ export interface DataOptions {
   readonly decimalMark?: DecimalMark;
 }
 
+/** A table with the option `overridable`. Rules read those columns through `settings()`. */
+export interface OverridableTable<Row = unknown, Key = never, Found = never, Live = never> extends DataTable<
+  {
+    [Name in keyof Row]: Name extends Live
+      ? Impossible<'staff can override it: read this table through settings()'>
+      : Row[Name];
+  },
+  Key,
+  Exclude<Found, Live>
+> {
+  /** The table as `settings()` gives it to rules. It's only a type. */
+  readonly '~overridable': { readonly table: DataTable<Row, Key, Found>; readonly cells: Pick<Row, Live & keyof Row> };
+}
+
 /**
  * Makes a read-only table from an imported CSV file, or from a list of objects such as an imported JSON file. Throws
  * `InvalidInputError` with the file, line and column of each bad cell.
@@ -54,18 +69,32 @@ export function dataTable<C extends Columns>(
   rows: CsvFile | readonly object[],
   columns: C,
   options?: DataOptions,
-): DataTable<{ [Name in keyof C]: ValueOf<C[Name]> }, Named<C, 'key'>, Named<C, 'index'>> {
+): DataTable<{ [Name in keyof C]: ValueOf<C[Name]> }, Named<C, 'key'>, Named<C, 'index'>>;
+/** Makes a table in which staff can override the cells of some columns, such as prices. List it in `settings()`. */
+export function dataTable<C extends Columns, const Live extends Exclude<keyof C & string, Named<C, 'key' | 'unique'>>>(
+  rows: CsvFile | readonly object[],
+  columns: C,
+  options: DataOptions & { readonly overridable: readonly Live[] },
+): OverridableTable<{ [Name in keyof C]: ValueOf<C[Name]> }, Named<C, 'key'>, Named<C, 'index'>, Live>;
+export function dataTable(
+  rows: CsvFile | readonly object[],
+  columns: Columns,
+  options?: DataOptions & { readonly overridable?: readonly string[] },
+): unknown {
   if (Object.keys(mustBeColumns(columns)).length === 0) {
     throw new InvalidInputError('dataTable needs columns, such as { kind: t.text(32).key, price: t.int }');
   }
-  const { decimalMark, ...unknown } = options ?? {};
+  const { decimalMark, overridable, ...unknown } = options ?? {};
   if (Object.keys(unknown).length > 0 || ![undefined, '.', ','].includes(decimalMark)) {
-    throw new InvalidInputError("dataTable has one option: { decimalMark: '.' } or { decimalMark: ',' }");
+    throw new InvalidInputError("dataTable has two options: decimalMark, which is '.' or ',', and overridable");
   }
   const checked = checkedRows(givenIn(rows, columns), columns, decimalMark);
   noteDataTable({ given: rows, rows: checked });
   const name = 'file' in rows ? rows.file : `the table of ${Object.keys(columns).slice(0, 3).join(', ')}`;
-  return new DataRows(checked, columns, { name, given: () => givenIn(rows, columns) }) as never;
+  const origin = { name, given: () => givenIn(rows, columns) };
+  if (overridable === undefined) return new DataRows(checked, columns, origin);
+  const sheet = new OverridableSheet({ rows: checked, columns, origin }, overridable);
+  return new DataRows(sheet.guardedRows(), columns, origin, sheet);
 }
 
 function givenIn(rows: unknown, columns: Columns): GivenRows {

@@ -63,7 +63,8 @@ export function refuseBroken(references: readonly Reference[], keys: ReadonlySet
   );
 }
 
-function valuesAt(value: unknown, names: readonly string[]): readonly unknown[] {
+/** Lists the values that a cell has under a path of fields. */
+export function valuesAt(value: unknown, names: readonly string[]): readonly unknown[] {
   if (value === null || value === '') return [];
   if (Array.isArray(value)) return value.flatMap((each) => valuesAt(each, names));
   const [name, ...inner] = names;

@@ -19,6 +19,7 @@ import {
 } from '../../wire/economy/item-catalogue.ts';
 import { encodeWith, formOf } from '../../wire/schema.ts';
 import { KIND_MAX } from '../../world/ledger/ledger.ts';
+import { DataRows } from '../data/data-rows.ts';
 
 /** A row of `kinds`. It may have further columns. */
 export interface KindRow {
@@ -69,6 +70,9 @@ export function readCatalogue(options: CatalogueOptions): Catalogue {
   if (!Number.isInteger(bag) || bag < 1 || bag > HELD_ITEMS_MAX) {
     throw fault(`needs a bag of 1 to ${HELD_ITEMS_MAX} places, and not ${bag}`);
   }
+  const live = DataRows.sheetOf(given)?.overridable.find((column) => column === 'stack' || column === 'slot');
+  if (live !== undefined)
+    throw fault(`keeps "${live}" in the ledger, so staff can't override it: leave it out of overridable`);
   const kinds = rows.map(readKind);
   const catalogue = { kinds, currencies: currencies.map(readCurrency), props: readProps(props), bag };
   refuseDoubles(catalogue);

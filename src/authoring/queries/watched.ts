@@ -100,7 +100,9 @@ function lookAt<State>(
   noteCall(at, player, said, shape.args);
   const work = (): unknown => (isOutsider ? runForOutsider(run, noted, said) : run(noted, said));
   const seeing = sight === undefined ? work : () => sight(state, { ...context, player: playerId(player) }, noted, work);
-  const result = reach.run(() => answerOf(run, decide(at, seeing, undefined, readingStandIn(at, noted))));
+  const watched = { nowMs: context.nowMs, dependOnPlayer: () => void read.add('player') };
+  const standIn = Object.assign(readingStandIn(at, noted), { watched });
+  const result = reach.run(() => answerOf(run, decide(at, seeing, undefined, standIn)));
   // The result passes the schema of an answer, which leaves out undescribed fields and refuses too long a text.
   // Rows that come one by one may read on until then.
   const encode = plan.isStock === true ? encodeWith : encodeExactly;

@@ -1,6 +1,7 @@
 // The types of a regional command's `costs`.
 import type { Rejection } from '../../wire/calls/offer.ts';
 import type { StackCounts, Stacks } from '../../wire/economy/goods.ts';
+import type { SettingsIn } from '../settings/settings.ts';
 
 /** The economy may refuse a command's cost with these reasons. */
 export const costRefusals = [
@@ -36,12 +37,12 @@ export interface Cost {
   readonly stacks?: StackCounts | Stacks | undefined;
 }
 
-export interface Costing<Args, Paid> {
+export interface Costing<Args, Paid, Context> {
   /**
    * Returns what a regional command costs, or `{}` if it's free. The player pays only if the rule succeeds.
-   * `undefined` is an error, because a price list may lack an entry.
+   * `undefined` is an error, because a price list may lack an entry. The second argument has the feature's settings.
    */
-  readonly costs?: (args: Args) => Paid;
+  readonly costs?: (args: Args, settings: SettingsIn<NoInfer<Context>>) => Paid;
   /** Keeps a regional command's changes if the economy refuses its orders or its request, as a cooldown needs. */
   readonly keepsRows?: boolean;
 }

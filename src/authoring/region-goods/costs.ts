@@ -53,6 +53,7 @@ import type { RunningFeature } from '../../world/core/running-features.ts';
 import { demandOf } from './cost-kinds.ts';
 import type { Payment } from './order-types.ts';
 import { mustBeStake } from '../goods/goods-arguments.ts';
+import { settingsAt } from '../settings/settings-reader.ts';
 
 /** A command waits this long for its reservation. After that, its position data is too old. */
 const RESERVING_MS_MAX = 20_000;
@@ -68,7 +69,7 @@ interface Costly extends Command<FeatureState> {
   readonly paid?: {
     /** It changes if a publish changes the command's arguments. */
     readonly form: number;
-    stakeOf(args: unknown): string;
+    stakeOf(args: unknown, state: FeatureState, nowMs: number): string;
     readonly apply: Command<FeatureState>['apply'];
   };
 }
@@ -83,7 +84,7 @@ interface Waiting {
   readonly untilMs?: number;
 }
 
-/** `apply` runs the rule once the cost is reserved. */
+/** `apply` runs the rule once the cost is reserved. `settings` names the parts that `costs` gets. */
 export function withCost(
   command: Command<FeatureState>,
   {
@@ -91,13 +92,19 @@ export function withCost(
     options,
     apply,
     index,
+    settings,
   }: Required<Pick<Run, 'costs'>> &
-    Pick<Costly, 'apply'> & { readonly options: RuleOptions; readonly index: CatalogueIndex },
+    Pick<Costly, 'apply'> & {
+      readonly options: RuleOptions;
+      readonly index: CatalogueIndex;
+      readonly settings: readonly string[];
+    },
 ): Costly {
   const form = describedVersion(JSON.stringify(formOf(command.args)));
   const what = `the cost of ${options.at} has`;
-  const stakeOf = (args: unknown): string => {
-    const given = decide(options.at, costs, args);
+  const stakeOf = (args: unknown, { reading }: FeatureState, nowMs: number): string => {
+    const values = settings.length === 0 ? undefined : settingsAt(reading, settings, nowMs);
+    const given = decide(options.at, values === undefined ? costs : (own: unknown) => costs(own, values), args);
     if ((given ?? null) === null)
       throw new InvalidInputError(`the cost of ${options.at} is ${String(given)}: ${NO_COST}`);
     const cost = given as Cost;
@@ -110,7 +117,7 @@ export function withCost(
     ...(options.answered && { refusals: [...new Set([...command.refusals, ...costRefusals])] }),
     paid: { form, stakeOf, apply },
     apply(state, args, context) {
-      const [bytes, stake] = [encodeWith(command.args, args), stakeOf(args)];
+      const [bytes, stake] = [encodeWith(command.args, args), stakeOf(args, state, context.nowMs)];
       if (stake === FREE) return applyFree(state, args, context);
       const orders = (state as WithOrders).orders as OrdersState;
       const [{ player, nowMs }, { at, look }, by] = [context, context as Entry, callerOf(context, options)];
@@ -248,14 +255,14 @@ function runAndSettle({ costs }: OrdersState, open: OpenCost, context: EntryCont
 type Verdict = Pick<OpenCost, 'stage' | 'kept'>;
 type Refused = Extract<Decision<never>, { readonly kind: 'rejected' }>;
 
-/** If a publish has changed the command's arguments or its cost, the player must call again. */
+/** If a publish or a setting has changed the command's arguments or its cost, the player must call again. */
 function runPaid(open: OpenCost, context: EntryContext): Verdict {
   const { by, kept } = open;
   const { form, args: bytes, stake, seen } = JSON.parse(kept) as Waiting;
   const { part, call } = commandNamed(by.call, context) ?? {};
   if (part === undefined || call?.paid?.form !== form) return refunded(rejected(TOO_BUSY));
   const args = decodeWith(call.args, octetsOf(bytes));
-  if (call.paid.stakeOf(args) !== stake) return refunded(rejected(TOO_BUSY));
+  if (call.paid.stakeOf(args, part.state as FeatureState, context.nowMs) !== stake) return refunded(rejected(TOO_BUSY));
   const within = nestedContext(nestedContextOf(context), by.session, by.number);
   const own = { ...context, ...seenNow(seen, open, context), origin: undefined, player: playerId(by.player), within };
   const [state, payment] = [

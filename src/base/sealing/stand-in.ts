@@ -14,6 +14,8 @@ export interface StandIn {
   readonly loads?: 'own' | 'package';
   /** Returns `undefined` if the code gets no time. */
   nowMs(): number | undefined;
+  /** Only a watched query has it. Settings read it without a note, because they wake the query themselves. */
+  readonly watched?: { readonly nowMs: number; dependOnPlayer(): void };
   /** Returns a number from 0 to below 1, or `undefined` if the code gets none. */
   random(): number | undefined;
   /** Installs the guards of sealed rules. A loader can't see a level that the file computes. */

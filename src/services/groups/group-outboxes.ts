@@ -1,4 +1,4 @@
-// Opens the outboxes of a global node's groups: events, steps of sagas, sanctions and erasures.
+// Opens the outboxes of a global node's groups: events, steps of sagas, sanctions, erasures and settings.
 //
 // `global-node.ts` has one. The outboxes follow the node's topology, so they also serve logs that appear later.
 import type { OperatedGroup } from '../../runtime/group.ts';
@@ -18,6 +18,9 @@ import { type AskOutside, openOutside } from '../sagas/outside.ts';
 import { formerSagas } from '../sagas/outside-key.ts';
 import { askingAmong, SagaOutbox } from '../sagas/saga-outbox.ts';
 import { SanctionsOutbox } from '../sanctions/sanctions-outbox.ts';
+import { CalendarOutbox } from '../settings/calendar-outbox.ts';
+import { CALENDAR } from '../../wire/settings/calendar-calls.ts';
+import { HOLDINGS } from '../../wire/economy/goods.ts';
 import { featuresNow } from '../topology/log-rules.ts';
 import { isSealed } from '../topology/rewind.ts';
 import { homeIn, shardsOf } from '../topology/surroundings.ts';
@@ -53,6 +56,7 @@ export class GroupOutboxes {
   /** Those of them that also have the outbox for other shards. */
   readonly #shards = new Set<number>();
   #to: Destinations;
+  #calendar: CalendarOutbox | undefined;
 
   constructor(setting: NodeSetting, options: GroupOutboxesOptions) {
     this.#setting = setting;
@@ -85,6 +89,8 @@ export class GroupOutboxes {
       const way = toShards(new PeerEvents(route));
       this.dispatcher.add([new EventOutbox(log, way, () => this.#to.withoutShards)]);
     }
+    // A new log serves nobody until it has the calendar.
+    if (this.#calendar?.isIdle === false) this.dispatcher.changed(this.#calendar.log.number);
   }
 
   #open(log: LedLog): void {
@@ -103,7 +109,27 @@ export class GroupOutboxes {
     const erasing = homeIn(topology, erasures.name) === log.number ? [this.#erasuresOf(log)] : [];
     const events = new EventOutbox(log, toLogs(this.#events), () => (this.#shards.has(log.number) ? to().shards : []));
     this.#served.add(log.number);
-    this.dispatcher.add([this.#sagasOf(log), sanctions, ...erasing, events]);
+    const calendar = homeIn(topology, HOLDINGS) === log.number ? [this.#calendarOf(log)] : [];
+    this.dispatcher.add([this.#sagasOf(log), sanctions, ...erasing, events, ...calendar]);
+  }
+
+  #calendarOf(log: LedLog): CalendarOutbox {
+    const setting = this.#setting;
+    let known = { features: [] as readonly Feature[], hasCalendar: false };
+    this.#calendar = new CalendarOutbox(log, {
+      clock: setting.ports.clock,
+      route: this.#o.route,
+      troubles: setting.troubles,
+      logs: () => this.#to.plans,
+      // The dispatcher asks after each entry.
+      hasCalendar() {
+        const features = featuresNow(setting);
+        if (features !== known.features)
+          known = { features, hasCalendar: features.some(({ name }) => name === CALENDAR) };
+        return known.hasCalendar;
+      },
+    });
+    return this.#calendar;
   }
 
   #sagasOf(log: LedLog): SagaOutbox {

@@ -64,6 +64,7 @@ import { readBagLists, readOwnedRows } from './owned-rows.ts';
 import { type NamedQuery, readShardTotals } from './shard-totals.ts';
 import { FIND_ROWS, findRows, RESTORE, type RowSearch } from '../../wire/staff/row-search.ts';
 import { listed } from '../../base/listed.ts';
+import { withZoneOffsets } from '../settings/zone-offsets.ts';
 import type { SanctionCall } from '../sanctions/sanction-desk.ts';
 
 /** Beside the first bytes of everything else that is signed with the world's key. */
@@ -291,7 +292,7 @@ export class OutsideCalls {
 
   async #sanctionCall(call: SanctionCall, asked: OutsideCall, caller: StaffCaller): Promise<StaffAnswer> {
     if (!call.isCommand)
-      return (await this.#barredFrom(SANCTION_LIST, caller, asked)) ?? call.answer(asked.args, caller.by);
+      return (await this.#barredFrom(call.right ?? SANCTION_LIST, caller, asked)) ?? call.answer(asked.args, caller.by);
     if (caller.keyNumber !== 0) return refused('not-allowed', `${asked.call} needs the world's key`);
     if (asked.isPreview === true) return rejected('no-preview', 'it changes several logs');
     const outcome = await call.answer(asked.args, caller.by);
@@ -472,7 +473,8 @@ export class OutsideCalls {
     const log = call.group ?? this.#o.regions.find(({ name }) => name === asked.region)?.number;
     if (log === undefined) return refused('bad-arguments', this.#regionsOf(asked));
     try {
-      const given = withSanctionSpan(call, signed(call, asked.args, by));
+      const spanned = withSanctionSpan(call, signed(call, asked.args, by));
+      const given = withZoneOffsets(call.name, spanned, this.#o.clock.wallMs());
       const surveyed = call.isSurveyed === true ? this.#o.survey(given, call.args) : given;
       const parsed = parseArgs(call.args, surveyed, call.name, 0);
       const fault = this.#o.rows?.faultIn(call.name, parsed);

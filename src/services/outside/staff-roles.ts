@@ -13,6 +13,13 @@ export const WHOLE_TABLES = '*.rows-of';
 
 export const staffRights: readonly StaffRight[] = [
   {
+    role: 'staff',
+    does: 'read the settings and their calendar',
+    calls: '$calendar.settings $calendar.cells $calendar.entries $calendar.reach',
+  },
+  { role: 'designer', does: 'plan settings, or end an entry', calls: '$calendar.plan $calendar.end' },
+  { role: 'lead', does: "set a realm's time zone", calls: '$calendar.setTimeZone' },
+  {
     role: 'support',
     does: 'find players',
     calls: 'accounts.find accounts.named accounts.ranges names.find names.named proofs.find attendance.on',

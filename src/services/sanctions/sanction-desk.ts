@@ -12,6 +12,8 @@ import { type ReachOptions, unreachedLogs } from './sanction-reach.ts';
 export interface SanctionCall {
   /** The log of staff calls can't record such a command, so it needs the world's key. */
   readonly isCommand: boolean;
+  /** A query needs the role of this call. By default, that is the role for the list of sanctions. */
+  readonly right?: string;
   answer(args: unknown, by: string): Promise<Outcome<unknown>>;
 }
 

@@ -70,6 +70,7 @@ import { SentWebhooks, type TestWebhook } from './sent-webhooks.ts';
 import type { WebhookOutcome } from '../../wire/calls/webhooks.ts';
 import { SanctionWatch } from './sanction-watch.ts';
 import { describeOutcome, describeViolation, Story } from './story.ts';
+import { GameSettings } from './test-settings.ts';
 import { TestDice } from './test-dice.ts';
 import { print, sealProcess, warn } from './this-process.ts';
 import { bagWarnings } from '../../world/ledger/bag-changes.ts';
@@ -145,6 +146,7 @@ export class SimulatedGame implements Growth {
   readonly #erasures: ErasureWatch;
   readonly #leftBehind: LeftBehind;
   readonly #story: Story;
+  readonly settings: GameSettings;
   readonly #rules: WatchedRules;
   readonly #zones = new ZoneCheck();
   readonly #growth: GameGrowth;
@@ -241,6 +243,13 @@ export class SimulatedGame implements Growth {
     this.#time = new VirtualTime(this.#judged, () => this.#whyOver(), dice);
     if (this.#warns) this.#startWarnings(features);
     this.#sanctions = new SanctionWatch(this.#judged.cluster, this.#time, this.#players);
+    this.settings = new GameSettings({
+      cluster: this.#judged.cluster,
+      time: this.#time,
+      nowMs: () => this.#wallMs,
+      call: (name, args) => this.call(name, args),
+      failed: (error) => this.#story.addTo(error),
+    });
     this.#erasures = new ErasureWatch(this.#judged.cluster, this.#time);
     this.#leftBehind = new LeftBehind(this.#judged.cluster, options.staysBehind);
     const [mustLive, relink] = [() => this.#mustLive(), () => this.relink()];

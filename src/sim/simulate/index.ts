@@ -25,6 +25,7 @@ import type { Position, SeenThing } from './position.ts';
 import type { PublishOptions } from './published-code.ts';
 import type { TestWebhook } from './sent-webhooks.ts';
 import type { WebhookOutcome } from '../../wire/calls/webhooks.ts';
+import type { TestSettings } from './test-settings.ts';
 import type { Span } from './virtual-time.ts';
 import { atTestEnd } from './this-process.ts';
 import type { ZoningReport } from './zone-check.ts';
@@ -44,6 +45,7 @@ export type { Group, Realm, Region, Victim, Zone } from './places.ts';
 export type { Position, SeenMap, SeenThing } from './position.ts';
 export type { TestWebhook } from './sent-webhooks.ts';
 export type { WebhookOutcome } from '../../wire/calls/webhooks.ts';
+export type { PlanOptions, SettingValues, TestSettings } from './test-settings.ts';
 export type { Span } from './virtual-time.ts';
 export type { ZoningReport } from './zone-check.ts';
 
@@ -109,6 +111,8 @@ export interface Game<World, Where = Position> extends Growth {
   readonly door: TestDoor;
   /** Signs players up by e-mail, and has the world's mails. The world's mailer never runs. */
   readonly email: TestEmail<Player<World, Where>>;
+  /** Changes and plans the world's `settings()`, as a designer does. */
+  readonly settings: TestSettings<World>;
   /** Cuts the power of the machine that leads a group, or is the primary of a region. `heal` restarts it. */
   kill(victim: Victim): void;
   /** Cuts a realm, or the node of a region or zone, off from all other nodes. Its players stay connected. */

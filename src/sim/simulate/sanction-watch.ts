@@ -1,20 +1,15 @@
 // Tells when a sanction applies everywhere in a simulated world.
 //
 // `game.ts` waits for that after an operator's call, so a test's next call already meets the sanction. It only reads.
-import type { NodeId } from '../../base/id.ts';
-import { type ServiceCall, serviceRequest, serviceValue } from '../../wire/calls/command.ts';
 import { decidedSanctions, MODERATION, type Sanction, sanctionsKnown } from '../../wire/staff/sanction-calls.ts';
 import { EVERYBODY } from '../../world/core/sanctions.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { TestPlayer } from './player.ts';
+import { holdsInReachedLogs, reaches, read, type ReadableLog } from './reached-logs.ts';
 import type { VirtualTime } from './virtual-time.ts';
 
 /** An election ends within this time. After it, the operator's call returns even if a log still lacks the sanction. */
 const SPREAD_MS_MAX = 5_000;
-
-interface ReadableLog {
-  read(request: Uint8Array): Uint8Array;
-}
 
 export class SanctionWatch {
   readonly #cluster: Cluster;
@@ -56,38 +51,13 @@ export class SanctionWatch {
   }
 
   #doLogsKnow({ change }: Sanction, from: number): boolean {
-    const cluster = this.#cluster;
-    const { topology, plan } = cluster.world;
-    const groups = topology.groups.map(({ number }) => {
-      const node = cluster.leaderOf(number);
-      return { node, log: cluster.globals.get(node ?? 0)?.groups.get(number) };
-    });
-    const regions = (plan.regions === undefined ? [] : topology.regions).map(({ number }) => {
-      const node = cluster.primaryOf(number);
-      return { node, log: cluster.regions.get(node ?? 0)?.sets.get(number) };
-    });
-    return [...groups, ...regions].every(({ node, log }) => {
-      if (node === undefined) return false;
-      return !this.#reaches(from, node) || (read(log, sanctionsKnown, {})?.upTo ?? change) >= change;
-    });
+    return holdsInReachedLogs(this.#cluster, from, (log) => (read(log, sanctionsKnown, {})?.upTo ?? change) >= change);
   }
 
   #doGatewaysKnow({ player, change }: Sanction, from: number): boolean {
     return [...this.#cluster.regions].every(
       ([node, { sanctions }]) =>
-        !this.#reaches(from, node) || sanctions?.of(player).some((known) => known.change >= change) === true,
+        !reaches(this.#cluster, from, node) || sanctions?.of(player).some((known) => known.change >= change) === true,
     );
   }
-
-  #reaches(from: number, to: number): boolean {
-    return from === to || this.#cluster.world.network.isLinked(from as NodeId, to as NodeId);
-  }
-}
-
-function read<Args, Value>(
-  log: ReadableLog | undefined,
-  call: ServiceCall<Args, Value>,
-  args: Args,
-): Value | undefined {
-  return log && serviceValue(call, log.read(serviceRequest('query', call, args)));
 }

@@ -14,6 +14,7 @@ import { STAYS } from '../../world/maps/stays.ts';
 import { PLOTS } from '../../world/terrain/terrain.ts';
 import type { Table } from '../../world/tables/table.ts';
 import { SANCTIONS } from '../../wire/staff/sanction-calls.ts';
+import { CALENDAR_COPY } from '../../wire/settings/copy-calls.ts';
 import { GUILD_COPIES } from '../../wire/economy/guild-bags.ts';
 import { GOODS, ORDERS } from '../../wire/economy/orders.ts';
 import type { ZonedState } from '../../world/partitions/table-zoning.ts';
@@ -21,6 +22,7 @@ import type { ZonedState } from '../../world/partitions/table-zoning.ts';
 /** The rows of these features depend on when messages arrive, at any size. The whole world gets them with each rule. */
 const SURROUNDINGS: ReadonlySet<string> = new Set([
   SANCTIONS,
+  CALENDAR_COPY,
   PLOTS,
   MIRRORS,
   ORDERS,

@@ -17,6 +17,7 @@ import type { RuleRun } from './rule-run.ts';
 import { TimerLine } from './timer-line.ts';
 import { WholeLog } from './whole-log.ts';
 import { SANCTIONS } from '../../wire/staff/sanction-calls.ts';
+import { CALENDAR_COPY } from '../../wire/settings/copy-calls.ts';
 
 type Plan = GroupPlan | RegionPlan;
 
@@ -61,8 +62,10 @@ export class LogFamily {
       return [plan.number, new DividedLog(logRules(plan, world), here, () => this.#surroundings(plan.number))] as const;
     });
     this.logs = new Map(logs);
-    const sanctions = this.features.filter(({ name, isEverywhere }) => name === SANCTIONS && isEverywhere === true);
-    const spread = this.isEconomy ? this.features : [...sanctions, ...zonedFeatures(this.features).zoned];
+    const copies = this.features.filter(
+      ({ name, isEverywhere }) => isEverywhere === true && [SANCTIONS, CALENDAR_COPY].includes(name),
+    );
+    const spread = this.isEconomy ? this.features : [...copies, ...zonedFeatures(this.features).zoned];
     const divided = plans.length === 1 ? [] : spread;
     this.whole = new WholeLog(
       divided.filter(({ name }) => name !== HOMES),

@@ -3,7 +3,7 @@
 // `authoring/settings` answers them, and the command line, the console and tests make them. Only a world with
 // `settings()` has them. A setting is named `part.setting`, and a sheet's cell `part.sheet.key.column`.
 import { InvalidInputError } from '../../base/errors.ts';
-import { type Column, column, type ObjectOf, t } from '../columns.ts';
+import { type Column, column, type ObjectOf, t, type ValueOf } from '../columns.ts';
 import type { Form } from '../form.ts';
 import type { Schema } from '../schema.ts';
 import { staffName } from '../staff/staff-calls.ts';
@@ -74,7 +74,8 @@ function parseValues(input: unknown, path: string): SettingValues {
 
 const name = t.text(1, SETTING_NAME_MAX);
 const realm: Column<string> = column(realmName);
-const realms = t.distinct(realm, REALMS_MAX);
+export const realmNames: Column<readonly string[]> = t.distinct(realm, REALMS_MAX);
+const realms = realmNames;
 /** Such as `Asia/Tokyo`. */
 const timeZone = t.text(1, 64);
 /** Such as `2027-01-15 18:00`. It's in UTC, unless it has an offset or its entry is local. */
@@ -153,8 +154,11 @@ const planned = { entry: t.int(1), ...told };
 export type Planned = ObjectOf<typeof planned>;
 
 /** From `fromMs` on, a zone's clocks are this many minutes ahead of UTC. */
-const offsets = t.list(t.object({ fromMs: t.int, minutes: t.int(-DAY_MINUTES, DAY_MINUTES) }), ZONE_CHANGES_MAX);
-export type ZoneOffsets = ObjectOf<{ offsets: typeof offsets }>['offsets'];
+export const zoneOffsets = t.list(
+  t.object({ fromMs: t.int, minutes: t.int(-DAY_MINUTES, DAY_MINUTES) }),
+  ZONE_CHANGES_MAX,
+);
+export type ZoneOffsets = ValueOf<typeof zoneOffsets>;
 
 const zoneAsked = {
   /** `null` sets the zone of all realms without one. */
@@ -163,7 +167,7 @@ const zoneAsked = {
   /** Accepts a realm that the world doesn't have yet. */
   isComing: t.flag.default(false),
   /** Leave it out. The gateway fills it in, so that all logs go by the same data. */
-  offsets: offsets.default([]),
+  offsets: zoneOffsets.default([]),
 };
 
 /** Each refusal has a sentence as its `detail`. */

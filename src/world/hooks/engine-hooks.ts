@@ -105,6 +105,8 @@ export interface EngineHooks<State> {
     /** A region asks its copy, and counts a bag with an open order as filled. */
     isFilled(state: State, bag: Bag): boolean;
   };
+  /** Returns why the state that it has taken over doesn't fit its code. The log then refuses the change of rules. */
+  refusesChange?(state: State): string | undefined;
   /** The names of former tables. Their rows are deleted when these rules take effect. */
   readonly removed?: readonly string[];
 }

@@ -24,6 +24,8 @@ export interface SlotGuard {
   keeperOf(log: number): number | undefined;
   /** It's true in the shard of a realm, which keeps that realm's bags. */
   readonly isKeeper: boolean;
+  /** Names the player of the rule under way. It's 0 if there is none. */
+  readonly caller: number;
   /** Counts the shards from 0, which is the hub. */
   readonly shard: number;
   /** Has the time of the log's latest entry. */
