@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
-import { call, feature, holdings, t, table, world as studioWorld } from 'bluemarble';
+import { call, feature, holdings, settings, t, table, world as studioWorld } from 'bluemarble';
 import { makeCallerKey } from '../../../src/services/outside/caller-key.ts';
 import { rightOf } from '../../../src/services/outside/permissions.ts';
 import { rowCallNamed } from '../../../src/services/outside/row-calls.ts';
@@ -32,6 +32,12 @@ const EXAMPLES: Readonly<Record<string, Partial<OutsideCall>>> = {
   '*.row-counts': { call: 'vault.row-counts', args: null },
   '*.rows-of': { call: 'vault.rows-of', args: { table: 'secrets' } },
   'holdings.bags': { args: { after: 0 } },
+  '$calendar.settings': { args: {} },
+  '$calendar.cells': { args: { sheet: 'tuning.wares' } },
+  '$calendar.entries': { args: {} },
+  '$calendar.plan': { args: { values: { 'tuning.fair': true } } },
+  '$calendar.end': { args: { entry: 1 } },
+  '$calendar.setTimeZone': { args: { timeZone: 'Asia/Tokyo' } },
   'position.of': { args: { players: [1] } },
   'land.assign': { args: { at: PLACE, player: null } },
   $played: { args: { guests: [1], from: null }, region: 'economy' },
@@ -157,7 +163,8 @@ test('the table of roles has every stock call for staff', () => {
 test('each role may make the calls that the manual gives it, and no others', async () => {
   const { world, ask } = await openOffice();
   await world.loggedIn('ada');
-  const smith = feature('linearizable', { goods: holdings.with({ kinds: [{ kind: 'axe' }] }) });
+  const tuning = settings({ fair: t.flag.default(false) });
+  const smith = feature('linearizable', { tuning, goods: holdings.with({ kinds: [{ kind: 'axe' }] }) });
   const withOptions = await openOffice(studioWorld({ smith }, { stock: [], characters: 2 }));
   assert.ok(CELLS.length > 70);
   const wrong: string[] = [];
@@ -165,7 +172,9 @@ test('each role may make the calls that the manual gives it, and no others', asy
   const isLast = ({ name }: { readonly name: string }): number => Number(name === 'accounts.jumpNumbers');
   for (const { name, cells } of CELLS.toSorted((a, b) => isLast(a) - isLast(b))) {
     const seen: string[] = [];
-    const asking = name.startsWith(`${characters.name}.`) || name === 'holdings.bags' ? withOptions.ask : ask;
+    const asking = [characters.name, '$calendar', 'holdings.bags'].some((start) => name.startsWith(start))
+      ? withOptions.ask
+      : ask;
     for (const role of staffRoles) seen.push(cellOf(await asking(role, name, null, exampleOf(name))));
     if (String(seen) !== String(cells)) wrong.push(`${name}: ${seen.join(' | ')}`);
   }
