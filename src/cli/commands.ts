@@ -5,6 +5,7 @@
 import { Command, Help } from 'commander';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import { banCommands, closingCommands } from './ban-commands.ts';
+import { calendarCommands } from './calendar-commands.ts';
 import { chaosCommand } from './chaos.ts';
 import { completionCommand } from './completion-command.ts';
 import { deployCommand } from './deploy-command.ts';
@@ -161,6 +162,7 @@ function worldGroup(program: Command, script: string): void {
   const world = group(program, 'world', 'open the dashboard, and deploy, grow, audit or load a world', 'dashboard');
   dashboardCommand(world);
   doorCommands(world);
+  calendarCommands(world);
   deployCommand(world);
   shipCommand(world);
   topologyCommand(world);

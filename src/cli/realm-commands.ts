@@ -12,10 +12,13 @@ import {
   withChangeOptions,
   withTwinOptions,
 } from './growth-commands.ts';
+import { StartError } from '../adapters/node/start-error.ts';
+import { changeCalendar, zoneChange } from './calendar-commands.ts';
 import { VALID_MS } from './invite-command.ts';
 import { type AskOptions, askWorld, EXIT_HELP, host, names, wholeNumber, withData, withJson } from './options.ts';
 
 const FULL = 'with so many players online, the realm is full';
+const ZONE = "the zone of the calendar's local times, such as Asia/Tokyo";
 
 export function realmCommands(realm: Command): void {
   withJson(withData(realm.command('list')))
@@ -24,21 +27,43 @@ export function realmCommands(realm: Command): void {
     .addHelpText('after', `\nExample:\n  bluemarble realm list\n${EXIT_HELP}`)
     .action((options: AskOptions) => askWorld({ kind: 'realms' }, options));
   addCommand(realm);
-  withChangeOptions(realm.command('set').requiredOption('--players-max <n>', FULL, wholeNumber(1, PLAYERS_MAX)))
-    .summary("change a realm's limit of players")
-    .description('Changes how many players a realm lets in. Players who are online stay.')
-    .argument('<name>', 'the realm', plainName)
-    .addHelpText('after', `\nExample:\n  bluemarble realm set asia --players-max 3000\n${CHANGE_HELP}`)
-    .action((name: string, options: ChangeCommandOptions & { readonly playersMax: number }) => {
-      const { playersMax } = options;
-      return sendChange({ kind: 'set-realm', name, playersMax }, options, `${name} is full at ${playersMax} players.`);
-    });
+  setCommand(realm);
   mergeCommand(realm);
   restoreCommand(realm);
 }
 
 interface AddOptions extends ChangeCommandOptions {
   readonly playersMax?: number;
+  readonly timeZone?: string;
+}
+
+function setCommand(realm: Command): void {
+  withChangeOptions(realm.command('set').option('--players-max <n>', FULL, wholeNumber(1, PLAYERS_MAX)))
+    .option('--time-zone <zone>', ZONE)
+    .summary("change a realm's limit of players, or its time zone")
+    .description('Changes how many players a realm lets in, or its time zone. Players who are online stay.')
+    .argument('<name>', 'the realm', plainName)
+    .addHelpText(
+      'after',
+      `\nExamples:\n  bluemarble realm set asia --players-max 3000\n  bluemarble realm set asia --time-zone Asia/Tokyo\n${CHANGE_HELP}`,
+    )
+    .action(async (name: string, options: AddOptions) => {
+      const { playersMax, timeZone } = options;
+      if ((playersMax ?? timeZone) === undefined)
+        throw new StartError('Say what changes: --players-max 3000, or --time-zone Asia/Tokyo.');
+      if (!(await setZone(name, options, false)) || playersMax === undefined) return;
+      await sendChange({ kind: 'set-realm', name, playersMax }, options, `${name} is full at ${playersMax} players.`);
+    });
+}
+
+/** Returns whether the command may go on. A new realm gets its zone first, so that it never goes by another. */
+async function setZone(name: string, options: AddOptions, isComing: boolean): Promise<boolean> {
+  if (options.timeZone === undefined) return true;
+  // With `--json`, the command prints one line.
+  const isQuiet = options.json && (isComing || options.playersMax !== undefined);
+  const why = `the time zone of ${name}`;
+  await changeCalendar(zoneChange(options.timeZone, name, isComing), { ...options, why, isQuiet });
+  return process.exitCode === 0;
 }
 
 function addCommand(realm: Command): void {
@@ -48,6 +73,7 @@ function addCommand(realm: Command): void {
     .argument('<name>', 'the name that players see, such as asia', plainName)
     .argument('[nodes]', 'its nodes, which must hold no log. Nodes added with --site NAME belong to it already', names)
     .option('--players-max <n>', `${FULL} (default: 5000)`, wholeNumber(1, PLAYERS_MAX))
+    .option('--time-zone <zone>', ZONE)
     .option('--accept-findings', 'add it although `status` lists rules that shards would break')
     .addHelpText(
       'after',
@@ -61,7 +87,8 @@ Examples:
   bluemarble realm add asia-2 tokyo-4,tokyo-5,tokyo-6
 ${CHANGE_HELP}`,
     )
-    .action((name: string, given: readonly string[] | undefined, options: AddOptions) => {
+    .action(async (name: string, given: readonly string[] | undefined, options: AddOptions) => {
+      if (!(await setZone(name, options, true))) return;
       const change = {
         kind: 'add-realm',
         name,

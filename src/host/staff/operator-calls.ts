@@ -48,6 +48,8 @@ import type {
 } from '../../wire/staff/sanction-calls.ts';
 import type { DESK, LOOK, LookRequest, StaffPerson, WHO_AM_I } from '../../wire/staff/gateway-questions.ts';
 import type { Amounts } from '../../wire/staff/moved-goods.ts';
+import type { ObjectOf, SaidOf } from '../../wire/columns.ts';
+import type { CALENDAR_REACH, calendarCalls, LogReach } from '../../wire/settings/calendar-calls.ts';
 
 /** Bytes travel as base64url. */
 type Json<Value> =
@@ -98,6 +100,14 @@ type FeatureCalls = CallsOf<'accounts', typeof accounts> &
   CallsOf<'staff', typeof staff> &
   CallsOf<'undo', typeof undo>;
 
+type Calendar = typeof calendarCalls;
+type CalendarCalls = {
+  readonly [Name in keyof Calendar as `$calendar.${Name}`]: Typed<
+    SaidOf<Calendar[Name]['takes']>,
+    ObjectOf<Calendar[Name]['returns']>
+  >;
+} & { readonly [CALENDAR_REACH]: Typed<null, readonly LogReach[]> };
+
 /** Staff make these queries with `as`, in a player's name. */
 export type PlayerQuery = 'erasures.mine' | 'guilds.of' | 'holdings.mine' | 'land.mine' | 'mail.mine';
 type PlayerCalls = { readonly [Name in PlayerQuery]: TypesOf<StockCalls[Name]> };
@@ -143,7 +153,7 @@ export type WaitingCall = FeatureCalls['staff.waiting']['value'][number] & {
   readonly moved?: Amounts;
 };
 
-export type OperatorCalls = Omit<FeatureCalls, keyof OtherCalls> & PlayerCalls & OtherCalls;
+export type OperatorCalls = Omit<FeatureCalls, keyof OtherCalls> & PlayerCalls & OtherCalls & CalendarCalls;
 export type CallName = keyof OperatorCalls;
 export type ArgsOf<Name extends CallName> = OperatorCalls[Name]['args'];
 /** The value of a call that is done. */

@@ -71,6 +71,7 @@ test("events for one value can't overlap in any realm, and no change of a zone m
   const plan = (from: string, until: string, more = {}) =>
     refusalOf(game, 'plan', { values: LOOT, from: `2027-02-01 ${from}`, until: `2027-02-01 ${until}`, ...more });
   assert.equal(await plan('10:00', '12:00', { title: 'Noon' }), 'done');
+  assert.equal(await plan('10:00', '12:00'), 'done', 'a repeat adds no entry');
   assert.match(
     await plan('11:59', '13:00'),
     /^overlap: .*entry 1 \("Noon"\) also sets tuning\.lootTimes on Monday 2027-02-01 11:59 UTC\./,

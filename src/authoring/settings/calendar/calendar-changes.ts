@@ -43,12 +43,15 @@ export function planEntry(
   if (typeof times === 'string') return reject('bad-time', times);
   const values = JSON.stringify(plan.values);
   const bytes = bytesOf(values);
-  if (open.count >= OPEN_ENTRIES_MAX || (head.get(HEAD)?.bytes ?? 0) + bytes > OPEN_BYTES_MAX)
-    return reject('calendar-full', 'The calendar is full. End some entries, and put lasting values into the code.');
   const isLocal = plan.isLocal && (times.from ?? times.until) !== null;
   const timing = { ...times, realms, isLocal, plannedAtMs: now, hasBegun: times.from === null };
   const row = { ...timing, title, values, by, names: Object.keys(plan.values), reviewAtMs: null };
   const draft = { ...row, entry: Number.MAX_SAFE_INTEGER, stamp: 0 };
+  const known = open.by('name', row.names[0] ?? '').find((other) => isRepeat(draft, other));
+  if (known !== undefined)
+    return { entry: known.entry, sentences: [`The calendar has ${entryName(known)} for that already.`] };
+  if (open.count >= OPEN_ENTRIES_MAX || (head.get(HEAD)?.bytes ?? 0) + bytes > OPEN_BYTES_MAX)
+    return reject('calendar-full', 'The calendar is full. End some entries, and put lasting values into the code.');
   const overlap = overlapOf(calendar, draft);
   if (overlap !== undefined)
     return reject('overlap', `Two events can't overlap, and ${overlap}. End that one, or choose other times.`);
@@ -56,6 +59,15 @@ export function planEntry(
   const entry = open.insert({ ...row, stamp: nextStamp(calendar, { bytes }) });
   review(calendar, entry);
   return { entry: entry.entry, sentences };
+}
+
+/** A command that runs twice must leave one entry. A second usual value simply replaces the first. */
+function isRepeat(draft: OpenEntry, other: OpenEntry): boolean {
+  if (draft.from !== other.from || draft.until !== other.until || (draft.until === null && other.hasBegun))
+    return false;
+  return (
+    draft.values === other.values && draft.isLocal === other.isLocal && draft.realms?.join() === other.realms?.join()
+  );
 }
 
 export function endEntry(

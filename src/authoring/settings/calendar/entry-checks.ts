@@ -132,6 +132,6 @@ export function misfitOf({ open }: Pick<ReadCalendar, 'open'>, all: WorldSetting
   const texts = misfits.slice(0, NAMED_MAX).map(({ text }) => text);
   return (
     `the calendar's ${texts.join(', and ')}${more}. ` +
-    `Keep the setting as it was, or first run \`bluemarble calendar end ${first.entry}\``
+    `Keep the setting as it was, or first run \`bluemarble world calendar end ${first.entry}\``
   );
 }
