@@ -1,6 +1,6 @@
 // Changes `effects-world.ts`, for a publish while effects are open.
 import { world } from 'bluemarble';
-import { shop } from '../../examples/receipts.ts';
+import { shop } from './voucher-shop.ts';
 import { rogue } from './effects-world.ts';
 
 const changed = rogue.queries({ version: () => 2 });

@@ -1,6 +1,6 @@
-// Joins the manual's shop with an effect that misbehaves in every way, for a world of real processes.
+// Joins a shop with an effect that misbehaves in every way, for a world of real processes.
 import { effect, feature, t, table, takes, world } from 'bluemarble';
-import { shop } from '../../examples/receipts.ts';
+import { shop } from './voucher-shop.ts';
 
 const way = t.word('hangs', 'throws', 'strays', 'loops', 'spins', 'lies');
 

@@ -1,9 +1,6 @@
-// Stands in for Discord's webhooks and for the Google Play Developer API, on loopback.
+// Stands in for Discord's webhooks, and for a made-up service of vouchers, on loopback.
 //
-// Paths and fields follow "Execute Webhook", "Rate Limits", `purchases.products` and `purchases.voidedpurchases`.
-// Google's reference lists 400 `invalidValue` for a wrong token, 404 and 409. The other reasons come from answers that
-// developers have published. We found none for a second `consume`, and no recipe depends on its status.
-import { generateKeyPairSync, verify } from 'node:crypto';
+// Discord's paths and fields follow "Execute Webhook" and "Rate Limits".
 import { once } from 'node:events';
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -41,57 +38,13 @@ export async function openDiscord(t: Ending) {
   return Object.assign(state, { secrets: { DISCORD_WEBHOOK: address + path } });
 }
 
-const APP = '/androidpublisher/v3/applications/com.example.game';
-const PRODUCT = new RegExp(`^${APP}/purchases/products/\\w+/tokens/([^/:]+)(:consume)?$`);
-
-export function playError(code: number, reason: string): Reply {
-  return [code, { error: { code, errors: [{ reason }] } }];
-}
-
-export async function openGooglePlay(t: Ending) {
-  const { publicKey, privateKey } = generateKeyPairSync('rsa', { modulusLength: 1_024 });
-  const purchases = new Map<string, Record<string, unknown>>();
-  const state = { purchases, paths: [] as string[], voided: [] as string[], next: [] as Reply[] };
-  const logIn = (form: URLSearchParams): Reply => {
-    const [head, claims = '', signature = ''] = (form.get('assertion') ?? '').split('.');
-    const { aud, scope, iat, exp } = JSON.parse(Buffer.from(claims, 'base64url').toString());
-    const isRight =
-      form.get('grant_type') === 'urn:ietf:params:oauth:grant-type:jwt-bearer' &&
-      verify('sha256', Buffer.from(`${head}.${claims}`), publicKey, Buffer.from(signature, 'base64url')) &&
-      aud === `${address}/token` &&
-      scope === 'https://www.googleapis.com/auth/androidpublisher' &&
-      exp - iat <= 3_600;
-    return isRight ? [200, { access_token: 'granted', expires_in: 3_600 }] : [400, { error: 'invalid_grant' }];
-  };
-  const address: string = await serve(t, ({ pathname, searchParams }, body, { method, headers }) => {
-    if (pathname === '/token') return logIn(new URLSearchParams(body));
-    if (headers.authorization !== 'Bearer granted') return [401, {}];
-    state.paths.push(pathname.replace(APP, ''));
+/** Serves `voucher-shop.ts`. It knows every voucher. */
+export async function openVouchers(t: Ending) {
+  const state = { consumed: new Set<string>(), next: [] as Reply[] };
+  const address = await serve(t, ({ pathname }, _body, { method }) => {
     if (state.next.length > 0) return state.next.shift();
-    if (pathname === `${APP}/purchases/voidedpurchases`) return [200, pageOf(state.voided, searchParams)];
-    const [, token = '', consumes] = PRODUCT.exec(pathname) ?? [];
-    const purchase = purchases.get(token);
-    if (purchase === undefined) return playError(400, 'invalidValue');
-    if (consumes === undefined) return [200, purchase];
-    if (method !== 'POST' || purchase['consumptionState'] === 1) return playError(400, 'invalidPurchaseState');
-    purchase['consumptionState'] = 1;
+    if (method === 'POST') state.consumed.add(pathname.slice(1));
     return [204];
   });
-  const key = privateKey.export({ type: 'pkcs8', format: 'pem' });
-  const account = { client_email: 'shop@example.com', token_uri: `${address}/token`, private_key: key };
-  const usual = { purchaseState: 0, consumptionState: 0, productId: 'gold_100' };
-  return Object.assign(state, {
-    secrets: { PLAY_APP: address + APP, PLAY_ACCOUNT: JSON.stringify(account) },
-    sell: (token: string, more: object = {}) => purchases.set(token, { ...usual, orderId: `GPA.${token}`, ...more }),
-  });
-}
-
-function pageOf(voided: readonly string[], query: URLSearchParams): object {
-  const from = Number(query.get('token'));
-  const to = from + Number(query.get('maxResults') ?? 1_000);
-  const page = voided.slice(from, to).map((token) => ({ purchaseToken: token, orderId: `GPA.${token}` }));
-  return {
-    ...(page.length > 0 && { voidedPurchases: page }),
-    ...(to < voided.length && { tokenPagination: { nextPageToken: String(to) } }),
-  };
+  return Object.assign(state, { secrets: { VOUCHERS_URL: address } });
 }

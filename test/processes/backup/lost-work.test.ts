@@ -7,7 +7,7 @@ import type { LostWorkList } from '../../../src/services/restore/lost-work.ts';
 import { gatewaysOf, run, untilBackedUp } from '../../support/backed-world.ts';
 import { freeBasePort } from '../../support/free-base-port.ts';
 import { untilNight } from '../../support/nightly.ts';
-import { openGooglePlay } from '../../support/outside-services.ts';
+import { openVouchers } from '../../support/outside-services.ts';
 import { player, valueOf } from '../../support/players.ts';
 import { runCommand } from '../../support/program.ts';
 import { end, folderOf, up, type Up } from '../../support/real-world.ts';
@@ -18,11 +18,10 @@ const calls = { 'shop.redeem': { kind: 'command', promise: 'linearizable' } } as
 const NAMES = ['ann', 'bob', 'cem'];
 
 test('a restore lists the purchases that it takes back, without erased players', { skip: untilNight }, async (t) => {
-  const [play, studio, to, copy] = [await openGooglePlay(t), studioFolder(t), folderOf(t), folderOf(t)];
-  for (const name of ['receipts.ts', 'google-play.ts'])
-    copyFileSync(join(import.meta.dirname, '../../../examples', name), join(studio, name));
-  const file = join(studio, 'receipts.ts');
-  Object.assign(process.env, play.secrets);
+  const [vouchers, studio, to, copy] = [await openVouchers(t), studioFolder(t), folderOf(t), folderOf(t)];
+  const file = join(studio, 'shop.ts');
+  copyFileSync(join(import.meta.dirname, '../../support/voucher-shop.ts'), file);
+  Object.assign(process.env, vouchers.secrets);
   const enter = async (world: Up, name: string) => {
     const ports = (await gatewaysOf(world)).map((address) => Number(new URL(address).port));
     const client = await player(t, { name, calls, ports });
@@ -57,12 +56,11 @@ test('a restore lists the purchases that it takes back, without erased players',
   const at = new Date(JSON.parse(await run(world.folder, 'backup', '--to', to, '--json')).newestAtMs).toISOString();
   for (const [place, client] of clients.entries()) {
     const token = `token-of-${NAMES[place]}`;
-    play.sell(token);
-    valueOf(await client.ask('shop.redeem', { product: 'gold_100', token }));
-    await waitUntil('it is consumed', () => play.purchases.get(token)?.['consumptionState'] === 1);
+    valueOf(await client.ask('shop.redeem', { token }));
+    await waitUntil('it is consumed', () => vouchers.consumed.has(token));
     client.close();
     if (place > 0) continue;
-    writeFileSync(file, readFileSync(file, 'utf8').replace('gold_550: 550', 'gold_550: 600'));
+    writeFileSync(file, readFileSync(file, 'utf8').replace('the service failed', 'it failed'));
     await run(world.folder, 'publish', file, '--no-simulation');
   }
   await erase(world, 'bob');
@@ -72,7 +70,7 @@ test('a restore lists the purchases that it takes back, without erased players',
   const restored = up(t, folderOf(t), '--replace', '--backup', to, '--at', at);
   const ann = await enter(restored, 'ann');
   const kept = join(restored.folder, 'lost-work.json');
-  assert.doesNotMatch(readFileSync(kept, 'utf8'), /token-of-bob|PRIVATE KEY/);
+  assert.doesNotMatch(readFileSync(kept, 'utf8'), /token-of-bob/);
   const list = await lostWork(restored);
   const [receipt, ...others] = receiptsIn(list);
   assert.partialDeepStrictEqual(others, [null, { player: 3, token: 'token-of-cem' }]);
@@ -80,9 +78,7 @@ test('a restore lists the purchases that it takes back, without erased players',
   for (const _ of [1, 2])
     await run(restored.folder, 'feature', 'call', 'shop.deliver', JSON.stringify(receipt), '--why', 'restore');
   await waitUntil('both deliveries have ended', async () =>
-    (await run(restored.folder, 'feature', 'call', 'shop.delivery', '{"token":"token-of-ann"}')).includes(
-      'already-redeemed',
-    ),
+    /"repeats": ?1/.test(await run(restored.folder, 'feature', 'call', 'shop.voucher', '{"token":"token-of-ann"}', '--json')),
   );
   assert.partialDeepStrictEqual(valueOf(await ann.ask('holdings.mine', null)), { gold: 100 });
   ann.close();

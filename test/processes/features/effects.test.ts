@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { freeBasePort } from '../../support/free-base-port.ts';
 import { untilNight } from '../../support/nightly.ts';
-import { openGooglePlay } from '../../support/outside-services.ts';
+import { openVouchers } from '../../support/outside-services.ts';
 import { player, valueOf } from '../../support/players.ts';
 import { runCommand } from '../../support/program.ts';
 import { allUp, end, folderOf, pidsOf, until, up } from '../../support/real-world.ts';
@@ -16,8 +16,8 @@ const WAYS = ['hangs', 'throws', 'strays', 'loops', 'spins', 'lies'];
 const SECRET = 'a-made-up-secret';
 
 test('no function ends a node, and a receipt pays once though its leader dies', { skip: untilNight }, async (t) => {
-  const play = await openGooglePlay(t);
-  const environment = { ...play.secrets, TEST_SECRET: SECRET };
+  const vouchers = await openVouchers(t);
+  const environment = { ...vouchers.secrets, TEST_SECRET: SECRET };
   const port = await freeBasePort();
   Object.assign(process.env, environment);
   const world = up(t, folderOf(t), '--world', FILE, '--port', String(port));
@@ -48,24 +48,23 @@ test('no function ends a node, and a receipt pays once though its leader dies', 
   const view = await until(world, (each) => allUp(each) && each.groups.every(({ leader }) => leader));
   assert.deepEqual(pidsOf(view), pids);
 
-  play.sell('one');
-  play.next.push(undefined);
+  vouchers.next.push(undefined);
   await ann.ask('holdings.open', null);
-  await ask('shop.redeem', { product: 'gold_100', token: 'one' });
-  await waitUntil('the store is asked', () => play.next.length === 0);
+  await ask('shop.redeem', { token: 'one' });
+  await waitUntil('the store is asked', () => vouchers.next.length === 0);
   const leader = view.groups.find(({ group }) => group === 'economy')?.leader;
   process.kill(view.nodes.find(({ name }) => name === leader)?.pid ?? assert.fail('no leader'), 'SIGKILL');
-  await waitUntil('the purchase is consumed', () => play.purchases.get('one')?.['consumptionState'] === 1);
+  await waitUntil('the purchase is consumed', () => vouchers.consumed.has('one'));
   assert.partialDeepStrictEqual(await ask('holdings.mine'), { gold: 100 });
 
   await until(world, allUp);
-  play.next.push([503]);
+  vouchers.next.push([503]);
   const published = await runCommand(
     ['publish', FILE.replace(/\.ts$/, '-next.ts'), '--data', world.folder],
     environment,
   );
   assert.equal(published.code, 0, published.err);
-  assert.equal(play.next.length, 1, 'the rehearsal asks no real service');
+  assert.equal(vouchers.next.length, 1, 'the rehearsal asks no real service');
 
   await until(world, ({ troubles }) => JSON.stringify(troubles).includes("effect:1 can't finish"));
   assert.match(
