@@ -121,6 +121,7 @@ const bank = scene('audit lines, with ten rows for each', 2_000, openBank).cases
   })),
   "programs: a studio's command": posted('/v1/calls/bank.grant', 'program', (player) => ({ args: { player }, why })),
   'programs: a service key': posted('/v1/call/bank.grant', 'service', (player) => ({ player })),
+  'programs: a webhook': posted('/v1/hooks/bank.granted', 'service', (player) => ({ id: randomUUID(), player })),
   'status: /v1/status': measured('http', CALLS_IN_A_ROUND, ({ address }) => mustAnswer(fetch(`${address}/v1/status`))),
   '--help': command(() => mustRun(['--help'])),
   status: command(({ run }) => run('status')),

@@ -285,7 +285,8 @@ export class DevWorld {
 
   readonly #logger: Logger = {
     log: (_level, event, facts = {}) => {
-      if (event === 'effect-failed') this.#o.threw({ log: '', at: String(facts['at']), cause: facts['stack'] });
+      if (event === 'effect-failed' || event === 'webhook-failed')
+        this.#o.threw({ log: '', at: String(facts['at']), cause: facts['stack'] });
       if (event === 'limit-reached') this.#o.reachedLimit?.(String(facts['text']));
       if (event === 'store-log-in-threw')
         this.#o.threw({ log: '', at: `logIns.${String(facts['service'])}`, cause: facts['where'] });

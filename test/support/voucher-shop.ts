@@ -20,7 +20,9 @@ const consume = effect({ takes: voucher, secrets }, async ({ token }, means) => 
 const parts = { holdings, verify, consume, paid: table({ token: voucher.token.key, repeats: t.int.default(0) }) };
 
 export const shop = feature('linearizable', parts)
-  .commands({ redeem: takes({ token: voucher.token }, ({ verify, player }, { token }) => verify.start({ player, token })) })
+  .commands({
+    redeem: takes({ token: voucher.token }, ({ verify, player }, { token }) => verify.start({ player, token })),
+  })
   .commandsBy('operator', { deliver: takes(voucher, ({ verify }, given) => verify.start(given)) })
   .finished('verify', ({ paid, holdings, consume }, outcome, { player, token }) => {
     if (outcome.kind !== 'done') return;

@@ -1,5 +1,5 @@
 // The world of `../real-world.ts`. Each deposit leaves a line in the audit log, and ten rows.
-import { feature, holdings, reject, t, table, takes, world } from 'bluemarble';
+import { feature, holdings, reject, t, table, takes, webhook, world } from 'bluemarble';
 
 const bank = feature('linearizable', {
   holdings,
@@ -16,6 +16,10 @@ const bank = feature('linearizable', {
   .queries({ receipts: ({ receipts }) => receipts.count })
   .commandsBy('service', {
     grant: takes({ player: t.player }, ({ grants }, { player }) => grants.add(player, { count: 1 }).count),
+    granted: webhook(
+      { takes: { id: t.text(64), player: t.player }, read: ({ text }) => JSON.parse(text) },
+      ({ grants }, { player }) => void grants.add(player, { count: 1 }),
+    ),
   });
 
 export default world({ bank }, { topology: 'small', newPlayers: { gold: 1 } });

@@ -1,8 +1,10 @@
 // Lists the optional packages that a game's servers load.
 import { usesSmtp } from '../../adapters/mail/smtp.ts';
 import type { Topology } from '../../services/topology/topology.ts';
-import type { Mailer } from '../../wire/accounts/email.ts';
 import type { LogIns } from '../../wire/accounts/log-ins.ts';
+import type { Feature } from '../../world/core/feature.ts';
+import { mailerOf } from '../../world/core/world-setup.ts';
+import { hasEffects } from '../../world/sagas/effects.ts';
 
 export interface NeededPackage {
   readonly name: string;
@@ -19,21 +21,30 @@ const DRIVERS = [
 
 const FOR_LOG_INS = ['jose', 'openid-client'];
 const FOR_MAILS = 'nodemailer';
+const FOR_STORES = ['stripe', '@apple/app-store-server-library', '@googleapis/androidpublisher'];
 /** A running world finds none of these if it started without it. */
-export const SERVER_PACKAGES: readonly string[] = [...FOR_LOG_INS, FOR_MAILS, ...DRIVERS.map(({ name }) => name)];
+export const SERVER_PACKAGES: readonly string[] = [
+  ...FOR_LOG_INS,
+  FOR_MAILS,
+  ...FOR_STORES,
+  ...DRIVERS.map(({ name }) => name),
+];
 
 /** `topology` belongs to the project's world, if it has one. */
 export function neededPackages(
   logIns: LogIns,
   topology: Topology | undefined,
-  mailer?: Mailer,
+  features: readonly Feature[],
 ): readonly NeededPackage[] {
   const addresses = [...Object.values(topology?.engines ?? {}), topology?.backup?.to].map(String);
   const issuer = Object.keys(logIns).find((name) => typeof logIns[name] === 'object');
   const forLogIns = issuer === undefined ? [] : FOR_LOG_INS;
+  const forEffects = features.find(hasEffects)?.effects.values() ?? [];
+  const forStores = new Set([...forEffects].flatMap(({ packages = [] }) => packages));
   return [
+    ...Array.from(forStores, (name) => ({ name, purpose: 'the purchases' })),
     ...forLogIns.map((name) => ({ name, purpose: `the log-in ${issuer}` })),
-    ...(usesSmtp(mailer) ? [{ name: FOR_MAILS, purpose: 'the mails' }] : []),
+    ...(usesSmtp(mailerOf(features)) ? [{ name: FOR_MAILS, purpose: 'the mails' }] : []),
     ...DRIVERS.filter(({ scheme }) => addresses.some((address) => address.startsWith(scheme))),
   ];
 }

@@ -93,7 +93,7 @@ export async function readProject({ folder, worldFile, data, topologyName }: Pro
   refuseOutsidePackages(dependencies);
   const { features, logIns } = await readWorldFile(`${folder}/${worldFile}`);
   const world = data === undefined ? undefined : findWorld(data);
-  const missing = neededPackages(logIns, world && withKeptTopologies(world).topology, mailerOf(features)).filter(
+  const missing = neededPackages(logIns, world && withKeptTopologies(world).topology, features).filter(
     ({ name }) => !Object.hasOwn(dependencies, name),
   );
   if (missing.length > 0) {

@@ -24,8 +24,9 @@ export function missingSecrets(setting: NodeSetting): string | undefined {
 export function missingWebhookSecrets(setting: NodeSetting): string | undefined {
   const { topology, node, ports } = setting;
   const host = ports.effects;
-  if (host === undefined || isSealed(topology) || !topology.regions.some(({ copies }) => copies.includes(node)))
-    return undefined;
+  // Under `dev`, a store without secrets pretends, and any other webhook prints its failure.
+  if (host === undefined || host.pretends !== undefined || isSealed(topology)) return undefined;
+  if (!topology.regions.some(({ copies }) => copies.includes(node))) return undefined;
   const missing = [...new Set(webhookSecrets(featuresNow(setting)))].filter((name) => (host.secret(name) ?? '') === '');
   if (missing.length === 0) return undefined;
   return `the environment lacks ${missing.join(', ')}, so this node can't check webhooks. Set it, and run \`bluemarble up\` again on this machine`;

@@ -126,7 +126,9 @@ export function storeEffects(name: string, { store, byProduct }: Outlet): Readon
     [`${name}Ask`]: pretending(effect({ ...asking, takes: asked }, ask), unknown),
     [`${name}Redeem`]: pretending(effect({ ...asking, takes: redeemed, withinMs: WAITED_MS }, ask), unknown),
     [`${name}Finish`]: pretending(finish, () => null),
-    [`${name}List`]: pretending(list, () => ({ isPretend: true })),
+    [`${name}List`]: pretending({ ...list, '~effect': { ...list['~effect'], packages: store.packages } }, () => ({
+      isPretend: true,
+    })),
   };
 }
 

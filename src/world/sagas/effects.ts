@@ -50,6 +50,8 @@ export interface EffectLimits {
 export interface KnownEffect extends EffectLimits {
   readonly refuses: readonly string[];
   readonly secrets: readonly string[];
+  /** Names the optional packages that a stock feature's function loads. */
+  readonly packages?: readonly string[] | undefined;
   readonly result: Schema<unknown>;
   /** Both readers take fields by name, and fill in defaults. They throw `InvalidInputError`. */
   readInput(given: unknown): unknown;

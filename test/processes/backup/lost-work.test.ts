@@ -78,7 +78,9 @@ test('a restore lists the purchases that it takes back, without erased players',
   for (const _ of [1, 2])
     await run(restored.folder, 'feature', 'call', 'shop.deliver', JSON.stringify(receipt), '--why', 'restore');
   await waitUntil('both deliveries have ended', async () =>
-    /"repeats": ?1/.test(await run(restored.folder, 'feature', 'call', 'shop.voucher', '{"token":"token-of-ann"}', '--json')),
+    /"repeats": ?1/.test(
+      await run(restored.folder, 'feature', 'call', 'shop.voucher', '{"token":"token-of-ann"}', '--json'),
+    ),
   );
   assert.partialDeepStrictEqual(valueOf(await ann.ask('holdings.mine', null)), { gold: 100 });
   ann.close();
