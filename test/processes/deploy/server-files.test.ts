@@ -105,7 +105,7 @@ test(
     const page = await waitUntil('Caddy answers', () => get('/').catch(() => undefined));
     assert.match(await page.text(), /<title>Waves/);
     assert.match((await get('/main.ts')).headers.get('content-type') ?? '', /^text\/javascript/);
-    for (const path of ['/v1/ws', '/v1/calls', '/v1/log-in/google', '/readyz'])
+    for (const path of ['/v1/ws', '/v1/calls', '/v1/hooks/votes.voted', '/v1/log-in/google', '/readyz'])
       await waitUntil(`${path} arrives`, async () => (await (await get(path)).text()) === `gateway ${path}`);
     for (const path of ['/v1/status', '/metrics', '/world.ts', '/..%2fworld.ts', '/v1/call/..%2f..%2f..%2fmetrics'])
       assert.equal((await get(path)).status, 404, path);

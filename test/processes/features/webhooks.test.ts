@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { openHttp } from '../../../src/adapters/node/http/http.ts';
 import { WEBHOOK_BYTES_MAX } from '../../../src/wire/calls/webhooks.ts';
+import { devProject } from '../../support/dev-project.ts';
 import { freeBasePort } from '../../support/free-base-port.ts';
 import { player, valueOf } from '../../support/players.ts';
 import { runCommand } from '../../support/program.ts';
@@ -58,6 +59,19 @@ test('a vote pays once at any node, and nothing else changes the world', async (
   const written = files.map(({ parentPath, name }) => readFileSync(join(parentPath, name), 'latin1'));
   assert.ok(written.some((each) => each.includes('"webhook-failed"')));
   assert.ok(!written.some((each) => each.includes(SECRET)));
+});
+
+test('`dev` takes a webhook, and prints why its `read` has failed', async (t) => {
+  process.env['VOTES_SECRET'] = SECRET;
+  const dev = (await devProject(t, readFileSync(FILE, 'utf8'))).run();
+  const port = Number(new URL((await dev.next('ready')).address).port);
+  const ann = await player(t, { name: 'ann', ports: [port] });
+  await ann.ask('holdings.open', null);
+  assert.equal((await post(port, '{"type":"vote","id":"v1","player":1}')).status, 200);
+  assert.partialDeepStrictEqual(valueOf(await ann.ask('holdings.mine', null)), { gold: 10 });
+  assert.equal((await post(port, 'no JSON')).status, 503);
+  assert.match(JSON.stringify(await dev.next('threw')), /votes\.voted.*not valid JSON/);
+  await dev.end();
 });
 
 test("a stranger's forgeries get 429 unread, and delay no other sender", async (t) => {

@@ -34,7 +34,7 @@ async function openShop(t: TestContext) {
   for (const name of Object.keys(environment)) delete process.env[name];
   const gateway = (await until(world, allUp)).nodes[0]?.playersAt ?? '';
   const enter = async (steamId: string) => {
-    const me = await connect<typeof shopWorld>(gateway).enter({ steam: steamId, remember: false });
+    const me = await connect<typeof shopWorld>(gateway).enter({ steam: steamId });
     t.after(() => me.session.close());
     return {
       hasGold: (gold: number) =>
@@ -57,11 +57,22 @@ async function openShop(t: TestContext) {
     const address = `http://${new URL(gateway).host}/v1/hooks/purchases.${store}`;
     return (await fetch(address, { method: 'POST', body, headers })).status;
   };
-  return { steam, stripe, google, apple, secrets, world, enter, post };
+  // Staff spare the test its wait for the world's next reading of the stores' lists.
+  const reread = () =>
+    run(
+      world.folder,
+      'feature',
+      'call',
+      'purchases.reread',
+      `{"sinceMs":${Date.now() - 3_600_000}}`,
+      '--why',
+      'a test',
+    );
+  return { steam, stripe, google, apple, secrets, world, enter, post, reread };
 }
 
 test('each paid order is delivered once and each refund taken back, whatever happens to webhooks', async (t) => {
-  const { steam, stripe, google, apple, secrets, world, enter, post } = await openShop(t);
+  const { steam, stripe, google, apple, secrets, world, enter, post, reread } = await openShop(t);
   const [ann, bob] = [await enter('76561197972751825'), await enter('76561197972751826')];
 
   // Steam drops its answer after it has charged.
@@ -92,6 +103,7 @@ test('each paid order is delivered once and each refund taken back, whatever hap
   // This webhook gets lost.
   await ann.begin('stripe');
   stripe.pay('cs_live_a1');
+  await reread();
   await ann.hasGold(300);
 
   // The apps have crashed before they could redeem, so only the stores' webhooks come.
@@ -118,20 +130,10 @@ test('each paid order is delivered once and each refund taken back, whatever hap
     [200, 200],
   );
   await ann.hasGold(300);
-  // These webhooks get lost too, and Steam sends none. Staff spare the test the wait for the next reading of the lists.
+  // These webhooks get lost too, and Steam sends none.
   steam.set(order.orderid, 'Chargedback');
   stripe.refund('cs_live_a1');
   google.refund(bought);
-  const reread = () =>
-    run(
-      world.folder,
-      'feature',
-      'call',
-      'purchases.reread',
-      `{"sinceMs":${Date.now() - 3_600_000}}`,
-      '--why',
-      'a test',
-    );
   await reread();
   await ann.hasGold(0);
   stripe.dispute('cs_live_a0', 'won');
