@@ -21,6 +21,7 @@ const DAYS_MAX = 3_650;
 interface StaffOptions extends AskOptions {
   readonly role?: StaffRole;
   readonly player: readonly string[];
+  readonly email?: string;
   readonly goldADay?: number;
   readonly itemsADay?: number;
   readonly days: number;
@@ -41,6 +42,7 @@ export function staffCommand(program: Command): void {
       collected,
       [],
     )
+    .option('--email <address>', "their address at your provider, with which they sign in to the console")
     .option('--gold-a-day <n>', 'how much gold they may give a day without a lead', wholeNumber(0, AMOUNT_MAX))
     .option('--items-a-day <n>', 'how many items they may give a day without a lead', wholeNumber(0, AMOUNT_MAX))
     .option('--days <n>', 'how many days the key is valid', wholeNumber(1, DAYS_MAX), 365);
@@ -63,6 +65,7 @@ Everybody who can read the world's folder is an operator.
 
 Examples:
   bluemarble access staff add mara --role support --player Ada
+  bluemarble access staff add lena --role lead --email lena@example.com
   bluemarble access staff
   bluemarble access staff remove mara
   bluemarble access staff keep ole,lena
@@ -87,13 +90,16 @@ export function declineCommand(program: Command): void {
 async function act(
   action: 'add' | 'remove' | 'keep' | undefined,
   name: string | undefined,
-  { data: folder, json: isJson, role, player: players, days, goldADay, itemsADay }: StaffOptions,
+  { data: folder, json: isJson, role, player: players, email: typed, days, goldADay, itemsADay }: StaffOptions,
   command: Command,
 ): Promise<void> {
-  const rights = ['--role', '--player', '--gold-a-day', '--items-a-day', '--days'];
+  const rights = ['--role', '--player', '--email', '--gold-a-day', '--items-a-day', '--days'];
   if (action !== 'add') refuseUnused(command, rights, "To change a person's rights, remove them and add them again.");
   const { addPerson, listPeople, removePerson } = await import('../host/staff/staff.ts');
   const { keepKeys } = await import('../host/staff/paused-keys.ts');
+  const { readAddress } = await import('../wire/accounts/email.ts');
+  const email = typed === undefined ? undefined : readAddress(typed);
+  if (typed !== undefined && email === undefined) throw new StartError('--email takes an address, such as mara@example.com.');
   const [options, ports] = [
     { folder, isJson },
     { terminal: openTerminal(), clock },
@@ -104,5 +110,5 @@ async function act(
     process.exitCode = await keepKeys({ names: names(name), programs: false }, options, ports);
   else if (action === 'remove') process.exitCode = await removePerson(name, options, ports);
   else if (role === undefined) throw new StartError(`Say what ${name} may do: --role ${staffRoles.join(', ')}.`);
-  else process.exitCode = await addPerson({ name, role, players, days, goldADay, itemsADay }, options, ports);
+  else process.exitCode = await addPerson({ name, role, players, email, days, goldADay, itemsADay }, options, ports);
 }

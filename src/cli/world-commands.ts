@@ -6,6 +6,7 @@ import { StartError } from '../adapters/node/start-error.ts';
 import type { WorldFile } from '../host/core/world-file.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import type { JoinOptions } from '../host/growth/join-world.ts';
+import type { ConsolePlan } from '../host/console/open-console.ts';
 import type { PastTime } from '../host/core/past-time.ts';
 import type { AddNodes } from '../services/changes/added-nodes.ts';
 import { besidePage, type PageOptions } from './beside-page.ts';
@@ -59,6 +60,9 @@ interface UpOptions extends AskOptions, PageOptions {
   readonly openLinks: boolean;
   readonly playersPort?: number;
   readonly trustProxy?: readonly string[];
+  readonly console?: string;
+  readonly consoleListen?: string;
+  readonly staging: boolean;
   readonly world?: string;
   readonly defaultWorld?: string;
   readonly keepPublished?: true;
@@ -102,6 +106,9 @@ export function upCommand(program: Command, script: string): void {
     .description('Starts a new world, or the one in the folder, and shows its state until Ctrl-C.')
     .option('--page <folder>', "serve your game's web page from this folder, on --port minus 10", folder)
     .option('--kill-button', "with --page: let the page kill a region's primary, or cut a realm off")
+    .option('--console <address>', "serve the staff's console, which they open here: https://staff.example.com")
+    .option('--console-listen <host:port>', 'where it listens (default: on loopback, at --port minus 9)')
+    .option('--staging', 'with --console: show staff that this world has no real players', false)
     .option('--bots <file>', 'run this program of yours while the world runs, as `bluemarble run` does', folder)
     .option('--players <n>', 'simulated players who walk and trade', wholeNumber(0, PLAYERS_MAX), 0)
     .option('--for <span>', 'stop after this time and print a report: 30s, 5m', duration)
@@ -149,6 +156,7 @@ Examples:
   bluemarble up --join 10.0.0.1 --data mine    a further machine of a running world: docs/operate/grow.md
   bluemarble up --backup /backups/monday --replace --data mine  replace the world with Monday's backup
   bluemarble up --service --backup /mnt/backup  continue the world, or restore it on an empty disk
+  bluemarble up --console https://staff.example.com  with the staff's console: docs/operate/console.md
   bluemarble up --dry-run                      what a changed file or a new release would change
 ${EXIT_HELP}`,
     )
@@ -187,6 +195,7 @@ async function start(options: UpOptions, script: string): Promise<void> {
   if (bots !== undefined && !existsSync(bots)) throw new StartError(`There is no file ${bots}. Correct --bots.`);
   if (options.killButton && options.page === undefined) throw new StartError('--kill-button needs a page. Add --page.');
   checkBackupOptions(options);
+  const consolePlan = await consolePlanOf(options);
   const { at, again, trial: isSealed, replace: replaces, existing: isExisting, together: isTogether } = options;
   const from = { ...settings, address: backup, at, again, isSealed, replaces, isExisting, isDryRun, isTogether };
   const { fillFolder, runFilled } = await import('./restore-options.ts');
@@ -203,6 +212,7 @@ async function start(options: UpOptions, script: string): Promise<void> {
     trustProxy,
     acceptsLossOf: options.acceptLoss,
     keepsPublished: options.keepPublished,
+    console: consolePlan,
   };
   const tryPage = (basePort: number | undefined): Promise<number> =>
     besidePage(options, async (servePage) => {
@@ -212,6 +222,17 @@ async function start(options: UpOptions, script: string): Promise<void> {
   const filled = await fillFolder({ ...from, revertsAccess: options.revertAccess, start: { ...run, tryPage } }, ports);
   if (isDryRun) process.exitCode = await dryRun(settings, ports);
   else process.exitCode = await besidePage(options, (servePage) => runFilled({ ...run, servePage }, filled, ports));
+}
+
+async function consolePlanOf(options: UpOptions): Promise<ConsolePlan | undefined> {
+  const { console: address, consoleListen, staging: isStaging, trustProxy = [] } = options;
+  if (address === undefined) {
+    if (consoleListen === undefined && !isStaging) return undefined;
+    throw new StartError('--console-listen and --staging are options of the console. Add --console ADDRESS.');
+  }
+  const { readConsoleAddress } = await import('../host/console/console-address.ts');
+  const { providerInEnvironment } = await import('../adapters/issuers/staff-provider.ts');
+  return { ...readConsoleAddress(address, consoleListen), provider: await providerInEnvironment(), isStaging, trustProxy };
 }
 
 async function checkNewFile(read: WorldFile): Promise<void> {

@@ -35,6 +35,7 @@ import { type Findings, type Report, reportOf } from './status/report.ts';
 import { MachineKeeper } from './invites/machine-keeper.ts';
 import { withLost } from './repair/promoting.ts';
 import { RealmRestoreDesk } from './lost-sites/restore-desk.ts';
+import type { ConsolePlan } from './console/open-console.ts';
 import { answerRelayedQuestion, isRelayedQuestion } from './console/relayed-desks.ts';
 import { answerRelayed } from './staff/relay.ts';
 import { PollPace } from './status/poll-pace.ts';
@@ -100,6 +101,8 @@ export interface RunOptions extends ShowOptions, NodeStartOptions, BotsOptions, 
   readonly isChanging?: boolean;
   /** A service manager stops it, and `world ship` shows its lines in a terminal that can't. */
   readonly isService?: boolean | undefined;
+  /** This machine serves the staff's console. */
+  readonly console?: ConsolePlan | undefined;
 }
 
 export interface RunPorts extends CommandPorts {
@@ -130,6 +133,7 @@ export class Run {
   #crowd: CrowdProcess | undefined;
   #stopBots: (() => void) | undefined;
   #page: OpenedPage | undefined;
+  #console: { close(): Promise<void> } | undefined;
   readonly #inHand: OperationLock = new OperationLock();
   readonly #backup: BackupPart;
   readonly #playersPorts = new PlayersPorts();
@@ -235,6 +239,7 @@ export class Run {
       this.#backup.stop();
       void this.#charts?.stop();
       await this.#page?.close();
+      await this.#console?.close();
       await this.#looks?.stop();
       await this.#supervisor.stop();
       await this.#keeper.close();
@@ -468,6 +473,7 @@ export class Run {
     const startMs = readyAtMs - this.#startedAtMs;
     this.#show.ready(this.#world.folder, formatDuration(startMs));
     await this.#openPage();
+    await this.#openConsole();
     const failed = (cause: unknown): void => this.#show.event(`the charts weren't updated: ${String(cause)}`);
     this.#charts = startChartUpkeep(() => this.#world, { clock, failed });
     if (this.#options.forMs === undefined && !this.#options.isService) this.#show.event('Ctrl-C stops the world');
@@ -661,6 +667,25 @@ export class Run {
     } catch (cause) {
       if (!(cause instanceof StartError)) throw cause;
       this.#show.event(`there is no dashboard: ${cause.message}`);
+    }
+  }
+
+  /** Players matter more, so the world also runs without its console. */
+  async #openConsole(): Promise<void> {
+    const { console: plan } = this.#options;
+    if (plan === undefined) return;
+    const { openConsole } = await import('./console/open-console.ts');
+    try {
+      this.#console = await openConsole(plan, {
+        world: () => this.#world,
+        clock: this.#ports.clock,
+        troubled: (sentence) => this.#show.event(sentence),
+        failed: (cause) => this.#consoleFailed(cause),
+      });
+      this.#show.event(`the staff's console: ${plan.origin}/`);
+    } catch (cause) {
+      if (!(cause instanceof StartError)) throw cause;
+      this.#show.event(`there is no console: ${cause.message}`);
     }
   }
 

@@ -6,6 +6,7 @@
 // 1. Nobody acts on their own players or on other characters of those accounts, whatever their key.
 // 2. Only holders of the world's key add people or renew their keys, so nobody raises their own role.
 // 3. A restore or a loss pauses every key, because the log may have lost its revocation. `renewCaller` ends the pause.
+// 4. A provider's account signs in as one person at most, so nobody is their own second person.
 import { call, column, type ContextOf, feature, type ObjectOf, reject, t, table } from '../authoring/index.ts';
 import { earlyMs, paidAfter } from '../base/pace.ts';
 import { firstWithin } from '../base/reached-limits.ts';
@@ -19,6 +20,7 @@ import {
   storedRoles,
   type WantedCall,
 } from '../wire/staff/staff-calls.ts';
+import { markIn } from '../wire/staff/sign-in-marks.ts';
 import { charactersOf, type InLog } from './account-characters.ts';
 import { rewinds, type Rewinds } from './rewinds.ts';
 
@@ -43,7 +45,7 @@ const added = {
   ...name,
   /** A caller is a program, or a person with a role. */
   role: t.word('program', ...storedRoles),
-  /** A program may make these calls. */
+  /** A program may make these calls. A person has the marks of `wire/staff/sign-in-marks.ts` here. */
   may: t.distinct(t.text(1, 64), MAY_MAX),
   /** The key's text contains this number. It grants nothing alone, because the world's key signs the text. */
   keyNumber: t.int(1),
@@ -124,6 +126,24 @@ export const callerCommands = {
     callers.update(asked.name, { isRevoked: true });
   }),
 };
+
+/** Lets a provider's account sign in as this person from now on. The address has proven that once. */
+export const bindAccount = call(
+  {
+    takes: { ...name, email: t.text(1, 64), account: t.text(1, 64) },
+    refuses: ['no-such-caller', 'already-bound', 'same-person'],
+  },
+  ({ callers, now }: Desk, { name: of, email, account }) => {
+    const known = callers.get(of);
+    if (known === undefined || known.role === 'program' || !isInForce(known, now) || markIn(known, 'email') !== email)
+      return reject('no-such-caller');
+    const bound = markIn(known, 'account');
+    if (bound !== undefined) return bound === account ? undefined : reject('already-bound');
+    const others = [...callers].filter((each) => each.name !== of && isInForce(each, now));
+    if (others.some(({ may }) => may.includes(account) || may.includes(email))) return reject('same-person');
+    callers.update(of, { may: [...new Set([email, account])] });
+  },
+);
 
 export const callerQueries = {
   /** Counts the keys that a restore or a loss has paused. It omits names, because `/v1/audit` needs no key. */

@@ -51,6 +51,7 @@ import { isRevised } from '../world/core/revision.ts';
 import { describedVersion } from '../world/core/feature-versions.ts';
 import {
   actsOnOwn,
+  bindAccount,
   callerCommands,
   callerParts,
   callerQueries,
@@ -317,6 +318,7 @@ const calls = office
   .commandsBy('service', { record, confirm })
   .commandsBy('operator', {
     ...callerCommands,
+    bindAccount,
     // A new key under an old name doesn't bring the calls of the old key back.
     addCaller: dropping(callerCommands.addCaller, isByOwnKey),
     revokeCaller: dropping(callerCommands.revokeCaller, () => true),
@@ -454,6 +456,15 @@ function knowingRoles<State>(command: Command<State>): Command<State> {
   };
 }
 
+/** Nodes of the previous release lack this command. During an upgrade, this answers as they do. */
+function knowingAccounts<State>(command: Command<State>): Command<State> {
+  return {
+    ...command,
+    apply: (state, args, context) =>
+      isRevised(context.here, 'staff-accounts') ? command.apply(state, args, context) : rejected('unknown-call'),
+  };
+}
+
 const made = stockFeature('staff', calls);
 /** An earlier version had other rules, so the number must differ even if the tables are the same. */
 const version = describedVersion(`${made.version}, second rules`);
@@ -465,7 +476,7 @@ export const staff: StockFeature<typeof calls> = {
   commands: Object.fromEntries(
     Object.entries(made.commands).map(([name, each]) => [
       name,
-      NAMING_ROLES.includes(name) ? knowingRoles(each) : each,
+      NAMING_ROLES.includes(name) ? knowingRoles(each) : name === 'bindAccount' ? knowingAccounts(each) : each,
     ]),
   ),
   // The feature uses nothing from `accounts`. It needs `accounts` only to run in the same log.

@@ -31,6 +31,7 @@ export interface TokenParts {
   /** The client that asked for the token, if it is for another one. */
   readonly askedBy?: string;
   readonly tenant?: string;
+  readonly claims?: Readonly<Record<string, unknown>>;
 }
 
 interface Signer {
@@ -47,6 +48,10 @@ export class TestIssuer {
   conduct: 'right' | 'away' | 'slow' | 'nonsense' = 'right';
   /** Whom its log-in page lets in. */
   subject = 'u-77';
+  /** What it says about that person to a client that asks for the scope `email`. */
+  claims: Readonly<Record<string, unknown>> = {};
+  /** It says that only at its page for user info, as Okta does. */
+  hasThinTokens = false;
   /** The client secret that it demands. */
   secret: string | undefined;
   /** The tenant of those whom its log-in page lets in. */
@@ -106,10 +111,11 @@ export class TestIssuer {
       expires = '5m',
       type,
       askedBy,
+      claims,
     }: TokenParts = {},
     by: Signer = this.#signer,
   ): Promise<string> {
-    return new SignJWT({ nonce, azp: askedBy, tid: this.like === 'microsoft' ? tenant : undefined })
+    return new SignJWT({ ...claims, nonce, azp: askedBy, tid: this.like === 'microsoft' ? tenant : undefined })
       .setProtectedHeader({ alg: 'ES256', kid: by.id, ...(type === undefined ? {} : { typ: type }) })
       .setIssuer(issuer)
       .setAudience(client)
@@ -137,6 +143,8 @@ export class TestIssuer {
     if (under !== undefined && this.like !== 'epic') return json(this.#described(under));
     if (url.pathname === '/keys') return json({ keys: this.#keys() });
     if (url.pathname === '/authorize') return this.#letIn(url.searchParams, response);
+    if (url.pathname === '/userinfo' && request.headers.authorization === 'Bearer x')
+      return json({ sub: this.subject, ...this.claims });
     if (url.pathname !== '/token') return json({}, 404);
     const form = new URLSearchParams(await text(request));
     if (this.secret !== undefined && !this.#knowsClient(request, form)) {
@@ -153,11 +161,12 @@ export class TestIssuer {
       began?.get('code_challenge') === challenge && began.get('redirect_uri') === form.get('redirect_uri');
     if (!isRight) return json({ error: 'invalid_grant' }, 400);
     const nonce = began.get('nonce');
+    const claims = began.get('scope')?.includes('email') === true && !this.hasThinTokens ? this.claims : {};
     json({
       access_token: 'x',
       token_type: 'Bearer',
       expires_in: 60,
-      id_token: await this.token(nonce === null ? {} : { nonce }),
+      id_token: await this.token(nonce === null ? { claims } : { nonce, claims }),
     });
   }
 
@@ -202,6 +211,7 @@ export class TestIssuer {
       authorization_endpoint: `${this.address}/authorize`,
       token_endpoint: `${this.address}/token`,
       jwks_uri: `${this.address}/keys`,
+      userinfo_endpoint: `${this.address}/userinfo`,
       response_types_supported: ['code'],
       subject_types_supported: ['public'],
       id_token_signing_alg_values_supported: ['ES256'],

@@ -23,13 +23,27 @@ interface Back {
   readonly address: string;
 }
 
+interface Tokens {
+  readonly idToken: string;
+  readonly accessToken: string;
+}
+
+interface FlowUse {
+  readonly scope: string;
+  /** Where an operator has named the client, its secret and the address for the way back. */
+  readonly settings: string;
+}
+const FOR_PLAYERS: FlowUse = { scope: 'openid', settings: 'client, secret and redirectUri in logIns' };
+
 /** The log-ins through a browser of one service in `logIns`. */
 export class CodeFlow {
   readonly #logIn: IssuerLogIn;
+  readonly #use: FlowUse;
   #working: Method | undefined;
   #trouble: string | undefined;
 
-  constructor(logIn: IssuerLogIn) {
+  constructor(logIn: IssuerLogIn, use: FlowUse = FOR_PLAYERS) {
+    this.#use = use;
     this.#logIn = logIn;
   }
 
@@ -43,7 +57,7 @@ export class CodeFlow {
     const { client } = await issuerPackages();
     return client.buildAuthorizationUrl(await this.#configOf(facts), {
       redirect_uri: redirectUri,
-      scope: 'openid',
+      scope: this.#use.scope,
       state,
       nonce,
       code_challenge: await client.calculatePKCECodeChallenge(verifier),
@@ -51,12 +65,12 @@ export class CodeFlow {
     }).href;
   }
 
-  /** Returns the ID token, unchecked. Throws `RefusedError` for a wrong code, or `IssuerAwayError`. */
-  async tokenFor(facts: IssuerFacts, back: Back): Promise<string> {
+  /** The ID token is unchecked. Throws `RefusedError` for a wrong code, or `IssuerAwayError`. */
+  async tokensFor(facts: IssuerFacts, back: Back): Promise<Tokens> {
     try {
-      const token = await this.#redeemByAnyMethod(facts, back);
+      const tokens = await this.#redeemByAnyMethod(facts, back);
       this.#trouble = undefined;
-      return token;
+      return tokens;
     } catch (cause) {
       if (cause instanceof IssuerAwayError) this.#trouble = cause.message;
       throw cause;
@@ -64,7 +78,7 @@ export class CodeFlow {
   }
 
   /** Some issuers list both methods, and accept only the one that the client was registered with. */
-  async #redeemByAnyMethod(facts: IssuerFacts, back: Back): Promise<string> {
+  async #redeemByAnyMethod(facts: IssuerFacts, back: Back): Promise<Tokens> {
     const listed = facts.metadata.token_endpoint_auth_methods_supported ?? ['client_secret_basic'];
     const methods = METHODS.filter((each) => listed.includes(each));
     const [first = 'client_secret_post', second] = this.#working === methods[1] ? methods.toReversed() : methods;
@@ -77,17 +91,17 @@ export class CodeFlow {
     }
   }
 
-  async #redeem(facts: IssuerFacts, method: Method, { began, address }: Back): Promise<string> {
+  async #redeem(facts: IssuerFacts, method: Method, { began, address }: Back): Promise<Tokens> {
     const { client } = await issuerPackages();
     const config = await this.#configOf(facts, method);
     const exchange = new Exchange();
     config[client.customFetch] = exchange.fetch;
     try {
       const checks = { expectedState: began.state, pkceCodeVerifier: began.verifier };
-      await client.authorizationCodeGrant(config, new URL(address), checks);
+      const granted = await client.authorizationCodeGrant(config, new URL(address), checks);
       if (exchange.token === undefined) throw new InvalidInputError('no ID token');
       this.#working = method;
-      return exchange.token;
+      return { idToken: exchange.token, accessToken: granted.access_token };
     } catch (cause) {
       // Anybody can send a browser back with nonsense, so that is no trouble for operators.
       if (!exchange.isBegun) {
@@ -104,7 +118,7 @@ export class CodeFlow {
     if (error === 'invalid_grant') return new RefusedError('this log-in was used already, or took too long', { cause });
     if (error === undefined && status !== 401) return new IssuerAwayError(`${issuer} ${whyAway(cause)}`, { cause });
     const said = error === undefined ? '' : ` (${wordOf(error)})`;
-    const text = `${issuer} refuses this world${said}: compare client, secret and redirectUri in logIns with what you registered there. It answered with status ${status}`;
+    const text = `${issuer} refuses this world${said}: compare ${this.#use.settings} with what you registered there. It answered with status ${status}`;
     return status === 401 || error === 'invalid_client'
       ? new ClientRefusedError(text, { cause })
       : new IssuerAwayError(text, { cause });

@@ -33,7 +33,7 @@ export function openIssuers(options: IssuersOptions): Issuers {
     pageFor: (logIn, began) => answered(async () => flowOf(logIn).pageFor(await find(logIn).facts(), began)),
     identityBack: (logIn, began, { address, atMs }) =>
       answered(async () => {
-        const token = await flowOf(logIn).tokenFor(await find(logIn).facts(), { began, address });
+        const { idToken: token } = await flowOf(logIn).tokensFor(await find(logIn).facts(), { began, address });
         return checked(find(logIn), logIn, { token, nonce: began.nonce, atMs });
       }),
     renew: (logIn) => find(logIn).renew(),

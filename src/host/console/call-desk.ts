@@ -18,7 +18,8 @@ import { column, t } from '../../wire/columns.ts';
 import type { OfferedCall } from '../../wire/console/call-questions.ts';
 import { type Form, formOf, text } from '../../wire/schema.ts';
 import { ID_LENGTH_MAX, NO_ID } from '../../wire/staff/outside-call.ts';
-import { roleReaches, WHY_MAX } from '../../wire/staff/staff-calls.ts';
+import { BIND_ACCOUNT } from '../../wire/staff/sign-in-marks.ts';
+import { ADD_CALLER, RENEW_CALLER, roleReaches, WHY_MAX } from '../../wire/staff/staff-calls.ts';
 import { isEngineCall } from '../../world/core/named-calls.ts';
 import { isOwnFeature } from '../../world/core/stock-mark.ts';
 import { hasStockFeature } from '../core/stock-in-world.ts';
@@ -30,6 +31,9 @@ import { anyJson, type Desk, desk, type Visit } from './desk.ts';
 export const callId = column(text(1, ID_LENGTH_MAX, /^[!-~]+$/, 'ASCII without spaces'));
 /** It travels in a path. */
 const callName = column(text(1, 128, /^[\w$-][\w$.-]*$/, 'a name such as holdings.give'));
+
+/** These take what only the holder of the world's key can make. */
+const NEED_THE_FOLDER: readonly string[] = [ADD_CALLER, RENEW_CALLER, BIND_ACCOUNT];
 
 const calls = desk('calls', {}, (_, visit) => {
   const { role } = visit.person;
@@ -73,7 +77,7 @@ function offeredCalls({ person, world, own }: Visit): readonly OfferedCall[] {
   const isUseful = ({ name }: GroupCall): boolean => name !== 'cases.close' || hasStockFeature(world, 'reports');
   return all
     .filter((each) => mayMake(OPERATOR, each) && roleReaches(person.role, leastRole(each)))
-    .filter((each) => !isAboutServers(each) && !isEngineCall(each.name) && isUseful(each))
+    .filter((each) => !isAboutServers(each) && !isEngineCall(each.name) && !NEED_THE_FOLDER.includes(each.name) && isUseful(each))
     .map(offerOf);
 }
 

@@ -4,16 +4,16 @@
 // 1. It keeps no person's key. A session has only the key's name and number.
 // 2. A gateway confirms that key before each answer. So a revocation or a renewal ends a session at its next request.
 // 3. Every call carries that name and number, so the log of staff calls decides and records as for the key itself.
-import type { ConsoleService, SignIn } from '../../adapters/node/http/console-server.ts';
+import type { ConsoleService, ProviderVisit, SignIn } from '../../adapters/node/http/console-server.ts';
 import { digest, openSecrets } from '../../adapters/node/keys/secrets.ts';
 import { loadWholeKey } from '../../adapters/node/keys/world-key.ts';
-import type { Clock } from '../../runtime/ports.ts';
 import { type CallerKey, ProvenKeys, readCallerKey } from '../../services/outside/caller-key.ts';
 import { namedRegions } from '../../services/topology/growth.ts';
 import { realmsOf } from '../../services/topology/realms.ts';
 import {
   consoleRefusal,
   type ConsoleWorld,
+  type ProviderFailure,
   type Refused,
   type SessionAnswer,
   type SignedIn,
@@ -26,6 +26,9 @@ import { callWorld } from '../staff/calls.ts';
 import { refusalOf } from './desk.ts';
 import { answerQuestion } from './desks.ts';
 import { FailedSignIns } from './failed-sign-ins.ts';
+import { type ProviderOptions, ProviderSignIns } from './provider-sign-ins.ts';
+import type { IssuerLogIn } from '../../wire/accounts/log-ins.ts';
+import { isSealed } from '../../services/topology/rewind.ts';
 import { type Session, Sessions } from './sessions.ts';
 
 /** A page asks a few questions at once. More get a quick refusal. */
@@ -37,10 +40,9 @@ const WRONG_KEY = consoleRefusal('wrong-key', "This key doesn't work. Ask an ope
 const TOO_MANY_FAILURES = consoleRefusal('too-fast', 'Too many sign-ins have failed. Try again in a minute.');
 const TOO_MANY_QUESTIONS = consoleRefusal('too-fast', 'Too many of your questions are open. Try again in a moment.');
 
-export interface StaffConsoleOptions {
-  /** As it is now. */
-  world(): World;
-  readonly clock: Clock;
+export interface StaffConsoleOptions extends ProviderOptions {
+  readonly provider?: IssuerLogIn | undefined;
+  /** A copy of the past counts as staging in any case. */
   readonly stage: ConsoleWorld['stage'];
   /** Only `dev` has one. */
   readonly developerKey?: string | undefined;
@@ -50,12 +52,14 @@ export class StaffConsole implements ConsoleService {
   readonly #o: StaffConsoleOptions;
   readonly #sessions: Sessions;
   readonly #failures: FailedSignIns;
+  readonly #provider: ProviderSignIns | undefined;
   readonly #proven = new ProvenKeys();
 
   constructor(options: StaffConsoleOptions) {
     this.#o = options;
     this.#sessions = new Sessions(options.clock);
     this.#failures = new FailedSignIns(options.clock);
+    this.#provider = options.provider && new ProviderSignIns(options.provider, options);
   }
 
   async session(token: string): Promise<SessionAnswer> {
@@ -65,12 +69,27 @@ export class StaffConsole implements ConsoleService {
   }
 
   async signIn(text: string, from: string): Promise<SignIn | Refused> {
-    if (this.#failures.isBarred(from)) return TOO_MANY_FAILURES;
+    if (!this.#failures.admit(from)) return TOO_MANY_FAILURES;
     const key = this.#keyIn(text.trim());
     const begun = key === undefined ? WRONG_KEY : await this.#begin(key);
-    if ('token' in begun || begun.reason === 'away') return begun;
-    this.#failures.count(from);
-    return { ...begun, reason: 'wrong-key' };
+    if (!('token' in begun) && begun.reason !== 'away') return { ...begun, reason: 'wrong-key' };
+    this.#failures.forgive(from);
+    return begun;
+  }
+
+  async toProvider(origin: string): Promise<ProviderVisit | ProviderFailure | undefined> {
+    return this.#provider?.begin(origin);
+  }
+
+  async fromProvider(address: URL, pending: string, from: string): Promise<SignIn | ProviderFailure> {
+    if (this.#provider === undefined) return 'expired';
+    if (!this.#failures.admit(from)) return 'too-fast';
+    const key = await this.#provider.finish(address, pending);
+    if (typeof key === 'string') return key;
+    const begun = await this.#begin(key);
+    if (!('token' in begun)) return begun.reason === 'away' ? 'away' : 'unknown';
+    this.#failures.forgive(from);
+    return begun;
   }
 
   signOut(token: string): SignedOut {
@@ -129,11 +148,15 @@ export class StaffConsole implements ConsoleService {
     const { topology } = this.#o.world();
     const names = (all: readonly { readonly name: string }[]): readonly string[] => all.map(({ name }) => name);
     const places = { realms: names(realmsOf(topology)), regions: names(namedRegions(topology)) };
-    return { kind: 'signed-in', person, world: { name: topology.world, stage: this.#o.stage, ...places }, endsAtMs };
+    return { kind: 'signed-in', person, world: { name: topology.world, stage: this.#stage, ...places }, endsAtMs };
   }
 
   #signedOut(): SignedOut {
-    return { kind: 'signed-out', stage: this.#o.stage };
+    return { kind: 'signed-out', stage: this.#stage, ...(this.#provider && { provider: this.#provider.hostName }) };
+  }
+
+  get #stage(): ConsoleWorld['stage'] {
+    return this.#o.stage === 'real' && isSealed(this.#o.world().topology) ? 'staging' : this.#o.stage;
   }
 }
 

@@ -18,16 +18,19 @@ export class FailedSignIns {
     this.#clock = clock;
   }
 
-  isBarred(address: string): boolean {
-    const paidAtMs = this.#paid.get(address);
-    return paidAtMs !== undefined && earlyMs(FAILURE_PACE, paidAtMs, this.#clock.monotonicMs()) > 0;
-  }
-
-  count(address: string): void {
-    const paidAtMs = paidAfter(FAILURE_PACE, this.#paid.get(address) ?? 0, this.#clock.monotonicMs());
+  /** Counts a sign-in as failed until `forgive`, so that many at once can't pass. Returns false if it must wait. */
+  admit(address: string): boolean {
+    const [paidAtMs = 0, nowMs] = [this.#paid.get(address), this.#clock.monotonicMs()];
+    if (earlyMs(FAILURE_PACE, paidAtMs, nowMs) > 0) return false;
     this.#paid.delete(address);
     const [oldest] = this.#paid.keys();
     if (oldest !== undefined && this.#paid.size >= ADDRESSES_MAX) this.#paid.delete(oldest);
-    this.#paid.set(address, paidAtMs);
+    this.#paid.set(address, paidAfter(FAILURE_PACE, paidAtMs, nowMs));
+    return true;
+  }
+
+  forgive(address: string): void {
+    const paidAtMs = this.#paid.get(address);
+    if (paidAtMs !== undefined) this.#paid.set(address, paidAtMs - FAILURE_PACE.everyMs);
   }
 }

@@ -7,6 +7,9 @@ import { callOrReport, worldIn } from './calls.ts';
 import { playerMeant } from './find-player.ts';
 import { dayOf, endOf, registerKey, usedToday } from './keys.ts';
 import { printResult } from '../core/lines.ts';
+import { emailMark, peopleWith } from './sign-in-marks.ts';
+import { markIn } from '../../wire/staff/sign-in-marks.ts';
+import type { World } from '../core/world-folder.ts';
 import { callersIn, type ListedCaller } from './paused-keys.ts';
 
 const DAY_MS = 86_400_000;
@@ -28,11 +31,13 @@ export interface PersonRequest {
   readonly goldADay: number | undefined;
   readonly itemsADay: number | undefined;
   readonly days: number;
+  /** With this address, the person signs in to the console at the studio's provider. It's in lower case. */
+  readonly email?: string | undefined;
 }
 
 /** Adds a person, and prints their key once. */
 export async function addPerson(
-  { days, players: named, ...request }: PersonRequest,
+  { days, email, players: named, ...request }: PersonRequest,
   { folder, isJson }: AskOptions,
   ports: CommandPorts,
 ): Promise<number> {
@@ -46,6 +51,8 @@ export async function addPerson(
     if (typeof found === 'number') return found;
     players.push(found.player);
   }
+  const may = email === undefined ? [] : [emailMark(email)];
+  if (email !== undefined && !(await isFreeAddress({ name, email }, world, ports))) return EXIT_NOT_DONE;
   const limits = {
     goldADay: request.goldADay ?? LIMITS[role].goldADay,
     itemsADay: request.itemsADay ?? LIMITS[role].itemsADay,
@@ -59,7 +66,7 @@ export async function addPerson(
     endsAtMs: clock.wallMs() + days * DAY_MS,
   };
   const key = await registerKey(
-    { ...person, may: [] },
+    { ...person, may },
     folder,
     ports,
     `${name} has a key already. End that first with \`bluemarble access staff remove ${name}\`.`,
@@ -70,10 +77,24 @@ export async function addPerson(
     terminal.note(
       `Give this key to ${name}, because it isn't shown again. It ends on ${dayOf(person.endsAtMs)}.\n` +
         'On any computer with BLUEMARBLE_STAFF_KEY set to it, and BLUEMARBLE_STAFF_URL to a gateway, commands such as `bluemarble player reports` work.\n' +
-        `Keep no copy: the world takes anybody with this key for ${name}, also as a second person.\n`,
+        `Keep no copy: the world takes anybody with this key for ${name}, also as a second person.\n` +
+        (email === undefined ? '' : `${name} can also sign in to the console as ${email}. If that is enough, discard the key.\n`),
     );
   }
   return 0;
+}
+
+/** Prints why, unless nobody else has the address. */
+async function isFreeAddress(
+  { name, email }: { readonly name: string; readonly email: string },
+  world: World,
+  ports: CommandPorts,
+): Promise<boolean> {
+  const people = await callersIn(world, false, ports);
+  const other = peopleWith(emailMark(email), people ?? [], ports.clock.wallMs()).find((each) => each.name !== name);
+  if (other !== undefined)
+    ports.terminal.note(`${other.name} has this address, so ${name} wasn't added. One human must not be two people.\n`);
+  return people !== undefined && other === undefined;
 }
 
 export async function removePerson(name: string, { folder, isJson }: AskOptions, ports: CommandPorts): Promise<number> {
@@ -110,5 +131,6 @@ export async function listPeople({ folder, isJson }: AskOptions, ports: CommandP
 function lineOf(person: ListedCaller, nowMs: number): string {
   const { name, role, players } = person;
   const own = players.length === 0 ? [] : [`player ${players.join(', ')}`];
-  return [name, role, ...own, usedToday(person), endOf(person, nowMs)].join('  ');
+  const signIn = markIn(person, 'account') ? ['signs in at the provider'] : markIn(person, 'email') ? ['address not used yet'] : [];
+  return [name, role, ...own, ...signIn, usedToday(person), endOf(person, nowMs)].join('  ');
 }

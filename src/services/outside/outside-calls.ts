@@ -24,6 +24,8 @@ import type { KnownShards } from '../calls/shard-calls.ts';
 import { FIND_PERSONAL } from '../../wire/personal.ts';
 import { type Preview, PREVIEW, previewCall } from '../../wire/calls/preview.ts';
 import { ADD_CALLER, PLAYERS_MAX, STAFF_BYTES_MAX, type LeastRole } from '../../wire/staff/staff-calls.ts';
+import { BIND_ACCOUNT } from '../../wire/staff/sign-in-marks.ts';
+import type { NewCaller } from '../../system/staff-callers.ts';
 import { isInRanges, type PlayerRange } from '../../system/account-numbers.ts';
 import { isOwnFeature, traitsOf } from '../../world/core/stock-mark.ts';
 import type { GatewayParts } from '../gateway/player-session.ts';
@@ -251,6 +253,9 @@ export class OutsideCalls {
     if (asked.as !== undefined)
       return (await this.#barred(caller, asked)) ?? this.#asPlayer(call, asked, { player: asked.as, by });
     if (!mayMake(OPERATOR, call)) return refused('not-allowed', whyNot(OPERATOR, call));
+    // Whoever binds an account to a colleague could confirm their own calls.
+    if (call.name === BIND_ACCOUNT && caller.keyNumber !== 0)
+      return refused('not-allowed', `${call.name} needs the world's key`);
     if (caller.isInConsole === true && isAboutServers(call))
       return refused('not-allowed', `${call.name} changes the servers, so only the command line makes it`);
     const prepared = this.#prepared(call, asked, by);
@@ -498,8 +503,8 @@ export class OutsideCalls {
 
   /** A key that names calls which its program can't make would only be noticed by the first customer. */
   #faultInKey({ name }: GroupCall, { args }: OutsideCall): Outcome<never, OutsideRefusal> | undefined {
-    const { may = [] } = name === ADD_CALLER ? (args as { readonly may?: readonly string[] }) : {};
-    const wrong = may.find((each) => {
+    const { may = [], role } = name === ADD_CALLER ? (args as Partial<Pick<NewCaller, 'may' | 'role'>>) : {};
+    const wrong = (role === 'program' ? may : []).find((each) => {
       const call = this.#o.calls.find(each);
       return call === undefined || !isForPrograms(withRight(call));
     });

@@ -96,7 +96,7 @@ export const staffRights: readonly StaffRight[] = [
   {
     role: 'operator',
     does: 'add, renew or revoke keys (a staff key only revokes, or keeps those of programs)',
-    calls: 'staff.addCaller staff.renewCaller staff.revokeCaller',
+    calls: 'staff.addCaller staff.renewCaller staff.revokeCaller staff.bindAccount',
   },
   {
     role: 'operator',

@@ -73,6 +73,8 @@ export const FIRST_REVISIONS = {
   door: 3,
   /** Staff can have the role `designer`, and a call can be open to every role. */
   designers: 3,
+  /** The console binds a provider's account to a person of the staff. */
+  'staff-accounts': 3,
 } as const;
 
 export type RevisedBehaviour = keyof typeof FIRST_REVISIONS;

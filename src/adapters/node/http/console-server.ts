@@ -10,6 +10,9 @@ import { fileURLToPath } from 'node:url';
 import {
   ASK_PATH,
   consoleRefusal,
+  PROVIDER_BACK_PATH,
+  PROVIDER_PATH,
+  type ProviderFailure,
   QUESTION_BYTES_MAX,
   type Refused,
   SESSION_PATH,
@@ -22,6 +25,8 @@ import {
 } from '../../../wire/console/session.ts';
 import { isObject } from '../../../wire/json-checks.ts';
 import { parseJson } from '../../../base/typed-amounts.ts';
+import { type PlayersCertificate, tlsFrontOf } from '../keys/players-certificate.ts';
+import { trackConnections } from '../open-connections.ts';
 import { ConsoleCookie } from './console-cookie.ts';
 import { isPrivate } from './http-calls.ts';
 import { http, listen } from './listen.ts';
@@ -51,10 +56,19 @@ export interface SignIn {
   readonly answer: SignedIn;
 }
 
+export interface ProviderVisit {
+  readonly page: string;
+  /** Goes into a cookie, which the browser brings back. */
+  readonly pending: string;
+}
+
 /** `token` is empty without a cookie. `from` is the client's address. */
 export interface ConsoleService {
   session(token: string): Promise<SessionAnswer>;
   signIn(key: string, from: string): Promise<SignIn | Refused>;
+  /** Returns `undefined` if the studio has no provider. */
+  toProvider(origin: string): Promise<ProviderVisit | ProviderFailure | undefined>;
+  fromProvider(address: URL, pending: string, from: string): Promise<SignIn | ProviderFailure>;
   signOut(token: string): SignedOut;
   ask(token: string, question: unknown): Promise<object>;
 }
@@ -66,6 +80,8 @@ export interface ConsoleServerOptions {
   readonly host?: string | undefined;
   readonly port: number;
   readonly proxies?: BlockList | undefined;
+  /** With it, the server also speaks TLS itself. */
+  readonly certificate?: PlayersCertificate | undefined;
   readonly service: ConsoleService;
   /** Tests bring their own. */
   readonly page?: BuiltPage;
@@ -87,6 +103,7 @@ interface Site extends Omit<ConsoleServerOptions, 'page'> {
 export async function openConsoleServer(options: ConsoleServerOptions): Promise<ConsoleServer> {
   const { origin, host = LOOPBACK } = options;
   const site = { ...options, page: options.page ?? readPage(FOLDER) };
+  const always = origin?.startsWith('https:') === true ? { 'Strict-Transport-Security': 'max-age=31536000' } : {};
   const limits = { requestTimeout: REQUEST_MS_MAX, headersTimeout: REQUEST_MS_MAX, connectionsCheckingInterval: 5_000 };
   const server = http.createServer(limits, (request, response) => {
     answer(request, site)
@@ -94,21 +111,23 @@ export async function openConsoleServer(options: ConsoleServerOptions): Promise<
         if (request.complete) options.failed(cause);
         return json(500, { error: "the console has failed: see the world's output" });
       })
-      .then((reply) => send(request, response, reply))
+      .then((reply) => send(request, response, { ...reply, headers: { ...reply.headers, ...always } }))
       // The client has disconnected, so it can't get an error reply.
       .catch(() => response.destroy());
   });
-  server.maxConnections = CONNECTIONS_MAX;
+  const front = options.certificate === undefined ? server : tlsFrontOf(server, options.certificate);
+  front.maxConnections = CONNECTIONS_MAX;
+  const endConnections = trackConnections(front);
   const port =
     origin === undefined
-      ? await listenSomewhere(server, options.port)
-      : await listen(server, { host, port: options.port, setting: '--console-listen' });
-  server.on('error', options.failed);
+      ? await listenSomewhere(front, options.port)
+      : await listen(front, { host, port: options.port, setting: 'port with --console-listen' });
+  front.on('error', options.failed);
   return {
     address: `${origin ?? `http://${LOOPBACK}:${port}`}/`,
     async close() {
-      const ended = new Promise((resolve) => server.close(resolve));
-      server.closeAllConnections();
+      const ended = new Promise((resolve) => front.close(resolve));
+      endConnections();
       await ended;
     },
   };
@@ -126,6 +145,8 @@ async function answer(request: IncomingMessage, site: Site): Promise<Reply> {
   }
   if (request.method !== 'GET' && request.method !== 'HEAD') return answerWith(NOT_FOUND);
   if (path === SESSION_PATH) return answerWith(await site.service.session(cookie.valueIn(request)));
+  if (path === PROVIDER_PATH) return toProvider(origin, site);
+  if (path === PROVIDER_BACK_PATH) return fromProvider(request, origin, site);
   if (site.page === undefined)
     return json(503, { error: 'the console is not built: `npm start` builds it in a clone' });
   return fileReply(site.page, { path, query, policy: policyOf([]) }) ?? answerWith(NOT_FOUND);
@@ -156,6 +177,25 @@ async function post(request: IncomingMessage, path: string, cookie: ConsoleCooki
   if (!('token' in signIn)) return answerWith(signIn);
   service.signOut(token);
   return answerWith(signIn.answer, { 'Set-Cookie': cookie.setting(signIn.token) });
+}
+
+async function toProvider(origin: string, { service }: Site): Promise<Reply> {
+  const visit = await service.toProvider(origin);
+  if (visit === undefined) return answerWith(NOT_FOUND);
+  if (typeof visit === 'string') return redirect(`/?failed=${visit}`, []);
+  return redirect(visit.page, [new ConsoleCookie('sign-in', origin).setting(visit.pending)]);
+}
+
+async function fromProvider(request: IncomingMessage, origin: string, { service, proxies }: Site): Promise<Reply> {
+  const [pending, session] = [new ConsoleCookie('sign-in', origin), new ConsoleCookie('session', origin)];
+  const address = new URL(request.url ?? '', origin);
+  const signIn = await service.fromProvider(address, pending.valueIn(request), playerAddress(request, proxies) ?? '');
+  if (typeof signIn === 'string') return redirect(`/?failed=${signIn}`, [pending.removal]);
+  return redirect('/', [pending.removal, session.setting(signIn.token)]);
+}
+
+function redirect(location: string, cookies: string[]): Reply {
+  return { code: 303, type: 'text/plain', body: '', headers: { Location: location, 'Set-Cookie': cookies } };
 }
 
 function answerWith(value: object, headers: Reply['headers'] = {}): Reply {
