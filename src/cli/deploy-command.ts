@@ -15,6 +15,7 @@ interface DeployWords {
   readonly data: string;
   readonly topology?: TopologyName;
   readonly domain?: string;
+  readonly console?: string;
   readonly backup?: string;
   readonly page?: string | false;
   readonly image?: string;
@@ -31,6 +32,7 @@ export function deployCommand(program: Command): void {
     .addArgument(new Argument('<targets...>', 'the tools that you use').choices(TARGETS))
     .option('--world <file>', 'your world file', 'world.ts')
     .option('--domain <name>', 'for a server, Caddy, nginx or a realm: the name that players call', domainName)
+    .option('--console <name>', "serve the staff's console under this second name: staff.example.com", domainName)
     .option('--backup <address>', 'for a server or Kubernetes: the bucket, as s3://BUCKET/PREFIX')
     .option('--page <folder>', 'for a server: the page (default: dist with a `build` script, or else page)')
     .option('--no-page', 'for a server: the game has no web page')
@@ -60,7 +62,7 @@ ${EXIT_HELP}`,
       const places = { folder: folder('.'), data: folder(data), topologyName };
       const inProject = (path: string): string => relative(places.folder, folder(path)).replaceAll(sep, '/');
       const paths = { worldFile: inProject(world), page: words.page && inProject(words.page) };
-      const wanted = { targets, domain, backup, image, realms: words.realm, isForced, isJson };
+      const wanted = { targets, domain, console: words.console, backup, image, realms: words.realm, isForced, isJson };
       await writeDeployment({ ...places, ...paths, ...wanted }, openTerminal());
     });
 }

@@ -42,7 +42,7 @@ export function staffCommand(program: Command): void {
       collected,
       [],
     )
-    .option('--email <address>', "their address at your provider, with which they sign in to the console")
+    .option('--email <address>', 'their address at your provider, with which they sign in to the console')
     .option('--gold-a-day <n>', 'how much gold they may give a day without a lead', wholeNumber(0, AMOUNT_MAX))
     .option('--items-a-day <n>', 'how many items they may give a day without a lead', wholeNumber(0, AMOUNT_MAX))
     .option('--days <n>', 'how many days the key is valid', wholeNumber(1, DAYS_MAX), 365);
@@ -99,7 +99,8 @@ async function act(
   const { keepKeys } = await import('../host/staff/paused-keys.ts');
   const { readAddress } = await import('../wire/accounts/email.ts');
   const email = typed === undefined ? undefined : readAddress(typed);
-  if (typed !== undefined && email === undefined) throw new StartError('--email takes an address, such as mara@example.com.');
+  if (typed !== undefined && email === undefined)
+    throw new StartError('--email takes an address, such as mara@example.com.');
   const [options, ports] = [
     { folder, isJson },
     { terminal: openTerminal(), clock },

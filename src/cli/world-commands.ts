@@ -232,7 +232,12 @@ async function consolePlanOf(options: UpOptions): Promise<ConsolePlan | undefine
   }
   const { readConsoleAddress } = await import('../host/console/console-address.ts');
   const { providerInEnvironment } = await import('../adapters/issuers/staff-provider.ts');
-  return { ...readConsoleAddress(address, consoleListen), provider: await providerInEnvironment(), isStaging, trustProxy };
+  return {
+    ...readConsoleAddress(address, consoleListen),
+    provider: await providerInEnvironment(),
+    isStaging,
+    trustProxy,
+  };
 }
 
 async function checkNewFile(read: WorldFile): Promise<void> {

@@ -22,11 +22,13 @@ export interface StaffAccount extends Identity {
 }
 
 /** Returns `undefined` if the environment names no provider. Throws `StartError` for a wrong one, or a missing package. */
-export async function providerInEnvironment({
-  [ISSUER]: issuer = '',
-  [CLIENT]: client = '',
-  [SECRET]: secret = '',
-}: Readonly<Record<string, string | undefined>> = process.env): Promise<IssuerLogIn | undefined> {
+export async function providerInEnvironment(
+  {
+    [ISSUER]: issuer = '',
+    [CLIENT]: client = '',
+    [SECRET]: secret = '',
+  }: Readonly<Record<string, string | undefined>> = process.env,
+): Promise<IssuerLogIn | undefined> {
   if (issuer + client + secret === '') return undefined;
   if (!URL.canParse(issuer) || !(issuer.startsWith('https://') || isOnThisMachine(issuer)))
     throw new StartError(`Set ${ISSUER} to your provider's address, such as https://accounts.google.com.`);
@@ -62,7 +64,11 @@ export class StaffProvider {
   async accountAt(address: string, began: BrowserLogIn): Promise<StaffAccount> {
     const facts = await this.#issuer.facts();
     const { idToken: token, accessToken } = await this.#flow.tokensFor(facts, { began, address });
-    const identity = await checked(this.#issuer, this.#logIn, { token, nonce: began.nonce, atMs: this.#clock.wallMs() });
+    const identity = await checked(this.#issuer, this.#logIn, {
+      token,
+      nonce: began.nonce,
+      atMs: this.#clock.wallMs(),
+    });
     const claims = (await issuerPackages()).jose.decodeJwt(token);
     const { userinfo_endpoint: page } = facts.metadata;
     // Some providers, such as Okta, keep the ID token small.

@@ -77,7 +77,10 @@ function offeredCalls({ person, world, own }: Visit): readonly OfferedCall[] {
   const isUseful = ({ name }: GroupCall): boolean => name !== 'cases.close' || hasStockFeature(world, 'reports');
   return all
     .filter((each) => mayMake(OPERATOR, each) && roleReaches(person.role, leastRole(each)))
-    .filter((each) => !isAboutServers(each) && !isEngineCall(each.name) && !NEED_THE_FOLDER.includes(each.name) && isUseful(each))
+    .filter(
+      (each) =>
+        !isAboutServers(each) && !isEngineCall(each.name) && !NEED_THE_FOLDER.includes(each.name) && isUseful(each),
+    )
     .map(offerOf);
 }
 

@@ -28,12 +28,18 @@ export function readConsoleAddress(address: string, listen: string | undefined):
   }
   const { origin } = url;
   if (listen === undefined)
-    return { origin, host: isHere && name !== 'localhost' ? name : '127.0.0.1', port: isHere ? Number(url.port || 80) : undefined };
+    return {
+      origin,
+      host: isHere && name !== 'localhost' ? name : '127.0.0.1',
+      port: isHere ? Number(url.port || 80) : undefined,
+    };
   const [, host, port] = /^(\[[\da-f:]+\]|[\w.-]+):(\d{1,5})$/i.exec(listen) ?? [];
   if (host === undefined || !(Number(port) >= 1 && Number(port) <= PORT_MAX))
     throw new StartError('--console-listen takes a host and a port, such as 10.0.0.5:7391.');
   if (isHere && !isLoopback(withoutBrackets(host)))
-    throw new StartError('Other machines may reach the console only by HTTPS. Give --console an address with https://.');
+    throw new StartError(
+      'Other machines may reach the console only by HTTPS. Give --console an address with https://.',
+    );
   return { origin, host: withoutBrackets(host), port: Number(port) };
 }
 

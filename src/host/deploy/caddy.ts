@@ -1,6 +1,7 @@
 // Writes the site with which Caddy gets a certificate, serves the game's page, and passes players' paths on.
 import { INNER_NETWORKS } from '../../adapters/node/http/player-address.ts';
 import {
+  CONSOLE_PORT,
   gatewayAddresses,
   OUT,
   PACKED_ENCODINGS,
@@ -12,7 +13,8 @@ import {
 
 export const CADDY_SITE = 'Caddyfile';
 
-export function caddySite({ name, topology }: Pick<Project, 'name' | 'topology'>, domain: string): string {
+export function caddySite(project: Pick<Project, 'name' | 'topology' | 'console'>, domain: string): string {
+  const { name, topology } = project;
   const encodings = Object.entries(PACKED_ENCODINGS).map(
     ([ending, encoding]) => `		@${ending} path_regexp ${PACKED_FILES}\\.${ending}$
 		header @${ending} Content-Encoding ${encoding}`,
@@ -66,6 +68,15 @@ ${encodings.join('\n')}
 		header @packedData Content-Type application/octet-stream
 		file_server
 	}
+}
+${project.console === undefined ? '' : consoleSite(project.console)}`;
+}
+
+function consoleSite(domain: string): string {
+  return `
+# The staff's console has a name of its own, so no script of the game's page can act in it.
+${domain} {
+	reverse_proxy 127.0.0.1:${CONSOLE_PORT}
 }
 `;
 }

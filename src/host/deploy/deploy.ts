@@ -24,6 +24,8 @@ export type DeployTarget = 'server' | 'docker' | 'systemd' | 'caddy' | 'nginx' |
 export interface DeployOptions extends ProjectPlaces {
   readonly targets: readonly DeployTarget[];
   readonly domain: string | undefined;
+  /** The name at which staff open the console. */
+  readonly console?: string | undefined;
   readonly backup: string | undefined;
   /** The path begins at `folder`, and has slashes. A game without a page has `false`. */
   readonly page: string | false | undefined;
@@ -46,7 +48,8 @@ type Texts = Readonly<Record<string, string>>;
 export async function writeDeployment(options: DeployOptions, terminal: Terminal): Promise<void> {
   const { folder, targets, isForced, isJson } = options;
   refuseUnused(options);
-  const project = await readProject(options);
+  refuseSharedName(options);
+  const project = { ...(await readProject(options)), console: options.console };
   const realms = options.realms && planRealms(options.realms, project, options);
   const texts = new Map(
     realms?.map((realm) => [realmFile(realm.name), realmManifest(realm)]) ??
@@ -96,10 +99,26 @@ function refuseUnused({ targets, backup, page }: DeployOptions): void {
     );
 }
 
-function nextSteps({ targets }: DeployOptions, realms: readonly RealmFacts[] | undefined): readonly string[] {
+/** A script of the game's page could otherwise act with the cookie of whoever is signed in. */
+function refuseSharedName({ console: name, domain, realms }: DeployOptions): void {
+  if (name !== undefined && name === domain)
+    throw new StartError(`The console needs another name than the game, so nothing was written. Try staff.${name}.`);
+  if (name !== undefined && realms !== undefined)
+    throw new StartError("The world's first pods serve the console for all realms. Leave out --console or --realm.");
+}
+
+function nextSteps(
+  { targets, console: name }: DeployOptions,
+  realms: readonly RealmFacts[] | undefined,
+): readonly string[] {
   if (realms !== undefined) return realms.flatMap(realmSteps);
   return targets.includes('server')
-    ? ['Next, run `npx bluemarble world ship --new`. Leave --new out if the world exists.']
+    ? [
+        name === undefined
+          ? "To serve the staff's console, too, add --console with a second name, such as staff.example.com."
+          : `Point ${name} at the server, too. Your staff open the console there.`,
+        'Next, run `npx bluemarble world ship --new`. Leave --new out if the world exists.',
+      ]
     : ['The files begin with the commands that use them.'];
 }
 
@@ -118,7 +137,8 @@ function textsOf(target: DeployTarget, project: Project, options: DeployOptions)
       return { [CADDY_SITE]: caddySite(project, domainFor('Caddy', options)) };
     case 'nginx': {
       const domain = domainFor('nginx', options);
-      return { 'nginx.conf': nginxSite(project, domain) + (targets.includes('server') ? nginxRedirect(domain) : '') };
+      const redirects = [domain, project.console ?? []].flat().map(nginxRedirect);
+      return { 'nginx.conf': nginxSite(project, domain) + (targets.includes('server') ? redirects.join('') : '') };
     }
     case 'kubernetes': {
       if (image === undefined) throw new StartError('Kubernetes needs an image: add --image REGISTRY/NAME:TAG.');
@@ -126,7 +146,13 @@ function textsOf(target: DeployTarget, project: Project, options: DeployOptions)
       const backup = clusterBackup(project, options);
       return {
         ...textsOf('docker', project, options),
-        'kubernetes.yaml': kubernetesManifest({ topology, image, worldFile: project.worldFile, backup }),
+        'kubernetes.yaml': kubernetesManifest({
+          topology,
+          image,
+          worldFile: project.worldFile,
+          backup,
+          console: project.console,
+        }),
         'topology.json': printTopology(topology, project.features),
       };
     }
@@ -143,7 +169,7 @@ function serverTexts(project: Project, options: DeployOptions): Texts {
     ...textsOf('systemd', project, options),
     ...textsOf(proxy, project, options),
     [INSTALLER]: installerScript(project, { domain, backup, proxy }),
-    [SERVER_PLAN]: `${JSON.stringify({ name, domain, worldFile, page }, null, 2)}\n`,
+    [SERVER_PLAN]: `${JSON.stringify({ name, domain, worldFile, page, console: project.console }, null, 2)}\n`,
   };
 }
 

@@ -42,6 +42,7 @@ umask 022
 export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 name=${name}
 domain=${domain}
+console=${project.console ?? ''}
 backup=${shellWord(backup)}
 packages='${packages}'
 world=${worldFile}

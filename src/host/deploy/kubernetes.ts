@@ -5,6 +5,7 @@ import { type NodePlan, OPERATOR_PORT, type Topology } from '../../services/topo
 import { FOUND_FILE } from '../backup/empty-machine.ts';
 import { count } from '../core/lines.ts';
 import { HTTP_PORT, PEER_PORT, type PodSet, statefulSet } from './pods.ts';
+import { CONSOLE_PORT, consoleWords } from './project.ts';
 
 /** The manifest's `world certs` command makes certificates for so many gateways. */
 const GATEWAYS_MAX = 32;
@@ -20,6 +21,8 @@ export interface ManifestFacts {
   readonly worldFile?: string | undefined;
   /** The world backs up to this address, and an empty cluster restores from it. */
   readonly backup?: string | undefined;
+  /** The name at which staff open the console. */
+  readonly console?: string | undefined;
 }
 
 /** Gives each node the name, the address and the ports of its pod. */
@@ -35,12 +38,14 @@ export function podTopology(topology: Topology): Topology {
 export function kubernetesManifest(facts: ManifestFacts): string {
   const { topology, image } = facts;
   const sets = [...Map.groupBy(topology.nodes, setOf)].map(([name, { length }]): PodSet => {
-    return { name, replicas: length, words: nodeWords(facts) };
+    const staff = name === 'global' ? [] : consoleWords(facts.console, '0.0.0.0');
+    return { name, replicas: length, words: [...nodeWords(facts), ...staff] };
   });
   const words = [...joinWords(topology), '--gateway', '$(POD)@$(POD).bluemarble'];
   const all = [...sets, { name: 'gateway', replicas: 0, words }];
   const machines = Math.max(...sets.map(({ replicas }) => replicas));
-  return [head(facts, machines), ...all.map((set) => statefulSet(set, image))].join('---\n');
+  const consoles = facts.console === undefined ? [] : [consoleService(facts.console, sets)];
+  return [head(facts, machines), ...consoles, ...all.map((set) => statefulSet(set, image))].join('---\n');
 }
 
 /** Returns the options of `up` for a pod that stores data. */
@@ -66,6 +71,23 @@ spec:
   externalTrafficPolicy: Local
   selector: { app: bluemarble, ${labels} }
   ports: [{ name: players, port: 443, targetPort: players }]
+`;
+}
+
+/** These pods have the whole key and the players' certificate. Each keeps its own sessions. */
+function consoleService(name: string, sets: readonly PodSet[]): string {
+  return `# Staff open the console at https://${name}. Point that name at this load balancer.
+# The certificate in bluemarble-players must have that name, too.
+apiVersion: v1
+kind: Service
+metadata: { name: console }
+spec:
+  type: LoadBalancer
+  externalTrafficPolicy: Local
+  # A person who reaches another pod must sign in again.
+  sessionAffinity: ClientIP
+  selector: { app: bluemarble, kind: ${sets.find((set) => set.name !== 'global')?.name} }
+  ports: [{ name: console, port: 443, targetPort: ${CONSOLE_PORT} }]
 `;
 }
 

@@ -1,6 +1,7 @@
 // Writes the configuration with which nginx ends players' TLS, serves the page, and passes only players' paths on.
 import { INNER_NETWORKS } from '../../adapters/node/http/player-address.ts';
 import {
+  CONSOLE_PORT,
   gatewayAddresses,
   OUT,
   PACKED_ENCODINGS,
@@ -16,7 +17,8 @@ export const WORKER_CONNECTIONS_MAX = 32_768;
 export const WORKER_FILES_MAX: number = 2 * WORKER_CONNECTIONS_MAX;
 const PAGE_HEADERS = 'add_header Cache-Control no-cache;\nadd_header X-Content-Type-Options nosniff;';
 
-export function nginxSite({ name, topology }: Pick<Project, 'name' | 'topology'>, domain: string): string {
+export function nginxSite(project: Pick<Project, 'name' | 'topology' | 'console'>, domain: string): string {
+  const { name, topology } = project;
   const variable = `$${name.replaceAll('-', '_')}`;
   const page = `root ${pageFolder(name)};
 # Browsers ask before they use their copy, so a reload shows a shipped page.
@@ -56,16 +58,40 @@ ${gatewayAddresses(topology)
 }
 
 server {
-  listen 443 ssl;
-  listen [::]:443 ssl;
-  server_name ${domain};
-  ssl_certificate /etc/letsencrypt/live/${domain}/fullchain.pem;
-  ssl_certificate_key /etc/letsencrypt/live/${domain}/privkey.pem;
-  ssl_protocols TLSv1.2 TLSv1.3;
+${httpsAt(domain)}
 
   # A load balancer asks here, because nginx also answers while this machine's nodes are down.
   location = /readyz { proxy_pass http://${name}; proxy_next_upstream error timeout http_503; access_log off; }
 ${nginxLocations(name, page).replaceAll(/^/gm, '  ')}
+}
+${project.console === undefined ? '' : consoleServer(project.console)}`;
+}
+
+function httpsAt(domain: string): string {
+  return `  listen 443 ssl;
+  listen [::]:443 ssl;
+  server_name ${domain};
+  ssl_certificate /etc/letsencrypt/live/${domain}/fullchain.pem;
+  ssl_certificate_key /etc/letsencrypt/live/${domain}/privkey.pem;
+  ssl_protocols TLSv1.2 TLSv1.3;`;
+}
+
+function consoleServer(domain: string): string {
+  return `
+# The staff's console has a name of its own, so no script of the game's page can act in it. Get its certificate first:
+#
+#   certbot certonly --nginx -d ${domain} --deploy-hook 'nginx -s reload'
+server {
+${httpsAt(domain)}
+
+  location / {
+    proxy_pass http://127.0.0.1:${CONSOLE_PORT};
+    proxy_set_header Host $http_host;
+    proxy_set_header X-Forwarded-For $proxy_add_x_forwarded_for;
+    proxy_set_header X-Forwarded-Proto $scheme;
+    # The addresses of sign-ins have one-time codes.
+    access_log off;
+  }
 }
 `;
 }

@@ -7,7 +7,8 @@ import type { TopologyName } from '../../wire/topology/topology-names.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import { readWorldFile } from '../core/world-file.ts';
 import { withKeptTopologies } from '../core/logged-topology.ts';
-import { findWorld } from '../core/world-folder.ts';
+import { CONSOLE_BELOW_WORLD } from '../console/console-address.ts';
+import { BASE_PORT, findWorld } from '../core/world-folder.ts';
 import { mailerOf } from '../../world/core/world-setup.ts';
 import { webhookSecrets } from '../../world/core/named-calls.ts';
 import { hasEffects } from '../../world/sagas/effects.ts';
@@ -17,6 +18,8 @@ import { neededPackages } from './packages.ts';
 export const OUT = 'deploy';
 /** Players connect at this port, and at the next ones if a machine has several gateways. */
 export const PLAYERS_PORT = 7_480;
+/** The staff's console listens at this port. */
+export const CONSOLE_PORT: number = BASE_PORT - CONSOLE_BELOW_WORLD;
 /** A proxy passes only these paths to the gateways. */
 export const PLAYERS_PATHS = '^/v1/(ws|calls|call/|hooks/|log-in/)';
 /**
@@ -68,6 +71,8 @@ export interface Project {
   readonly needsGit: boolean;
   readonly hasS3: boolean;
   readonly features: readonly Feature[];
+  /** The name at which staff open the console. Without it, the servers serve none. */
+  readonly console?: string | undefined;
 }
 
 interface Manifest {
@@ -124,9 +129,15 @@ export async function readProject({ folder, worldFile, data, topologyName }: Pro
 }
 
 /** Returns the arguments that run the whole game on one machine. */
-export function upWords({ worldFile, topologyName }: Project, data: string): readonly string[] {
+export function upWords({ worldFile, topologyName, console: name }: Project, data: string): readonly string[] {
   const chosen = topologyName === undefined ? [] : ['--topology', topologyName];
-  return ['up', '--world', worldFile, ...chosen, '--data', data, '--players-port', String(PLAYERS_PORT)];
+  const ports = ['--players-port', String(PLAYERS_PORT), ...consoleWords(name, '127.0.0.1')];
+  return ['up', '--world', worldFile, ...chosen, '--data', data, ...ports];
+}
+
+/** Returns the options of `up` that serve the console under this name. */
+export function consoleWords(name: string | undefined, host: string): readonly string[] {
+  return name === undefined ? [] : ['--console', `https://${name}`, '--console-listen', `${host}:${CONSOLE_PORT}`];
 }
 
 /** Returns where a proxy on the same machine finds the gateways. */

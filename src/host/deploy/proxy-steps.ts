@@ -57,9 +57,11 @@ raise_limits() {
 }
 
 open_proxy() {
-  [ -e "/etc/letsencrypt/live/$domain/fullchain.pem" ] ||
-    certbot certonly --nginx -d "$domain" --deploy-hook 'nginx -s reload' --non-interactive --agree-tos \
-      --register-unsafely-without-email 9>&- || fail "certbot got no certificate. Point $domain here, open port 80, and ship again."
+  for site in "$domain" $console; do
+    [ -e "/etc/letsencrypt/live/$site/fullchain.pem" ] ||
+      certbot certonly --nginx -d "$site" --deploy-hook 'nginx -s reload' --non-interactive --agree-tos \
+        --register-unsafely-without-email 9>&- || fail "certbot got no certificate. Point $site here, open port 80, and ship again."
+  done
   ${dropMissingIpv6('"$release/deploy/nginx.conf"')}
   put_site "$release/deploy/nginx.conf" "/etc/nginx/conf.d/$name.conf" "nginx -t" nginx
   raise_limits

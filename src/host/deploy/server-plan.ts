@@ -5,6 +5,7 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import { isPlainPath, OUT, type Project } from './project.ts';
 
 export const SERVER_PLAN = 'server.json';
+const DOMAIN = /^[a-z\d][a-z\d.-]*$/;
 const EXAMPLE = 'bluemarble world deploy server --domain play.example.com --backup s3://my-bucket/my-game';
 
 export interface ServerPlan {
@@ -13,6 +14,8 @@ export interface ServerPlan {
   readonly worldFile: string;
   /** The project's folder that players get. It's absent for a game without a page. */
   readonly page?: string;
+  /** The name at which staff open the console, if the server serves one. */
+  readonly console?: string;
 }
 
 /** Returns the bucket's address as a world stores it. Throws `StartError` if the server couldn't back up there. */
@@ -40,10 +43,12 @@ export function pageOf(
 /** Throws `StartError` if `world deploy server` hasn't written it. */
 export function readServerPlan(folder: string): ServerPlan {
   const file = readGivenJson(`${folder}/${OUT}/${SERVER_PLAN}`);
-  const { name, domain, worldFile, page }: Record<string, unknown> = file.kind === 'json' ? Object(file.value) : {};
-  if (isText(name, /^[a-z][a-z\d-]*$/) && isText(domain, /^[a-z\d][a-z\d.-]*$/) && isText(worldFile, /./)) {
-    if (page === undefined) return { name, domain, worldFile };
-    if (typeof page === 'string' && isPage(page, worldFile)) return { name, domain, worldFile, page };
+  const given: Record<string, unknown> = file.kind === 'json' ? Object(file.value) : {};
+  const { name, domain, worldFile, page, console: staff } = given;
+  if (isText(name, /^[a-z][a-z\d-]*$/) && isText(domain, DOMAIN) && isText(worldFile, /./)) {
+    const plan = { name, domain, worldFile, ...(isText(staff, DOMAIN) && { console: staff }) };
+    if (page === undefined) return plan;
+    if (typeof page === 'string' && isPage(page, worldFile)) return { ...plan, page };
   }
   throw new StartError(`${OUT}/${SERVER_PLAN} is missing or damaged. In your project, run \`${EXAMPLE}\`.`);
 }

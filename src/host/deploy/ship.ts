@@ -8,6 +8,7 @@ import { makeTempFolder } from '../../adapters/node/files/drill-files.ts';
 import { hasFile, removeFolder } from '../../adapters/node/files/process-files.ts';
 import { addressesOf, askServer, buildPage, faultOfUrl, sendToServer } from '../../adapters/node/processes/shipping.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
+import { SESSION_PATH } from '../../wire/console/session.ts';
 import { type CommandPorts, EXIT_NOT_DONE } from '../core/commands.ts';
 import { formatDuration } from '../core/duration.ts';
 import { printResult } from '../core/lines.ts';
@@ -48,6 +49,10 @@ export async function shipProject(options: ShipOptions, ports: CommandPorts): Pr
   const addresses = await addressesOf(domain);
   if (addresses.length === 0)
     throw new StartError(`${domain} doesn't resolve, so nothing was shipped. Point it at your server in DNS first.`);
+  if (plan.console !== undefined && (await addressesOf(plan.console)).length === 0)
+    throw new StartError(
+      `${plan.console} doesn't resolve, so nothing was shipped. Point it at your server in DNS first.`,
+    );
   const project = await readProject({ folder, worldFile, data: undefined, topologyName: undefined });
   const server = options.server ?? `root@${domain}`;
   const onServer = await secretNamesOn(server, name);
@@ -59,7 +64,7 @@ export async function shipProject(options: ShipOptions, ports: CommandPorts): Pr
   const replaces = options.replaces || (await hasAddresses(server, addresses));
   const code = await upload({ folder, plan, project, secrets }, sent, { ...options, server, replaces }, ports);
   const url = `https://${domain}`;
-  const fault = code === 0 ? await awaitHttps(url, options.waitMs, ports) : undefined;
+  const fault = code === 0 ? await awaitHttps(url, '/readyz', options.waitMs, ports) : undefined;
   const state = code === EXIT_SSH ? 'unknown' : code !== 0 ? 'refused' : fault === undefined ? 'live' : 'unreachable';
   const tookMs = Math.round(clock.monotonicMs() - beganMs);
   const text = {
@@ -72,7 +77,7 @@ export async function shipProject(options: ShipOptions, ports: CommandPorts): Pr
   if (isJson || state === 'live') printResult(terminal, isJson, { state, name, url, tookMs, text, ...kept }, [text]);
   if (kept !== undefined && code !== EXIT_REFUSED)
     terminal.note(`The backup key that this computer has made is in ${keyFile}\n${KEEP_KEY}\n`);
-  if (state === 'live') return 0;
+  if (state === 'live') return plan.console === undefined ? 0 : checkConsole(plan.console, name, options.waitMs, ports);
   terminal.note(`${text}\n`);
   return code === EXIT_REFUSED ? code : EXIT_NOT_DONE;
 }
@@ -148,11 +153,28 @@ function receivingScript(name: string, flags: readonly string[]): string {
   ].join('; ');
 }
 
-/** Returns why players can't reach the world, or `undefined` once they can. */
-async function awaitHttps(url: string, waitMs: number, { clock, terminal }: CommandPorts): Promise<string | undefined> {
+/** Returns the exit code. The game is live in any case. */
+async function checkConsole(domain: string, name: string, waitMs: number, ports: CommandPorts): Promise<number> {
+  const url = `https://${domain}`;
+  const fault = await awaitHttps(url, SESSION_PATH, waitMs, ports);
+  ports.terminal.note(
+    fault === undefined
+      ? `The staff's console is at ${url}. On the server, add people with \`${name} access staff add\`.\n`
+      : `The game is live, but the console at ${url} doesn't answer (${fault}). Point that name at the server, and see \`journalctl -u ${name}\`.\n`,
+  );
+  return fault === undefined ? 0 : EXIT_NOT_DONE;
+}
+
+/** Returns why the path can't be reached, or `undefined` once it can. */
+async function awaitHttps(
+  url: string,
+  path: string,
+  waitMs: number,
+  { clock, terminal }: CommandPorts,
+): Promise<string | undefined> {
   const untilMs = clock.monotonicMs() + waitMs;
   for (let isFirst = true; ; isFirst = false) {
-    const fault = await faultOfUrl(`${url}/readyz`);
+    const fault = await faultOfUrl(url + path);
     if (fault === undefined || clock.monotonicMs() >= untilMs) return fault;
     if (isFirst) terminal.note(`Waiting for ${url} and its certificate …\n`);
     await waitFor(clock, LOOK_MS).over;

@@ -78,7 +78,9 @@ export async function addPerson(
       `Give this key to ${name}, because it isn't shown again. It ends on ${dayOf(person.endsAtMs)}.\n` +
         'On any computer with BLUEMARBLE_STAFF_KEY set to it, and BLUEMARBLE_STAFF_URL to a gateway, commands such as `bluemarble player reports` work.\n' +
         `Keep no copy: the world takes anybody with this key for ${name}, also as a second person.\n` +
-        (email === undefined ? '' : `${name} can also sign in to the console as ${email}. If that is enough, discard the key.\n`),
+        (email === undefined
+          ? ''
+          : `${name} can also sign in to the console as ${email}. If that is enough, discard the key.\n`),
     );
   }
   return 0;
@@ -131,6 +133,10 @@ export async function listPeople({ folder, isJson }: AskOptions, ports: CommandP
 function lineOf(person: ListedCaller, nowMs: number): string {
   const { name, role, players } = person;
   const own = players.length === 0 ? [] : [`player ${players.join(', ')}`];
-  const signIn = markIn(person, 'account') ? ['signs in at the provider'] : markIn(person, 'email') ? ['address not used yet'] : [];
+  const signIn = markIn(person, 'account')
+    ? ['signs in at the provider']
+    : markIn(person, 'email')
+      ? ['address not used yet']
+      : [];
   return [name, role, ...own, ...signIn, usedToday(person), endOf(person, nowMs)].join('  ');
 }

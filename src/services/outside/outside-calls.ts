@@ -161,6 +161,7 @@ export class OutsideCalls {
     this.#looks = new Looks(options);
     this.#questions = new StaffQuestions({
       looks: this.#looks,
+      logger: options.logger,
       askSupervisor: options.askSupervisor,
       barred: (caller, call, role) => this.#refusalOf(caller, { call, role, isForPeople: true }),
       people: () => this.#stockQuery('staff.callers', { programs: false }),
@@ -255,7 +256,7 @@ export class OutsideCalls {
     if (!mayMake(OPERATOR, call)) return refused('not-allowed', whyNot(OPERATOR, call));
     // Whoever binds an account to a colleague could confirm their own calls.
     if (call.name === BIND_ACCOUNT && caller.keyNumber !== 0)
-      return refused('not-allowed', `${call.name} needs the world's key`);
+      return (await this.#barred(caller, asked, call)) ?? refused('not-allowed', `${call.name} needs the world's key`);
     if (caller.isInConsole === true && isAboutServers(call))
       return refused('not-allowed', `${call.name} changes the servers, so only the command line makes it`);
     const prepared = this.#prepared(call, asked, by);

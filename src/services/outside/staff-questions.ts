@@ -3,6 +3,7 @@
 // `outside-calls.ts` hands them in, once it has read the caller's key.
 // Invariant: a caller gets nothing about a player before the log has recorded their look.
 import { done, InvalidInputError, type Outcome } from '../../base/errors.ts';
+import type { Logger } from '../../runtime/ports.ts';
 import type { ShownCaller } from '../../system/staff-callers.ts';
 import {
   DESK,
@@ -37,6 +38,8 @@ export interface AskingPerson {
 
 export interface StaffQuestionsOptions {
   readonly looks: Looks;
+  /** Gets each look that names no player, because the log of looks has a player in each row. */
+  readonly logger: Logger;
   readonly askSupervisor: AskSupervisor | undefined;
   /** Returns the log's refusal, unless the caller is a person with this role. */
   barred(caller: AskingPerson, call: string, role: LeastRole): Promise<StaffAnswer | undefined>;
@@ -95,6 +98,7 @@ export class StaffQuestions {
   async #look({ right, players }: LookRequest, { why = '' }: OutsideCall, caller: AskingPerson): Promise<StaffAnswer> {
     const barred = await this.#o.barred(caller, right, roleToLook({ call: right }));
     if (barred !== undefined) return barred;
+    if (players.length === 0) this.#o.logger.log('info', 'staff-look', { by: caller.by, right });
     const notes = await Promise.all(players.map((player) => this.#o.looks.note({ player, by: caller.by, why })));
     return notes.includes(false) ? LATER : done(null);
   }

@@ -73,7 +73,7 @@ export const providerFailures = {
   expired: 'The sign-in took too long, or began in another browser. Try again.',
   denied: "The provider didn't confirm who you are. Try again.",
   unverified: "The provider hasn't verified your address. Verify it there, or sign in with your key.",
-  unknown: 'This account opens nobody's key. Ask an operator to add your address, or to keep your key after a restore.',
+  unknown: "This account opens nobody's key. Ask an operator to add your address, or to keep your key after a restore.",
   away: "The provider or the world doesn't answer. Try again in a minute.",
   'too-fast': 'Too many sign-ins have failed. Try again in a minute.',
 } as const;

@@ -1,0 +1,85 @@
+// Every cell of the manual's table of roles, asked through the console by a person of each role.
+import assert from 'node:assert/strict';
+import test, { type TestContext } from 'node:test';
+import { feature, holdings, t as type, table, world as studioWorld } from 'bluemarble';
+import { staffRights } from '../../../src/services/outside/staff-roles.ts';
+import { characters } from '../../../src/system/characters.ts';
+import { staffRoles } from '../../../src/wire/staff/staff-calls.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
+import { type ConsoleBrowser, openTestConsole } from '../../support/console-browser.ts';
+import { cellOf, CELLS, exampleOf } from '../../support/role-table.ts';
+import { StaffedWorld } from '../../support/staffed-world.ts';
+
+const ABOUT_SERVERS = staffRights.flatMap(({ calls, isAboutServers }) => (isAboutServers ? calls.split(' ') : []));
+const NEED_THE_FOLDER = ['staff.addCaller', 'staff.renewCaller', 'staff.bindAccount'];
+const vault = feature('linearizable', { secrets: table({ id: type.id }) });
+const smith = feature('linearizable', { goods: holdings.with({ kinds: [{ kind: 'axe' }] }) });
+
+/** Returns a browser for each role, in the order of the table. */
+async function staffOf(t: TestContext, own: readonly Feature[]): Promise<readonly ConsoleBrowser[]> {
+  const staffed = await StaffedWorld.open(t, own);
+  await staffed.enter();
+  const staff = await openTestConsole(t, staffed, { own });
+  const browsers: ConsoleBrowser[] = [];
+  for (const role of staffRoles) browsers.push(await staff.person(`a-${role}`, { role, goldADay: 9, itemsADay: 9 }));
+  return browsers;
+}
+
+test('the console follows the table of roles', async (t) => {
+  const plain = await staffOf(t, studioWorld({ vault }));
+  const withOptions = await staffOf(t, studioWorld({ smith }, { stock: [], characters: 2 }));
+  const staffFor = (name: string) =>
+    name.startsWith(`${characters.name}.`) || name === 'holdings.bags' ? withOptions : plain;
+
+  await t.test("each role's forms are those of the table", async () => {
+    for (const [at, role] of staffRoles.entries()) {
+      const offered = new Set<string>();
+      for (const staff of [plain, withOptions]) {
+        const answer = await staff[at]?.ask({ kind: 'calls' });
+        assert.ok(answer?.kind === 'calls');
+        for (const name of [...answer.calls.map((each) => each.name), ...answer.rights])
+          offered.add(name.replace(/^[^.]+\.(row-counts|rows-of)$/, '*.$1'));
+      }
+      const listed = CELLS.filter(({ cells }) => cells[at] !== 'no').map(({ name }) => name);
+      // Gateways answer `position.of` themselves, and the question `player` asks it.
+      const withoutForm = [...ABOUT_SERVERS, ...NEED_THE_FOLDER, 'position.of'];
+      assert.deepEqual([...offered].toSorted(), listed.filter((name) => !withoutForm.includes(name)).toSorted(), role);
+    }
+  });
+
+  await t.test('the desks that read files refuse the same roles', async () => {
+    const desks = {
+      $history: { kind: 'history', of: 'item', id: 1 },
+      '$staff-log': { kind: 'staff-log' },
+      $personal: { kind: 'rows-about', player: 1 },
+      'staff.waiting': { kind: 'waiting' },
+      'accounts.find': { kind: 'player', text: '#1' },
+    } as const;
+    for (const [right, question] of Object.entries(desks)) {
+      const seen: string[] = [];
+      for (const browser of plain) {
+        const answer = await browser.ask<typeof question.kind>(question);
+        seen.push(answer.kind === 'refused' ? answer.reason.replace('not-allowed', 'no') : 'yes');
+      }
+      assert.deepEqual(seen, CELLS.find(({ name }) => name === right)?.cells, right);
+    }
+  });
+
+  await t.test('each role may make its calls and no others, and nobody changes the servers', async () => {
+    assert.ok(CELLS.length > 70 && ABOUT_SERVERS.length > 0);
+    const wrong: string[] = [];
+    // The jump pauses all keys, so it comes last.
+    const isLast = ({ name }: { readonly name: string }): number => Number(name === 'accounts.jumpNumbers');
+    for (const [row, { name, cells }] of CELLS.toSorted((a, b) => isLast(a) - isLast(b)).entries()) {
+      const { call = name, args, region, as } = exampleOf(name);
+      const asked = { call, args, why: 'a test', id: `row-${row}`, ...(region && { region }), ...(as && { as }) };
+      const seen: string[] = [];
+      for (const browser of staffFor(name)) seen.push(cellOf(await browser.call(asked)));
+      const isRight = ABOUT_SERVERS.includes(name)
+        ? seen.every((cell) => cell.includes('changes the servers'))
+        : String(seen) === String(cells);
+      if (!isRight) wrong.push(`${name}: ${seen.join(' | ')}`);
+    }
+    assert.deepEqual(wrong, []);
+  });
+});
