@@ -662,6 +662,7 @@ export class Run {
         world: () => this.#world,
         clock: this.#ports.clock,
         answer: (question) => this.answer(question),
+        console: this.#options.console && `${this.#options.console.origin}/`,
       });
       this.#show.page(this.#page);
     } catch (cause) {

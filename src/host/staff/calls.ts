@@ -38,7 +38,7 @@ import { askRemoteSupervisor } from '../machines/far-world.ts';
 import { isOperatorsFolder, operatedWorld, relay, relayedValue } from '../machines/operators-folder.ts';
 import type { RelayedCall } from '../machines/relayed-questions.ts';
 import { waitFor } from '../core/waits.ts';
-import { KEY_FILE, livingNodes, type World } from '../core/world-folder.ts';
+import { isHere, KEY_FILE, livingNodes, type World } from '../core/world-folder.ts';
 import type { Salts } from '../../services/topology/salts.ts';
 import { withKeptTopologies } from '../core/logged-topology.ts';
 import { type IssuedKey, NOTE_KEY } from '../../wire/staff/issued-keys.ts';
@@ -82,7 +82,7 @@ export interface NotingPorts {
   readonly clock: Clock;
 }
 
-type CalledWorld = Pick<World, 'folder' | 'topology' | 'actsAs'>;
+type CalledWorld = Pick<World, 'folder' | 'topology' | 'actsAs' | 'here'>;
 
 export interface CallRequest {
   /** `feature.call`. */
@@ -177,10 +177,12 @@ export function callAsOperator(
 ): Promise<StaffAnswer> {
   const own = ownKeyFor(world);
   if (own !== undefined) return retryUntilDecided([() => askGateway(own, { ...request, id })], clock);
+  // The console asks its own machine first, so that players' data stays off the network.
+  const isFar = ({ name }: NodePlan): number => Number(world.actsAs !== undefined && !isHere(world, name));
   return retryUntilDecided(
-    nodesForStaff(world.topology).map(
-      (node) => () => askNode(world, node, requestOf({ ...request, id }, ANSWER_MS_MAX), clock),
-    ),
+    nodesForStaff(world.topology)
+      .toSorted((one, other) => isFar(one) - isFar(other))
+      .map((node) => () => askNode(world, node, requestOf({ ...request, id }, ANSWER_MS_MAX), clock)),
     clock,
     isHopeless,
   );
