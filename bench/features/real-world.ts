@@ -71,8 +71,8 @@ async function openBank(deposits: number, ending: Ending) {
   };
 }
 
-async function mustRun(words: readonly string[]): Promise<string> {
-  const { code, out, err } = await runCommand(words);
+async function mustRun(words: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<string> {
+  const { code, out, err } = await runCommand(words, env);
   prove(code === 0, `\`bluemarble ${words.join(' ')}\` ended with ${code}:\n${out}\n${err}`);
   return out;
 }
@@ -129,6 +129,10 @@ const bank = scene('audit lines, with ten rows for each', 2_000, openBank).cases
   'world audit player': command(({ run, player }) => run('world', 'audit', 'player', String(player))),
   'world charts economy': mayGrow(command(({ run }) => run('world', 'charts', 'economy'))),
   'world charts players': command(({ run }) => run('world', 'charts', 'players')),
+  'world audit player, with a staff key': command(async ({ address, keys, player }) => {
+    const env = { BLUEMARBLE_STAFF_URL: address, BLUEMARBLE_STAFF_KEY: keys.staff };
+    await mustRun(['world', 'audit', 'player', String(player)], env);
+  }),
   'player export': command(({ run, player }) => run('player', 'export', String(player))),
   'rows find': command(({ run, player }) => run('rows', 'find', 'bank.receipts', `player=${player}`)),
   'feature types': command(({ run, project }) =>

@@ -59,8 +59,10 @@ function settingsOf(proxy: 'caddy' | 'nginx', staffed: StaffedWorld, port: numbe
   const project = { name: 'farm', topology: staffed.seed.topology, console: STAFF };
   const files = `${staffed.folder}/site`;
   if (proxy === 'caddy') {
-    const sites = caddySite(project, GAME).replaceAll(/^\S+\.com \{/gm, `$&\ntls ${files}.crt ${files}.key`);
-    return `{\nadmin off\nauto_https disable_redirects\ndefault_bind 127.0.0.1\nhttps_port ${port}\n}\n${sites}`;
+    const sites = caddySite(project, GAME)
+      .replace(`\n${GAME} {`, `\nhttp://${GAME}:${port + 2} {`)
+      .replace(`\n${STAFF} {`, `\nhttps://${STAFF}:${port} {\ntls ${files}.crt ${files}.key`);
+    return `{\nadmin off\nauto_https off\ndefault_bind 127.0.0.1\nhttps_port ${port}\n}\n${sites}`;
   }
   const sites = nginxSite(project, GAME)
     .replaceAll('listen [::]:443 ssl;', '')

@@ -41,8 +41,9 @@ test('the console follows the table of roles', async (t) => {
           offered.add(name.replace(/^[^.]+\.(row-counts|rows-of)$/, '*.$1'));
       }
       const listed = CELLS.filter(({ cells }) => cells[at] !== 'no').map(({ name }) => name);
-      // Gateways answer `position.of` themselves, and the question `player` asks it.
-      const withoutForm = [...ABOUT_SERVERS, ...NEED_THE_FOLDER, 'position.of'];
+      // Gateways answer `position.of` themselves, and the question `player` asks it. Skipped events belong to
+      // one log, which only `status` names.
+      const withoutForm = [...ABOUT_SERVERS, ...NEED_THE_FOLDER, 'position.of', 'events.retry', 'events.drop'];
       assert.deepEqual([...offered].toSorted(), listed.filter((name) => !withoutForm.includes(name)).toSorted(), role);
     }
   });
