@@ -9,6 +9,18 @@ export { appleStore, type AppleStoreOptions } from './adapters/stores/apple.ts';
 export { googleStore, type GoogleStoreOptions } from './adapters/stores/google.ts';
 export { steamStore, type SteamStoreOptions } from './adapters/stores/steam.ts';
 export type { SteamListing } from './adapters/stores/steam-listing.ts';
+export type {
+  BegunOrder,
+  ChangesAsked,
+  NewOrder,
+  Price,
+  Store,
+  StoreChanges,
+  StoreMeans,
+  StoreNotice,
+  StoreOrder,
+  StoreState,
+} from './wire/economy/stores.ts';
 export { stripeStore, type StripeStoreOptions } from './adapters/stores/stripe.ts';
 export type { Capability } from './authoring/core/capability.ts';
 export type { PlayerGroups, SightContext } from './authoring/builder/audience-types.ts';

@@ -46,6 +46,7 @@ export const SUBJECTS: Readonly<Record<string, readonly string[]>> = {
     '/who',
     '/parties',
     '/party-',
+    'purchases',
     '/names',
   ],
   archive: ['/archive', 'adapters-archive'],

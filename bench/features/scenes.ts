@@ -5,6 +5,7 @@ import { DEV_SCENES } from './dev.ts';
 import { GOODS_SCENES } from './goods.ts';
 import { MAP_SCENES } from './maps.ts';
 import { PLAYER_SCENES } from './players.ts';
+import { PURCHASE_SCENES } from './purchases.ts';
 import { REALM_SCENES } from './realms.ts';
 import { REAL_SCENES } from './real-world.ts';
 import type { Scene } from './scene.ts';
@@ -18,6 +19,7 @@ export const SCENES: readonly Scene[] = [
   ...GOODS_SCENES,
   ...SOCIAL_SCENES,
   ...SEASON_SCENES,
+  ...PURCHASE_SCENES,
   ...PLAYER_SCENES,
   ...DEMO_SCENES,
   ...ACROSS_SCENES,

@@ -38,6 +38,7 @@ interface BackupOptions extends AskOptions {
   readonly list?: string | true;
   readonly rehearse?: string | true;
   readonly lostWork?: string | true;
+  readonly deliver?: boolean;
   readonly newKey?: boolean;
   readonly plain?: boolean;
   readonly wait: number;
@@ -89,6 +90,8 @@ export function backupCommand(program: Command, script: string): void {
       if (options.newKey === true) return runNewKey(into, options);
       if (options.rehearse !== undefined) return runRehearsal(into, options, script);
       const { to, keep, stop, list, check } = options;
+      if (options.deliver === true && options.lostWork === undefined)
+        throw new StartError('--deliver takes its orders from the lost work. Add --lost-work.');
       const isContinuous = (to ?? keep ?? options.maxLoss ?? stop ?? list ?? options.lostWork) !== undefined;
       if (isContinuous ? into !== undefined || check : into === undefined)
         throw new StartError('Either name a folder for a one-time copy, or use --to, --keep, --stop or --list.');
@@ -98,7 +101,7 @@ export function backupCommand(program: Command, script: string): void {
     });
 }
 
-/** Each of these reads the bucket, and changes nothing. */
+/** Each of these reads the bucket, and changes nothing there. */
 function withReadingOptions(command: Command): Command {
   const reading = (flags: string, text: string, ...others: readonly string[]): Option =>
     new Option(flags, text).conflicts(['to', 'keep', 'maxLoss', 'stop', 'plain', ...others]);
@@ -107,7 +110,8 @@ function withReadingOptions(command: Command): Command {
   return command
     .addOption(reading('--list [address]', 'show the times that can be restored'))
     .addOption(reading('--rehearse [address]', rehearsal, 'list', 'lostWork', 'check'))
-    .addOption(reading('--lost-work [address]', lostWork, 'list'));
+    .addOption(reading('--lost-work [address]', lostWork, 'list'))
+    .addOption(reading('--deliver', 'with --lost-work: deliver its purchases again', 'list', 'rehearse'));
 }
 
 /** Commander would quote a wrong address, which may hold a secret. So this function checks it. */
@@ -144,11 +148,12 @@ async function runRehearsal(into: string | undefined, options: BackupOptions, sc
   process.exitCode = await rehearseRestore(address, isJson, { terminal: openTerminal(), clock, entropy, script });
 }
 
-async function runLostWork(given: string | true, { data, json: isJson }: BackupOptions): Promise<number> {
+async function runLostWork(given: string | true, options: BackupOptions): Promise<number> {
+  const { data, json: isJson, deliver: delivers = false } = options;
   const { showLostWork } = await import('../host/staff/show-lost-work.ts');
   const { systemClock: clock } = await import('../adapters/node/clock.ts');
   const address = given === true ? undefined : bucketAddress(given);
-  return showLostWork(address, { folder: data, isJson }, { clock, terminal: openTerminal() });
+  return showLostWork(address, { folder: data, isJson, delivers }, { clock, terminal: openTerminal() });
 }
 
 async function runOnce(into: string, { data, check, json: isJson, plain: isPlain }: BackupOptions): Promise<number> {

@@ -10,6 +10,8 @@ import { cellOf, PARCEL_RESOLUTION } from '../adapters/earth/land.ts';
 import { systemClock as clock } from '../adapters/node/clock.ts';
 import { openHttp } from '../adapters/node/http/http.ts';
 import { openSecrets, systemEntropy as entropy } from '../adapters/node/keys/secrets.ts';
+import { openPretendCheckout, type PretendedNews } from '../adapters/node/http/pretend-checkout.ts';
+import { callWorld } from '../host/staff/calls.ts';
 import { takenPort } from '../adapters/node/http/listen.ts';
 import { withStandIns } from '../adapters/node/code/kept-module.ts';
 import { studioSourceLocation } from '../adapters/node/code/module-file.ts';
@@ -132,7 +134,9 @@ export class Development {
     this.#folder = folder;
     this.#open.push(() => folder.release());
     await settleCode(folder.path);
-    const world = this.#worldIn(folder);
+    const checkout = await openPretendCheckout((order, news) => pretendIn(folder, order, news));
+    this.#open.push(() => checkout.close());
+    const world = this.#worldIn(folder, checkout.address);
     const { read, isInForce } = await this.#begin(world, folder);
     if (isInForce) this.#digest = read?.digest ?? '';
     for (const node of world.topology.nodes)
@@ -199,7 +203,7 @@ export class Development {
     return { read, isInForce: true };
   }
 
-  #worldIn(folder: DevFolder): DevWorld {
+  #worldIn(folder: DevFolder, checkout: string): DevWorld {
     const [isLand, nodesClock] = [landWhenAsked(), steadyClock(clock)];
     this.#open.push(async () => nodesClock.stop());
     hearOrderAlerts(({ text }) => this.#showOnce(text, { kind: 'warning', text }));
@@ -210,7 +214,7 @@ export class Development {
       clock: nodesClock,
       entropy,
       secrets: openSecrets(folder.key),
-      effects: openEffectHost({ logsMessages: true, pretends: {} }),
+      effects: openEffectHost({ logsMessages: true, pretends: { checkout } }),
       parcelOf: (place) => cellOf(place, PARCEL_RESOLUTION),
       loadLand: () => isLand,
       threw: (fault, keep) => this.#threw(fault, keep),
@@ -320,6 +324,12 @@ async function refuseTakenPorts({ nodes }: Topology): Promise<void> {
   throw new StartError(
     `Port ${taken} is in use: end the world that runs there, or choose another first port with --port.`,
   );
+}
+
+async function pretendIn({ world }: DevFolder, order: number, news: PretendedNews): Promise<string | undefined> {
+  const asked = { call: 'purchases.pretend', args: { order, news }, why: 'the pretend store' } as const;
+  const outcome = await callWorld(world ?? notBegun(), asked, clock);
+  return outcome.kind === 'done' ? undefined : outcome.kind === 'rejected' ? outcome.reason : outcome.kind;
 }
 
 function notBegun(): never {

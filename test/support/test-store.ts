@@ -20,6 +20,7 @@ export class TestStore {
   readonly store: Store<string>;
   asks = 0;
   readonly #orders = new Map<string, Kept>();
+  readonly #byTag = new Map<string, string>();
   readonly #approved = new Set<string>();
 
   /** The store `web` has a checkout page, `app` sells in the game's app, and `overlay` charges when it's asked. */
@@ -83,9 +84,12 @@ export class TestStore {
     return id;
   }
 
+  get(receipt: string): StoreOrder {
+    return this.#kept(receipt).order;
+  }
+
   change(receipt: string, changes: Partial<StoreOrder>, isListed: boolean = true): void {
-    const kept = this.#orders.get(receipt);
-    if (kept === undefined) throw new Error(`the store has no order ${receipt}`);
+    const kept = this.#kept(receipt);
     kept.order = { ...kept.order, ...changes };
     if (isListed) kept.changedAtMs = this.now();
   }
@@ -100,7 +104,11 @@ export class TestStore {
     return this.#byTag.get(tag);
   }
 
-  readonly #byTag = new Map<string, string>();
+  #kept(receipt: string): Kept {
+    const kept = this.#orders.get(receipt);
+    if (kept === undefined) throw new Error(`the store has no order ${receipt}`);
+    return kept;
+  }
 
   #begin(order: NewOrder<string>, kind: 'web' | 'overlay'): { receipt: string; address: string | null } {
     const { tag, number, listing, account } = order;

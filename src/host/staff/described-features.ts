@@ -8,6 +8,10 @@ import { readNodePage } from '../machines/operators-folder.ts';
 import type { World } from '../core/world-folder.ts';
 
 const ANSWER_MS_MAX = 2_000;
+/** A stock feature with options counts as the studio's own. These calls tell it from a feature with the same name. */
+const MADE_STOCK: ReadonlyMap<string, readonly string[]> = new Map([
+  ['purchases', ['begin', 'redeem', 'collect', 'owed']],
+]);
 
 /** Returns the answer to `GET /v1/calls`, or `undefined` if no gateway gives one. */
 export async function readDescription({ folder, topology }: World): Promise<WorldDescription | undefined> {
@@ -35,7 +39,9 @@ export async function readStock(world: World): Promise<(feature: string) => bool
   const described = await (key === undefined ? readDescription(world) : readAtGateway(key));
   if (described?.features === undefined) return () => true;
   const { features, own = [] } = described;
-  return (feature) => Object.hasOwn(features, feature) && !own.includes(feature);
+  const hasCalls = (feature: string): boolean =>
+    MADE_STOCK.get(feature)?.every((call) => Object.hasOwn(features[feature]?.calls ?? {}, call)) === true;
+  return (feature) => Object.hasOwn(features, feature) && (!own.includes(feature) || hasCalls(feature));
 }
 
 async function readAtGateway({ url }: StaffKey): Promise<WorldDescription | undefined> {

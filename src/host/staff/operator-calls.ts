@@ -5,6 +5,7 @@
 import type { RealmSanction, RealmSanctioned, SANCTION_IN_REALM } from '../../wire/staff/realm-sanctions.ts';
 import type { StockCalls, ValueOf } from '../../client/stock-world.ts';
 import type { WHEREABOUTS } from '../../services/outside/outside-calls.ts';
+import type { PurchasesOffering } from '../../stock/purchases/purchases.ts';
 import type { reports } from '../../stock/reports.ts';
 import type { accounts } from '../../system/accounts.ts';
 import type { attendance } from '../../system/attendance.ts';
@@ -95,6 +96,7 @@ type FeatureCalls = CallsOf<'accounts', typeof accounts> &
   CallsOf<'moderation', typeof moderation> &
   CallsOf<'names', typeof names> &
   CallsOf<'proofs', typeof proofs> &
+  CallsOf<'purchases', PurchasesOffering> &
   CallsOf<'reports', typeof reports> &
   CallsOf<'sessions', typeof sessions> &
   CallsOf<'staff', typeof staff> &

@@ -19,11 +19,12 @@ import {
 } from '../backup/lost-work-lines.ts';
 import { withBackupAt } from '../backup/past-world.ts';
 import { callUnlessStopped } from './calls.ts';
+import { deliverLostOrders } from './deliver-lost-orders.ts';
 
 /** Returns 1 if nobody can know the work. Throws `StartError` without a world, and if a needed bucket fails. */
 export async function showLostWork(
   address: string | undefined,
-  { folder, isJson }: AskOptions,
+  { folder, isJson, delivers = false }: AskOptions & { readonly delivers?: boolean },
   ports: CommandPorts,
 ): Promise<number> {
   const found = findWorld(folder);
@@ -51,7 +52,7 @@ export async function showLostWork(
   writeLostWork(folder, rewind, list);
   show(list, [...list.work.flatMap(workLines), summaryOf(list), ...unknownLines(list)]);
   if (isAfterLoss) ports.terminal.note(`${LOSS_KNOWS_NO_WORK}\n`);
-  return 0;
+  return delivers ? deliverLostOrders(world, list, ports) : 0;
 }
 
 function fromBucket(

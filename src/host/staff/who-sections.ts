@@ -11,6 +11,7 @@ import type { AnswerOf, ArgsOf, CallName, PlayerQuery } from './operator-calls.t
 
 const KINDS_SHOWN_MAX = 4;
 const PROPS_SHOWN_MAX = 4;
+const ORDERS_SHOWN_MAX = 3;
 /** The list also has entries for ended sessions, which aren't punishments. */
 const PUNISHMENTS: readonly string[] = ['ban', 'mute', 'hold'];
 
@@ -62,6 +63,10 @@ export const sections: readonly Section[] = [
     ofPlayer('guild', 'guilds.of', onlyPlayer, (found) =>
       found === null ? '' : `${found.member.rank} of ${found.guild.name}`,
     ),
+  ),
+  needing(
+    'purchases',
+    ofStaff('purchases', 'purchases.of', (player) => ({ player, before: null }), purchaseWords),
   ),
   ofStaff('bans', 'moderation.list', onlyPlayer, (list, { nowMs }) => {
     const inForce = list.filter(
@@ -152,6 +157,18 @@ function propsOf(items: ItemsView['items']): string | false {
   });
   const more = all.length > PROPS_SHOWN_MAX ? ` and ${grouped(all.length - PROPS_SHOWN_MAX)} more in --json` : '';
   return all.length > 0 && `properties: ${all.slice(0, PROPS_SHOWN_MAX).join(', ')}${more}`;
+}
+
+/** `owes 400 gems; order 12, gems_550 at stripe: refunded (disputed); 3 more in --json`. */
+function purchaseWords({ orders, debts }: AnswerOf<'purchases.of'>): string {
+  const newest = orders.slice(0, ORDERS_SHOWN_MAX).map(({ order, product, store, state, reason }) => {
+    return `order ${order}, ${product} at ${store}: ${state}${reason === null ? '' : ` (${reason})`}`;
+  });
+  return listed([
+    debts.length > 0 && `owes ${debts.map(({ kind, count: owed }) => `${grouped(owed)} ${kind}`).join(', ')}`,
+    ...newest,
+    orders.length > newest.length && `${orders.length - newest.length} more in --json`,
+  ]);
 }
 
 function hasGoods(letter: { gold: number; items: readonly unknown[]; stacks?: readonly unknown[] }): boolean {

@@ -139,7 +139,9 @@ function numberedCall(stage: Stage, plan: GroupCall, args: unknown, event = 0): 
   const id = { session: OUTSIDE_SESSION - event, number: event > 0 ? 1 : (numbers.get(stage) ?? 0) + 1 };
   if (event === 0) numbers.set(stage, id.number);
   const head = { ...OF_A_SERVICE, ...id, sessionExpiresAtMs: SERVICE_SESSION_END_MS, answeredBelow: 1 };
-  return stage.newCall(plan, encodeCommand({ ...head, call: plan.name, args: encodeWith(plan.args, args) }), id);
+  const call = stage.newCall(plan, encodeCommand({ ...head, call: plan.name, args: encodeWith(plan.args, args) }), id);
+  // A repeated webhook gets its first answer, which is older than the calls in between.
+  return event > 0 ? { ...call, notBefore: 0 } : call;
 }
 
 export interface OutsideCall {

@@ -44,7 +44,7 @@ export function beginOrder(
   const outlet = shop.outlets.get(store);
   const listed = outlet?.byProduct.get(product);
   if (listed === undefined) return reject('not-sold-there');
-  if (till.restrictionOf(player) === 'may-not-give') return guestRefusal();
+  if (till.isCallerBound()) return guestRefusal();
   const recent = orders.by('begun', player).filter(({ begunAtMs }) => begunAtMs > now - HOUR_MS);
   if (recent.length >= OPEN_ORDERS_MAX) return reject('too-many-orders');
   const key = sealKey(desk);
@@ -115,7 +115,7 @@ export function redeemReceipt(
   { store, receipt }: { readonly store: string; readonly receipt: string },
 ): Rejection<'link-first' | 'too-many-receipts'> | undefined {
   const { redeeming, till, player, now } = desk;
-  if (till.restrictionOf(player) === 'may-not-give') return guestRefusal();
+  if (till.isCallerBound()) return guestRefusal();
   const count = (redeeming.get(player)?.count ?? 0) + 1;
   if (count > REDEEMING_MAX) return reject('too-many-receipts');
   redeeming.put({ player, count, endsAtMs: now + OPENING_MS_MAX });

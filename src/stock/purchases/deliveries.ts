@@ -46,7 +46,7 @@ function deliver(desk: InShop, known: Order, player: number): string | undefined
   const { product, goods } =
     known.product === '' ? (shop.outlets.get(known.store)?.bySku.get(known.sku) ?? known) : known;
   if (product === '') return 'unknown-product';
-  if (till.restrictionOf(player) === 'goods-held') return 'goods-held';
+  if (till.isHeld(player)) return 'goods-held';
   const quantity = known.wanted - known.given;
   const owed = (kind: string): number => debts.get({ player, kind })?.count ?? 0;
   const bought = times(goods, quantity);

@@ -17,6 +17,11 @@ export const GIVEN_COUNT_MAX: number = GOLD_MAX / QUANTITY_MAX;
 /** Each product's name is part of the world's description, which clients load. */
 const PRODUCTS_MAX = 1_000;
 const STORES_MAX = 8;
+/** A store's name also names its webhook among the calls, and its listing in a product. */
+const TAKEN =
+  'gives begin redeem collect mine owed begun redeemed find of unclaimed revenue check recover reread assign forgive pretend'.split(
+    ' ',
+  );
 
 /** The goods of one product. A product without goods only sends the events `paid` and `refunded`. */
 export interface Gives {
@@ -119,9 +124,9 @@ interface GivenProduct {
 }
 
 function outletOf(name: string, given: unknown, products: readonly GivenProduct[]): Outlet {
-  if (!/^[a-z][a-zA-Z0-9]*$/.test(name) || name.length > STORE_NAME_MAX || name === 'gives')
+  if (!/^[a-z][a-zA-Z0-9]*$/.test(name) || name.length > STORE_NAME_MAX || (TAKEN.includes(name) && given !== NO_STORE))
     throw new InvalidInputError(
-      `"${name}" can't name a store: use up to ${STORE_NAME_MAX} letters and digits, as in stripe`,
+      `"${name}" can't name a store: use up to ${STORE_NAME_MAX} letters and digits, and no call's name`,
     );
   if (!isStore(given))
     throw new InvalidInputError(`stores.${name} is no store: make it with a function such as stripeStore()`);

@@ -11,7 +11,10 @@ import { GIVEN_KINDS_MAX, PRODUCT_NAME_MAX, type Shop, STORE_NAME_MAX } from './
 import { address, currency, language, page, pretendStore, receipt, sku, storeId } from './store-effects.ts';
 import { till } from './till.ts';
 
-export const [SECOND_MS, MINUTE_MS, HOUR_MS, DAY_MS] = [1_000, 60_000, 3_600_000, 86_400_000];
+export const SECOND_MS = 1_000;
+export const MINUTE_MS = 60_000;
+export const HOUR_MS = 3_600_000;
+export const DAY_MS = 86_400_000;
 /** An order remembers this many of its numbered items, which a refund takes first. */
 export const REMEMBERED_ITEMS_MAX = 64;
 

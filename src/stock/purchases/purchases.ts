@@ -12,7 +12,7 @@ import type { Event } from '../../authoring/core/push.ts';
 import { withFinished } from '../../authoring/effects/effect-rules.ts';
 import { call, feature, t } from '../../authoring/index.ts';
 import { catalogueIn } from '../../authoring/options/world-options.ts';
-import type { Call, FeatureOffer } from '../../wire/calls/offer.ts';
+import type { Call, FeatureOffer, Offering } from '../../wire/calls/offer.ts';
 import { buyerFound, buyers, shopOpened } from './buyers.ts';
 import {
   beginOrder,
@@ -53,6 +53,9 @@ type Commands<Product, Store> = Omit<Offer['commands'], 'begin' | 'redeem'> & {
   readonly begin: Taking<'begin', { product: Product; store: Store; language?: string | null }>;
   readonly redeem: Taking<'redeem', { store: Store; receipt: string }>;
 };
+
+/** Staff commands take the types of their calls from it. */
+export type PurchasesOffering = Offering<Offer>;
 
 /** The value of the event `paid`. */
 export interface PaidOrder<Product extends string = string, Store extends string = string> {

@@ -13,7 +13,7 @@ import { followList, question } from './store-questions.ts';
 
 /** A list has a player's newest orders, up to this many. */
 export const LISTED_ORDERS_MAX = 50;
-/** A player can owe each kind of a catalogue. */
+/** A player who owes more kinds still pays them all. */
 export const LISTED_DEBTS_MAX = 200;
 export const LISTED_DAYS_MAX = 1_000;
 

@@ -107,7 +107,9 @@ function rowFor(
 function playerFor({ shop }: InShop, order: Order, asked: Asked, answer: StoreAnswer): number | null {
   const { claimant, isByStaff } = asked;
   if (claimant === null || isByStaff) return order.player ?? (answer.tag === null ? claimant : null);
-  if (shop.outlets.get(order.store)?.store.hasSecretReceipts !== true) return order.player;
+  // A store may also find the order by an ID that isn't secret.
+  const isSecret = shop.outlets.get(order.store)?.store.hasSecretReceipts === true;
+  if (!isSecret || asked.receipt !== (answer.receipt ?? answer.id)) return order.player;
   // A restore has taken the buyer's account back. Their receipt proves the new one.
   if (order.reason === 'not-open') return claimant;
   // An earlier program, or this world before a restore, may have delivered a finished order.

@@ -58,7 +58,8 @@ const answered = {
   tag: t.text(64).kept.optional,
   sku,
   quantity: t.int(1, QUANTITY_MAX).default(1),
-  account: t.text(255).kept.optional,
+  /** It names a person at the store, so the list of lost work must hide it. */
+  account: t.text(255).kept.withheld.optional,
   price: t.object({ amount: t.int, currency }).optional,
   refundedAmount: t.int.default(0),
   refundedQuantity: t.int.default(0),

@@ -2,7 +2,8 @@
 //
 // `holdings` would refuse to take goods under a hold, and a chargeback often arrives during one.
 import type { Capability, CallUnderWay } from '../../authoring/core/capability.ts';
-import type { Restriction } from '../../wire/economy/restriction-calls.ts';
+import { isBoundSession } from '../../wire/calls/command.ts';
+import { commandIn } from '../../world/ledger/booked.ts';
 import { ItemLedger } from '../../world/ledger/item-ledger.ts';
 import type { Ledger } from '../../world/ledger/ledger.ts';
 import { lostNumbers } from '../../world/rewinds/lost-numbers.ts';
@@ -11,7 +12,9 @@ import { type Amount, GOLD } from './purchase-options.ts';
 export type NoRoom = 'not-open' | 'unknown-kind' | 'bag-full' | 'too-many-items' | 'too-much-gold';
 
 export interface Till {
-  restrictionOf(player: number): Restriction | undefined;
+  isHeld(player: number): boolean;
+  /** Returns whether the caller is a guest, or has just used a code of support. It needs nothing from their shard. */
+  isCallerBound(): boolean;
   /** Returns how many numbers a restored world must skip. */
   lostNumbers(): number;
   /** Creates all the goods, and returns the IDs of the numbered items. After a refusal, nothing has changed. */
@@ -33,7 +36,8 @@ function tillOf(ledger: Ledger, call: CallUnderWay): Till {
   const items = ledger instanceof ItemLedger ? ledger : undefined;
   const isStack = ({ kind }: Amount): boolean => items?.catalogue.isStack(kind) === true;
   return {
-    restrictionOf: (player) => call.restrictionOf(player),
+    isHeld: (player) => call.restrictionOf(player) === 'goods-held',
+    isCallerBound: () => isBoundSession(commandIn(call.entry).session),
     lostNumbers: () => lostNumbers(call.here),
     give(player, goods) {
       const holder = ledger.holder(player);

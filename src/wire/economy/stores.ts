@@ -127,7 +127,7 @@ export interface Store<Listing = unknown> {
   readonly packages?: readonly string[];
   /** Names the entry of `logIns` that a buyer must have linked, such as `steam`. */
   readonly logIn?: string;
-  /** Nobody can guess a receipt. So an order without a tag goes to the first player who redeems it. */
+  /** Nobody can guess an order's `receipt`. So an order without a tag goes to the first player who brings that. */
   readonly hasSecretReceipts?: boolean;
   /** Returns the store's name for a product. It runs while the world file loads, and throws for a wrong listing. */
   skuOf(listing: Listing): string;

@@ -1,6 +1,8 @@
 // Players buy for real money, and each store's answer decides what they get.
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { world } from 'bluemarble';
+import { purchases } from 'bluemarble/stock';
 import { type SimulateOptions, simulate } from 'bluemarble/test';
 import { shopWorld } from '../../support/shop-world.ts';
 import { WITH_KEY } from '../../support/test-store.ts';
@@ -204,12 +206,14 @@ test('an order without a tag goes to the first player with its secret receipt, a
   const promo = stores.app.sell('gems');
   assert.deepEqual([await redeem(ann, promo), await redeem(bob, promo)], ['paid', 'not-yours']);
   assert.equal(await redeem(bob, stores.web.sell('gems'), 'web'), 'ask-support');
+  const byId = stores.app.sell('gems', { receipt: 'its-secret-token' });
+  assert.equal(await redeem(bob, byId), 'ask-support');
   const consumed = stores.app.sell('gems', { isFinished: true });
   assert.equal(await redeem(bob, consumed), 'ask-support');
   stores.web.sell('a mug of the studio');
   await game.pass('20 min');
   const unclaimed = (await game.call('purchases.unclaimed').orThrow()) as readonly { order: number }[];
-  assert.deepEqual([unclaimed.length, await gems(bob)], [2, 0]);
+  assert.deepEqual([unclaimed.length, await gems(bob)], [3, 0]);
   const order = unclaimed[0]?.order;
   for (const _twice of [1, 2]) await game.call('purchases.assign', { order, player: bob.session.player }).orThrow();
   await game.pass('1 s');
@@ -310,4 +314,22 @@ test('without keys, the pretend store pays, refunds and disputes, and it never t
   const real = await openShop();
   const begun = await real.begin(real.ann, 'gems');
   assert.equal(reasonOf(await real.game.call('purchases.pretend', { order: begun.order, news: 'pay' })), 'not-pretend');
+});
+
+test('a running world can begin to sell, and a divided world then behaves like a whole one', async () => {
+  const selling = world({}, { stock: [purchases({ products: { purse: { gives: { gold: 100 } } } })] });
+  const before = await simulate(world({}, { stock: [] }), { shards: 2 });
+  for (const game of [await before.publish(selling), await simulate(selling, { twin: true })]) {
+    const ann = await game.player('ann');
+    const { order } = await ann.purchases.begin({ product: 'purse', store: 'pretend' }).orThrow();
+    for (const [news, gold] of [
+      ['pay', 100],
+      ['refund', 0],
+    ] as const) {
+      await game.pass('2 s');
+      await game.call('purchases.pretend', { order, news }).orThrow();
+      await game.pass('2 s');
+      assert.equal((await ann.holdings.mine().orThrow()).gold, gold);
+    }
+  }
 });
