@@ -97,6 +97,17 @@ for (const archive of [undefined, 'sqlite:']) {
   });
 }
 
+test('a real world leaves sandbox orders out of its revenue, and says so', async (t) => {
+  const { world } = await worldOf(t);
+  const row = { store: 'apple', product: 'gems', currency: 'EUR', amount: 499, paidAtMs: TODAY * DAY_MS };
+  const facts = ['false', 'true'].map((isSandbox, key) => ({ of: 'purchases.orders', key, row: { ...row, isSandbox } }));
+  writeEconomyFile(world, [{ ...made(1, 0, 1), facts }]);
+  const question = { chart: 'revenue', days: 7, earnersDay: null, rule: null } as const;
+  const chart = await readChart(question, { world, clock, showsPlayers: false, countMs: Infinity });
+  assert.deepEqual(chart.chart === 'revenue' && chart.sales.map(({ orders, paid }) => [orders, paid]), [[1, 499]]);
+  assert.deepEqual(chart.notes, ['Sandbox orders are left out: 1.']);
+});
+
 test('a supervisor lets the sums catch up by itself, but only on an idle machine', async (t) => {
   const { world } = await worldOf(t);
   writeEconomyFile(world, [made(1, 3, 100)]);
