@@ -14,14 +14,14 @@ import type { Archive, EngineAnswer } from '../../runtime/ports.ts';
 import type { DailySums, PlayerDay, SumsSpan } from '../../wire/staff/daily-sums.ts';
 import { findWorld, type World } from '../core/world-folder.ts';
 import { LostHistory } from './lost-history.ts';
-import { Projector } from './projector.ts';
+import { type LogProgress, Projector } from './projector.ts';
 import { otherHistoryIn, readersOf } from './rebuild.ts';
 
 /** A page must open within a second, also while the sums are far behind. */
 export const COUNT_MS_MAX = 300;
 /** Until a gap is this old, another node may still supply its lines. Those of other machines must be fetched first. */
 const GAP_MS = { oneMachine: 30_000, several: 600_000 };
-/** An archive that works is never further behind than this. */
+/** Sums that keep up are never further behind than this. */
 const LAG_MS_MAX = 10_000;
 /** One thread runs at a time. Further questions are refused. */
 const WAITING_MAX = 16;
@@ -49,8 +49,12 @@ export async function askSums(folder: string, question: SumsQuestion): Promise<E
 export async function readDailySums(world: World, question: SumsQuestion): Promise<EngineAnswer<DailySums>> {
   const address = world.topology.engines?.archive;
   const named = { folder: world.folder, world: world.topology.world, stock: world.own?.stock };
-  const endMs = systemClock.monotonicMs() + question.countMs;
-  const hasTime = (): boolean => systemClock.monotonicMs() < endMs;
+  let beganMs: number | undefined;
+  // The time runs from the first step, or a busy machine would spend it all on opening the database.
+  const hasTime = (): boolean => {
+    const nowMs = systemClock.monotonicMs();
+    return nowMs - (beganMs ??= nowMs) < question.countMs;
+  };
   const own = (): Promise<EngineAnswer<DailySums>> =>
     withArchive(openOwnSums(named), question, async (sums) =>
       address === undefined ? fillOwnSums(sums, world, hasTime) : { kind: 'done', value: [] },
@@ -117,9 +121,7 @@ async function sumOlder(archive: Archive, world: World, hasTime: () => boolean):
   }
   const readers = groupReadersOf(world);
   const round = await new Projector({ archive, readers, isOurs: () => false, mayPassGap: () => false }).round();
-  if (round.kind !== 'done') return round;
-  const lateMs = systemClock.wallMs() - LAG_MS_MAX;
-  return { kind: 'done', value: round.value.filter(({ nextAtMs = Infinity }) => nextAtMs < lateMs).map(logOf) };
+  return lateLogsIn(round);
 }
 
 async function fillOwnSums(archive: Archive, world: World, hasTime: () => boolean): Promise<EngineAnswer<string[]>> {
@@ -140,8 +142,7 @@ async function fillOwnSums(archive: Archive, world: World, hasTime: () => boolea
     isOurs: hasTime,
     mayPassGap: () => systemClock.wallMs() - nextAtMs >= GAP_MS[world.here === undefined ? 'oneMachine' : 'several'],
   }).round();
-  if (round.kind !== 'done') return round;
-  return { kind: 'done', value: round.value.filter(({ isBehind }) => isBehind).map(logOf) };
+  return lateLogsIn(round);
 }
 
 /** Only groups hold gold and orders. */
@@ -153,8 +154,12 @@ function groupReadersOf(world: World): readonly Pick<AuditLogReader, 'logs' | 'a
   }));
 }
 
-function logOf({ log }: { readonly log: string }): string {
-  return log;
+/** A busy log always has a few newer lines. */
+function lateLogsIn(round: EngineAnswer<readonly LogProgress[]>): EngineAnswer<string[]> {
+  if (round.kind !== 'done') return round;
+  const lateMs = systemClock.wallMs() - LAG_MS_MAX;
+  const late = round.value.filter(({ nextAtMs = Infinity }) => nextAtMs < lateMs);
+  return { kind: 'done', value: late.map(({ log }) => log) };
 }
 
 workInThread(import.meta.url, async (given, say) => {

@@ -58,12 +58,12 @@ test('a world without an archive keeps its supply through a trim, although nobod
   assert.deepEqual([days.at(-1)?.supply, notes], [123, []]);
 });
 
-test('a question without time for counting says that it is behind, and the next one goes on', async (t) => {
+test('a question without time for counting says that it is behind, and any time gives the next one a step', async (t) => {
   const { world } = await worldOf(t);
   writeEconomyFile(world, [made(1, 3, 100)]);
   const behind = async (countMs: number) =>
     valueOf(await readDailySums(world, { span: NO_DAYS, countMs })).logs.map(({ isBehind }) => isBehind);
-  assert.deepEqual([await behind(0), await behind(Infinity)], [[true], [false]]);
+  assert.deepEqual([await behind(0), await behind(Number.MIN_VALUE)], [[true], [false]]);
 });
 
 test('a chart of a stopped world shows no supply after a gap, and says why', async (t) => {
@@ -100,7 +100,11 @@ for (const archive of [undefined, 'sqlite:']) {
 test('a real world leaves sandbox orders out of its revenue, and says so', async (t) => {
   const { world } = await worldOf(t);
   const row = { store: 'apple', product: 'gems', currency: 'EUR', amount: 499, paidAtMs: TODAY * DAY_MS };
-  const facts = ['false', 'true'].map((isSandbox, key) => ({ of: 'purchases.orders', key, row: { ...row, isSandbox } }));
+  const facts = ['false', 'true'].map((isSandbox, key) => ({
+    of: 'purchases.orders',
+    key,
+    row: { ...row, isSandbox },
+  }));
   writeEconomyFile(world, [{ ...made(1, 0, 1), facts }]);
   const question = { chart: 'revenue', days: 7, earnersDay: null, rule: null } as const;
   const chart = await readChart(question, { world, clock, showsPlayers: false, countMs: Infinity });
