@@ -1,26 +1,25 @@
 // How long the economy's page takes with many moves: 90 days, 100,000 players and 40 rules, each move with the mint.
 //
-// It measures all that a supervisor does for the page, with the start of its thread. Processor time leaves PostgreSQL's out.
+// It runs `world charts`, which does a supervisor's work for the page, and also starts a process. The processor time
+// leaves PostgreSQL's own out.
 import fs from 'node:fs';
 import os from 'node:os';
 import { join } from 'node:path';
-import { systemClock as clock } from '../src/adapters/node/clock.ts';
-import type { Terminal } from '../src/adapters/node/terminal.ts';
 import { postgres } from '../src/adapters/servers/postgres.ts';
 import { Random } from '../src/base/random.ts';
-import { fillArchive } from '../src/host/archive/command.ts';
-import { readChart } from '../src/host/charts/chart-reader.ts';
 import type { World } from '../src/host/core/world-folder.ts';
 import { seedTopology } from '../src/services/topology/topology.ts';
 import { DAY_MS } from '../src/wire/accounts/attendance-calls.ts';
+import type { EconomyChart } from '../src/wire/staff/charts.ts';
 import { saveChartedWorld, writeEconomyFile } from '../test/support/charted-folder.ts';
 import { freeBasePort } from '../test/support/free-base-port.ts';
-import { mustEqual } from './proof.ts';
+import { runCommand } from '../test/support/program.ts';
+import { endedChildrenMs } from './processes.ts';
+import { mustEqual, prove } from './proof.ts';
 import { spread, table } from './spread.ts';
 
 const [DAYS, PLAYERS, RULES] = [90, 100_000, 40];
 const MOVES_A_FILE = 250_000;
-const QUIET = { print() {}, note() {} } as unknown as Terminal;
 
 /** `words` may have the millions of moves, and the kinds of archive to measure. */
 export async function benchCharts(rounds: number, words: readonly string[]): Promise<void> {
@@ -75,30 +74,28 @@ function writeMoves(world: World, count: number): number {
   return supply;
 }
 
-async function measure(world: World, supply: number, rounds: number): Promise<Record<string, string>> {
-  const earnersDay = Math.floor(Date.now() / DAY_MS) - 1;
-  const question = { chart: 'economy', days: DAYS, earnersDay, rule: null } as const;
-  const setting = { world, clock, showsPlayers: true };
-  const [, fillMs] = await timed(async () => {
-    if (world.topology.engines === undefined) await readChart(question, { ...setting, countMs: Infinity });
-    else await fillArchive({ folder: world.folder, address: undefined, isRebuilt: false, isJson: false }, QUIET);
-  });
-  const pages: (readonly [number, number])[] = [];
-  const open = async (): Promise<void> => {
-    const chart = await readChart(question, setting);
-    mustEqual('the supply', chart.chart === 'economy' && chart.days.at(-1)?.supply, supply);
-  };
-  for (let round = 0; round < rounds; round++) pages.push(await timed(open));
+async function measure({ folder, topology }: World, supply: number, rounds: number): Promise<Record<string, string>> {
+  const chart = ['world', 'charts', '--days', String(DAYS), '--earners-on', '1d ago', '--json', '--data', folder];
+  const first = await timed(topology.engines?.archive === undefined ? chart : ['world', 'archive', '--data', folder]);
+  const pages: Timed[] = [];
+  for (let round = 0; round < rounds; round++) pages.push(await timed(chart));
+  for (const { out } of pages) mustEqual('the supply', (JSON.parse(out) as EconomyChart).days.at(-1)?.supply, supply);
   return {
-    'first count, processor s': (fillMs / 1_000).toFixed(1),
-    'page, ms': spread(pages.map(([wallMs]) => wallMs)),
-    'page, processor ms': spread(pages.map(([, processorMs]) => processorMs)),
+    'first count, processor s': (first.processorMs / 1_000).toFixed(1),
+    'chart, ms': spread(pages.map(({ wallMs }) => wallMs)),
+    'chart, processor ms': spread(pages.map(({ processorMs }) => processorMs)),
   };
 }
 
-async function timed(work: () => Promise<void>): Promise<readonly [wallMs: number, processorMs: number]> {
-  const [beganMs, before] = [performance.now(), process.cpuUsage()];
-  await work();
-  const { user, system } = process.cpuUsage(before);
-  return [performance.now() - beganMs, (user + system) / 1_000];
+interface Timed {
+  readonly out: string;
+  readonly wallMs: number;
+  readonly processorMs: number;
+}
+
+async function timed(words: readonly string[]): Promise<Timed> {
+  const [beganMs, beforeMs] = [performance.now(), endedChildrenMs()];
+  const { code, out, err } = await runCommand(words);
+  prove(code === 0, `\`bluemarble ${words.join(' ')}\` ended with ${code}: ${err}`);
+  return { out, wallMs: performance.now() - beganMs, processorMs: endedChildrenMs() - beforeMs };
 }
