@@ -47,13 +47,14 @@ export function planning(settings: readonly ListedSetting[], list: Realms): Titl
 
 export function endingEntry(entry: ListedEntry): TitledAction {
   const isRunning = entry.state === 'running';
+  const title = `${isRunning ? 'End' : 'Cancel'} ${entry.title || `entry ${entry.entry}`}`;
   return {
     name: `end entry ${entry.entry}`,
-    title: `${isRunning ? 'End' : 'Cancel'} ${entry.title || `entry ${entry.entry}`}`,
+    title,
     verb: isRunning ? 'End now' : 'Cancel entry',
     isDanger: true,
     toCall: () => ({ call: END_ENTRY, args: { entry: entry.entry } }),
-    says,
+    says: (call, tried) => [title, ...says(call, tried).slice(1)],
   };
 }
 
@@ -78,8 +79,7 @@ export function presentText({ present }: ListedSetting): string {
 
 function says(call: Call, tried: Preview | undefined): readonly string[] {
   const told = tried?.outcome.kind === 'done' ? (tried.outcome.value as Pick<Planned, 'sentences'>).sentences : [];
-  const [deed = callSentence(call, String, Date.now()), ...details] = told;
-  return [deed.replace(/\.$/, ''), ...details];
+  return [callSentence(call, String, Date.now()), ...told];
 }
 
 function planOf(settings: readonly ListedSetting[], typed: Values): object {

@@ -1,5 +1,6 @@
 // Shows each realm's clock, and which of its logs have the calendar's latest change.
 import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
 import { CALENDAR_REACH, type LogReach, SET_TIME_ZONE, type SettingsList } from '../../wire/settings/calendar-calls.ts';
 import { ActionButton } from '../kit/action-form.tsx';
 import { Badge, Card, type Column, Note, Table } from '../kit/parts.tsx';
@@ -11,7 +12,12 @@ import { settingZone } from './plan-action.ts';
 type Realm = SettingsList['realms'][number];
 
 export function Reach({ realms }: Pick<SettingsList, 'realms'>): JSX.Element {
-  const reach = useAnswer(() => query<readonly LogReach[]>(CALENDAR_REACH), []);
+  // The former answer stays during a read, but says nothing about the change that was just made.
+  const [checks, setChecks] = useState(0);
+  const reach = useAnswer(() => {
+    setChecks((before) => before + 1);
+    return query<readonly LogReach[]>(CALENDAR_REACH).finally(() => setChecks((before) => before - 1));
+  }, []);
   const again = (
     <button type="button" class="small" onClick={refresh}>
       Check again
@@ -22,11 +28,11 @@ export function Reach({ realms }: Pick<SettingsList, 'realms'>): JSX.Element {
       <Loaded from={reach}>
         {(logs) => (
           <>
-            <Summary logs={logs} />
+            <div role="status" aria-busy={checks > 0}>{checks > 0 ? 'Asking the logs …' : <Summary logs={logs} />}</div>
             <Table
               label="Clocks and logs"
               rows={realms}
-              columns={columnsFor(logs)}
+              columns={columnsFor(checks > 0 ? [] : logs)}
               empty=""
               keyOf={({ name }) => name}
             />
@@ -39,14 +45,12 @@ export function Reach({ realms }: Pick<SettingsList, 'realms'>): JSX.Element {
 
 function Summary({ logs }: { readonly logs: readonly LogReach[] }): JSX.Element {
   const behind = logs.filter(({ hasLatest }) => !hasLatest).map(({ log }) => log);
-  if (behind.length === 0) return <p role="status">The latest change has reached all {count(logs.length, 'log')}.</p>;
+  if (behind.length === 0) return <p>The latest change has reached all {count(logs.length, 'log')}.</p>;
   return (
-    <div role="status">
       <Note tone="warn">
         The latest change hasn't reached {joined(behind)}. Players there have the calendar as it was, until the
         connection is back. You needn't plan it again.
       </Note>
-    </div>
   );
 }
 

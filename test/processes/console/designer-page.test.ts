@@ -139,6 +139,7 @@ async function endDuringCut(page: Page, world: ConsoleWorld, [ann, bao]: readonl
   await untilOffered(bao, { loot: 30, price: 10 });
   await waitUntil('the page says that all logs have it', async () => {
     await page.getByRole('button', { name: 'Check again' }).click();
+    await page.getByText(/^The latest change has/).waitFor();
     return page.getByText(/has reached all \d+ logs/).isVisible();
   });
 }
