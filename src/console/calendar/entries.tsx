@@ -136,7 +136,10 @@ export function PastEntries(): JSX.Element {
             columns={[
               { title: 'Entry', cell: (entry) => <bdi>{titleOf(entry)}</bdi> },
               { title: 'Values', cell: ({ values }) => <Changes values={values} /> },
-              { title: 'When', cell: ({ when }) => <div class="when">{capitalized(when.replace(/^It applies /, ''))}</div> },
+              {
+                title: 'When',
+                cell: ({ when }) => <div class="when">{capitalized(when.replace(/^It applies /, ''))}</div>,
+              },
               { title: 'Planned by', cell: ({ by }) => by },
               { title: 'Outcome', cell: (entry) => <Ending entry={entry} /> },
             ]}

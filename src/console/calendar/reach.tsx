@@ -28,7 +28,9 @@ export function Reach({ realms }: Pick<SettingsList, 'realms'>): JSX.Element {
       <Loaded from={reach}>
         {(logs) => (
           <>
-            <div role="status" aria-busy={checks > 0}>{checks > 0 ? 'Asking the logs …' : <Summary logs={logs} />}</div>
+            <div role="status" aria-busy={checks > 0}>
+              {checks > 0 ? 'Asking the logs …' : <Summary logs={logs} />}
+            </div>
             <Table
               label="Clocks and logs"
               rows={realms}
@@ -47,10 +49,10 @@ function Summary({ logs }: { readonly logs: readonly LogReach[] }): JSX.Element 
   const behind = logs.filter(({ hasLatest }) => !hasLatest).map(({ log }) => log);
   if (behind.length === 0) return <p>The latest change has reached all {count(logs.length, 'log')}.</p>;
   return (
-      <Note tone="warn">
-        The latest change hasn't reached {joined(behind)}. Players there have the calendar as it was, until the
-        connection is back. You needn't plan it again.
-      </Note>
+    <Note tone="warn">
+      The latest change hasn't reached {joined(behind)}. Players there have the calendar as it was, until the connection
+      is back. You needn't plan it again.
+    </Note>
   );
 }
 

@@ -66,7 +66,14 @@ export function changingMaintenance({ text, startsAtMs, expectedEndMs, isOn }: M
       call: 'moderation.startMaintenance',
       args: { text: values['text'], startsAtMs: values['startsAtMs'] ?? null, expectedEndMs: values['endsAtMs'] },
     }),
-    says: (call, tried) => [deedOf(call), ...maintenanceSentences(tried)],
+    says(call, tried) {
+      // A colleague may have opened the world since the page was read. The call then closes it again.
+      const isSame = isOn && doorAfter(tried)?.maintenance?.startsAtMs === startsAtMs;
+      const [who = '', ...end] = maintenanceSentences(tried);
+      return isSame
+        ? ['Change what waiting players read', 'The world stays closed.', ...end]
+        : [deedOf(call), who, ...end];
+    },
   };
 }
 
@@ -126,7 +133,7 @@ function maintenanceSentences(tried: Preview | undefined): readonly string[] {
       : `Only ${count(staffPlayers, 'player')} of the staff can play`;
   const end =
     maintenance.expectedEndMs === null ? [] : [`Players expect the end at ${timeText(maintenance.expectedEndMs)}.`];
-  return [`${staff} ${when}. Everybody else is sent out, and waits.`, ...end];
+  return [`${staff} ${when}. Players are sent out, and wait.`, ...end];
 }
 
 /** Each of the door's commands returns the door after it. */

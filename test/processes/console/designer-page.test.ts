@@ -23,15 +23,38 @@ async function openWorld(t: TestContext): Promise<ConsoleWorld> {
   const [file, folder, port] = [join(studioFolder(t), 'world.ts'), folderOf(t), await freeBasePort()];
   copyFileSync(new URL('../../support/studio/tuned-game.ts', import.meta.url), file);
   const address = `http://127.0.0.1:${await freeBasePort()}`;
-  const world = up(t, folder, '--world', file, '--realms', 'eu,asia', '--wan', '--port', String(port), '--console', address);
-  const { nodes } = await until(world, (view) => allUp(view) && view.realms?.every(({ state }) => state === 'open') === true && view.realms.length === 2);
+  const world = up(
+    t,
+    folder,
+    '--world',
+    file,
+    '--realms',
+    'eu,asia',
+    '--wan',
+    '--port',
+    String(port),
+    '--console',
+    address,
+  );
+  const { nodes } = await until(
+    world,
+    (view) => allUp(view) && view.realms?.every(({ state }) => state === 'open') === true && view.realms.length === 2,
+  );
   const gateway = nodes.find(({ playersAt }) => playersAt !== undefined)?.playersAt ?? assert.fail();
-  return { address: `${address}/`, gateway, browser: await openBrowser(t), command: (...words) => run(folder, ...words) };
+  return {
+    address: `${address}/`,
+    gateway,
+    browser: await openBrowser(t),
+    command: (...words) => run(folder, ...words),
+  };
 }
 
-async function enter(t: TestContext, { gateway }: ConsoleWorld, name: string, realm: string, version: string) {
+async function enter(t: TestContext, { gateway }: ConsoleWorld, realm: string, version: string) {
   const options = { version, deadlineMs: PATIENCE_MS, unavailableMs: PATIENCE_MS };
-  const me = await connect<typeof tunedGame>([gateway], options).enter({ name, password: 'long enough' }, { realm });
+  const me = await connect<typeof tunedGame>([gateway], options).enter(
+    { name: `of-${realm}`, password: 'long enough' },
+    { realm },
+  );
   t.after(() => me.session.close());
   return me;
 }
@@ -40,7 +63,8 @@ type Player = Awaited<ReturnType<typeof enter>>;
 const card = (page: Page, name: string): Locator => page.getByRole('region', { name, exact: true });
 const follow = (page: Page, name: string) => page.getByRole('link', { name, exact: true }).click();
 const sentenceOf = (dialog: Locator): Promise<string> => dialog.locator('.preview').innerText();
-const inDays = (days: number, time: string): string => `${new Date(Date.now() + days * DAY_MS).toJSON().slice(0, 10)}T${time}`;
+const inDays = (days: number, time: string): string =>
+  `${new Date(Date.now() + days * DAY_MS).toJSON().slice(0, 10)}T${time}`;
 
 function untilOffered(me: Player, wanted: { readonly loot: number; readonly price: number }): Promise<unknown> {
   return waitUntil(`the player is offered ${JSON.stringify(wanted)}`, async () => {
@@ -83,7 +107,9 @@ async function planByKeyboard(page: Page, [ann, bao]: readonly [Player, Player])
   await keyboard.type('asia lacks loot\n');
   await dialog.waitFor({ state: 'detached' });
   await Promise.all([untilOffered(bao, { loot: 30, price: 10 }), untilOffered(ann, { loot: 10, price: 10 })]);
-  await card(page, 'Settings').getByText(/3 in asia/).waitFor();
+  await card(page, 'Settings')
+    .getByText(/3 in asia/)
+    .waitFor();
   await tabTo(button);
 }
 
@@ -97,9 +123,13 @@ async function planEvent(page: Page): Promise<void> {
   const entry = card(page, 'Time line').getByRole('listitem').filter({ hasText: MARKUP });
   await entry.waitFor();
   // Tokyo's evening comes nine hours before London's.
-  const lanes = await entry.locator('.lane').evaluateAll((all: { textContent: string; firstChild: { offsetLeft: number } }[]) =>
-    all.toSorted((one, other) => one.firstChild.offsetLeft - other.firstChild.offsetLeft).map(({ textContent }) => textContent),
-  );
+  const lanes = await entry
+    .locator('.lane')
+    .evaluateAll((all: { textContent: string; firstChild: { offsetLeft: number } }[]) =>
+      all
+        .toSorted((one, other) => one.firstChild.offsetLeft - other.firstChild.offsetLeft)
+        .map(({ textContent }) => textContent),
+    );
   assert.deepEqual(lanes, ['asia', 'eu']);
   assert.equal(await page.locator('main img').count(), 0);
 
@@ -116,7 +146,13 @@ async function overrideCell(page: Page, [ann]: readonly [Player, Player]): Promi
   await page.getByText('ware119.price').waitFor();
   await page.getByLabel('Find a cell').fill('MEDKIT');
   await page.keyboard.press('Enter');
-  await confirm(await preview(page, 'Plan tuning.wares.medkit.price', { 'New value': '5', Until: inDays(12, '00:00'), Title: 'Medkit sale' }));
+  await confirm(
+    await preview(page, 'Plan tuning.wares.medkit.price', {
+      'New value': '5',
+      Until: inDays(12, '00:00'),
+      Title: 'Medkit sale',
+    }),
+  );
   await untilOffered(ann, { loot: 10, price: 5 });
   await page.getByText('changed').waitFor();
   await inspect(page, 'calendar-sheet');
@@ -130,7 +166,9 @@ async function endDuringCut(page: Page, world: ConsoleWorld, [ann, bao]: readonl
   await untilOffered(bao, { loot: 30, price: 5 });
   await world.command('fault', 'partition', 'realm:asia', '/', 'rest');
   await confirm(await preview(page, 'End Medkit sale'));
-  await card(page, 'Realms').getByText(/hasn't reached .*asia/).waitFor();
+  await card(page, 'Realms')
+    .getByText(/hasn't reached .*asia/)
+    .waitFor();
   await Promise.all([untilOffered(ann, { loot: 10, price: 10 }), untilOffered(bao, { loot: 30, price: 5 })]);
   await follow(page, 'Past entries');
   await card(page, 'Past entries').getByText('cancelled').waitFor();
@@ -158,7 +196,10 @@ async function keepDoor(page: Page, [ann, bao]: readonly [Player, Player]): Prom
   await confirm(version);
   await waitUntil('the older game is told', () => ann.session.door.refusal === 'client-too-old');
 
-  const closing = await preview(page, 'Start maintenance', { 'What players read': 'We add new lands.', 'Expected length': '1 hour' });
+  const closing = await preview(page, 'Start maintenance', {
+    'What players read': 'We add new lands.',
+    'Expected length': '1 hour',
+  });
   assert.match(await sentenceOf(closing), /^Close the world now[^]*nobody can play from now on/);
   await inspect(page, 'door-preview');
   await confirm(closing);
@@ -174,7 +215,7 @@ async function keepDoor(page: Page, [ann, bao]: readonly [Player, Player]): Prom
 
 test('the pages Calendar and Door change a world with two realms', { skip: withoutBrowser }, async (t) => {
   const world = await openWorld(t);
-  const players = [await enter(t, world, 'ann', 'eu', '1.4'), await enter(t, world, 'bao', 'asia', '1.5')] as const;
+  const players = [await enter(t, world, 'eu', '1.4'), await enter(t, world, 'asia', '1.5')] as const;
   const [dana, omar] = [await signInAs(world, 'dana', 'designer'), await signInAs(world, 'omar', 'operator')];
 
   await t.test("an operator sets a realm's time zone, and a designer has no such button and no door", async () => {
@@ -182,14 +223,23 @@ test('the pages Calendar and Door change a world with two realms', { skip: witho
     await confirm(await preview(omar.page, 'Set the time zone of asia', { 'Time zone': 'Asia/Tokyo' }));
     await card(omar.page, 'Realms').getByText('(Asia/Tokyo)').waitFor();
     const pages = await dana.page.getByRole('navigation', { name: 'Pages' }).getByRole('link').allInnerTexts();
-    assert.deepEqual([pages.includes('Calendar'), pages.includes('Door'), pages.includes('Players')], [true, false, false]);
+    assert.deepEqual(
+      [pages.includes('Calendar'), pages.includes('Door'), pages.includes('Players')],
+      [true, false, false],
+    );
     await dana.page.reload();
   });
-  await t.test("a designer changes one realm's value with the keyboard alone", () => planByKeyboard(dana.page, players));
-  await t.test('an event in local time gets a bar for each realm, and an overlap is refused', () => planEvent(dana.page));
+  await t.test("a designer changes one realm's value with the keyboard alone", () =>
+    planByKeyboard(dana.page, players),
+  );
+  await t.test('an event in local time gets a bar for each realm, and an overlap is refused', () =>
+    planEvent(dana.page),
+  );
   await t.test("a designer finds a sheet's cell, and overrides it for a time", () => overrideCell(dana.page, players));
   await t.test('the page names the logs that a cut keeps from a change', () => endDuringCut(dana.page, world, players));
-  await t.test('an operator announces, requires a version, and closes and opens the world', () => keepDoor(omar.page, players));
+  await t.test('an operator announces, requires a version, and closes and opens the world', () =>
+    keepDoor(omar.page, players),
+  );
   assert.equal(await dana.page.getByRole('button', { name: /time zone/ }).count(), 0);
   assert.deepEqual([...dana.errors, ...omar.errors], []);
 });
