@@ -37,10 +37,16 @@ const NEED_THE_FOLDER: readonly string[] = [ADD_CALLER, RENEW_CALLER, BIND_ACCOU
 
 const calls = desk('calls', {}, (_, visit) => {
   const { role } = visit.person;
+  const offered = offeredCalls(visit);
+  // A world may lack an engine's feature, such as `$calendar`.
+  const isInWorld = (name: string): boolean => {
+    const [feature] = /^\$[\w-]+\./.exec(name) ?? [];
+    return feature === undefined || offered.some((each) => each.name.startsWith(feature));
+  };
   const rights = staffRights
     .filter((right) => roleReaches(role, right.role))
-    .flatMap((right) => right.calls.split(' ').filter((name) => /^[$*-]/.test(name)));
-  return { kind: 'calls', calls: offeredCalls(visit), rights };
+    .flatMap((right) => right.calls.split(' ').filter((name) => /^[$*-]/.test(name) && isInWorld(name)));
+  return { kind: 'calls', calls: offered, rights };
 });
 
 const call = desk(

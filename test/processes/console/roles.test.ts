@@ -1,7 +1,7 @@
 // Every cell of the manual's table of roles, asked through the console by a person of each role.
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
-import { feature, holdings, t as type, table, world as studioWorld } from 'bluemarble';
+import { feature, holdings, settings, t as type, table, world as studioWorld } from 'bluemarble';
 import { staffRights } from '../../../src/services/outside/staff-roles.ts';
 import { characters } from '../../../src/system/characters.ts';
 import { staffRoles } from '../../../src/wire/staff/staff-calls.ts';
@@ -13,7 +13,10 @@ import { StaffedWorld } from '../../support/staffed-world.ts';
 const ABOUT_SERVERS = staffRights.flatMap(({ calls, isAboutServers }) => (isAboutServers ? calls.split(' ') : []));
 const NEED_THE_FOLDER = ['staff.addCaller', 'staff.renewCaller', 'staff.bindAccount'];
 const vault = feature('linearizable', { secrets: table({ id: type.id }) });
-const smith = feature('linearizable', { goods: holdings.with({ kinds: [{ kind: 'axe' }] }) });
+const smith = feature('linearizable', {
+  tuning: settings({ fair: type.flag.default(false) }),
+  goods: holdings.with({ kinds: [{ kind: 'axe' }] }),
+});
 
 /** Returns a browser for each role, in the order of the table. */
 async function staffOf(t: TestContext, own: readonly Feature[]): Promise<readonly ConsoleBrowser[]> {
@@ -29,7 +32,7 @@ test('the console follows the table of roles', async (t) => {
   const plain = await staffOf(t, studioWorld({ vault }));
   const withOptions = await staffOf(t, studioWorld({ smith }, { stock: [], characters: 2 }));
   const staffFor = (name: string) =>
-    name.startsWith(`${characters.name}.`) || name === 'holdings.bags' ? withOptions : plain;
+    [characters.name, '$calendar', 'holdings.bags'].some((start) => name.startsWith(start)) ? withOptions : plain;
 
   await t.test("each role's forms are those of the table", async () => {
     for (const [at, role] of staffRoles.entries()) {
