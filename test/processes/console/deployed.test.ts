@@ -62,7 +62,8 @@ function settingsOf(proxy: 'caddy' | 'nginx', staffed: StaffedWorld, port: numbe
     const sites = caddySite(project, GAME)
       .replace(`\n${GAME} {`, `\nhttp://${GAME}:${port + 2} {`)
       .replace(`\n${STAFF} {`, `\nhttps://${STAFF}:${port} {\ntls ${files}.crt ${files}.key`);
-    return `{\nadmin off\nauto_https off\ndefault_bind 127.0.0.1\nhttps_port ${port}\n}\n${sites}`;
+    // HTTP/3 would need the UDP port by which tests reserve this one.
+    return `{\nservers {\nprotocols h1 h2\n}\nadmin off\nauto_https off\ndefault_bind 127.0.0.1\nhttps_port ${port}\n}\n${sites}`;
   }
   const sites = nginxSite(project, GAME)
     .replaceAll('listen [::]:443 ssl;', '')

@@ -15,6 +15,9 @@ export default world({}, { stock: [], newPlayers: { gold: 10, items: [] } });`;
 /** The machines take these nodes in turn. */
 const ORDER = ['west', 'global-1', 'global-3', 'east', 'global-2', 'spare'];
 
+/** They stay within the daily limit of support. */
+const CLICKS_MAX = 100;
+
 function reshape(small: Topology): Topology {
   return { ...small, nodes: small.nodes.toSorted((a, b) => ORDER.indexOf(a.name) - ORDER.indexOf(b.name)) };
 }
@@ -49,7 +52,7 @@ test('a console on one of three machines', { skip: whyNoLoopbackMachines }, asyn
         const answer = await mara.ask({
           kind: 'call',
           call: 'holdings.give',
-          args: { player, gold: 100 },
+          args: { player, gold: 1 },
           why: id,
           id,
         });
@@ -62,7 +65,7 @@ test('a console on one of three machines', { skip: whyNoLoopbackMachines }, asyn
       const failing = order(world, { kind: 'kill', nodes: [node] }).then(() => (hasFailed = true));
       // The clicks go on until the node is dead, so that some are under way when it dies.
       const ids: string[] = [];
-      for (let isLast = false; !isLast && ids.length < 4;) {
+      for (let isLast = false; !isLast && ids.length < CLICKS_MAX;) {
         isLast = hasFailed;
         const id = `${node}-${ids.length}`;
         const [one, other] = await Promise.all([click(id), click(id)]);
@@ -71,10 +74,13 @@ test('a console on one of three machines', { skip: whyNoLoopbackMachines }, asyn
         clicked.push(id);
       }
       await failing;
+      const { nodes } = await until(world, (view) => !allUp(view));
+      const stopped = nodes.filter(({ condition }) => condition !== 'up').map(({ name }) => name);
+      await order(world, { kind: 'restart', nodes: stopped });
       await until(world, allUp);
     }
     const held = await mara.call({ call: 'holdings.of', args: { player } });
-    assert.equal(held.kind === 'done' && (held.value as { gold: number }).gold, 10 + 100 * clicked.length);
+    assert.equal(held.kind === 'done' && (held.value as { gold: number }).gold, 10 + clicked.length);
   });
 
   await t.test('the history is whole, and names the person', async () => {
