@@ -224,10 +224,13 @@ function restrictImports(
   { files = filesOf([room]), more = [] as readonly object[] } = {},
 ): OxlintOverride {
   const others = ROOMS.filter((other) => ![room, ...(MAY_IMPORT[room] ?? [])].includes(other));
+  // A folder may be the namesake of a room, as `host/console` is. Only a path that leaves this room then means that one.
+  const leaving = files[0] === filesOf([room])[0] ? '\\.\\./' : '(?:\\.\\./){2,}';
+  const paths = others.map((other) => (FOLDER_ORDER[room]?.includes(other) === true ? leaving : '[./]+/') + other);
   const patterns: object[] = [
     ...more,
     {
-      regex: `^[./]+/(?:(?:${others.join('|')})/|index\\.ts$)`,
+      regex: `^(?:(?:${paths.join('|')})/|[./]+/index\\.ts$)`,
       message: `${room} may not know it: move what is shared down, or hand it in.`,
     },
   ];

@@ -101,14 +101,11 @@ export function withLinkOptions(command: Command, condition: string = ''): Comma
 
 /** `script` is the CLI's own: every node is one of its commands. */
 export function upCommand(program: Command, script: string): void {
-  const up = withBackupOptions(withData(program.command('up')))
+  const up = withConsoleOptions(withBackupOptions(withData(program.command('up'))))
     .summary('start a world')
     .description('Starts a new world, or the one in the folder, and shows its state until Ctrl-C.')
     .option('--page <folder>', "serve your game's web page from this folder, on --port minus 10", folder)
     .option('--kill-button', "with --page: let the page kill a region's primary, or cut a realm off")
-    .option('--console <address>', "serve the staff's console, which they open here: https://staff.example.com")
-    .option('--console-listen <host:port>', 'where it listens (default: on loopback, at --port minus 9)')
-    .option('--staging', 'with --console: show staff that this world has no real players', false)
     .option('--bots <file>', 'run this program of yours while the world runs, as `bluemarble run` does', folder)
     .option('--players <n>', 'simulated players who walk and trade', wholeNumber(0, PLAYERS_MAX), 0)
     .option('--for <span>', 'stop after this time and print a report: 30s, 5m', duration)
@@ -222,6 +219,13 @@ async function start(options: UpOptions, script: string): Promise<void> {
   const filled = await fillFolder({ ...from, revertsAccess: options.revertAccess, start: { ...run, tryPage } }, ports);
   if (isDryRun) process.exitCode = await dryRun(settings, ports);
   else process.exitCode = await besidePage(options, (servePage) => runFilled({ ...run, servePage }, filled, ports));
+}
+
+function withConsoleOptions(up: Command): Command {
+  return up
+    .option('--console <address>', "serve the staff's console, which they open here: https://staff.example.com")
+    .option('--console-listen <host:port>', 'where it listens (default: on loopback, at --port minus 9)')
+    .option('--staging', 'with --console: show staff that this world has no real players', false);
 }
 
 async function consolePlanOf(options: UpOptions): Promise<ConsolePlan | undefined> {

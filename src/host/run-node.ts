@@ -91,8 +91,7 @@ export async function startNode(options: NodeOptions, parent: ParentLink | undef
     peers,
     incarnations,
     secrets: openSecrets(proofs.key),
-    ...outsidePorts(),
-    askSupervisor: folders.isSupervised ? (question) => answerOfSupervisor(worldFolder, question) : undefined,
+    ...outsidePorts(folders.isSupervised ? worldFolder : undefined),
     machine: machineOf(options, proofs),
     ...foldersOf({ folder: options.data, topology, logger }, plan, history),
     ...(await enginesOf({ topology, stock: setupOf(code.features)?.stock }, options, logger)),
@@ -185,9 +184,13 @@ function isSupervisedIn(worldFolder: string, parent: ParentLink | undefined): bo
   return parent !== undefined && hasFile(pathIn(worldFolder, WORLD_FILE));
 }
 
-/** Opens the ports by which a node calls other companies' services. */
-function outsidePorts(): Pick<NodePorts, 'effects' | 'issuers'> {
-  return { effects: openEffectHost(), issuers: openIssuers({ clock: systemClock }) };
+/** Opens the ports by which a node calls other companies' services, and the supervisor of `folder`. */
+function outsidePorts(folder: string | undefined): Pick<NodePorts, 'effects' | 'issuers' | 'askSupervisor'> {
+  return {
+    effects: openEffectHost(),
+    issuers: openIssuers({ clock: systemClock }),
+    askSupervisor: folder === undefined ? undefined : (question) => answerOfSupervisor(folder, question),
+  };
 }
 
 function startAuditUpkeep(options: NodeOptions, node: WorldNode, ports: NodePorts, files: AuditHistoryFiles): void {
