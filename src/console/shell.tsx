@@ -82,7 +82,7 @@ function Side({ listed, path, onSkip }: SideProps): JSX.Element {
       </button>
       <div class="brand">
         <p>
-          <b>{world().name}</b> <small>Staff console</small>
+          <b>Staff console</b> <small>{world().name}</small>
         </p>
       </div>
       <nav aria-label="Pages">

@@ -68,7 +68,7 @@ function OwnButton({ title, label, look, children, ...action }: ButtonProps): JS
         type="button"
         class={`${look ?? ''} ${action.isDanger ? 'danger' : ''}`}
         aria-haspopup="dialog"
-        aria-label={look === 'small' ? title : undefined}
+        aria-label={look === 'small' ? nameWith(label ?? action.verb, title) : undefined}
         onClick={() => (notice.set(undefined), setOpen(true))}
       >
         {label ?? action.verb}
@@ -290,6 +290,11 @@ function Buttons({ action: { verb, isDanger }, plan, isSending, onCancel }: Butt
       )}
     </div>
   );
+}
+
+/** People who steer by voice say the text that they see, so a button's name must have it. */
+function nameWith(text: string, title: string): string {
+  return title.includes(text) ? title : `${text} ${title}`;
 }
 
 function marked(why: string, mark: string = ''): string {

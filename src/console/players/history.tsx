@@ -70,7 +70,7 @@ function Item({ item }: { readonly item: number }): JSX.Element {
   return (
     <>
       <Heading title={last === undefined ? `Item #${item}` : thingOf(last)}>
-        An item, from its making until now.
+        Everybody who has had this item, and each change to it.
       </Heading>
       <Loaded from={reading}>
         {(story) => (
@@ -125,18 +125,7 @@ function Lines({ story: { lines, notes, nameOf, readOlder }, player, file }: Lin
     sought === ''
       ? lines
       : lines.filter((line) => words.every((word) => textsOf(line, nameOf).join(' ').toLowerCase().includes(word)));
-  const [returns, last] = [returnsIn(lines), lastMoves(lines)];
-  const offer = (line: HistoryLine, place: number): JSX.Element | false => {
-    const loss = player === undefined ? undefined : lossIn(line, place, player);
-    if (loss === undefined || ('item' in loss.move && last.get(loss.move.item) !== loss.move)) return false;
-    const earlier = returns.get(loss.mark);
-    if (earlier === undefined) return may('holdings.give') && <ReturnButton loss={loss} name={nameOf(loss.player)} />;
-    return earlier.state === 'done' ? (
-      <Badge tone="good">returned by {earlier.by}</Badge>
-    ) : (
-      <Badge tone="warn">a return waits</Badge>
-    );
-  };
+  const offer = offersIn(lines, player, nameOf);
   const rows = () => [
     ['Time', 'Cause', 'Changes'],
     ...found.map((line) => [new Date(line.atMs).toJSON(), ...textsOf(line, nameOf)]),
@@ -178,6 +167,26 @@ function Lines({ story: { lines, notes, nameOf, readOlder }, player, file }: Lin
       )}
     </Card>
   );
+}
+
+/** Returns what stands beside a move: the button that returns it, or who has done so. */
+function offersIn(
+  lines: readonly HistoryLine[],
+  player: number | undefined,
+  nameOf: NameOf,
+): (line: HistoryLine, place: number) => JSX.Element | false {
+  const [returns, last] = [returnsIn(lines), lastMoves(lines)];
+  return (line, place) => {
+    const loss = player === undefined ? undefined : lossIn(line, place, player);
+    if (loss === undefined || ('item' in loss.move && last.get(loss.move.item) !== loss.move)) return false;
+    const earlier = returns.get(loss.mark);
+    if (earlier === undefined) return may('holdings.give') && <ReturnButton loss={loss} name={nameOf(loss.player)} />;
+    return earlier.state === 'done' ? (
+      <Badge tone="good">returned by {earlier.by}</Badge>
+    ) : (
+      <Badge tone="warn">a return waits</Badge>
+    );
+  };
 }
 
 interface LineProps {
@@ -251,7 +260,7 @@ function MoveText({
         )}
       </p>
     );
-  if (from === 0) return <p>{link(to)} got it new</p>;
+  if (from === 0) return <p>{link(to)} was its first owner</p>;
   return to === 0 ? (
     <p>{link(from)} spent or lost it</p>
   ) : (
@@ -262,12 +271,13 @@ function MoveText({
 }
 
 function propsText(line: HistoryLine): string {
-  return `Its properties are now ${valueText(lastProps([line]) ?? 'the defaults')}`;
+  return `Its properties changed (${valueText(lastProps([line]) ?? 'back to the defaults')})`;
 }
 
 /** `known` is the player whose page this is. */
 function causeOf({ call, player, staff }: HistoryLine, nameOf: NameOf, known?: number): string {
   if (staff !== undefined) return `By ${authorsOf(staff)} of the staff: ${staff.why}`;
+  if (call === 'holdings.open') return 'What every new player gets';
   if (call === 'time' || call === '') return call === '' ? 'By an event in the game' : 'By a timer';
   return player === 0 || player === known ? callTitle(call) : `${callTitle(call)}, by ${nameOf(player)}`;
 }

@@ -43,7 +43,9 @@ async function returnOf(loss: Loss, name: string): Promise<Return> {
   const { player, move, mark, atMs } = loss;
   const [own, ofItem] = await Promise.all([
     readHistory('player', player, (lines) => lines.some((line) => line.atMs <= atMs)),
-    'item' in move ? readHistory('item', move.item, (lines) => lines.some(({ facts }) => facts.length > 0)) : undefined,
+    'item' in move
+      ? readHistory('item', move.item, (lines) => lines.some((line) => line.atMs <= atMs && line.facts.length > 0))
+      : undefined,
   ]);
   if (!own.lines.some((line) => line.atMs <= atMs) || ofItem?.lines.length === 0)
     throw new Trouble(
@@ -56,7 +58,8 @@ async function returnOf(loss: Loss, name: string): Promise<Return> {
     );
   const holder = (ofItem && 'item' in move ? lastMoves(ofItem.lines).get(move.item)?.to : undefined) ?? move.to;
   if (holder === player) throw new Trouble(`${name} has this item again.`);
-  const props = lastProps(ofItem?.lines ?? []);
+  // A later owner's upgrades aren't this player's.
+  const props = lastProps(ofItem?.lines.filter((line) => line.atMs <= atMs) ?? []);
   const keeper = holder === 0 ? '' : (await namesOf([holder]))(holder);
   const details = [
     'item' in move &&

@@ -84,7 +84,7 @@ test(
     await page.getByRole('region', { name: 'Debts' }).waitFor({ state: 'detached' });
 
     await page.getByRole('main').getByRole('link', { name: 'Tools' }).click();
-    await confirm(await preview(page, 'Mail: post for ann', { Text: '<b>Sorry</b>' }));
+    await confirm(await preview(page, 'Open Mail: post for ann', { Text: '<b>Sorry</b>' }));
     await page.getByRole('link', { name: 'Overview' }).click();
     await page.getByText('1 in the letterbox').click();
     await page.getByRole('cell', { name: '<b>Sorry</b>' }).waitFor();

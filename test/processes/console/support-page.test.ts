@@ -150,7 +150,7 @@ async function returnByKeyboard({ bao, mara, milo }: Scene): Promise<void> {
 
   await follow(mara, `sword #${item}`);
   await card(mara, 'Now').getByText('destroyed').waitFor();
-  await mara.getByText('Its properties are now bonus: 3').waitFor();
+  await mara.getByText('Its properties changed (bonus: 3').waitFor();
   await inspect(mara, 'item');
 }
 
@@ -270,7 +270,7 @@ async function useTools({ ann, bao, mara }: Scene): Promise<void> {
   await ann.smith.score({ points: 9, motto: FORMULA }).orThrow();
   await bao.smith.score({ points: 5, motto: 'gift\u202eexe.txt' }).orThrow();
   await follow(mara, 'Tools');
-  const form = await preview(mara, 'Smith: compensate', { Player: 'Bao Lin', Gold: '25', 'Boost for': '90m' });
+  const form = await preview(mara, 'Open Smith: compensate', { Player: 'Bao Lin', Gold: '25', 'Boost for': '90m' });
   await form.getByText('Smith: compensate for Bao Lin (gold: 25, boost for: 1 hour 30 minutes)?').waitFor();
   await form.getByText('Bao Lin gets 25 gold.').waitFor();
   await inspect(mara, 'tool');
@@ -288,13 +288,17 @@ async function useTools({ ann, bao, mara }: Scene): Promise<void> {
 async function correctAndRename({ ann, bao, lena }: Scene): Promise<void> {
   // The world's `.replied` throws, so this call gets no answer.
   void bao.town.buy();
+  await bao.heroes.train().orThrow();
   await ann.account.characters.create().orThrow();
   await open(lena, '#/players/2/rows');
   await card(lena, 'Ranks').getByText('2 of 2 from the highest, 1 from the lowest').waitFor();
-  const form = await preview(lena, /^Correct the row .* of smith.scores$/, { Points: '1,200' });
-  await form.getByText('In a row of smith.scores, change points from 6 to 1,200?').waitFor();
+  const form = await preview(lena, 'Correct the row 2 of heroes.heroes', { Level: '61' });
+  await form.getByText('It can be at most 60.').waitFor();
+  await fill(form, { Level: '12' });
+  await form.getByText('In a row of heroes.heroes, change level from 1 to 12?').waitFor();
   await confirm(form);
-  await card(lena, 'Ranks').getByText('1 of 2 from the highest').waitFor();
+  await lena.getByRole('cell', { name: '12', exact: true }).first().waitFor();
+  assert.equal(await bao.heroes.train().orThrow(), 13);
   await lena.getByText(/^town.buy in .* has asked smith.buy \(kind: flask\)/).waitFor();
   await inspect(lena, 'rows');
 

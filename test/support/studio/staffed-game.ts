@@ -43,6 +43,10 @@ const smith = feature('linearizable', { goods, scores })
   })
   .queriesBy('operator', { best: ({ scores: all }) => all.range('points', { descending: true, max: 10 }) });
 
+const heroes = feature('linearizable', { heroes: table({ player: t.player.key, level: t.int(1, 60) }) }).commands({
+  train: ({ heroes: all, player }) => all.put({ player, level: (all.get(player)?.level ?? 0) + 1 }).level,
+});
+
 const town = feature('regional', { maps: tilemaps({ town: field }, { start: 'town', realms: true }) })
   .commands({ buy: ({ ask }) => ask(smith, 'buy', { kind: 'flask' }) })
   .replied(smith, 'buy', () => {
@@ -51,6 +55,6 @@ const town = feature('regional', { maps: tilemaps({ town: field }, { start: 'tow
   });
 
 export default world(
-  { smith, town },
+  { smith, heroes, town },
   { topology: 'small', stock: [chat, reports], characters: 3, newPlayers: { gold: 100 }, trade: 'gifts' },
 );
