@@ -73,7 +73,8 @@ const SENTENCES: Readonly<Record<string, (said: Said) => string>> = {
   'moderation.decideAppeal': ({ args, who }) => `${args['isAccepted'] ? 'Accept' : 'Reject'} the appeal of ${who}`,
   'cases.close': ({ args, who }) =>
     `Close report ${args['case']} about ${who} as "${args['isActedOn'] ? 'acted on' : 'no rule broken'}"`,
-  'names.assign': ({ args, who }) => `Rename ${who} to "${args['name']}"`,
+  'names.assign': ({ args, who }) =>
+    `Rename ${who === args['name'] ? `player ${args['player']}` : who} to "${args['name']}"`,
   'names.free': ({ who }) => `Take the name of ${who} away`,
   'proofs.signOut': ({ who }) => `Sign ${who} out on every device`,
   'proofs.addCode': ({ who }) => `Make a reset code for ${who}`,

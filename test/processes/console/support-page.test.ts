@@ -327,7 +327,11 @@ async function readStaffLog({ lena }: Scene): Promise<void> {
     .first()
     .waitFor();
   await inspect(lena, 'staff-log');
-  assert.doesNotMatch(await lena.getByRole('table').innerText(), /[{}]|\d{8}/, 'it has no JSON and no milliseconds');
+  assert.doesNotMatch(
+    await lena.getByRole('table').innerText(),
+    /[{}]|Ms\b|86,?400,?000/,
+    'it has no JSON and no milliseconds',
+  );
   assert.ok((await downloaded(lena)).includes(`,"'=HYPERLINK(`));
 
   await lena.getByLabel('Staff member').fill('milo');
