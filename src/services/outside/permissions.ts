@@ -70,6 +70,8 @@ export function roleToLook({ call, as }: Pick<OutsideCall, 'call' | 'as'>): Leas
 }
 
 /** Stock features are asked by our own services alone, and so are calls with such a name. */
-function isStudios({ name, feature }: NamedCall): boolean {
+function isStudios({ name, feature, by }: NamedCall): boolean {
+  // A studio's file brings hidden features such as `$calendar`, whose calls for services are the engine's.
+  if (by === 'service' && feature.name.startsWith('$')) return false;
   return !isEngineCall(name) && isOwnFeature(feature) && !hasEffects(feature);
 }
