@@ -3,6 +3,7 @@
 // The features that carry calls and rows between logs are in neither list: the whole world needs none of their work.
 import type { FeatureState } from '../../authoring/core/feature-state.ts';
 import { Call } from '../../authoring/core/entry.ts';
+import { BOARD } from '../../stock/seasons/season-news.ts';
 import { REGION_VISITS, WHEREABOUTS } from '../../wire/accounts/region-visits.ts';
 import { BAG_STAFF } from '../../wire/economy/bags.ts';
 import { SHARDS } from '../../wire/economy/journeys.ts';
@@ -30,6 +31,7 @@ const SURROUNDINGS: ReadonlySet<string> = new Set([
   REPLIES,
   WHEREABOUTS,
   GUILD_COPIES,
+  BOARD,
 ]);
 
 interface Part {
