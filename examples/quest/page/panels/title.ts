@@ -1,11 +1,13 @@
 // The title screen. It makes up an account for this browser and suggests a name, so one click starts the game.
-import { connect } from 'bluemarble/client';
+import { connect, type Door } from 'bluemarble/client';
 import { realmsStore } from 'bluemarble/stores';
+import { VERSION } from '../version.ts';
 import type world from '../../world.ts';
 import { pick } from '../art/noise.ts';
 import type { Me } from '../play/game.ts';
 import { sentenceFor, sentenceInLine } from '../play/sentences.ts';
 import { untilDecided } from '../play/until-decided.ts';
+import { showDoor } from './door.ts';
 import { part, partOf } from './elements.ts';
 import { describeRealm } from './realms.ts';
 
@@ -61,10 +63,18 @@ async function logIn(heroName: string): Promise<Me | string> {
   const password = remembered('quest.password', crypto.randomUUID());
   const inLine = (place: number) => (part('title-status').textContent = sentenceInLine(place));
   const realm = partOf('first-realm', HTMLSelectElement).value || undefined;
-  const enter = () => connect<typeof world>().enter({ name, password }, { inLine, realm }).outcome();
+  const atDoor = (door: Door) => {
+    showDoor(door);
+    part('title-status').textContent = 'Waiting for the world to open …';
+  };
+  const entrance = connect<typeof world>(undefined, { version: VERSION });
+  const enter = () => entrance.enter({ name, password }, { inLine, realm, atDoor }).outcome();
   const entered = await untilDecided(enter, sayRetrying);
+  if (entered.kind === 'rejected' && entered.door) showDoor(entered.door);
   if (entered.kind !== 'done') return sentenceFor(entered);
   const me = entered.value;
+  showDoor(me.session.door);
+  me.session.onDoor(showDoor);
   const claimed = await untilDecided(() => me.names.claim({ name: heroName }), sayRetrying);
   // A muted or banned player can't claim a name, and keeps the one that they have.
   if (claimed.kind === 'done' || (claimed.kind === 'rejected' && KEEPS_NAME.includes(claimed.reason))) {

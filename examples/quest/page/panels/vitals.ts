@@ -31,7 +31,11 @@ export function showVitals(game: Game): void {
   me.field.hurt.on(
     ({ by, hp }) => hp === 0 && announce('You have fallen', `The ${by} was too strong. You rise in a moment.`),
   );
-  me.session.on((state) => (part('connection').textContent = CONNECTION[state]));
+  // The door's own notice says why it keeps the player out.
+  const showState = () =>
+    (part('connection').textContent = me.session.door.refusal ? '' : CONNECTION[me.session.state]);
+  me.session.on(showState);
+  me.session.onDoor(showState);
   me.session.onPlace((place) => (part('connection').textContent = sentenceInLine(place)));
 }
 

@@ -5,12 +5,14 @@ const REFUSALS: Readonly<Record<string, string>> = {
   'already-invited': 'You have invited this hero already.',
   'already-queued': 'You are in the queue already.',
   'bag-full': 'Your bag is full. Sell something to the vendor.',
+  'client-too-old': 'This game is out of date. Reload the page.',
   dead: 'You have fallen. Wait until you rise again.',
   gone: 'Somebody else was faster.',
   'goods-held': 'Your gold and items are frozen for now.',
   'in-party': 'This hero is in a party already.',
   'item-equipped': 'Take the item off first.',
   'item-locked': 'This item is up for auction.',
+  maintenance: 'The world is closed for maintenance.',
   'name-taken': 'Another hero has this name. Choose a different one.',
   'no-invitation': 'This invitation has expired.',
   'no-such-lot': 'This auction has ended.',
@@ -47,6 +49,9 @@ export const CONNECTION: Readonly<Record<ClientState, string>> = {
   'logged-out': 'You are logged out. Reload the page to play on.',
   closed: 'The connection is closed. Reload the page to play on.',
 };
+
+export const timeText = (atMs: number): string =>
+  new Date(atMs).toLocaleString(undefined, { dateStyle: 'medium', timeStyle: 'short' });
 
 export const sentenceInLine = (place: number): string => `You are number ${place} in line.`;
 
