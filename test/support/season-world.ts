@@ -19,7 +19,8 @@ export function seasonWorld(options: Partial<SeasonOptions> = {}, realms = true)
       earn: takes(amount, ({ points, player }, args) => points.award(player, args.points)),
       fail: takes(amount, ({ points, player }, args) => (points.award(player, args.points), reject('no'))),
       fill: ({ goods, player }) => void goods.give(player, 'rock', { count: 2 }),
-      empty: ({ goods, player }) => void goods.take(player, { items: goods.of(player)!.items.map(({ id }) => id) }),
+      empty: ({ goods, player }) =>
+        void goods.take(player, { items: goods.of(player)?.items.map(({ id }) => id) ?? [] }),
     })
     .requests({ pay: takes({ isPaid: t.flag }, (_, { isPaid }) => (isPaid ? undefined : reject('unpaid'))) });
   const titles = feature('linearizable', {

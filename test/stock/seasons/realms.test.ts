@@ -1,4 +1,4 @@
-// Seasons across realms and zones: cuts, travel, merges, later realms, and a publish that misses a realm.
+// Seasons across realms and zones: cuts, travel, merges, later realms, and publishes.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
@@ -122,7 +122,7 @@ test('a season waits for a zone, also for one that was merged', async () => {
   game.check();
 });
 
-test('a realm that has missed a publish of another length loses no point', async () => {
+test("after a publish of another length, a later realm keeps the running season's end", async () => {
   const game = await startSeasons({ realms: ['eu', 'asia'] }, seasonWorld({ days: 1 }));
   const [ann, bao] = [await enter(game, 'ann', 'eu'), await enter(game, 'bao', 'asia')];
   await game.publish(seasonWorld({ days: 28 }));
@@ -130,7 +130,7 @@ test('a realm that has missed a publish of another length loses no point', async
   const uma = await enter(game, 'uma', 'us');
   for (const [at, player] of [ann, bao, uma].entries()) await player.field.earn({ points: 3 - at }).orThrow();
   const ends = await Promise.all([ann, bao, uma].map(async (each) => (await each.seasons.top({}).orThrow()).endsAt));
-  assert.ok(new Set(ends).size === 1 && ends[0]! - ann.session.now <= DAY_MS);
+  assert.ok(new Set(ends).size === 1 && Math.max(...ends) - ann.session.now <= DAY_MS);
   await passToEnd(game, ann, 10_000);
   await uma.field.earn({ points: 9 }).orThrow();
   await game.pass('15 s');

@@ -87,9 +87,9 @@ test('a refused rule awards nothing, also if another log refuses it, and a clien
   await bob.field.buy({ isPaid: true }).orThrow();
   await game.pass('15 s');
   assert.deepEqual(await boardOf(ann), [[idOf(bob), 7]]);
-  const offered = seasonWorld().find(({ name }) => name === 'seasons')!.commands;
+  const offered = seasonWorld().find(({ name }) => name === 'seasons')?.commands ?? {};
   assert.deepEqual(
-    Object.keys(offered).filter((name) => offered[name]!.by === 'player'),
+    Object.keys(offered).filter((name) => offered[name]?.by === 'player'),
     ['claim'],
   );
 });

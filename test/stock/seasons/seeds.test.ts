@@ -21,7 +21,8 @@ const REALMS = ['eu', 'asia', 'us'];
 const VICTIMS = REALMS.flatMap((realm) => [`leader of realm ${realm}`, `primary of realm ${realm}`] as const);
 const PRIZES = [1_000, 100, 10];
 
-const pick = <Item>(random: Random, items: readonly Item[]): Item => items[random.integer(0, items.length - 1)]!;
+const pick = <Item>(random: Random, items: readonly Item[]): Item =>
+  items[random.integer(0, items.length - 1)] ?? assert.fail();
 
 /** Each award is a power of two, so a score shows exactly which awards it has. */
 async function play(seed: number): Promise<void> {
@@ -29,8 +30,9 @@ async function play(seed: number): Promise<void> {
   const game = await startSeasons({ seed, realms: REALMS, zones: random.chance(1, 3) ? 1 : 0 });
   const players: Player[] = [];
   for (let at = 0; at < 5; at++) players.push(await enter(game, `hero-${at}`, REALMS[at % 3]));
-  const { endsAt } = await players[0]!.seasons.top({}).orThrow();
-  await passToEnd(game, players[0]!, -random.integer(5_000, 30_000));
+  const [first = assert.fail()] = players;
+  const { endsAt } = await first.seasons.top({}).orThrow();
+  await passToEnd(game, first, -random.integer(5_000, 30_000));
   const awards: { player: Player; points: number; kind: string; askedAt: number; answeredAt: number }[] = [];
   for (let round = 0; round < 8; round++) {
     if (random.chance(1, 2)) game.cut(pick(random, REALMS));
@@ -49,7 +51,7 @@ async function play(seed: number): Promise<void> {
   }
   await game.pass('3 min');
 
-  const [ended, running] = [await boardOf(players[0]!, 1), await boardOf(players[0]!, 2)];
+  const [ended, running] = [await boardOf(first, 1), await boardOf(first, 2)];
   const has = (board: number[][], { player, points }: (typeof awards)[number]) =>
     Number(((board.find(([id]) => id === idOf(player))?.[1] ?? 0) & points) !== 0);
   for (const award of awards) {
@@ -60,7 +62,7 @@ async function play(seed: number): Promise<void> {
   }
   const counted = awards.reduce((sum, award) => sum + award.points * (has(ended, award) + has(running, award)), 0);
   assert.equal(
-    [...ended, ...running].reduce((sum, [, points]) => sum + points!, 0),
+    [...ended, ...running].reduce((sum, [, points = 0]) => sum + points, 0),
     counted,
   );
   for (const player of players) {
