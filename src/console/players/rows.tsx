@@ -28,23 +28,27 @@ export function PlayerRows({ who: { player } }: { readonly who: Who }): JSX.Elem
   return (
     <Loaded from={reading}>
       {({ rows, isWhole, editable }) => {
-        // A studio's own tables come first.
-        const sorted = rows
-          .filter(({ of }) => of !== OPEN_REQUESTS)
-          .toSorted((one, other) => Number(other.isCorrectable) - Number(one.isCorrectable));
+        const tablesOf = (isOwn: boolean): readonly JSX.Element[] => {
+          const found = rows.filter(({ of, isCorrectable }) => of !== OPEN_REQUESTS && isCorrectable === isOwn);
+          return [...Map.groupBy(found, ({ of, log }) => `${of} in ${log}`)].map(([title, some]) => (
+            <TableRows
+              key={title}
+              title={title}
+              rows={some}
+              editable={isOwn ? editable[some[0]?.of ?? ''] : undefined}
+            />
+          ));
+        };
         return (
           <>
             {!isWhole && <Note tone="warn">Some rows are missing. A log didn't answer, or there are too many.</Note>}
             <Requests rows={rows.filter(({ of }) => of === OPEN_REQUESTS)} />
             <Ranks rows={rows} />
-            {[...Map.groupBy(sorted, ({ of, log }) => `${of} in ${log}`)].map(([title, some]) => (
-              <TableRows
-                key={title}
-                title={title}
-                rows={some}
-                editable={some[0]?.isCorrectable ? editable[some[0].of] : undefined}
-              />
-            ))}
+            {tablesOf(true)}
+            <details>
+              <summary>Rows of accounts, goods and stock features</summary>
+              <div class="stack">{tablesOf(false)}</div>
+            </details>
           </>
         );
       }}
