@@ -100,7 +100,12 @@ const waiting = scene('players who wait at the door', 100, async (size, ending) 
   await game.door.addStaff(mia);
   await game.door.startMaintenance('New lands');
   const refused = (): number => crowd.filter(({ session }) => session.door.refusal === 'maintenance').length;
-  return { game, mia, check: async () => mustEqual('the players who wait', refused(), size) };
+  const check = async (): Promise<void> => {
+    mustEqual('the players who wait', refused(), size);
+    await game.door.endMaintenance();
+    mustEqual('the players who are back', crowd.filter(({ session }) => session.state === 'ready').length, size);
+  };
+  return { game, mia, check };
 }).cases({
   'moderation.startMaintenance: a new text': mayGrow(
     operated(({ game }, turn) => game.call('moderation.startMaintenance', { text: `Step ${turn}`, by: 'ada' }), 5),
