@@ -1,5 +1,6 @@
 // Checks the options of `purchases()` while a world file loads. Each error says what to write.
 import { InvalidInputError } from '../../base/errors.ts';
+import { fieldsOf, isWithin } from '../given-options.ts';
 import { NO_STORE } from './no-store.ts';
 import { GOLD_MAX } from '../../wire/calls/calls.ts';
 import { type Catalogue, CatalogueIndex } from '../../wire/economy/item-catalogue.ts';
@@ -79,9 +80,9 @@ export function readPurchaseOptions(options: unknown): Shop {
     throw new InvalidInputError(
       "purchases() can't limit trade for a time: list the bought kinds under untradeable in holdings.with()",
     );
-  const given = fieldsOf(options, 'purchases()', ['stores', 'products']);
-  const stores = Object.entries(fieldsOf(given['stores'] ?? {}, 'stores of purchases()'));
-  const named = Object.entries(fieldsOf(given['products'], 'products of purchases()'));
+  const given = fieldsIn(options, 'purchases()', ['stores', 'products']);
+  const stores = Object.entries(fieldsIn(given['stores'] ?? {}, 'stores of purchases()'));
+  const named = Object.entries(fieldsIn(given['products'], 'products of purchases()'));
   if (stores.length > STORES_MAX || named.length === 0 || named.length > PRODUCTS_MAX)
     throw new InvalidInputError(`purchases() takes up to ${STORES_MAX} stores, and 1 to ${PRODUCTS_MAX} products`);
   const fields = ['gives', ...stores.map(([name]) => name)];
@@ -90,7 +91,7 @@ export function readPurchaseOptions(options: unknown): Shop {
       throw new InvalidInputError(
         `"${product}" can't name a product: use 1 to ${PRODUCT_NAME_MAX} letters, digits, _ . or -`,
       );
-    const { gives, ...listings } = fieldsOf(each, `the product "${product}"`, fields);
+    const { gives, ...listings } = fieldsIn(each, `the product "${product}"`, fields);
     if (stores.length > 0 && Object.values(listings).every((listing) => listing === undefined))
       throw new InvalidInputError(`no store sells the product "${product}": ${EXAMPLE}`);
     return { product, gives: givesIn(gives, product), listings: stores.length > 0 ? listings : { pretend: product } };
@@ -149,8 +150,8 @@ function isStore(given: unknown): given is Store {
 
 function givesIn(given: unknown, product: string): Gives {
   const owner = `gives of the product "${product}"`;
-  const { gold = 0, stacks = {}, items = [] } = fieldsOf(given, owner, ['gold', 'stacks', 'items']);
-  const counts = Object.entries(fieldsOf(stacks, `stacks in ${owner}`));
+  const { gold = 0, stacks = {}, items = [] } = fieldsIn(given, owner, ['gold', 'stacks', 'items']);
+  const counts = Object.entries(fieldsIn(stacks, `stacks in ${owner}`));
   const counted = counts.filter((each): each is [string, number] => isKind(each[0]) && isCount(each[1]));
   if (typeof gold !== 'number' || (gold !== 0 && !isCount(gold)) || counted.length < counts.length)
     throw new InvalidInputError(`${owner} needs whole amounts from 1 to ${GIVEN_COUNT_MAX}, and no stack "${GOLD}"`);
@@ -174,13 +175,9 @@ function isKind(kind: unknown): kind is string {
 }
 
 function isCount(count: unknown): count is number {
-  return typeof count === 'number' && Number.isInteger(count) && count >= 1 && count <= GIVEN_COUNT_MAX;
+  return isWithin(count, 1, GIVEN_COUNT_MAX);
 }
 
-function fieldsOf(given: unknown, owner: string, known?: readonly string[]): Readonly<Record<string, unknown>> {
-  if (typeof given !== 'object' || given === null || Array.isArray(given))
-    throw new InvalidInputError(`${owner} needs an object: ${EXAMPLE}`);
-  const unknown = known && Object.keys(given).find((key) => !known.includes(key));
-  if (unknown !== undefined) throw new InvalidInputError(`${owner} has no "${unknown}": it has ${known?.join(', ')}`);
-  return { ...given };
+function fieldsIn(given: unknown, owner: string, known?: readonly string[]): Readonly<Record<string, unknown>> {
+  return fieldsOf(given, { owner, example: EXAMPLE }, known);
 }
