@@ -161,7 +161,7 @@ test('a world file names stores without their libraries and keys, and a deployme
   cpSync(FILE, join(studio, 'world.ts'));
   writeFileSync(
     join(studio, 'package.json'),
-    '{ "name": "game", "type": "module", "dependencies": { "bluemarble": "1" } }',
+    '{ "name": "game", "type": "module", "dependencies": { "bluemarble": "file:bluemarble.tgz" } }',
   );
   writeFileSync(join(studio, 'package-lock.json'), '{}');
   const script = `
