@@ -72,7 +72,7 @@ function linesOf(door: DoorState): readonly string[] {
     staffPlayers === 0
       ? 'No staff key names a player, so nobody gets in. Add one: `bluemarble access staff add NAME --role support --player PLAYER`.'
       : `The staff's keys name ${count(staffPlayers, 'player')}.`,
-    'The world stays closed until you run `bluemarble world door open`.',
+    'The world stays closed until you run `bluemarble world door open --why REASON`.',
   ];
 }
 
