@@ -135,6 +135,7 @@ export const SUBJECTS: Readonly<Record<string, readonly string[]>> = {
     '/eras',
     '/personal',
   ],
+  settings: ['/settings/', 'calendar', 'test-settings', 'overridable-sheet'],
   sim: ['src/sim/', 'src/cli/sim', 'sim/steps/', 'tools/planted/', 'raft/', 'test/failed-plans/'],
   staff: [
     'staff',

@@ -10,6 +10,7 @@ import { REALM_SCENES } from './realms.ts';
 import { REAL_SCENES } from './real-world.ts';
 import type { Scene } from './scene.ts';
 import { SEASON_SCENES } from './seasons.ts';
+import { SETTINGS_SCENES } from './settings.ts';
 import { SHEET_SCENES } from './sheets.ts';
 import { SOCIAL_SCENES } from './social.ts';
 import { TABLE_SCENES } from './tables.ts';
@@ -26,6 +27,7 @@ export const SCENES: readonly Scene[] = [
   ...MAP_SCENES,
   ...REALM_SCENES,
   ...SHEET_SCENES,
+  ...SETTINGS_SCENES,
   ...DEV_SCENES,
   ...REAL_SCENES,
 ];
