@@ -68,7 +68,7 @@ export const bank = feature('linearizable', {
   })
   .queries({
     loot: ({ tuning }) => tuning.lootTimes,
-    jackpot: ({ tuning, pot }) => tuning.lootTimes + 0 * pot.count,
+    jackpot: ({ tuning, pot }) => (pot.get(3) === undefined ? tuning.lootTimes : 0),
     harvest: ({ crops, player }) => crops.get(player)?.loot ?? 0,
   })
   .at('crops.ripeAt', ({ crops, pot, tuning }, { player }) => {

@@ -146,7 +146,6 @@ export class SimulatedGame implements Growth {
   readonly #erasures: ErasureWatch;
   readonly #leftBehind: LeftBehind;
   readonly #story: Story;
-  readonly settings: GameSettings;
   readonly #rules: WatchedRules;
   readonly #zones = new ZoneCheck();
   readonly #growth: GameGrowth;
@@ -243,13 +242,6 @@ export class SimulatedGame implements Growth {
     this.#time = new VirtualTime(this.#judged, () => this.#whyOver(), dice);
     if (this.#warns) this.#startWarnings(features);
     this.#sanctions = new SanctionWatch(this.#judged.cluster, this.#time, this.#players);
-    this.settings = new GameSettings({
-      cluster: this.#judged.cluster,
-      time: this.#time,
-      nowMs: () => this.#wallMs,
-      call: (name, args) => this.call(name, args),
-      failed: (error) => this.#story.addTo(error),
-    });
     this.#erasures = new ErasureWatch(this.#judged.cluster, this.#time);
     this.#leftBehind = new LeftBehind(this.#judged.cluster, options.staysBehind);
     const [mustLive, relink] = [() => this.#mustLive(), () => this.relink()];
@@ -273,6 +265,16 @@ export class SimulatedGame implements Growth {
 
   get topology(): Growth['topology'] {
     return this.#growth.topology;
+  }
+
+  get settings(): GameSettings {
+    return new GameSettings({
+      cluster: this.#judged.cluster,
+      time: this.#time,
+      nowMs: () => this.#wallMs,
+      call: (name, args) => this.call(name, args),
+      failed: (error) => this.#story.addTo(error),
+    });
   }
 
   get judged(): JudgedWorld {

@@ -1,6 +1,6 @@
 // `game.settings`: a test changes and plans settings, by the calls that a designer makes.
 //
-// `game.ts` has one. Each change returns once all logs that the hub reaches have it.
+// `game.ts` makes it. Each change returns once all logs that the hub reaches have it.
 import { InvalidInputError, type Outcome } from '../../base/errors.ts';
 import { zoneNamed } from '../../services/settings/zone-offsets.ts';
 import { homeIn } from '../../services/topology/surroundings.ts';
@@ -81,7 +81,9 @@ export class GameSettings implements TestSettings<never> {
   #timeOf(time: string, isLocal: boolean): string {
     if (/^\d+-/.test(time)) return time;
     if (isLocal) throw new InvalidInputError(`'${time}' is no local time: write it as '2027-03-05 18:00'`);
-    return new Date(this.#o.nowMs() + msOf(time)).toISOString();
+    return Temporal.Instant.fromEpochMilliseconds(Math.floor(this.#o.nowMs()) + msOf(time)).toString({
+      smallestUnit: 'millisecond',
+    });
   }
 
   async #change(call: string, args: object): Promise<unknown> {
