@@ -31,18 +31,18 @@ function write(file: string, text = ''): void {
   writeFileSync(file, text, { mode: 0o755 });
 }
 
-function shippable(t: TestContext, domain = 'localhost') {
+function shippable(t: TestContext, domain = 'localhost', ...more: readonly string[]) {
   const [project, server] = [linkedProject(t, { '@aws-sdk/client-s3': '3' }), folderOf(t)];
-  const { status, stderr } = deploy(project, 'server', '--domain', domain, '--backup', BUCKET);
+  const { status, stderr } = deploy(project, 'server', '--domain', domain, '--backup', BUCKET, ...more);
   assert.equal(status, 0, stderr);
   write(join(server, 'ssh'), SSH);
   const own = Object.entries(process.env).filter(([name]) => !/^(?:AWS_|CI$|BLUEMARBLE_BACKUP_KEY)/.test(name));
-  const ship = (more: object, ...words: string[]) => {
+  const ship = (variables: object, ...words: string[]) => {
     const env = {
       ...Object.fromEntries(own),
       PATH: `${server}:${process.env['PATH']}`,
       XDG_CONFIG_HOME: server,
-      ...more,
+      ...variables,
     };
     return spawnSync(process.execPath, [...PROGRAM, 'world', 'ship', ...words], {
       cwd: project,
@@ -157,6 +157,14 @@ test("a domain that doesn't resolve is named before ssh runs", (t) => {
   const { status, stderr } = ship(KEY, '--new');
   assert.equal(status, 2);
   assert.match(stderr, /a\.invalid doesn't resolve/);
+  assert.ok(!existsSync(join(server, 'words')));
+});
+
+test("so is the console's name", (t) => {
+  const { server, ship } = shippable(t, 'localhost', '--console', `${'b'.repeat(64)}.invalid`);
+  const { status, stderr } = ship(KEY, '--new');
+  assert.equal(status, 2);
+  assert.match(stderr, /b\.invalid doesn't resolve/);
   assert.ok(!existsSync(join(server, 'words')));
 });
 
