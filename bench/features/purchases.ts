@@ -6,29 +6,27 @@ import { type Scene, scene } from './scene.ts';
 import { called, crowdIn, openGame, operated, passing, untilPushed } from './simulated.ts';
 
 const ORDERS_OF_A_PLAYER = 5;
+const PURSE = { product: 'purse', store: 'pretend' } as const;
 const shop = purchases({ products: { purse: { gives: { gold: 100 } } } });
 
-const orders = scene('delivered orders', 100, async (size, ending) => {
+const orders = scene('delivered orders', 50, async (size, ending) => {
   const game = await openGame(world({}, { stock: [shop] }), ending);
   const ann = await game.player('ann');
-  const buy = async (buyer: typeof ann) => {
-    const opened = Promise.withResolvers<number>();
-    const stop = buyer.purchases.begun.on(({ order }) => opened.resolve(order));
-    await buyer.purchases.begin({ product: 'purse', store: 'pretend' }).orThrow();
-    const order = await opened.promise.finally(stop);
-    await game.call('purchases.pretend', { order, news: 'pay' }).orThrow();
+  const buy = async (buyers: readonly (typeof ann)[]) => {
+    const begun = await Promise.all(buyers.map((each) => each.purchases.begin(PURSE).orThrow()));
+    await game.pass('1 s');
+    await Promise.all(begun.map(({ order }) => game.call('purchases.pretend', { order, news: 'pay' }).orThrow()));
     // A player may begin an order every two seconds.
-    await game.pass('2 s');
-    return buyer.purchases.mine();
+    await game.pass('1 s');
   };
-  const [first = ann] = await crowdIn(game, size / ORDERS_OF_A_PLAYER, async (buyer) => {
-    for (let count = 0; count < ORDERS_OF_A_PLAYER; count++) await buy(buyer);
-  });
+  const crowd = await crowdIn(game, size / ORDERS_OF_A_PLAYER);
+  const [first = ann] = crowd;
+  for (let count = 0; count < ORDERS_OF_A_PLAYER; count++) await buy(crowd);
   const check = async () =>
     mustEqual('the gold', (await first.holdings.mine().orThrow()).gold, 100 * ORDERS_OF_A_PLAYER);
   return { game, ann, first, buy, check };
 }).cases({
-  'purchases.begin, a payment, and 2 s': called(({ ann, buy }) => buy(ann), 5),
+  'purchases.begin, a payment, and 2 s': called(({ ann, buy }) => buy([ann]).then(() => ann.purchases.mine()), 5),
   'purchases.mine': called(({ first }) => first.purchases.mine()),
   'purchases.owed': called(({ first }) => first.purchases.owed()),
   'purchases.collect': called(({ first }) => first.purchases.collect(), 2),
