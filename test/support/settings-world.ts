@@ -26,9 +26,11 @@ export const hunt = feature('regional', {
   goods,
   maps: tilemaps({ town: field, wood: field }, { start: 'town', realms: true }),
   traps: table({ player: t.player.key, springsAt: t.time.optional, loot: t.int }),
-  spawns: table({ map: t.text(40).key, count: t.int }),
+  spawns: table({ map: t.text(40).key, at: t.place, count: t.int }).zonedBy('at'),
 })
-  .opened(({ spawns, tuning }, { name }) => void spawns.put({ map: name, count: tuning.lootTimes }), { perZone: true })
+  .opened(({ spawns, tuning }, { name, spawn }) => void spawns.put({ map: name, at: spawn, count: tuning.lootTimes }), {
+    perZone: true,
+  })
   .commands({
     kill: ({ tuning, now }) => ({ loot: tuning.lootTimes, now }),
     roam: ({ maps, move, player }) => void move(player, maps.get('wood').spawn),

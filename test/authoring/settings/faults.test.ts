@@ -14,7 +14,8 @@ import tuned from '../../support/settings-world.ts';
 
 type Tuned = Game<typeof tuned>;
 const REALMS = ['eu', 'asia'] as const;
-const EVENTS = 12;
+const EVENTS = 8;
+const FAULTS = ['leader of economy', 'primary of eu', 'cut', 'primary of realm-asia'] as const;
 
 interface Seen {
   readonly realm: string;
@@ -26,11 +27,11 @@ interface Seen {
 async function planEvents(game: Tuned, random: Random, nowMs: number): Promise<(seen: Seen) => number> {
   // Both realms have an offset, so that all local events fall into the run.
   await game.settings.setTimeZone('Asia/Tokyo');
-  for (let event = 0, atMs = nowMs + 3_000; event < EVENTS; event++) {
+  for (let event = 0, atMs = nowMs + 1_000; event < EVENTS; event++) {
     const isLocal = random.chance(1, 2);
     const timeAfter = (ms: number) =>
       new Date((atMs += ms) + (isLocal ? 9 * 3_600_000 : 0)).toISOString().slice(0, -1) as never;
-    const [from, until] = [timeAfter(random.integer(0, 2_000)), timeAfter(random.integer(500, 4_000))];
+    const [from, until] = [timeAfter(random.integer(0, 1_000)), timeAfter(random.integer(1_000, 3_000))];
     const realms = random.pick([{}, { realms: ['eu'] }, { realms: ['asia'] }]);
     await game.settings.plan({ 'tuning.lootTimes': random.integer(2, 5) }, { from, until, isLocal, ...realms });
   }
@@ -62,27 +63,31 @@ for (const seed of sampleOf([1, 2, 3, 4])) {
     const players = [await game.player('ann', 'eu'), await game.player('bao', 'asia')] as const;
     const plannedLoot = await planEvents(game, random, players[0].session.now);
     const seen: Seen[] = [];
-    let isOver = false;
-    const playing = players.map(async ({ hunt, bank }, at) => {
-      while (!isOver) {
-        const outcome = await (random.pick([hunt.kill, bank.claim, bank.draw]) ?? hunt.kill)();
-        if (outcome.kind === 'done') seen.push({ ...outcome.value, realm: REALMS[at] ?? '' });
-        await game.pass('200 ms');
+    const calls: Promise<unknown>[] = [];
+    const play = async (steps: number): Promise<void> => {
+      for (let step = 0; step < steps; step++) {
+        for (const [at, { hunt, bank }] of players.entries()) {
+          const call = (random.pick([hunt.kill, bank.claim, bank.draw]) ?? hunt.kill)();
+          calls.push(
+            call.then((each) => each.kind === 'done' && seen.push({ ...each.value, realm: REALMS[at] ?? '' })),
+          );
+        }
+        await game.pass('400 ms');
       }
-    });
+    };
     let motto = '';
-    for (let round = 0; round < 5; round++) {
-      const fault = random.pick(['leader of economy', 'primary of eu', 'primary of asia', 'cut'] as const) ?? 'cut';
+    for (let round = 0; round < FAULTS.length; round++) {
+      const fault = FAULTS[(seed + round) % FAULTS.length] ?? 'cut';
       // The change is still on its way when the fault comes.
       await game.call('$calendar.plan', { values: { 'tuning.motto': (motto = `round ${round}`) } }).orThrow();
       if (fault === 'cut') game.cut('asia');
       else game.kill(fault);
-      await game.pass('6 s');
+      await play(10);
       await game.heal();
-      await game.pass('3 s');
+      await play(3);
     }
-    isOver = true;
-    await Promise.all(playing);
+    await Promise.all(calls);
+    await game.pass('3 s');
     assert.deepEqual(
       seen.filter((each) => each.loot !== plannedLoot(each)),
       [],

@@ -124,7 +124,7 @@ test('a realm that comes later has the running event before its first rule, and 
 });
 
 test('no call meets the default while zones and shards come during an event', async () => {
-  const game = await simulate(tuned, { shards: 2 });
+  const game = await simulate(tuned, { shards: 2, pingMs: 150 });
   const ann = await game.player('ann');
   await game.settings.set({ 'tuning.lootTimes': 2 });
   await ann.hunt.roam().orThrow();
@@ -135,13 +135,27 @@ test('no call meets the default while zones and shards come during an event', as
       for (const outcome of [await ann.hunt.kill(), await ann.bank.claim()])
         if (outcome.kind === 'done') seen.add(outcome.value.loot);
   })();
-  await game.split('eu', { map: 'wood' });
-  await game.moveToShard(ann, await game.addShard());
-  isGrowing = false;
+  try {
+    await game.split('eu', { map: 'wood' });
+    await game.moveToShard(ann, await game.addShard());
+  } finally {
+    isGrowing = false;
+  }
   await playing;
   assert.deepEqual([...seen, await lootOf(ann)], [2, 2]);
   await game.settings.set({ 'tuning.lootTimes': 3 });
   assert.equal(await lootOf(ann), 3);
+});
+
+test('a world with zones and shards charges and rewards as a whole one does', async () => {
+  const game = await simulate(tuned, { twin: true, zones: [{ map: 'wood' }] });
+  const ann = await game.player('ann');
+  await ann.hunt.roam().orThrow();
+  await game.settings.plan({ 'tuning.lootTimes': 2, 'tuning.wares.rope.price': 1 }, { until: '5 s' });
+  assert.deepEqual([await lootOf(ann), await ann.hunt.buy({ kind: 'rope' }).orThrow()], [2, 1]);
+  await game.pass('5 s');
+  assert.deepEqual([await lootOf(ann), await ann.hunt.buy({ kind: 'rope' }).orThrow()], [1, 4]);
+  assert.equal((await game.twin()).difference, null);
 });
 
 test("the players of a merged realm get their new realm's values", async () => {

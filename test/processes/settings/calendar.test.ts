@@ -47,21 +47,21 @@ test('a designer changes a running game, and a later realm and a publish keep to
     assert.match((await mara(...plan)).err, /needs the role designer/);
     assert.match(
       (await dana(...plan, '--preview')).out,
-      /^tuning\.lootTimes becomes 5, in place of 1\.\n[^]*Nothing is done yet\.\n$/,
+      /^tuning\.lootTimes becomes 5, in place of 1\.\n[^]*Nothing is done yet\.$/,
     );
     assert.match((await dana('plan', 'tuning.lootTimes=9', ...WHY)).err, /^tuning\.lootTimes can't be 9: /);
     assert.match((await mara('show')).out, /^tuning\.lootTimes = 1 {2}\[1 to 5\]\n[^]*Nothing is planned or running\./);
   });
 
   await t.test('an entry reaches rules, costs and watches, under the name of its designer', async () => {
-    assert.match((await dana(...plan)).out, /This is entry 1\.\nAll logs have the latest change\.\n$/);
+    assert.match((await dana(...plan)).out, /This is entry 1\.\nAll logs have the latest change\.$/);
     await waitUntil('ann reads the motto', () => motto === 'Snow & ice');
     assert.equal(await ann.hunt.buy({ kind: 'rope' }).orThrow(), 1);
     const { entries, logs } = JSON.parse((await dana('show', '--json')).out);
     assert.deepEqual([entries[0].by, entries[0].state, logs[0].hasLatest], ['dana', 'running', true]);
     assert.equal(
       (await dana('cells', 'tuning.wares', 'rope.p')).out,
-      'tuning.wares.rope.price = 1 (entry 1)  [1 to 99; default 4]\n',
+      'tuning.wares.rope.price = 1 (entry 1)  [1 to 99; default 4]',
     );
   });
 
