@@ -37,7 +37,7 @@ const CONSTANT = /(?<!\w|\w\.)(?!Math\.|Number\.)[A-Z]\w*/g;
 export function sourcesIn(root: string): Sources {
   const paths = ['src', 'clients/csharp/bluemarble'].flatMap((folder) =>
     readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
-      .filter((name) => /\.(?:ts|cs|jslib)$/.test(name))
+      .filter((name) => /\.(?:tsx?|cs|jslib)$/.test(name))
       .map((name) => `${folder}/${name.replaceAll('\\', '/')}`),
   );
   return { paths, read: (path) => readFileSync(join(root, path), 'utf8') };
