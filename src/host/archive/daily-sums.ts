@@ -4,7 +4,7 @@
 // file `charts.db`, which has only the sums, and which this code fills from the audit logs of the groups.
 // Each question has a budget of time. An answer says which logs it hasn't finished, and the next question goes on.
 import { openArchive, openOwnSums, SUMS_FILE } from '../../adapters/archive/open.ts';
-import type { AuditLogReader } from '../../adapters/node/audit/audit-log-file.ts';
+import { AuditLogReader } from '../../adapters/node/audit/audit-log-file.ts';
 import { systemClock } from '../../adapters/node/clock.ts';
 import { hasFile } from '../../adapters/node/files/process-files.ts';
 import { resultOfThread, workInThread } from '../../adapters/node/processes/thread.ts';
@@ -12,7 +12,7 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Archive, EngineAnswer } from '../../runtime/ports.ts';
 import type { DailySums, PlayerDay, SumsSpan } from '../../wire/staff/daily-sums.ts';
-import { findWorld, type World } from '../core/world-folder.ts';
+import { auditFoldersIn, findWorld, type World } from '../core/world-folder.ts';
 import { LostHistory } from './lost-history.ts';
 import { type LogProgress, Projector } from './projector.ts';
 import { otherHistoryIn, readersOf } from './rebuild.ts';
@@ -148,7 +148,8 @@ async function fillOwnSums(archive: Archive, world: World, hasTime: () => boolea
 /** Only groups hold gold and orders. */
 function groupReadersOf(world: World): readonly Pick<AuditLogReader, 'logs' | 'after'>[] {
   const groups = new Set(world.topology.groups.map(({ name }) => name));
-  return readersOf(world).map((reader) => ({
+  const readers = auditFoldersIn(world).map((folder) => new AuditLogReader(folder, { seeks: true }));
+  return readers.map((reader) => ({
     logs: () => reader.logs().filter((log) => groups.has(log)),
     after: (log, place) => reader.after(log, place),
   }));

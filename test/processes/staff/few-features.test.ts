@@ -143,7 +143,9 @@ const ARCHIVED_WORDS = `select "row" ->> 'words' as value from things where kind
 async function testArchive(world: Up): Promise<void> {
   await waitUntil('the archive has the line', () => inArchive(world, ARCHIVED_WORDS).includes('good morning'));
   const tables = inArchive(world, TABLES);
-  assert.deepEqual(tables, ['accounts', 'archive', 'balances', 'gaps', 'items', 'moves', 'names', 'places', 'things']);
+  const ofRows = ['accounts', 'archive', 'balances', 'gaps', 'items', 'moves', 'names', 'places', 'things'];
+  const ofSums = ['earnings', 'gold_days', 'payments', 'player_days', 'summed_days'];
+  assert.deepEqual(tables, [...ofRows, ...ofSums].toSorted());
 }
 
 async function testDashboard(t: test.TestContext, world: Up): Promise<void> {

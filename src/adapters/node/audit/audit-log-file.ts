@@ -38,6 +38,7 @@ import { ERASED } from '../../../wire/personal.ts';
 import { AuditLogAppender } from './audit-log-appender.ts';
 import { cutDamagedFile, withFileName } from './damaged-audit-file.ts';
 import { removeIndexOf } from './line-index-files.ts';
+import { offsetNear } from './line-seeking.ts';
 import { publishFile } from '../files/publish.ts';
 
 const MARK_BYTES_MAX = 256;
@@ -227,8 +228,11 @@ interface Cursor {
 export class AuditLogReader {
   readonly #folder: string;
   readonly #cursors = new Map<string, Cursor>();
+  readonly #seeks: boolean;
 
-  constructor(folder: string) {
+  /** A reader that `seeks` finds its first position much sooner, but overlooks damage before it. */
+  constructor(folder: string, { seeks = false }: { readonly seeks?: boolean } = {}) {
+    this.#seeks = seeks;
     this.#folder = folder;
   }
 
@@ -271,7 +275,9 @@ export class AuditLogReader {
     const known = this.#cursors.get(log);
     if (known !== undefined && known.place <= place && files.includes(known.file)) return known;
     const file = files.findLast((name) => Number(AUDIT_FILE.exec(name)?.[2]) <= place) ?? files[0];
-    return file === undefined ? undefined : { file, offset: 0, place: 0 };
+    if (file === undefined) return undefined;
+    const offset = this.#seeks ? unlessRemoved(() => offsetNear(join(this.#folder, file), place)) : undefined;
+    return { file, offset: offset ?? 0, place: 0 };
   }
 }
 
@@ -450,7 +456,7 @@ export function wasRemoved(cause: unknown): boolean {
   return cause instanceof Error && 'code' in cause && cause.code === 'ENOENT';
 }
 
-function unlessRemoved(read: () => Uint8Array): Uint8Array | undefined {
+function unlessRemoved<Read>(read: () => Read): Read | undefined {
   try {
     return read();
   } catch (cause) {
