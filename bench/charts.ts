@@ -1,15 +1,17 @@
 // How long the economy's page takes with many moves: 90 days, 100,000 players and 40 rules, each move with the mint.
 //
-// It runs `world charts`, which does a supervisor's work for the page, and also starts a process. The processor time
-// leaves PostgreSQL's own out.
+// "Page" is a supervisor's work while its thread runs. "Command" is `world charts`, which also starts a process and that
+// thread, so a first page costs less. The processor time leaves PostgreSQL's own out.
 import fs from 'node:fs';
 import os from 'node:os';
 import { join } from 'node:path';
+import { systemClock } from '../src/adapters/node/clock.ts';
 import { postgres } from '../src/adapters/servers/postgres.ts';
 import { Random } from '../src/base/random.ts';
+import { readChart } from '../src/host/charts/chart-reader.ts';
 import type { World } from '../src/host/core/world-folder.ts';
 import { seedTopology } from '../src/services/topology/topology.ts';
-import { DAY_MS } from '../src/wire/accounts/attendance-calls.ts';
+import { DAY_MS, dayOf } from '../src/wire/accounts/attendance-calls.ts';
 import type { EconomyChart } from '../src/wire/staff/charts.ts';
 import { saveChartedWorld, writeEconomyFile } from '../test/support/charted-folder.ts';
 import { freeBasePort } from '../test/support/free-base-port.ts';
@@ -74,7 +76,8 @@ function writeMoves(world: World, count: number): number {
   return supply;
 }
 
-async function measure({ folder, topology }: World, supply: number, rounds: number): Promise<Record<string, string>> {
+async function measure(world: World, supply: number, rounds: number): Promise<Record<string, string>> {
+  const { folder, topology } = world;
   const chart = ['world', 'charts', '--days', String(DAYS), '--earners-on', '1d ago', '--json', '--data', folder];
   const first = await timed(topology.engines?.archive === undefined ? chart : ['world', 'archive', '--data', folder]);
   const pages: Timed[] = [];
@@ -82,9 +85,24 @@ async function measure({ folder, topology }: World, supply: number, rounds: numb
   for (const { out } of pages) mustEqual('the supply', (JSON.parse(out) as EconomyChart).days.at(-1)?.supply, supply);
   return {
     'first count, processor s': (first.processorMs / 1_000).toFixed(1),
-    'chart, ms': spread(pages.map(({ wallMs }) => wallMs)),
-    'chart, processor ms': spread(pages.map(({ processorMs }) => processorMs)),
+    'command, ms': spread(pages.map(({ wallMs }) => wallMs)),
+    'command, processor ms': spread(pages.map(({ processorMs }) => processorMs)),
+    ...(await measurePage(world, rounds)),
   };
+}
+
+/** Leaves the first page out, whose thread would load the sources and not the built program. */
+async function measurePage(world: World, rounds: number): Promise<Record<string, string>> {
+  const question = { chart: 'economy', days: DAYS, earnersDay: dayOf(Date.now()) - 1, rule: null } as const;
+  const [wall, processor]: [number[], number[]] = [[], []];
+  for (let round = 0; round <= rounds; round++) {
+    const [beganMs, before] = [performance.now(), process.cpuUsage()];
+    JSON.stringify(await readChart(question, { world, clock: systemClock, showsPlayers: true }));
+    const { user, system } = process.cpuUsage(before);
+    wall.push(performance.now() - beganMs);
+    processor.push((user + system) / 1_000);
+  }
+  return { 'page, ms': spread(wall.slice(1)), 'page, processor ms': spread(processor.slice(1)) };
 }
 
 interface Timed {

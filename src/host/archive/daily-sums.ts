@@ -7,7 +7,8 @@ import { openArchive, openOwnSums, SUMS_FILE } from '../../adapters/archive/open
 import { AuditLogReader } from '../../adapters/node/audit/audit-log-file.ts';
 import { systemClock } from '../../adapters/node/clock.ts';
 import { hasFile } from '../../adapters/node/files/process-files.ts';
-import { resultOfThread, workInThread } from '../../adapters/node/processes/thread.ts';
+import { RestingThread } from '../../adapters/node/processes/resting-thread.ts';
+import { workInThread } from '../../adapters/node/processes/thread.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Archive, EngineAnswer } from '../../runtime/ports.ts';
@@ -34,15 +35,17 @@ export interface SumsQuestion {
   readonly countMs: number;
 }
 
+/** A person who reads one chart usually opens others. */
+const thread = new RestingThread(import.meta.url, 180_000);
 let [turn, waiting]: [Promise<unknown>, number] = [Promise.resolve(), 0];
 
 /** Never rejects for a database or an audit log that fails. */
 export async function askSums(folder: string, question: SumsQuestion): Promise<EngineAnswer<DailySums>> {
   if (waiting >= WAITING_MAX) return { kind: 'unavailable', why: `${WAITING_MAX} other charts are being read` };
   waiting += 1;
-  const answer = turn.then(() => resultOfThread(import.meta.url, { folder, question })).finally(() => (waiting -= 1));
-  turn = Promise.allSettled([answer]);
-  return (await answer) as EngineAnswer<DailySums>;
+  const asked = turn.then(() => thread.ask({ folder, question })).finally(() => (waiting -= 1));
+  turn = Promise.allSettled([asked]);
+  return (await asked) as EngineAnswer<DailySums>;
 }
 
 /** Does the work in the caller's thread. */
@@ -163,10 +166,10 @@ function lateLogsIn(round: EngineAnswer<readonly LogProgress[]>): EngineAnswer<s
   return { kind: 'done', value: late.map(({ log }) => log) };
 }
 
-workInThread(import.meta.url, async (given, say) => {
+async function answer(given: unknown): Promise<EngineAnswer<DailySums>> {
   const { folder, question } = given as { readonly folder: string; readonly question: SumsQuestion };
   const world = findWorld(folder);
-  say(
-    world === undefined ? { kind: 'unavailable', why: `${folder} has no world` } : await readDailySums(world, question),
-  );
-});
+  return world === undefined ? { kind: 'unavailable', why: `${folder} has no world` } : readDailySums(world, question);
+}
+
+workInThread(import.meta.url, async (_, say, hear) => hear((given) => void answer(given).then(say)));

@@ -14,6 +14,8 @@ export interface ThreadListener {
 export interface StartedThread {
   /** Heard by whatever the work listens with. */
   notify(message: unknown): void;
+  /** Says whether the process waits for the thread's end. At first it does. */
+  keepProcess(isKept: boolean): void;
   end(): Promise<unknown>;
 }
 
@@ -34,7 +36,11 @@ export function startThread(module: string, task: unknown, listener: ThreadListe
   worker.on('message', (message) => listener.said(message));
   worker.on('error', (cause) => (failure = cause));
   worker.on('exit', () => listener.ended(failure));
-  return { notify: (message) => worker.postMessage(message), end: () => worker.terminate() };
+  return {
+    notify: (message) => worker.postMessage(message),
+    keepProcess: (isKept) => (isKept ? worker.ref() : worker.unref()),
+    end: () => worker.terminate(),
+  };
 }
 
 /** Runs a thread to its end. Resolves with its last message, and rejects with what it threw. */
