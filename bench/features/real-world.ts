@@ -27,7 +27,8 @@ async function openBank(deposits: number, ending: Ending) {
   const project = studioFolder(ending);
   const file = join(project, 'world.ts');
   copyFileSync(join(import.meta.dirname, 'bank/world.ts'), file);
-  const running = new TemporaryWorld({ program: PROGRAM, world: file, port: await freeBasePort() }, systemClock);
+  const port = await freeBasePort();
+  const running = new TemporaryWorld({ program: PROGRAM, world: file, port, runsEffects: true }, systemClock);
   ending.after(async () => mustEqual("the world's faults", (await running.stop()).join(), ''));
   const [gateway = ''] = await running.ready();
   const enter = async () => {

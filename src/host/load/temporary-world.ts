@@ -36,6 +36,8 @@ export interface TemporaryWorldOptions {
   readonly topology?: string | undefined;
   readonly shards?: number | undefined;
   readonly bots?: string | undefined;
+  /** Only a benchmark of webhooks sets it. A studio's effects would reach real services. */
+  readonly runsEffects?: boolean;
 }
 
 export class TemporaryWorld implements LoadedServers {
@@ -48,14 +50,15 @@ export class TemporaryWorld implements LoadedServers {
   #nodes: readonly NodePlan[] = [];
 
   /** Starts the world. Throws `StartError` for a topology that would reach real data. */
-  constructor({ program, world, port, topology, shards, bots }: TemporaryWorldOptions, clock: Clock) {
+  constructor({ program, world, port, topology, shards, bots, runsEffects }: TemporaryWorldOptions, clock: Clock) {
     if (topology !== undefined && hasFile(topology)) refuseExternalServices(topology);
     this.folder = makeTempFolder('bluemarble-load-');
     this.#program = program;
     this.#clock = clock;
     const options = Object.entries({ data: this.folder, world, port, topology, shards, bots });
     const words = options.flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, String(value)]));
-    this.#up = startSideProcess({ words: [...program, 'up', '--json', ...words], environment: WITHOUT_EFFECTS });
+    const environment = runsEffects === true ? {} : WITHOUT_EFFECTS;
+    this.#up = startSideProcess({ words: [...program, 'up', '--json', ...words], environment });
     void this.#up.ended.then(() => (this.#hasEnded = true));
   }
 
