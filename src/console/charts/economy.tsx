@@ -166,7 +166,7 @@ function Warning({ rule, suspicion, toDay, isClosable }: WarningProps): JSX.Elem
       {isClosable && !mayClose && <p>If that is an exploit, ask a lead to close this call.</p>}
       {undo !== undefined && (
         <>
-          <p>An operator can plan to take the gold back. Replace GOLD with what each call should have paid.</p>
+          <p>An operator can plan to take the gold back. {tables.UNDO_HINT}</p>
           <CommandLine text={undo} />
         </>
       )}

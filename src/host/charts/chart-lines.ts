@@ -40,7 +40,14 @@ function economyBlocks(chart: EconomyChart, asked: string | null): readonly Bloc
     ];
     if (undo === undefined) return [[plainText(sentence)]];
     const close = `npx bluemarble feature close ${rule} --why "pays too much"`;
-    return [[`${sentence} If that is an exploit, stop it, and plan to take the gold back:`, `  ${close}`, `  ${undo}`]];
+    return [
+      [
+        `${sentence} If that is an exploit, stop it, and plan to take the gold back:`,
+        `  ${close}`,
+        `  ${undo}`,
+        tables.UNDO_HINT,
+      ],
+    ];
   });
   if (asked !== null) return [tableLines(tables.goldByRuleAndDay(rules)), ...advice];
   const days = fromFirst(chart.days, ({ supply, made, hasGap }) => supply !== 0 || made > 0 || hasGap);

@@ -87,11 +87,15 @@ export function suspicionText(rule: string, { day, made, usual }: Suspicion): st
   return `${ruleText(rule)} made ${grouped(made)} gold on ${dayText(day)}. It usually makes ${grouped(usual)} a day.`;
 }
 
+/** No chart knows this amount. Without it, a plan would take all that the rule paid. */
+const RIGHTFUL = 'GOLD';
+export const UNDO_HINT: string = `Replace ${RIGHTFUL} with what each call should have paid.`;
+
 /** Returns `undefined` for gold that names no single rule. The command only makes a plan. */
 export function undoCommandOf(rule: string, { day }: Suspicion, today: number): string | undefined {
   if (!/^[\w-]+\.[\w.-]+$/.test(rule)) return undefined;
   const to = day < today ? ` --to ${dayText(day + 1)}` : '';
-  return `npx bluemarble world undo ${rule} --from ${dayText(day)}${to} --rightful GOLD`;
+  return `npx bluemarble world undo ${rule} --from ${dayText(day)}${to} --rightful ${RIGHTFUL}`;
 }
 
 /** Returns the percentage of a day's new players who came back. */
