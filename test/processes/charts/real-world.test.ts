@@ -92,10 +92,15 @@ async function assertCalls(command: Command, players: readonly Loose[]): Promise
 async function assertRoles(command: Command, gateway: string, earner: number): Promise<void> {
   const as = async (role: string): Promise<Command> => {
     const key = await command('access', 'staff', 'add', `a-${role}`, '--role', role);
-    return async (...words) => {
-      const { code, out, err } = await runCommand(words, { BLUEMARBLE_STAFF_KEY: key, BLUEMARBLE_STAFF_URL: gateway });
-      return code === 0 ? out : assert.fail(err);
-    };
+    // On a slow machine, a first answer may come too late for the gateway.
+    return (...words) =>
+      waitUntil(`the ${role} has a chart`, async () => {
+        const { code, out, err } = await runCommand(words, {
+          BLUEMARBLE_STAFF_KEY: key,
+          BLUEMARBLE_STAFF_URL: gateway,
+        });
+        return code === 0 ? out : err.includes('did not come in time') ? undefined : assert.fail(err);
+      });
   };
   const designer = chartsOf(await as('designer'));
   const economy = await designer('economy');
