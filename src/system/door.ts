@@ -61,11 +61,7 @@ type StoredRow = Sanction & {
 
 interface Writing extends Reading {
   readonly here: Surroundings;
-  readonly list: Reading['list'] &
-    Parameters<typeof nextChange>[0] & {
-      put(row: StoredRow): unknown;
-      update(about: string, change: Pick<Sanction, 'untilMs' | 'change'>): unknown;
-    };
+  readonly list: Reading['list'] & Parameters<typeof nextChange>[0] & { put(row: StoredRow): unknown };
 }
 
 type DoorRow = Pick<StoredRow, 'call' | 'reason' | 'untilMs' | 'by'> &
@@ -88,10 +84,10 @@ export const doorCommands = {
     },
   ),
   /** Takes the announcement down. It does nothing if there is none. */
-  endAnnouncement: call({ returns: doorState }, (state: Writing) => {
-    lift(state, ANNOUNCEMENT_ROW);
-    return beforeUpgrade(state) ?? stateOf(state);
-  }),
+  endAnnouncement: call(
+    { returns: doorState },
+    (state: Writing) => beforeUpgrade(state) ?? lift(state, ANNOUNCEMENT_ROW),
+  ),
   /** Admits only staff, from `startsAtMs` or at once. While maintenance is on, it changes the text and the expected end. */
   startMaintenance: call(
     {
@@ -118,8 +114,11 @@ export const doorCommands = {
   ),
   /** Opens the world, or cancels planned maintenance. It does nothing if there is none. */
   endMaintenance: call({ returns: doorState }, (state: Writing) => {
-    if (lift(state, MAINTENANCE_ROW)) renewPasses(state, new Map());
-    return beforeUpgrade(state) ?? stateOf(state);
+    const refused = beforeUpgrade(state);
+    if (refused !== undefined) return refused;
+    const door = lift(state, MAINTENANCE_ROW);
+    renewPasses(state, new Map());
+    return door;
   }),
   /** Admits only games of this version or a later one. `force` takes a version that no player has logged in with. */
   requireVersion: call(
@@ -136,10 +135,7 @@ export const doorCommands = {
     },
   ),
   /** Admits games of any version, and those without one. */
-  allowAllVersions: call({ returns: doorState }, (state: Writing) => {
-    lift(state, VERSION_ROW);
-    return beforeUpgrade(state) ?? stateOf(state);
-  }),
+  allowAllVersions: call({ returns: doorState }, (state: Writing) => beforeUpgrade(state) ?? lift(state, VERSION_ROW)),
 };
 
 /** The world's own nodes make these. */
@@ -172,11 +168,10 @@ function put({ list, now }: Writing, said: DoorRow): void {
   list.put({ ...unused, about: keyOf(said.call), kind: 'closed', atMs: now, change: nextChange(list, now), ...said });
 }
 
-/** Returns false if the row isn't in force. */
-function lift(state: Writing, name: string): boolean {
-  if (!has(state, name)) return false;
-  state.list.update(keyOf(name), { untilMs: 0, change: nextChange(state.list, state.now) });
-  return true;
+/** It writes even if the row isn't in force here. After this log's site was lost, other realms may still have it. */
+function lift(state: Writing, name: string): DoorState {
+  put(state, { call: name, reason: '', untilMs: 0, by: THE_WORLD });
+  return stateOf(state);
 }
 
 function has({ list, now }: Reading, name: string): boolean {

@@ -9,6 +9,7 @@ import { SESSION_OPEN_MS } from '../../src/wire/accounts/session-length.ts';
 import { APPEAL_MS } from '../../src/system/appeals.ts';
 import { BAN_MS_MAX, moderation } from '../../src/system/moderation.ts';
 import { sanctions } from '../../src/system/sanctions.ts';
+import { ANNOUNCEMENT_ROW, MAINTENANCE_ROW, VERSION_ROW } from '../../src/wire/staff/door-calls.ts';
 import { answersOf } from '../support/asked-copies.ts';
 import { type Answer, AskedGroup, reasonOf } from '../support/asked-group.ts';
 
@@ -291,6 +292,15 @@ test('each change of the door is one change of the sanctions, and its repeat lea
     assert.deepEqual(door(), once, name);
   }
   assert.deepEqual(door(), first);
+});
+
+test('an end of the door reaches other logs, also if this log has lost the start that they have', () => {
+  const group = open();
+  for (const name of ['endAnnouncement', 'endMaintenance', 'allowAllVersions']) group.serve(`moderation.${name}`, null);
+  assert.deepEqual(
+    changes(group).map(({ call, untilMs }) => [call, untilMs]),
+    [ANNOUNCEMENT_ROW, MAINTENANCE_ROW, VERSION_ROW].map((row) => [row, 0]),
+  );
 });
 
 test('the door remembers the latest versions that fit, and no text that is no version', () => {
