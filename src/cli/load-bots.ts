@@ -10,6 +10,7 @@ import { watchOwnUsage } from '../adapters/node/processes/usage.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { connect } from '../client/index.ts';
 import { worldAddresses } from '../client/world-addresses.ts';
+import { OWN_VERSION } from '../wire/clients/door.ts';
 import { BotRunner, type BotsMessage, type BotsModule, type BotsOrder } from '../host/load/bot-runner.ts';
 
 const EXIT_FAILED = 1;
@@ -31,7 +32,7 @@ export function runBots(file: string, missing: string): void {
     return new BotRunner(module, {
       entranceOf(number) {
         const first = number % gateways.length;
-        return connect([...gateways.slice(first), ...gateways.slice(0, first)], { WebSocket });
+        return connect([...gateways.slice(first), ...gateways.slice(0, first)], { WebSocket, version: OWN_VERSION });
       },
       nowMs: () => performance.now(),
       usage: watchOwnUsage(),

@@ -9,6 +9,7 @@ import type { Random } from '../base/random.ts';
 import { connect, type LogIn, type SeenThing } from '../client/index.ts';
 import { type HoldingsView } from '../wire/calls/calls.ts';
 import type { Job, Workshop } from '../wire/calls/regional-calls.ts';
+import { OWN_VERSION } from '../wire/clients/door.ts';
 import { giveGold, giveItem, makeOffer, settleOffer, type Trader } from '../presets/stock-deeds.ts';
 import type { Deed } from '../world/test-players/deed.ts';
 import { findKinds } from '../demo/wilds.ts';
@@ -99,7 +100,7 @@ export class TestPlayer {
     const { urls, random, birth, number, company } = options;
     const { ledger, tally } = company;
     const notes = [timed((call, kind, durationMs) => tally.record(call, kind, durationMs))];
-    this.#me = new Player({ client: connect({ urls }), random, notes });
+    this.#me = new Player({ client: connect({ urls, version: OWN_VERSION }), random, notes });
     const {
       place: start,
       city: { town: market },

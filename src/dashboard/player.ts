@@ -6,6 +6,7 @@ import { type Client, connect, type LogIn, type Outcome, type StoredSession } fr
 import { distanceMm } from '../base/earth.ts';
 import type { Point } from '../base/tile-grid.ts';
 import type { Place } from '../wire/calls/calls.ts';
+import { OWN_VERSION } from '../wire/clients/door.ts';
 import type { SeenThing } from '../wire/space/things.ts';
 import type { CallFacts } from '../wire/page/watch.ts';
 import { callsToName } from './named-calls.ts';
@@ -316,7 +317,8 @@ export class Player implements Eyes {
   #open(place: Place, session: StoredSession | undefined): void {
     this.#client?.close();
     const calls = callsToName(this.#options.calls());
-    const client = connect({ urls: this.#options.gatewaysNear(place), calls, ...(session && { session }) });
+    const urls = this.#options.gatewaysNear(place);
+    const client = connect({ urls, calls, version: OWN_VERSION, ...(session && { session }) });
     this.#client = client;
     client.onState(() => this.#options.changed());
     client.onThing(() => this.#changesSoon());

@@ -6,7 +6,7 @@
 // 3. Waiting clients ask again at spread times. So they return at a pace that the gateway can take.
 import type { Outcome } from '../../base/errors.ts';
 import { serviceRequest } from '../../wire/calls/command.ts';
-import { type Door, DOOR_PUSH, OPEN_DOOR, type ShownSanction } from '../../wire/clients/door.ts';
+import { type Door, DOOR_PUSH, OPEN_DOOR, OWN_VERSION, type ShownSanction } from '../../wire/clients/door.ts';
 import { formatPush } from '../../wire/clients/player.ts';
 import {
   appealable,
@@ -151,7 +151,8 @@ export class WorldDoor {
 
   /** Lets the world know that a proven player has this version. The check of a new lowest version needs that. */
   saw(version: string | undefined): void {
-    if (version === undefined || seenVersionsOf(this.#rowsOf(EVERYBODY)).includes(version)) return;
+    if (version === undefined || version === OWN_VERSION) return;
+    if (seenVersionsOf(this.#rowsOf(EVERYBODY)).includes(version)) return;
     const nowMs = this.#parts.clock.monotonicMs();
     if (version === this.#reported.version && nowMs < this.#reported.atMs + AGAIN_MS) return;
     if (!this.#reports.tryTake(nowMs)) return;

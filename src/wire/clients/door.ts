@@ -6,6 +6,8 @@
 export const DOOR_PUSH = 'door';
 /** A longer version counts as none. */
 export const VERSION_MAX = 64;
+/** The world's own bots and the dashboard's player send it, so no lowest version turns them away. */
+export const OWN_VERSION = '9999999999';
 
 const DOOR_REFUSALS = ['maintenance', 'client-too-old'] as const;
 /** Says why the world keeps a player out: it's in `maintenance`, or the game is older than the lowest version. */

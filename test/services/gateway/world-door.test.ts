@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { GatewayParts } from '../../../src/services/gateway/gateway-parts.ts';
 import { type Visitor, WorldDoor } from '../../../src/services/gateway/world-door.ts';
+import { OWN_VERSION } from '../../../src/wire/clients/door.ts';
 import { MAINTENANCE_ROW } from '../../../src/wire/staff/door-calls.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 
@@ -32,4 +33,13 @@ test('a thousand made-up versions cost the logs sixteen entries', () => {
   const { door, asked } = openDoor();
   for (let minor = 0; minor < 1_000; minor++) door.saw(`1.${minor}`);
   assert.equal(asked.length, 16);
+});
+
+test("the world's own players pass any lowest version but no maintenance, and staff don't see their version", () => {
+  const { door, asked } = openDoor();
+  const own = { version: OWN_VERSION };
+  assert.equal(door.refusalOf(own, 1, { ...door.common, maintenance: null, lowestVersion: '2027011500.9' }), null);
+  assert.equal(door.refusalOf(own, 1), 'maintenance');
+  door.saw(OWN_VERSION);
+  assert.deepEqual(asked, []);
 });
