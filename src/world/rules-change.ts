@@ -112,10 +112,12 @@ export class RulesChange {
   #checkedNext(before: RunningFeatures, change: NextFeatures, order: number): RunningFeatures {
     const { rules, here, division, settings } = this.#o;
     const next = change.build(order, { number: here.number, here, revision: settings.revision });
-    for (const { feature, state, since } of next.all) {
-      const misfit = since === order ? feature.refusesChange?.(state) : undefined;
-      if (misfit !== undefined) throw new RulesRefused(misfit);
-    }
+    const removed = before.all.filter(({ feature }) => !next.all.some((each) => each.feature.name === feature.name));
+    const misfit = [
+      ...next.all.map(({ feature, state, since }) => (since === order ? feature.refusesChange?.(state) : undefined)),
+      ...removed.map(({ feature, state }) => feature.refusesRemoval?.(state)),
+    ].find((each) => each !== undefined);
+    if (misfit !== undefined) throw new RulesRefused(misfit);
     division.checkChange(before, next);
     checkMapEdits(before, next, rules);
     checkReachableBags(before, next);

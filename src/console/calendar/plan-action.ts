@@ -58,14 +58,19 @@ export function endingEntry(entry: ListedEntry): TitledAction {
   };
 }
 
-export function settingZone({ name, timeZone }: SettingsList['realms'][number]): TitledAction {
+/** A world with one realm may be one without realms, which has only the world's own zone. */
+export function settingZone(
+  { name, timeZone, hasOwnZone }: Realms['realms'][number],
+  { realms }: Realms,
+): TitledAction {
+  const realm = realms.length === 1 && !hasOwnZone ? null : name;
   const form = { kind: 'text', min: 1, max: 64 } as const;
   return {
     name: `time zone ${name}`,
-    title: `Set the time zone of ${name}`,
+    title: `Set the time zone of ${realm ?? 'the world'}`,
     verb: 'Set zone',
     fields: [{ name: 'timeZone', label: 'Time zone', form, initial: timeZone, hint: 'Such as Asia/Tokyo.' }],
-    toCall: (values) => ({ call: SET_TIME_ZONE, args: { ...values, realm: name } }),
+    toCall: (values) => ({ call: SET_TIME_ZONE, args: { ...values, realm } }),
     says,
   };
 }

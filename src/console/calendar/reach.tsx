@@ -34,7 +34,7 @@ export function Reach({ realms }: Pick<SettingsList, 'realms'>): JSX.Element {
             <Table
               label="Clocks and logs"
               rows={realms}
-              columns={columnsFor(checks > 0 ? [] : logs)}
+              columns={columnsFor(checks > 0 ? [] : logs, realms)}
               empty=""
               keyOf={({ name }) => name}
             />
@@ -56,7 +56,7 @@ function Summary({ logs }: { readonly logs: readonly LogReach[] }): JSX.Element 
   );
 }
 
-function columnsFor(logs: readonly LogReach[]): readonly Column<Realm>[] {
+function columnsFor(logs: readonly LogReach[], realms: readonly Realm[]): readonly Column<Realm>[] {
   const badgesOf = ({ name }: Realm): JSX.Element => (
     <div class="row logs">
       {logs
@@ -71,7 +71,7 @@ function columnsFor(logs: readonly LogReach[]): readonly Column<Realm>[] {
   const zone: Column<Realm> = {
     title: 'Actions',
     isActions: true,
-    cell: (realm) => <ActionButton {...settingZone(realm)} look="small" />,
+    cell: (realm) => <ActionButton {...settingZone(realm, { realms })} look="small" />,
   };
   return [
     { title: 'Realm', cell: ({ name }) => name },

@@ -5,7 +5,7 @@ import { done, type Outcome, rejected } from '../../base/errors.ts';
 import { CALENDAR_REACH, type LogReach } from '../../wire/settings/calendar-calls.ts';
 import { KNOWN_CALENDAR, LATEST_CHANGE } from '../../wire/settings/copy-calls.ts';
 import { askLog, logsWithout, type ReachOptions } from '../sanctions/sanction-reach.ts';
-import { realmOfLog } from '../topology/realms.ts';
+import { realmHolding } from '../topology/realms.ts';
 import type { Topology } from '../topology/topology.ts';
 
 export async function calendarReach(topology: Topology, o: ReachOptions): Promise<Outcome<readonly LogReach[]>> {
@@ -19,7 +19,7 @@ export async function calendarReach(topology: Topology, o: ReachOptions): Promis
   };
   const logs = [...topology.groups, ...topology.regions];
   const behind = await logsWithout(logs, hasLatest, o);
-  const realmOf = (log: number): string | null => (realmOfLog(topology, log) ?? topology.realms?.[0])?.name ?? null;
+  const realmOf = (log: number): string | null => realmHolding(topology, log)?.name ?? null;
   return done(
     logs.map(({ number, name }) => ({ log: name, realm: realmOf(number), hasLatest: !behind.includes(name) })),
   );

@@ -107,6 +107,8 @@ export interface EngineHooks<State> {
   };
   /** Returns why the state that it has taken over doesn't fit its code. The log then refuses the change of rules. */
   refusesChange?(state: State): string | undefined;
+  /** Returns why the log must refuse rules that lack this feature. */
+  refusesRemoval?(state: State): string | undefined;
   /** The names of former tables. Their rows are deleted when these rules take effect. */
   readonly removed?: readonly string[];
 }

@@ -167,6 +167,7 @@ test('a world without realms has one time zone, and no entries for a part of it'
   await game.settings.setTimeZone('America/New_York');
   const plan = { values: { 'own.fair': true }, from: '2027-01-15 04:00', isLocal: true };
   assert.match(await refusalOf(game, 'plan', { ...plan, realms: ['eu'] }), /This world has no realms/);
+  await assert.rejects(game.settings.setTimeZone('Asia/Tokyo', 'eu'), /no realms.*world calendar time-zone/);
   assert.deepEqual((await ask<Planned>(game, 'plan', plan)).sentences.slice(1), [
     'It applies from Friday 2027-01-15 04:00, in local time, and has no end.',
     'In America/New_York, that is Friday 2027-01-15 09:00 UTC.',
@@ -230,8 +231,9 @@ test('a publish brings the first settings, a feature that reads a running event,
   await second.settings.plan({ 'own.loot': 4 }, { until: '1 h' });
   const third = await second.publish(world({ a, b }, options));
   for (const name of ['bob', 'cem', 'dan']) assert.equal(await (await third.player(name)).b.loot().orThrow(), 4);
-  await third.publish(world(plain, options), { retired: ['b'] });
+  await assert.rejects(third.publish(world(plain, options), { retired: ['b'] }), /own\.loot to 4, which this code/);
   await third.pass('2 h');
+  await third.publish(world(plain, options), { retired: ['b'] });
   const last = await third.publish(world({ a }, options), { retired: ['b'] });
   assert.equal(await (await last.player('eve')).a.loot().orThrow(), 1);
   assert.deepEqual(await entriesOf(last), []);

@@ -1,6 +1,7 @@
 // Seeded runs through failovers and cuts: each rule gets the planned value for its own time, and all logs replay exactly.
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { feature, world as worldOf } from 'bluemarble';
 import { type Game, simulate } from 'bluemarble/test';
 import { Random } from '../../../src/base/random.ts';
 import { logRules } from '../../../src/services/topology/log-rules.ts';
@@ -10,7 +11,7 @@ import type { SimulatedGame } from '../../../src/sim/simulate/game.ts';
 import type { EntriesPage } from '../../../src/wire/settings/calendar-calls.ts';
 import { createVersionedMachine } from '../../../src/world/group-machine.ts';
 import { sampleOf } from '../../support/sample.ts';
-import tuned from '../../support/settings-world.ts';
+import tuned, { tuning } from '../../support/settings-world.ts';
 
 type Tuned = Game<typeof tuned>;
 const REALMS = ['eu', 'asia'] as const;
@@ -45,11 +46,12 @@ async function planEvents(game: Tuned, random: Random, nowMs: number): Promise<(
 }
 
 /** Applies each log's entries to a new machine. That must give the same replies and states. */
-function replayAll({ judged }: SimulatedGame): number {
+function replayAll({ judged }: SimulatedGame, changed: { readonly firstRealm?: string } = {}): number {
   const { world } = judged.cluster;
   const histories = new Map([...judged.invariants.histories, ...judged.regionInvariants.histories]);
   for (const plan of [...world.topology.groups, ...world.topology.regions]) {
-    const { machine } = createVersionedMachine(logRules(plan, world), surroundingsOf(world.topology, plan.number));
+    const here = { ...surroundingsOf(world.topology, plan.number), ...changed };
+    const { machine } = createVersionedMachine(logRules(plan, world), here);
     replay(histories.get(plan.number) ?? assert.fail(plan.name), machine, { ...world, verdicts: judged.verdicts });
   }
   assert.equal(judged.verdicts.first, undefined);
@@ -103,3 +105,14 @@ for (const seed of sampleOf([1, 2, 3, 4])) {
     assert.ok(replayAll(game as unknown as SimulatedGame) > seen.length);
   });
 }
+
+test('a world on the Earth replays its calendar after a new region has taken the place of its first one', async () => {
+  const game = await simulate(worldOf({ shop: feature('regional', { tuning }) }, { topology: 'small', stock: [] }));
+  const plan = (from: `2027-${string}`) =>
+    game.settings.plan({ 'tuning.lootTimes': 2 }, { from, until: '2027-02-03', isLocal: true });
+  await plan('2027-02-01');
+  await assert.rejects(plan('2027-02-02'), /on Tuesday 2027-02-02 00:00 UTC\. End that one/);
+  await game.pass('1 min');
+  game.check();
+  replayAll(game as unknown as SimulatedGame, { firstRealm: 'africa' });
+});

@@ -4,6 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { connect } from 'bluemarble/client';
+import type { LogReach } from '../../../src/wire/settings/calendar-calls.ts';
 import { run } from '../../support/backed-world.ts';
 import { freeBasePort } from '../../support/free-base-port.ts';
 import { runCommand } from '../../support/program.ts';
@@ -83,6 +84,8 @@ test('a designer changes a running game, and a later realm and a publish keep to
     assert.deepEqual([bao.session.realm, (await bao.bank.claim().orThrow()).loot], ['asia', 5]);
     assert.match((await dana('end', '1', ...WHY)).out, /tuning\.lootTimes is then 1\./);
     assert.equal(await bao.hunt.loot().orThrow(), 1);
+    const logs: readonly LogReach[] = JSON.parse((await dana('show', '--json')).out).logs;
+    assert.equal(logs.find(({ log }) => log === 'site-asia')?.realm, 'asia');
     assert.match(
       (await dana('show', '--past')).out,
       /Entry 1, by dana: ended by dana[^]*Asia\/Tokyo in asia, and elsewhere UTC/,

@@ -52,7 +52,7 @@ export function planEntry(
     return { entry: known.entry, sentences: [`The calendar has ${entryName(known)} for that already.`] };
   if (open.count >= OPEN_ENTRIES_MAX || (head.get(HEAD)?.bytes ?? 0) + bytes > OPEN_BYTES_MAX)
     return reject('calendar-full', 'The calendar is full. End some entries, and put lasting values into the code.');
-  const overlap = overlapOf(calendar, draft);
+  const overlap = overlapOf(calendar, draft, code);
   if (overlap !== undefined)
     return reject('overlap', `Two events can't overlap, and ${overlap}. End that one, or choose other times.`);
   const sentences = plannedSentences(calendar, draft, code);
@@ -146,7 +146,12 @@ export function setTimeZone(
 ): Told | Refused<'no-such-realm' | 'bad-zone' | 'overlap'> {
   const { zones, open } = calendar;
   const realm = named ?? OTHER_REALMS;
-  const unknown = named === null || isComing ? undefined : realmsRefusal(calendar, [named], { hasRealms: true });
+  if (named !== null && !code.hasRealms)
+    return reject(
+      'no-such-realm',
+      'This world has no realms. Set its only zone with `bluemarble world calendar time-zone`.',
+    );
+  const unknown = named === null || isComing ? undefined : realmsRefusal(calendar, [named], code);
   if (unknown !== undefined) return unknown;
   if (offsets.length === 0 || offsets.some(({ fromMs }, at) => fromMs <= (offsets[at - 1]?.fromMs ?? -1)))
     return reject('bad-zone', "The call lacks the zone's offsets. Make it at a gateway, which fills them in.");
@@ -160,7 +165,7 @@ export function setTimeZone(
   // Two local entries keep their order in any zone.
   const hasUtcEvents = open.all().some(({ isLocal, until }) => !isLocal && until !== null);
   for (const entry of hasUtcEvents ? local : []) {
-    const overlap = overlapOf(calendar, entry);
+    const overlap = overlapOf(calendar, entry, code);
     if (overlap !== undefined)
       return reject('overlap', `In that zone, ${entryName(entry)} overlaps: ${overlap}. End one of them first.`);
   }

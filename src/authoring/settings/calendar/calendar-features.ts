@@ -46,14 +46,16 @@ export function calendarFeatures({ features, hasRealms, assemble }: WorldWithSet
   const calendar: Feature<FeatureState> = {
     ...assemble(CALENDAR, calendarRules({ settings, hasRealms })),
     refusesChange: ({ reading }) => misfitOf(reading as unknown as ReadCalendar, settings),
+    // Without a calendar, nobody could end an entry that later settings don't fit.
+    refusesRemoval: ({ reading }) => misfitOf(reading as unknown as ReadCalendar, new Map()),
   };
-  return [copyFeature(assemble), calendar] as Feature[];
+  return [copyFeature(copyRules({ hasRealms }), assemble), calendar] as Feature[];
 }
 
-function copyFeature(assemble: Assemble): Feature<FeatureState> {
+function copyFeature(rules: SomeFeature, assemble: Assemble): Feature<FeatureState> {
   // The archive has the calendar itself.
   const storage = { head: UNARCHIVED, entries: UNARCHIVED, zones: UNARCHIVED };
-  const made = assemble(CALENDAR_COPY, { ...copyRules, '~plan': { ...copyRules['~plan'], storage } });
+  const made = assemble(CALENDAR_COPY, { ...rules, '~plan': { ...rules['~plan'], storage } });
   return {
     ...made,
     isEverywhere: true,

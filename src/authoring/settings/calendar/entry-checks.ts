@@ -90,7 +90,7 @@ export function timesOf(calendar: ReadCalendar, plan: Plan): Pick<Timing, 'from'
 }
 
 /** Returns a sentence if the event shares a moment and a value with another, in any present or later realm. */
-export function overlapOf(calendar: ReadCalendar, event: OpenEntry): string | undefined {
+export function overlapOf(calendar: ReadCalendar, event: OpenEntry, { hasRealms }: CalendarCode): string | undefined {
   if (event.until === null) return undefined;
   const realms = [...realmClocks(calendar), ...calendar.zones.all(), { realm: OTHER_REALMS }].map(({ realm }) => realm);
   const own = [...new Set(realms)].filter((realm) => isFor(event, realm)).map((realm) => clockNamed(calendar, realm));
@@ -103,7 +103,7 @@ export function overlapOf(calendar: ReadCalendar, event: OpenEntry): string | un
         const [one, two] = [spanOf(event, clock), spanOf(other, clock)];
         const fromMs = Math.max(one.fromMs, two.fromMs, calendar.now);
         if (fromMs < Math.min(one.untilMs, two.untilMs))
-          return `${entryName(other)} also sets ${name} on ${dayAndTime(fromMs)} UTC${placeOf(clock, [event, other])}`;
+          return `${entryName(other)} also sets ${name} on ${dayAndTime(fromMs)} UTC${hasRealms ? placeOf(clock, [event, other]) : ''}`;
       }
     }
   }
@@ -132,6 +132,6 @@ export function misfitOf({ open }: Pick<ReadCalendar, 'open'>, all: WorldSetting
   const texts = misfits.slice(0, NAMED_MAX).map(({ text }) => text);
   return (
     `the calendar's ${texts.join(', and ')}${more}. ` +
-    `Keep the setting as it was, or first run \`bluemarble world calendar end ${first.entry}\``
+    `Keep the setting as it was, or first run \`bluemarble world calendar end ${first.entry} --why REASON\``
   );
 }
