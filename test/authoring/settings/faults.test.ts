@@ -16,7 +16,7 @@ import tuned, { tuning } from '../../support/settings-world.ts';
 type Tuned = Game<typeof tuned>;
 const REALMS = ['eu', 'asia'] as const;
 const EVENTS = 8;
-const FAULTS = ['leader of economy', 'primary of eu', 'cut', 'primary of realm-asia'] as const;
+const FAULTS = ['leader of economy', 'primary of eu', 'cut', 'primary of realm asia'] as const;
 
 interface Seen {
   readonly realm: string;
