@@ -14,6 +14,7 @@ import { clockOf, copyTables, HEAD } from '../copy-tables.ts';
 import { nextTurnMs, OTHER_REALMS } from '../timeline.ts';
 import type { CalendarCode } from './calendar-tables.ts';
 
+/** Returns the rules of `$settings`. In a world without realms, they read no realm's name. */
 export function copyRules({ hasRealms }: Pick<CalendarCode, 'hasRealms'>): SomeFeature {
   // On the Earth, `firstRealm` names some region, and another one once the world has grown.
   const realmOf = ({ realm, firstRealm }: Surroundings): string =>
@@ -49,7 +50,7 @@ export function copyRules({ hasRealms }: Pick<CalendarCode, 'hasRealms'>): SomeF
     });
 }
 
-/** Returns a function that gives an entry the time of its next start or end. A group has no `own` realm: it may serve any. */
+/** Returns a function that gives an entry the time of its next start or end. A group has no `own` realm. */
 function turning(
   zones: readonly CopiedZone[],
   own: string | undefined,
