@@ -48,8 +48,7 @@ function launch(words) {
     const node = finder.ownNode();
     installWhenNeeded();
     linkCommand();
-    if (!build(PAGE, node))
-      finder.say('the dashboard and the console could not be built; all else works.');
+    if (!build(PAGE, node)) finder.say('the dashboard and the console could not be built; all else works.');
     if (target.isBuilt && build(PROGRAM, node)) {
       newNode.runProgram(node, path.join(ROOT, PROGRAM.built), target.words, COMPILED);
       return;

@@ -536,6 +536,17 @@ function shownCallers(group: AskedGroup): readonly unknown[] {
   return answer.kind === 'done' ? (answer.value as readonly unknown[]) : assert.fail(answer.reason);
 }
 
+test('the first sign-in binds an account to its person, and no account to two people', () => {
+  const { group } = open();
+  group.serve('staff.addCaller', { ...mara, may: ['email:m'] });
+  group.serve('staff.addCaller', { ...mara, name: 'ole', keyNumber: 6, may: ['email:o'] });
+  const bind = (name: string, email: string, account: string): string =>
+    reasonOf(group.serve('staff.bindAccount', { name, email: `email:${email}`, account: `account:${account}` }));
+  assert.deepEqual([bind('mara', 'o', '1'), bind('mara', 'm', '1')], ['no-such-caller', 'done']);
+  assert.deepEqual([bind('mara', 'm', '1'), bind('mara', 'm', '2')], ['done', 'already-bound']);
+  assert.deepEqual([bind('ole', 'o', '1'), bind('ole', 'o', '2')], ['same-person', 'done']);
+});
+
 test('each refusal that is declared was answered above, and no other', () => {
   for (const [call, answers] of [...answersOf(staff, 'service'), ...answersOf(staff, 'operator')]) {
     if (OF_ALL_TABLES.includes(call.slice('staff.'.length))) continue;

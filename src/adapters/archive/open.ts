@@ -8,6 +8,7 @@ import type { ArchivedWorld } from './tables.ts';
 import { isRemotePath } from '../../base/remote-path.ts';
 
 const FILE = 'archive.db';
+/** A world without an archive keeps its daily sums in this file. */
 export const SUMS_FILE = 'charts.db';
 
 /** Throws `StartError` for an address such as `sqlite:s3://bucket/x`, which would become a local folder. */
