@@ -51,5 +51,7 @@ guardTexts();
 followPerson();
 returnFromProvider();
 addEventListener('hashchange', () => void takeKeyFromAddress());
+// A colleague may have signed in or out while this tab was hidden.
+document.addEventListener('visibilitychange', () => void (document.hidden || checkSession()));
 render(<Console />, document.getElementById('console') ?? document.body);
 void takeKeyFromAddress().then(keepChecking);

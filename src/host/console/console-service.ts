@@ -19,6 +19,7 @@ import {
   type SignedIn,
   type SignedOut,
 } from '../../wire/console/session.ts';
+import { isObject } from '../../wire/json-checks.ts';
 import { type StaffPerson, WHO_AM_I } from '../../wire/staff/gateway-questions.ts';
 import { featuresNow } from '../core/features-now.ts';
 import { KEY_FILE, type World } from '../core/world-folder.ts';
@@ -103,7 +104,8 @@ export class StaffConsole implements ConsoleService {
     const { session, person } = found;
     const { clock } = this.#o;
     const world = this.#worldOf(session.key);
-    session.usedAtMs = clock.wallMs();
+    // An open page reads the calls by itself, so that question doesn't show that somebody is there.
+    if (!isObject(question) || question['kind'] !== 'calls') session.usedAtMs = clock.wallMs();
     return whileOpen(session, () => answerQuestion(question, { person, world, own: featuresNow(world), clock }));
   }
 

@@ -1,5 +1,6 @@
 // The console refuses strangers, other pages and former staff, and such a request changes nothing.
 import assert from 'node:assert/strict';
+import { createHook } from 'node:async_hooks';
 import test, { type TestContext } from 'node:test';
 import { StartError } from '../../../src/adapters/node/start-error.ts';
 import { readConsoleAddress } from '../../../src/host/console/console-address.ts';
@@ -11,7 +12,8 @@ import { freeBasePort } from '../../support/free-base-port.ts';
 import { StaffedWorld } from '../../support/staffed-world.ts';
 
 const ORIGIN = 'https://staff.example.com';
-const page = { build: '1', files: new Map([['/index.html', Buffer.from('<title>Staff</title>')]]) };
+const files = { '/index.html': Buffer.from('<title>Staff</title>'), '/main.js': Buffer.alloc(100_000, ';') };
+const page = { build: '1', files: new Map(Object.entries(files)) };
 
 /** The console stands behind a proxy on this machine. */
 async function open(t: TestContext) {
@@ -45,6 +47,17 @@ test("the console's door", async (t) => {
     for (const rule of ["default-src 'none'", "script-src 'self';", "frame-ancestors 'none'", 'require-trusted-types'])
       assert.ok(String(headers['content-security-policy']).includes(rule), rule);
     assert.equal((await stranger().send('/../world.key')).status, 404);
+  });
+
+  await t.test("strangers' requests make the server compress each file only once", async () => {
+    let compressions = 0;
+    const hook = createHook({ init: (_, type) => void (compressions += Number(type === 'ZLIB')) }).enable();
+    const paths = ['/main.js', '/main.js', '/main.js?2', '/', '/nothing', '/v1/session'];
+    const replies = await Promise.all(
+      paths.map((path) => stranger().send(path, undefined, { 'accept-encoding': 'gzip' })),
+    );
+    hook.disable();
+    assert.deepEqual([compressions, replies[2]?.headers['content-encoding']], [1, 'gzip']);
   });
 
   await t.test('a request from another origin, for another host or without encryption is refused', async () => {
@@ -128,6 +141,22 @@ test("the console's door", async (t) => {
     await staffed.seed.clock.live(FAILURE_PACE.everyMs);
     assert.equal(await from('203.0.113.7', key), 200);
   });
+});
+
+test('a page that nobody touches is signed out, although it asks by itself', async (t) => {
+  const staffed = await StaffedWorld.open(t);
+  let idleMs = 0;
+  const clock = { ...staffed.waitingClock, wallMs: () => staffed.seed.clock.wallMs() + idleMs };
+  const staff = await openTestConsole(t, staffed, { clock });
+  const [away, busy] = [
+    await staff.person('mara', { role: 'support' }),
+    await staff.person('milo', { role: 'support' }),
+  ];
+  idleMs = IDLE_MS_MAX / 2;
+  assert.deepEqual([(await away.session()).kind, (await away.ask({ kind: 'calls' })).kind], ['signed-in', 'calls']);
+  await busy.ask({ kind: 'waiting' });
+  idleMs = IDLE_MS_MAX;
+  assert.deepEqual([(await away.session()).kind, (await busy.session()).kind], ['signed-out', 'signed-in']);
 });
 
 test("a session ends when it's idle, after a shift, or for the person's newer ones", () => {

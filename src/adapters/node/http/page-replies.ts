@@ -16,7 +16,12 @@ const TYPES: Readonly<Record<string, string>> = {
   '/style.css': 'text/css; charset=utf-8',
 };
 
+/** A shorter reply fits into one packet as it is. */
+const COMPRESSED_FROM_BYTES = 1_024;
+
 const compress = promisify(gzip);
+/** Strangers may ask for a page's files, so each is compressed only once. */
+const compressedFiles = new WeakMap<Uint8Array, Promise<Uint8Array>>();
 
 export interface Reply {
   readonly code: number;
@@ -98,8 +103,9 @@ export function json(code: number, value: unknown): Reply {
 }
 
 export async function send(request: IncomingMessage, response: ServerResponse, reply: Reply): Promise<void> {
-  const takesGzip = /\bgzip\b/.test(String(request.headers['accept-encoding']));
-  const body = takesGzip ? await compress(reply.body) : reply.body;
+  const isLong = reply.body.length >= COMPRESSED_FROM_BYTES;
+  const isCompressed = isLong && /\bgzip\b/.test(String(request.headers['accept-encoding']));
+  const body = isCompressed ? await compressed(reply.body) : reply.body;
   response.writeHead(reply.code, {
     'Content-Type': reply.type,
     'Content-Length': Buffer.byteLength(body),
@@ -109,8 +115,15 @@ export async function send(request: IncomingMessage, response: ServerResponse, r
     'Cross-Origin-Resource-Policy': 'same-origin',
     'Cross-Origin-Opener-Policy': 'same-origin',
     Vary: 'Accept-Encoding',
-    ...(takesGzip ? { 'Content-Encoding': 'gzip' } : {}),
+    ...(isCompressed ? { 'Content-Encoding': 'gzip' } : {}),
     ...reply.headers,
   });
   response.end(request.method === 'HEAD' ? undefined : body);
+}
+
+function compressed(body: Reply['body']): Promise<Uint8Array> {
+  if (typeof body === 'string') return compress(body);
+  const known = compressedFiles.get(body) ?? compress(body);
+  compressedFiles.set(body, known);
+  return known;
 }
