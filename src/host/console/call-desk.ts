@@ -76,8 +76,8 @@ const call = desk(
 
 export const callDesks: readonly Desk[] = [calls, call];
 
-/** In the order of the features. */
-function offeredCalls({ person, world, own }: Visit): readonly OfferedCall[] {
+/** Lists the calls that the person may make in the console, in the order of the features. */
+export function offeredCalls({ person, world, own }: Visit): readonly OfferedCall[] {
   const all = [...groupCalls(world.topology, worldFeatures(own)).values()].map(withRight);
   // Only `reports` opens cases.
   const isUseful = ({ name }: GroupCall): boolean => name !== 'cases.close' || hasStockFeature(world, 'reports');

@@ -7,6 +7,7 @@ import { HISTORY, playersOfHistory } from '../../wire/staff/gateway-questions.ts
 import type { AuditLineWithStaff } from '../audit/staff-lines.ts';
 import { PAGE_LINES_MAX, readStory } from '../staff/limited-story.ts';
 import { allowLook, type Desk, desk, lookReason } from './desk.ts';
+import { readableCallsFor } from './readable-calls.ts';
 
 const history = desk(
   'history',
@@ -15,8 +16,11 @@ const history = desk(
     const barred = await allowLook(visit, { right: HISTORY });
     if (barred !== undefined) return barred;
     const page = await readStory({ kind: of, id }, { lines: PAGE_LINES_MAX, beforeMs }, visit.world, visit.clock);
+    const readable = readableCallsFor(visit);
     // Only the staff log says who has looked at a player.
-    const lines = page.lines.filter(({ staff }) => staff?.staffCall !== 0).map(lineOf);
+    const lines = page.lines
+      .filter(({ staff }) => staff?.staffCall !== 0)
+      .map((line) => ({ ...lineOf(line), ...(line.staff && { staff: readable(line.staff) }) }));
     const unnoted = await allowLook(visit, { right: HISTORY, players: playersOfHistory({ of, id }, lines), why });
     return unnoted ?? { kind: 'history', ...page, lines };
   },
@@ -25,6 +29,6 @@ const history = desk(
 export const historyDesks: readonly Desk[] = [history];
 
 function lineOf(line: AuditLineWithStaff): HistoryLine {
-  const { group: log, order, atMs, call, player, commandId, moves, facts = [], staff } = line;
-  return { log, order, atMs, call, player, commandId, moves, facts, ...(staff && { staff }) };
+  const { group: log, order, atMs, call, player, commandId, moves, facts = [] } = line;
+  return { log, order, atMs, call, player, commandId, moves, facts };
 }

@@ -1,12 +1,14 @@
 // Corrects a row of a studio's table, and says which columns staff can correct.
 //
 // The console asks for a person, and the dashboard's tab Features for the operator.
+import { roleToLook } from '../../services/outside/permissions.ts';
 import { t } from '../../wire/columns.ts';
 import type { AnswerTo } from '../../wire/console/questions.ts';
 import { consoleRefusal } from '../../wire/console/session.ts';
 import { isObject } from '../../wire/json-checks.ts';
 import type { RowValues } from '../../wire/personal.ts';
-import { WHY_MAX } from '../../wire/staff/staff-calls.ts';
+import { CORRECT } from '../../wire/staff/row-search.ts';
+import { roleReaches, WHY_MAX } from '../../wire/staff/staff-calls.ts';
 import type { ShownRow } from '../../wire/staff/support-questions.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import { studioFeatures } from '../../world/core/stock-mark.ts';
@@ -29,10 +31,14 @@ const correctRow = desk(
   },
 );
 
-export const rowDesks: readonly Desk[] = [
-  correctRow,
-  desk('editable-columns', {}, (_, { own }) => editableColumns(own)),
-];
+const columnsToCorrect = desk('editable-columns', {}, (_, { person, own }) => {
+  const role = roleToLook({ call: `*.${CORRECT}` });
+  return roleReaches(person.role, role)
+    ? editableColumns(own)
+    : consoleRefusal('not-allowed', `A correction needs the role ${role}.`);
+});
+
+export const rowDesks: readonly Desk[] = [correctRow, columnsToCorrect];
 
 function editableColumns(own: readonly Feature[]): AnswerTo<'editable-columns'> {
   const tables = studioFeatures(own).flatMap((feature: Feature & Partial<Correctable>) =>

@@ -15,7 +15,7 @@ import {
   WHO_AM_I,
 } from '../../wire/staff/gateway-questions.ts';
 import type { OutsideCall, StaffAnswer } from '../../wire/staff/outside-call.ts';
-import type { LeastRole } from '../../wire/staff/staff-calls.ts';
+import { type LeastRole, roleReaches } from '../../wire/staff/staff-calls.ts';
 import type { Schema } from '../../wire/schema.ts';
 import type { Looks } from './looks.ts';
 import { roleToLook } from './permissions.ts';
@@ -96,7 +96,10 @@ export class StaffQuestions {
   }
 
   async #look({ right, players }: LookRequest, { why = '' }: OutsideCall, caller: AskingPerson): Promise<StaffAnswer> {
-    const barred = await this.#o.barred(caller, right, roleToLook({ call: right }));
+    const least = roleToLook({ call: right });
+    // A designer sees no players, so a designer's look names none.
+    const role = players.length > 0 && roleReaches('designer', least) ? 'support' : least;
+    const barred = await this.#o.barred(caller, right, role);
     if (barred !== undefined) return barred;
     if (players.length === 0) this.#o.logger.log('info', 'staff-look', { by: caller.by, right });
     const notes = await Promise.all(players.map((player) => this.#o.looks.note({ player, by: caller.by, why })));

@@ -1,9 +1,12 @@
 // Every cell of the manual's table of roles, asked through the console by a person of each role.
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
-import { feature, holdings, settings, t as type, table, world as studioWorld } from 'bluemarble';
+import { call, feature, holdings, settings, t as type, table, world as studioWorld } from 'bluemarble';
 import { staffRights } from '../../../src/services/outside/staff-roles.ts';
 import { characters } from '../../../src/system/characters.ts';
+import { EMAIL_ISSUER } from '../../../src/wire/accounts/email.ts';
+import { CHARTS } from '../../../src/wire/staff/charts.ts';
+import { LOOK } from '../../../src/wire/staff/gateway-questions.ts';
 import { staffRoles } from '../../../src/wire/staff/staff-calls.ts';
 import type { Feature } from '../../../src/world/core/feature.ts';
 import { type ConsoleBrowser, openTestConsole } from '../../support/console-browser.ts';
@@ -75,8 +78,15 @@ test('the console follows the table of roles', async (t) => {
     // The jump pauses all keys, so it comes last.
     const isLast = ({ name }: { readonly name: string }): number => Number(name === 'accounts.jumpNumbers');
     for (const [row, { name, cells }] of CELLS.toSorted((a, b) => isLast(a) - isLast(b)).entries()) {
-      const { call = name, args, region, as } = exampleOf(name);
-      const asked = { call, args, why: 'a test', id: `row-${row}`, ...(region && { region }), ...(as && { as }) };
+      const { call: called = name, args, region, as } = exampleOf(name);
+      const asked = {
+        call: called,
+        args,
+        why: 'a test',
+        id: `row-${row}`,
+        ...(region && { region }),
+        ...(as && { as }),
+      };
       const seen: string[] = [];
       for (const browser of staffFor(name)) seen.push(cellOf(await browser.call(asked)));
       const isRight = ABOUT_SERVERS.includes(name)
@@ -85,5 +95,42 @@ test('the console follows the table of roles', async (t) => {
       if (!isRight) wrong.push(`${name}: ${seen.join(' | ')}`);
     }
     assert.deepEqual(wrong, []);
+  });
+});
+
+test('no desk shows or writes more than the role may', async (t) => {
+  const desk = feature('linearizable', {}).commandsBy('operator', {
+    flag: call({ takes: { player: type.player, tip: type.text(40) }, role: 'moderator' }, () => undefined),
+  });
+  const own = studioWorld({ desk }) as readonly Feature[];
+  const staffed = await StaffedWorld.open(t, own);
+  const { player } = await staffed.enter();
+  const staff = await openTestConsole(t, staffed, { own });
+  const as = (role: string) => staff.person(`a-${role}`, { role });
+
+  await t.test("a history has no address, no report's note and no arguments of a higher role's call", async () => {
+    await staffed.ask('proofs.removeIdentity', { player, issuer: EMAIL_ISSUER, subject: 'ann@example.com' });
+    await staffed.ask('cases.close', { player, case: 1, isActedOn: true, note: 'finding', by: '' }, { why: 'finding' });
+    await staffed.valueOf('desk.flag', { player, tip: 'informer' });
+    await staffed.valueOf('moderation.mute', { player, forMs: 60_000, reason: 'insults', by: '' });
+    staffed.moment();
+    const seen: Record<string, readonly string[]> = {};
+    for (const role of ['support', 'moderator', 'lead']) {
+      const story = JSON.stringify(await (await as(role)).ask({ kind: 'history', of: 'player', id: player }));
+      seen[role] = ['insults', 'informer', 'finding', 'ann@example.com'].filter((word) => story.includes(word));
+    }
+    assert.deepEqual(seen, {
+      support: ['insults'],
+      moderator: ['insults', 'informer', 'finding'],
+      lead: ['insults', 'informer', 'finding', 'ann@example.com'],
+    });
+  });
+
+  await t.test('a designer writes no look at a player, and gets no columns to correct', async () => {
+    const designer = await as('designer');
+    const lookAt = (...players: number[]) => designer.call({ call: LOOK, args: { right: CHARTS, players } });
+    assert.deepEqual([cellOf(await lookAt()), cellOf(await lookAt(player))], ['yes', 'no']);
+    const columns = await designer.ask({ kind: 'editable-columns' });
+    assert.equal(columns.kind === 'refused' && columns.reason, 'not-allowed');
   });
 });
