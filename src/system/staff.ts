@@ -27,6 +27,7 @@ import { SERVICE_OUTSTANDING_MAX } from '../wire/calls/command.ts';
 import { REASON_MAX, STEPS_TOLD_MAX } from '../wire/calls/saga-calls.ts';
 import {
   ADD_CALLER,
+  ALL_STAFF,
   AUTHOR_REMOVED,
   BEFORE_LOSS,
   confirmCall,
@@ -240,7 +241,7 @@ const confirm = call(
     if (actsOnOwn(state, { ...row, ...caller })) return reject('own-player');
     const isAlone = caller.keyNumber === 0 && state.now >= row.atMs + SELF_CONFIRM_AFTER_MS;
     if (row.by === caller.by && !isAlone) return reject('same-person');
-    const author = isByOwnKey(row) ? keyStateOf(state, row.by) : 'works';
+    const author = isByOwnKey(row, state) ? keyStateOf(state, row.by) : 'works';
     if (author === 'paused') return reject('author-paused', row.by);
     if (author === 'ended') return drop(state, row, authorLeft(row));
     state.waiting.delete(staffCall);
@@ -375,7 +376,7 @@ function sendOn(state: Office, { staffCall, ...row }: Recorded, reason: string, 
 /** Adds a rule to a command about a caller: it drops those of the caller's waiting calls that `isDropped` picks. */
 function dropping<Run extends (state: Office, asked: never) => unknown>(
   run: Run,
-  isDropped: (row: Recorded) => boolean,
+  isDropped: (row: Recorded, state: Office) => boolean,
 ): Run {
   const andDrop = (state: Office, asked: { readonly name: string }): unknown => {
     const hasRow = ({ by }: Recorded): boolean => state.callers.get(by) !== undefined;
@@ -389,7 +390,7 @@ function dropping<Run extends (state: Office, asked: never) => unknown>(
     for (const row of waitingIn(state)) {
       // A full table forgets a caller whose key has ended. Without their row, they would count as an operator.
       const isForgotten = ofKnownCallers.has(row.staffCall) && !hasRow(row);
-      if ((row.by === asked.name || isForgotten) && isDropped(row)) drop(state, row, authorLeft(row));
+      if ((row.by === asked.name || isForgotten) && isDropped(row, state)) drop(state, row, authorLeft(row));
     }
   };
   return Object.assign(andDrop, run);
@@ -406,9 +407,9 @@ function authorLeft({ by }: Recorded): string {
   return `${AUTHOR_REMOVED}: the key of ${by} was revoked or has ended`;
 }
 
-/** Gateways begin the key of a call with the name of the key that made it. */
-function isByOwnKey({ key, by }: Recorded): boolean {
-  return key.startsWith(`${by}/`);
+/** Gateways begin the key of a call with the name of the key that made it. In the console, all have their own. */
+function isByOwnKey({ key, by }: Recorded, { here }: Office): boolean {
+  return key.startsWith(`${by}/`) || (key.startsWith(`${ALL_STAFF}/`) && isRevised(here, 'shared-ids'));
 }
 
 function waitingIn({ calls: all, waiting }: Office): readonly Recorded[] {

@@ -7,7 +7,7 @@ import { useEffect, useId, useLayoutEffect, useRef, useState } from 'preact/hook
 import type { Typed } from '../../forms/fields.ts';
 import type { StaffAnswer } from '../../wire/staff/outside-call.ts';
 import { WHY_MAX } from '../../wire/staff/staff-calls.ts';
-import { type Action, hindranceOf, type Plan, type Planning, planOf } from './action.ts';
+import { type Action, idFor, type Plan, type Planning, planOf } from './action.ts';
 import { attempt, attempts, draftName, notice } from './attempts.ts';
 import { useCell } from './cell.ts';
 import { FieldInput } from './field-input.tsx';
@@ -112,12 +112,12 @@ function OpenForm({ action, mayCancel, onClose }: OpenProps): JSX.Element {
     event.preventDefault();
     if (plan === undefined) return look(draft.typed);
     await sendOnce(async () => {
-      const sentence = await hindranceOf(action);
-      if (sentence !== undefined) return setPlanning({ kind: 'refused', sentence });
+      const id = await idFor(action, draft.id);
+      if (typeof id !== 'string') return setPlanning({ kind: 'refused', sentence: id.message });
       // Somebody who closes the form during the check has changed their mind.
       if (form.current === null) return;
       const why = marked(draft.why ?? plan.why, action.whyMark);
-      const answer = await attempt({ form: name, id: draft.id, call: plan.call, deed: plan.deed, why });
+      const answer = await attempt({ form: name, id, call: plan.call, deed: plan.deed, why });
       if (answer !== undefined) settled(answer, plan.call);
     });
   };

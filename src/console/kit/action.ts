@@ -23,8 +23,8 @@ export interface Action {
    * `tried` is absent if the world can't try the call. It may throw `Trouble`.
    */
   says?(call: Call, tried: Preview | undefined): readonly string[] | Promise<readonly string[]>;
-  /** Runs again just before the call, for what the world doesn't check itself. It throws `Trouble` to stop the call. */
-  check?(): Promise<unknown>;
+  /** Runs just before the call, and replaces the form's idempotency key. It throws `Trouble` to stop the call. */
+  idOf?(): Promise<string>;
   /** Proposes the reason for the staff log. */
   why?(values: Values): string;
   /** The staff log gets this after the reason. */
@@ -70,13 +70,12 @@ export async function planOf(action: Action, typed: Typed): Promise<Planning> {
   }
 }
 
-/** Returns a sentence if the call must not be sent after all. */
-export async function hindranceOf({ check }: Action): Promise<string | undefined> {
+/** Returns the call's idempotency key, or why the call must not be sent after all. */
+export async function idFor({ idOf }: Action, formsId: string): Promise<string | Trouble> {
   try {
-    await check?.();
-    return undefined;
+    return (await idOf?.()) ?? formsId;
   } catch (cause) {
-    if (cause instanceof Trouble) return cause.message;
+    if (cause instanceof Trouble) return cause;
     throw cause;
   }
 }

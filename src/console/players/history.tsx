@@ -1,7 +1,7 @@
 // The history of a player or of an item, the newest first, with a button beside each loss that returns it.
 import type { JSX } from 'preact';
 import { useRef, useState } from 'preact/hooks';
-import type { Move } from '../../wire/staff/audit-log.ts';
+import { isDeparture, type Move } from '../../wire/staff/audit-log.ts';
 import type { HistoryLine } from '../../wire/console/player-questions.ts';
 import { type Address, numberIn } from '../kit/address.ts';
 import { callTitle, type NameOf, thingOf } from '../kit/call-words.ts';
@@ -12,7 +12,7 @@ import { authorsOf, deedOf, stateOf } from '../kit/staff-words.ts';
 import { Loaded, type Reading, refresh, useAnswer } from '../kit/use-answer.tsx';
 import { valueText } from '../kit/words.ts';
 import { ItemLink } from './goods.tsx';
-import { itemMark, lastMoves, lastProps, lossIn, returnsIn } from './losses.ts';
+import { holderAfter, itemMark, lastMoves, lastProps, lossIn, returnsIn } from './losses.ts';
 import { PAGES_MAX, readHistory } from './read-history.ts';
 import { ReturnButton } from './return-button.tsx';
 import type { Who } from './sanctions.tsx';
@@ -26,6 +26,8 @@ interface Story {
 }
 
 const PAGE_LINES = 50;
+/** A history shows such a move only while it lacks the arrival, such as when a realm is cut off. */
+const ON_ITS_WAY = 'moves to another server, and keeps its owner';
 
 function useStory(of: 'player' | 'item', id: number): Reading<Story> {
   const wanted = useRef(1);
@@ -88,7 +90,7 @@ function ItemNow({ last, story: { lines, nameOf } }: { readonly last: Move; read
   const props = lastProps(lines);
   const atMs = lines.find(({ moves }) => moves.includes(last))?.atMs ?? 0;
   const { from, to } = last;
-  const isGone = to === 0 && 'item' in last;
+  const isGone = holderAfter(last) === 0 && 'item' in last;
   const mayReturn = isGone && may('holdings.give');
   return (
     <Card
@@ -229,6 +231,12 @@ function MoveText({
   const thing =
     'item' in move && player !== undefined ? <ItemLink item={move.item} kind={move.kind} /> : <b>{thingOf(move)}</b>;
   const link = (owner: number): JSX.Element => <PlayerLink player={owner} name={nameOf(owner)} />;
+  if (isDeparture(move))
+    return (
+      <p class="soft">
+        {thing} {ON_ITS_WAY}
+      </p>
+    );
   if (from === to)
     return (
       <p class="soft">
@@ -287,6 +295,7 @@ function textsOf(line: HistoryLine, nameOf: NameOf): readonly [string, string] {
   const { moves, facts, staff } = line;
   const changes = moves.map((move) => {
     const { from, to, isLocked } = move;
+    if (isDeparture(move)) return `${thingOf(move)} ${ON_ITS_WAY}`;
     if (from === to) return `${thingOf(move)} ${isLocked ? 'set aside' : 'free again'}`;
     return `${thingOf(move)} ${from === 0 ? 'made' : `from ${nameOf(from)}`} ${to === 0 ? 'spent or lost' : `to ${nameOf(to)}`}`;
   });

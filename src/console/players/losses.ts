@@ -5,10 +5,11 @@
 import { parseJson } from '../../base/typed-amounts.ts';
 import type { StaffLogLine } from '../../wire/console/call-questions.ts';
 import { isObject } from '../../wire/json-checks.ts';
-import type { Move } from '../../wire/staff/audit-log.ts';
+import { isDeparture, type Move } from '../../wire/staff/audit-log.ts';
+import { SHARED_ID } from '../../wire/staff/outside-call.ts';
 import type { HistoryLine } from '../../wire/console/player-questions.ts';
 
-type Line = Pick<HistoryLine, 'moves' | 'facts' | 'log' | 'order' | 'atMs' | 'staff'>;
+type Line = Pick<HistoryLine, 'moves' | 'facts' | 'log' | 'order' | 'atMs' | 'commandId' | 'staff'>;
 
 export interface Loss {
   readonly player: number;
@@ -24,11 +25,25 @@ export function itemMark(item: number): string {
   return `(returns item ${item})`;
 }
 
+/** Returns who has the goods after this move, or 0 for nobody. Goods on their way to another shard keep their owner. */
+export function holderAfter(move: Move): number {
+  return isDeparture(move) ? move.from : move.to;
+}
+
 /** Returns the loss, if this move of the line took goods from the player. */
-export function lossIn({ moves, log, order, atMs }: Line, place: number, player: number): Loss | undefined {
+export function lossIn({ moves, log, order, atMs, commandId }: Line, place: number, player: number): Loss | undefined {
   const move = moves[place];
-  if (move === undefined || move.from !== player || move.to === player) return undefined;
-  return { player, move, atMs, mark: 'item' in move ? itemMark(move.item) : `(returns ${log}:${order}.${place})` };
+  if (move === undefined || move.from !== player || holderAfter(move) === player) return undefined;
+  // One entry may hold several commands, and each has its own line.
+  const [command = ''] = commandId.split(' ');
+  const where = `${log}:${order}.${place}${command === '' ? '' : `/${command}`}`;
+  return { player, move, atMs, mark: 'item' in move ? itemMark(move.item) : `(returns ${where})` };
+}
+
+/** Returns the idempotency key of a return, which is the same for all staff. Each refusal has used one up. */
+export function returnId({ player, atMs, mark }: Loss, lines: readonly Line[]): string {
+  const refused = lines.filter(({ staff }) => staff?.state === 'refused' && staff.why.endsWith(mark));
+  return `${SHARED_ID}${player}-${atMs}-${mark.replaceAll(/\(returns |[ )]/g, '')}-${refused.length}`;
 }
 
 /** Finds the gifts that return a loss, by their marks. One that waits counts too, but a refused one doesn't. */

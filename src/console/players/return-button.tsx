@@ -1,6 +1,7 @@
 // The button that gives a player back what they have lost.
 //
 // It reads the histories for its preview and before its call, because a colleague may have returned the goods meanwhile.
+// Colleagues who confirm at the same moment send the same ID, so the world acts once.
 import type { JSX } from 'preact';
 import { useRef } from 'preact/hooks';
 import { ActionButton } from '../kit/action-form.tsx';
@@ -9,11 +10,12 @@ import { namesOf } from '../kit/players.tsx';
 import type { Call } from '../kit/server.ts';
 import { Trouble } from '../kit/trouble.ts';
 import { timeText, valueText } from '../kit/words.ts';
-import { giftOf, lastMoves, lastProps, type Loss, returnsIn } from './losses.ts';
+import { giftOf, holderAfter, lastMoves, lastProps, type Loss, returnId, returnsIn } from './losses.ts';
 import { readHistory } from './read-history.ts';
 
 interface Return {
   readonly call: Call;
+  readonly id: string;
   readonly details: readonly string[];
 }
 
@@ -32,7 +34,7 @@ export function ReturnButton({ loss, name }: { readonly loss: Loss; readonly nam
       verb="Return"
       look="small"
       toCall={toCall}
-      check={() => returnOf(loss, name)}
+      idOf={async () => (await returnOf(loss, name)).id}
       says={() => [deed, ...details.current]}
       whyMark={loss.mark}
     />
@@ -56,7 +58,7 @@ async function returnOf(loss: Loss, name: string): Promise<Return> {
     throw new Trouble(
       `${earlier.by} ${earlier.state === 'done' ? 'returned' : 'asked to return'} this on ${timeText(earlier.atMs)}.`,
     );
-  const holder = (ofItem && 'item' in move ? lastMoves(ofItem.lines).get(move.item)?.to : undefined) ?? move.to;
+  const holder = holderAfter((ofItem && 'item' in move ? lastMoves(ofItem.lines).get(move.item) : undefined) ?? move);
   if (holder === player) throw new Trouble(`${name} has this item again.`);
   // A later owner's upgrades aren't this player's.
   const props = lastProps(ofItem?.lines.filter((line) => line.atMs <= atMs) ?? []);
@@ -73,6 +75,7 @@ async function returnOf(loss: Loss, name: string): Promise<Return> {
   ];
   return {
     call: { call: 'holdings.give', args: giftOf(loss, props) },
+    id: returnId(loss, own.lines),
     details: details.filter((sentence) => sentence !== false),
   };
 }

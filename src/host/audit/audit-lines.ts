@@ -5,7 +5,7 @@
 import { type AuditFile, auditFilesBeyond } from '../../adapters/node/audit/audit-log-file.ts';
 import { auditPages, type ReadLines } from '../../adapters/node/audit/audit-log-pages.ts';
 import { namesIn } from '../../adapters/node/files/process-files.ts';
-import { type AuditLine, type Fact, linesByCause, type Move } from '../../wire/staff/audit-log.ts';
+import { type AuditLine, type Fact, isDeparture, linesByCause, type Move } from '../../wire/staff/audit-log.ts';
 import { PROPS_FACT } from '../../wire/economy/goods.ts';
 import { isRegionOrZone } from '../../services/topology/growth.ts';
 import { lineKey, searchFor, staffCommandKey } from './line-keys.ts';
@@ -102,11 +102,6 @@ function journeysIn(legs: readonly Leg[]): readonly Move[] {
 export function travellingIn(move: Move): string {
   const thing = 'gold' in move ? `${move.gold} gold` : 'count' in move ? `${move.count} of ${move.kind}` : move.item;
   return `${move.from + move.to} ${thing}`;
-}
-
-/** Whether the move sends goods to another shard of the economy. */
-export function isDeparture({ to, isLocked }: Move): boolean {
-  return to === 0 && isLocked;
 }
 
 export interface Story {

@@ -3,9 +3,9 @@
 // `follow.ts` traces an exploit through them. Goods that travel between the economy's shards keep their owner, so
 // departures and their arrivals are left out. Each log has its own clock, so an arrival may seem earlier than its
 // departure. The lines that led to the departure still come first. It's pure.
-import { type AuditLine, linesByCause, type Move } from '../../wire/staff/audit-log.ts';
+import { type AuditLine, isDeparture, linesByCause, type Move } from '../../wire/staff/audit-log.ts';
 import type { LoggedMoves } from '../../system/taint/taint.ts';
-import { isDeparture, travellingIn } from './audit-lines.ts';
+import { travellingIn } from './audit-lines.ts';
 
 /** The largest expected skew between the clocks of two logs. */
 const CLOCKS_MS_MAX = 100;

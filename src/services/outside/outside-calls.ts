@@ -14,6 +14,7 @@ import {
   NO_ID,
   type OutsideCall,
   type OutsideRefusal,
+  SHARED_ID,
   type StaffAnswer,
 } from '../../wire/staff/outside-call.ts';
 import { encodeWith, formOf } from '../../wire/schema.ts';
@@ -23,7 +24,7 @@ import { argsRefusal, parseArgs } from '../calls/parse-args.ts';
 import type { KnownShards } from '../calls/shard-calls.ts';
 import { FIND_PERSONAL } from '../../wire/personal.ts';
 import { type Preview, PREVIEW, previewCall } from '../../wire/calls/preview.ts';
-import { ADD_CALLER, PLAYERS_MAX, STAFF_BYTES_MAX, type LeastRole } from '../../wire/staff/staff-calls.ts';
+import { ADD_CALLER, ALL_STAFF, PLAYERS_MAX, STAFF_BYTES_MAX, type LeastRole } from '../../wire/staff/staff-calls.ts';
 import { BIND_ACCOUNT } from '../../wire/staff/sign-in-marks.ts';
 import type { NewCaller } from '../../system/staff-callers.ts';
 import { isInRanges, type PlayerRange } from '../../system/account-numbers.ts';
@@ -531,7 +532,8 @@ export class OutsideCalls {
     o: Prepared & StaffCaller,
     { log, mark }: Hop,
   ): Promise<StaffAnswer> {
-    const { scope, args, isInConsole: _, ...rest } = o;
+    const { scope: ownScope, args, isInConsole = false, ...rest } = o;
+    const scope = isInConsole && asked.id?.startsWith(SHARED_ID) === true ? ALL_STAFF : ownScope;
     if (args.length > STAFF_BYTES_MAX)
       return refused('bad-arguments', `args have ${args.length} bytes, and ${STAFF_BYTES_MAX} are the most`);
     // The log checks only the recorded players for erasures, and only now.

@@ -23,6 +23,11 @@ export type Move = {
   | { readonly count: number; readonly kind: string }
 );
 
+/** Whether the move sends goods to another shard of the economy. */
+export function isDeparture({ to, isLocked }: Move): boolean {
+  return to === 0 && isLocked;
+}
+
 /** One changed row, as a feature reports it to the archive. Its values are texts and numbers. */
 export interface Fact {
   /** The name of the table: one of the archive's tables, or one of the feature's own. */

@@ -12,6 +12,8 @@ export const KEY_BEGINS = 'bm_';
 export const ID_HEADER = 'idempotency-key';
 /** `CALL_PATH` invents an ID for a call without one. The console sends this instead, so that such a command is refused. */
 export const NO_ID = 'none';
+/** In the console, all staff share an ID that begins with this. So two people who do the same thing act once. */
+export const SHARED_ID = 'shared:';
 export const ID_LENGTH_MAX = 128;
 /** As much as a command has room for. */
 export const ARGS_BYTES_MAX: number = 64 * 1024;

@@ -38,6 +38,8 @@ export const STAFF_BYTES_MAX: number = COMMAND_BYTES_MAX - 6 * 1024;
 /** Of the arguments as people read them. */
 export const SHOWN_ARGS_MAX = 1_000;
 export const WHY_MAX = 400;
+/** A call's key begins with its caller's name, or with this for a shared ID. No person or program can have this name. */
+export const ALL_STAFF = '$staff';
 export const STAFF_KEY_MAX = 256;
 const BY_MAX = 64;
 /** A call for more of them needs a second person in any case. */

@@ -75,6 +75,8 @@ export const FIRST_REVISIONS = {
   designers: 3,
   /** The console binds a provider's account to a person of the staff. */
   'staff-accounts': 3,
+  /** A staff call under an ID that all staff share depends on its author's key, as any other does. */
+  'shared-ids': 3,
 } as const;
 
 export type RevisedBehaviour = keyof typeof FIRST_REVISIONS;

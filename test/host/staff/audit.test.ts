@@ -8,14 +8,13 @@ import { openAuditLog, readAuditLog } from '../../../src/adapters/node/audit/aud
 import { textOf, withStaff } from '../../../src/host/staff/audit.ts';
 import {
   type GroupAuditLine,
-  isDeparture,
   storyOf,
   type Subject,
   withoutShardTransfers,
 } from '../../../src/host/audit/audit-lines.ts';
 import { StaffHistory } from '../../../src/host/audit/staff-history.ts';
 import { LOT_MS_MIN, type Lot } from '../../../src/stock/auctions.ts';
-import { decodeLines, encodeLine } from '../../../src/wire/staff/audit-log.ts';
+import { decodeLines, encodeLine, isDeparture } from '../../../src/wire/staff/audit-log.ts';
 import type { HoldingsView } from '../../../src/wire/calls/calls.ts';
 import { decodeReply, encodeCommand, SERVICE_SESSION_END_MS } from '../../../src/wire/calls/command.ts';
 import type { StepToDo } from '../../../src/wire/calls/saga-calls.ts';

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { call, feature, t as type, table, world as studioWorld } from 'bluemarble';
 import type { Preview } from '../../../src/wire/calls/preview.ts';
+import { SHARED_ID } from '../../../src/wire/staff/outside-call.ts';
 import type { Feature } from '../../../src/world/core/feature.ts';
 import { openTestConsole } from '../../support/console-browser.ts';
 import { StaffedWorld } from '../../support/staffed-world.ts';
@@ -83,5 +84,46 @@ test('support and a lead work in the console under their own names', async (t) =
         ['who: ticket 2', 'who: looked up in the console', 'holdings.give: ticket 1', 'holdings.give: ticket 1'],
       );
     }
+  });
+});
+
+test('colleagues who make one call under a shared ID act once', async (t) => {
+  const staffed = await StaffedWorld.open(t);
+  const ann = await staffed.enter();
+  const staff = await openTestConsole(t, staffed);
+  const rights = { role: 'support', goldADay: 100 };
+  const both = [await staff.person('mara', rights), await staff.person('milo', rights)];
+  const giftOf = (gold: number, id: string) => ({
+    call: 'holdings.give',
+    args: { player: ann.player, gold },
+    why: 'a',
+    id,
+  });
+  const before = await staffed.goldOf(ann);
+
+  await t.test('other IDs belong to one person', async () => {
+    const answers = await Promise.all(both.map((each) => each.call(giftOf(1, `${SHARED_ID}a`))));
+    assert.deepEqual([answers[0]?.kind, answers[0]], ['done', answers[1]]);
+    await Promise.all(both.map((each) => each.call(giftOf(10, 'a'))));
+    assert.equal(await staffed.goldOf(ann), before + 21);
+  });
+
+  await t.test('another call under that ID is refused', async () => {
+    const answer = await both[1]?.call(giftOf(2, `${SHARED_ID}a`));
+    assert.equal(answer?.kind === 'rejected' && answer.reason, 'key-reused');
+  });
+
+  await t.test("a program's ID is never shared", async () => {
+    const key = await staffed.keyOf('shop', { role: 'program', may: ['holdings.give'], goldADay: 100 });
+    await staffed.ask('holdings.give', { player: ann.player, gold: 1 }, { key, id: `${SHARED_ID}a` });
+    assert.equal(await staffed.goldOf(ann), before + 22);
+  });
+
+  await t.test("such a call stops waiting when its author's key ends", async () => {
+    const tom = await staff.person('tom', { ...rights, endsAtMs: staffed.seed.clock.wallMs() + 5_000 });
+    const { staffCall = 0 } = await tom.call(giftOf(500, `${SHARED_ID}b`));
+    await staffed.seed.clock.live(5_000);
+    const answer = await staffed.confirm(staffCall);
+    assert.equal(answer.kind === 'rejected' && answer.reason, 'author-removed');
   });
 });

@@ -154,6 +154,30 @@ async function returnByKeyboard({ bao, mara, milo }: Scene): Promise<void> {
   await inspect(mara, 'item');
 }
 
+async function returnTogether({ bao, mara, milo }: Scene): Promise<void> {
+  const { item } = await bao.smith.forge({ engraving: 'twice' }).orThrow();
+  await bao.smith.melt({ item }).orThrow();
+  const bothHaveSent = Promise.withResolvers<void>();
+  let sent = 0;
+  const returnOn = async (page: Page): Promise<void> => {
+    await page.route('**/v1/ask', async (route) => {
+      const isCall = typeof (route.request().postDataJSON() as { id?: unknown }).id === 'string';
+      if (isCall && (sent += 1) === 2) bothHaveSent.resolve();
+      if (isCall) await bothHaveSent.promise;
+      await route.continue();
+    });
+    await confirm(page.getByRole('dialog'));
+    await page.unrouteAll({ behavior: 'wait' });
+  };
+  for (const page of [mara, milo]) {
+    await open(page, '#/players');
+    await open(page, `#/items/${item}`);
+    await (await preview(page, `Return sword #${item} to Bao Lin`)).getByLabel('Reason for the staff log').waitFor();
+  }
+  await Promise.all([mara, milo].map(returnOn));
+  assert.equal((await goodsOf(bao)).items.filter(({ props }) => props['engraving'] === 'twice').length, 1);
+}
+
 async function giveOnce({ ann, mara }: Scene): Promise<void> {
   await open(mara, '#/players/1/history');
   const form = await preview(mara, 'Give goods', { Gold: '1.000', 'Stacks and currencies': '50 gems, 3 flask' });
@@ -392,6 +416,7 @@ test('staff look after the players of two realms without a terminal', { skip: wi
   await t.test('a stranger sees only the sign-in, and so does a revoked person', () => meetStranger(scene));
   await t.test('people see only the pages of their role', () => seeOwnPages(scene));
   await t.test('support returns a lost item by keyboard, and nobody returns it again', () => returnByKeyboard(scene));
+  await t.test('two people who confirm a return at the same moment give one item', () => returnTogether(scene));
   await t.test('a gift acts once through a double click, a lost answer and a reload', () => giveOnce(scene));
   await t.test('a sanction lasts as long as it was typed, or is refused with advice', () => sanction(scene));
   await t.test('a moderator decides a report in its chat, and a lead the appeal', () => workCases(t, scene));
