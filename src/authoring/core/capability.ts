@@ -34,10 +34,7 @@ export interface Capability<Api, Needs extends string> {
 }
 
 /** The running rule of a feature without a log, as a capability sees it. */
-export interface RuleInCopy extends Pick<UpdateContext, 'errand' | 'nowMs'> {
-  /** Returns a text that no other call of this method returns, on any copy. */
-  nextKey(): string;
-}
+export type RuleInCopy = Pick<UpdateContext, 'errand' | 'nextKey' | 'nowMs'>;
 
 /** Says which of a studio's rules runs. */
 export interface RuleAuthor {

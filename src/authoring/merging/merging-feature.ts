@@ -251,10 +251,7 @@ function contextOf(place: OpenedFeature, view: View, context: Omit<UpdateContext
 
 function openCapabilities({ capabilities }: OpenedFeature, context: Omit<UpdateContext, 'player'>): object | undefined {
   if (capabilities.length === 0) return undefined;
-  const { nowMs, order, replica, errand } = context;
-  let keys = 0;
-  const rule = { nowMs, errand, nextKey: () => `${replica} ${order} ${nowMs} ${keys++}` };
-  return Object.fromEntries(capabilities.map(([name, part]) => [name, part.openInCopy?.(rule)]));
+  return Object.fromEntries(capabilities.map(([name, part]) => [name, part.openInCopy?.(context)]));
 }
 
 function queryOf({ name, opened }: OpenedFeature, call: string, run: Run): Query<View> {

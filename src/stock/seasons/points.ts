@@ -20,7 +20,7 @@ export interface SeasonPoints {
 /** The type of `season.points`. List it among the parts of a feature. */
 export type PointsPart = Capability<SeasonPoints, 'linearizable' | 'regional' | 'tunable' | 'convergent'>;
 
-/** The arguments of `seasons.award`. A repeat with the same `key` changes nothing. */
+/** The arguments of `seasons.award`. A repeat with the same `player` and `key` changes nothing. */
 export const awardColumns = {
   player: t.player,
   points: t.int(1, AWARD_MAX),

@@ -16,6 +16,8 @@ import { begunSeasons, chosenSeason, placeOf, summaryColumns, summaryOf } from '
 
 /** A repeat of `award` within this time changes nothing. */
 const KEY_KEPT_MS = 7 * DAY_MS;
+/** A player can repeat a convergent rule without end, and no share counts the hub's rows for that. */
+const PLAYER_KEYS_MAX = 1_000;
 const LISTED_MAX = 100;
 /** No log has this number, so it names the share of `award`. */
 const CALLS_LOG = 0;
@@ -104,23 +106,37 @@ export const staffCommands = {
 
 export const serviceCommands = {
   /** Adds points to the season in which they were earned. Convergent rules, sagas and a studio's services call it. */
-  award: call({ takes: awardColumns, refuses: ['season-closed'] }, (state: SeasonState, args) => {
+  award: call({ takes: awardColumns, refuses: ['season-closed', 'too-late'] }, (state: SeasonState, args) => {
     const [{ board, awarded, now }, { player, key }] = [state, args];
-    if (awarded.get(key)) return undefined;
+    if (awarded.get({ player, key })) return undefined;
     extendCalendar(board.rows, now, now);
     const at = Math.min(now, args.earnedAt ?? now);
     const season = seasonAt(board.rows.seasons.inOrder(), at);
     if (season?.state !== 'open') return reject('season-closed');
+    if (!keepKey(state, { player, key, earnedAt: at })) return reject('too-late');
     const from = season.beginsAt;
     const before = scoreOf(board.rows, from, player)?.shares.find(({ log }) => log === CALLS_LOG);
     const points = Math.min(POINTS_MAX, (before?.points ?? 0) + args.points);
     const share = { log: CALLS_LOG, from, player, points, at: Math.max(at, before?.at ?? 0), isOut: null };
     mergeShares(board.rows, [share], now);
     copySoon(board.rows, momentOf(state));
-    awarded.insert({ key, forgottenAt: now + KEY_KEPT_MS });
     return undefined;
   }),
 };
+
+/** Returns `false` for an award that is older than all kept keys of a busy player, because it may be a repeat. */
+function keepKey({ awarded, now }: SeasonState, award: { player: number; key: string; earnedAt: number }): boolean {
+  const { player } = award;
+  const kept = awarded.countBy('byAge', { player });
+  const [{ earnedAt } = award] = awarded.range('byAge', { where: { player }, max: 1 });
+  if (kept >= PLAYER_KEYS_MAX && award.earnedAt < earnedAt) return false;
+  awarded.insert({ ...award, forgottenAt: now + KEY_KEPT_MS });
+  // The keys of one millisecond go together, or the check above couldn't tell their repeats.
+  const oldest = awarded.countBy('byAge', { player, earnedAt });
+  if (kept + 1 - oldest >= PLAYER_KEYS_MAX)
+    for (const row of awarded.range('byAge', { where: { player }, max: oldest })) awarded.delete(row);
+  return true;
+}
 
 /** Takes a banned, deleted or erased player out of the open seasons, and puts them back if they return. */
 export function followStatus(state: Reading & { readonly player: number }): void {

@@ -46,8 +46,10 @@ export function seasonDefinition(hasCatalogue: boolean) {
     receipts: table({ player: t.player.key, seasons: t.list(t.int, SEASONS_MAX) }).ownedBy('player'),
     /** These prizes wait for room in a bag. */
     unpaid: table({ ...prizeColumns, since: t.int, at: t.time }).ownedBy('player'),
-    /** The keys of recent calls of `award`. */
-    awarded: table({ key: t.text(1, 100).kept.key, forgottenAt: t.time }),
+    /** The keys of each player's latest calls of `award`. */
+    awarded: table({ player: t.player.key, key: t.text(1, 100).kept.key, earnedAt: t.int, forgottenAt: t.time }).index({
+      byAge: ['player', 'earnedAt'],
+    }),
     placed: event(placeColumns),
     paid: push({ season: t.int, rank: t.int, ...goodsColumns }),
   });

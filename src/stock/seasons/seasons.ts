@@ -172,5 +172,5 @@ function seasonFeature(rules: SeasonRules, kinds: Kinds, hasRegions: boolean) {
     .at('lists.at', (state, list) => listPrizes(state, list, rules, kinds))
     .at('lines.at', handOver)
     .at('unpaid.at', pay)
-    .at('awarded.forgottenAt', ({ awarded }, { key }) => void awarded.delete(key));
+    .at('awarded.forgottenAt', ({ awarded }, row) => void awarded.delete(row));
 }

@@ -70,10 +70,12 @@ export interface UpdateContext extends CommandContext {
    * least once, so a repeat must change nothing.
    */
   errand<Args>(call: ErrandCall<Args>, args: Args): void;
+  /** Returns a text that no other call of this method returns, on any copy. A command can tell its repeats by it. */
+  nextKey(): string;
 }
 
 /** The context of an event handler that `updateBy()` defines. An event may arrive twice, or after later events. */
-export type UpdateEventContext = EventContext & Pick<UpdateContext, 'replica' | 'errand'>;
+export type UpdateEventContext = EventContext & Pick<UpdateContext, 'replica' | 'errand' | 'nextKey'>;
 
 /** The description that you pass to `convergentFeature()`. */
 export interface ConvergentDescription<View> {

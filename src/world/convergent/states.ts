@@ -537,7 +537,8 @@ export class ConvergentStates implements StateMachine {
         return secretOf();
       },
     };
-    let number = 0;
+    // All handlers of a batch of events share this context, and its order.
+    let [number, keys] = [0, 0];
     return {
       ...by,
       nowMs,
@@ -550,6 +551,7 @@ export class ConvergentStates implements StateMachine {
       },
       tellRegion: () => {},
       emit: () => false,
+      nextKey: () => `${by.replica} ${order} ${nowMs} ${keys++}`,
       errand: (call, args) => {
         // An event can't be refused, so its errand waits for the feature.
         const unlisted = mustFit ? undefined : this.#o.unlisted?.(call.name);

@@ -1,9 +1,11 @@
 // Seasons in a world of one realm: points, ranks, prizes, staff and publishes.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { feature, world } from 'bluemarble';
+import { eventTo, feature, world } from 'bluemarble';
 import { seasons } from 'bluemarble/stock';
 import { simulate } from 'bluemarble/test';
+import { STORE } from '../../../src/wire/calls/levels.ts';
+import { integer, object } from '../../../src/wire/schema.ts';
 import {
   boardOf,
   DAY_MS,
@@ -103,6 +105,46 @@ test("a service's award counts once for its key, and not after its season has cl
   assert.partialDeepStrictEqual(await game.call('seasons.award', { ...award, key: 'late' }), {
     reason: 'season-closed',
   });
+});
+
+test('one key gives points to each player of a match', async () => {
+  const { game, ann, bob } = await three();
+  for (const each of [ann, bob, ann])
+    await game.call('seasons.award', { player: idOf(each), points: 3, key: 'match 1' }).orThrow();
+  assert.deepEqual(await boardOf(ann), [
+    [idOf(ann), 3],
+    [idOf(bob), 3],
+  ]);
+});
+
+/** One command makes two convergent features award points for each of many events. */
+async function awardedByHandlers() {
+  const season = seasons({ days: 7 });
+  const hit = { name: 'duel.hit', args: object({ player: integer(1, 1_000) }) };
+  const duel = feature('linearizable', { hit: eventTo(hit, () => [STORE]) }).commands({
+    strike({ send, player }) {
+      for (let hits = 0; hits < 110; hits++) send('hit', { player });
+    },
+  });
+  const scoring = (each: number) =>
+    feature('convergent', { points: season.points }).onEvent(hit, ({ points }, { player }) => {
+      for (let times = 0; times < 5; times++) points.award(player, each);
+    });
+  const game = await simulate(world({ duel, small: scoring(1), large: scoring(1_000) }, { stock: [season] }));
+  const ann = await game.player('ann');
+  const earnedAt = Math.round(ann.session.now);
+  const first = { player: ann.session.player, points: 1_000_000, key: 'first', earnedAt };
+  await game.call('seasons.award', first).orThrow();
+  await ann.duel.strike().orThrow();
+  await game.pass('20 s');
+  return { game, first, pointsOf: async () => (await ann.seasons.top({}).orThrow()).rows[0]?.points };
+}
+
+test("each award of a convergent handler counts, and the hub keeps only a player's latest keys", async () => {
+  const { game, first, pointsOf } = await awardedByHandlers();
+  assert.equal(await pointsOf(), 1_550_550);
+  assert.partialDeepStrictEqual(await game.call('seasons.award', first), { reason: 'too-late' });
+  assert.equal(await pointsOf(), 1_550_550);
 });
 
 test('a watch follows the ranking, and moves on to the next season', async () => {
