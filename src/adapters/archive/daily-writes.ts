@@ -3,15 +3,24 @@
 // Invariant: a log's sums include each move up to the highest `place` in `summed_days`, once, and no later one.
 // An archive of an earlier release has moves without sums, and so has one that such a release still writes to. The sums
 // then catch up from the table `moves`, in short steps: a single statement would block all writers for minutes.
-import type { ArchiveBatch } from '../../runtime/ports.ts';
+import type { ArchiveBatch, ArchivedLog } from '../../runtime/ports.ts';
 import { dayOf } from '../../wire/accounts/attendance-calls.ts';
 import { erasedBy } from '../../wire/personal.ts';
 import type { AuditLine } from '../../wire/staff/audit-log.ts';
 import { EARNERS_DAYS_KEPT, type PlayerDay } from '../../wire/staff/daily-sums.ts';
-import { EARNINGS, GOLD_DAYS, goldRowsOf, paymentRowsOf, PAYMENTS, PLAYER_DAYS, SUMMED_DAYS } from './daily-rows.ts';
+import {
+  EARNINGS,
+  GOLD_DAYS,
+  goldRowsOf,
+  paymentRowsOf,
+  PAYMENTS,
+  PLAYER_DAYS,
+  SUM_TABLES,
+  SUMMED_DAYS,
+} from './daily-rows.ts';
 import type { Database, Steps } from './home-rows.ts';
 import type { Row } from './rows.ts';
-import { columnsOf, linesOf, listOf, type MoveRow, onConflict, type Table } from './tables.ts';
+import { columnsOf, gapRemovals, linesOf, listOf, type MoveRow, onConflict, type Table } from './tables.ts';
 
 /** One step of catching up reads so many moves, and the rest of their last entry. */
 export const OLDER_MOVES_AT_ONCE = 20_000;
@@ -57,6 +66,18 @@ export function* sumOlder(database: Database): Steps<boolean> {
   const [from, end] = [yield* summedUpTo(log), positionOf(standing)];
   if (from < end.place) yield* sumOlderMoves(log, from, end, database);
   return true;
+}
+
+/** Takes a log back to the end of the day before, and returns that position. Only a file without rows can do that. */
+export function* dropLastDay(log: string, database: Database): Steps<ArchivedLog> {
+  const ends = `select day, place, ${database.ms('at')} as at from summed_days where log = $1`;
+  const [last, before] = yield [`${ends} order by day desc limit 2`, log];
+  const [day, end] = [Number(last?.['day'] ?? 0), positionOf(before)];
+  for (const { name } of SUM_TABLES) yield [`delete from ${name} where log = $1 and day >= $2`, log, day];
+  yield ['update payments set refund_day = null, refunded = 0 where log = $1 and refund_day >= $2', log, day];
+  for (const removal of gapRemovals('$')) yield [removal, log, end.place];
+  yield [`update places set place = $2, at = ${database.time('$3')} where log = $1`, log, end.place, end.atMs];
+  return end;
 }
 
 export function* keepPlayerDays(days: readonly PlayerDay[], database: Database): Steps<null> {

@@ -4,6 +4,7 @@
 import { resolve } from 'node:path';
 import type { Archive } from '../../runtime/ports.ts';
 import { StartError } from '../node/start-error.ts';
+import type { OwnSums } from './sqlite.ts';
 import type { ArchivedWorld } from './tables.ts';
 import { isRemotePath } from '../../base/remote-path.ts';
 
@@ -39,7 +40,7 @@ export async function openArchive(
 }
 
 /** Opens the file in which a world without an archive keeps its daily sums. */
-export async function openOwnSums({ folder, world }: ArchivedWorld & { readonly folder: string }): Promise<Archive> {
+export async function openOwnSums({ folder, world }: ArchivedWorld & { readonly folder: string }): Promise<OwnSums> {
   const { openSqliteSums } = await import('./sqlite.ts');
   return openSqliteSums(resolve(folder, SUMS_FILE), world);
 }

@@ -52,7 +52,7 @@ import { balancesOfHomes, type Database, mergeHomes, type Steps } from './home-r
 import type { DailySums, PlayerDay, SumsSpan } from '../../wire/staff/daily-sums.ts';
 import { readSums } from './daily-reads.ts';
 import { dailyCreations, SUM_TABLES } from './daily-rows.ts';
-import { keepPlayerDays, sumBatch, sumOlder } from './daily-writes.ts';
+import { dropLastDay, keepPlayerDays, sumBatch, sumOlder } from './daily-writes.ts';
 
 const DIALECT: Dialect = { number: 'integer', text: 'text', flag: 'integer', time: 'integer', json: 'text' };
 const READING = readingStatements({ mark: '?', time: (parameter) => parameter, all: '*' });
@@ -64,8 +64,13 @@ export function openSqliteArchive(file: string, world: string, stock?: ArchivedW
   return new SqliteArchive(file, () => openFile(file, { world, stock }));
 }
 
+export interface OwnSums extends Archive {
+  /** Removes a log's last day, and returns the position after which `take` goes on. */
+  dropLastDay(log: string): Promise<EngineAnswer<ArchivedLog>>;
+}
+
 /** Opens a file that keeps only the daily sums, and no rows. A world without an archive draws its charts from it. */
-export function openSqliteSums(file: string, world: string): Archive {
+export function openSqliteSums(file: string, world: string): OwnSums {
   return new SqliteArchive(file, () => openFile(file, { world, stock: [] }), { keepsRows: false });
 }
 
@@ -106,7 +111,7 @@ function migrate(database: DatabaseSync, { world, stock }: ArchivedWorld): void 
   });
 }
 
-class SqliteArchive implements Archive {
+class SqliteArchive implements OwnSums {
   readonly #file: string;
   readonly #open: () => DatabaseSync;
   readonly #statements = new Map<string, StatementSync>();
@@ -284,6 +289,10 @@ class SqliteArchive implements Archive {
 
   keepPlayerDays(days: readonly PlayerDay[]): Promise<EngineAnswer<null>> {
     return this.#transact((database) => keepPlayerDays(days, database), 'immediate');
+  }
+
+  dropLastDay(log: string): Promise<EngineAnswer<ArchivedLog>> {
+    return this.#transact((database) => dropLastDay(log, database), 'immediate');
   }
 
   #transact<Result>(stepsIn: (database: Database) => Steps<Result>, mode: Locking): Promise<EngineAnswer<Result>> {

@@ -98,7 +98,7 @@ async function trim(
   }
   // Afterwards, nothing else could supply the charts with these days.
   const everything = { span: NO_DAYS, countMs: Infinity };
-  const summed = address === undefined ? await readDailySums(world, everything) : undefined;
+  const summed = topology.engines?.archive === undefined ? await readDailySums(world, everything) : undefined;
   if (summed !== undefined && summed.kind !== 'done')
     terminal.note(`The charts will lack the removed days, because their sums can't be stored: ${summed.why}.\n`);
   const archive = address === undefined ? undefined : await openArchive(address, { folder, world: topology.world });

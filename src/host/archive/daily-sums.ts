@@ -4,6 +4,7 @@
 // file `charts.db`, which has only the sums, and which this code fills from the audit logs of the groups.
 // Each question has a budget of time. An answer says which logs it hasn't finished, and the next question goes on.
 import { openArchive, openOwnSums, SUMS_FILE } from '../../adapters/archive/open.ts';
+import type { OwnSums } from '../../adapters/archive/sqlite.ts';
 import { AuditLogReader } from '../../adapters/node/audit/audit-log-file.ts';
 import { systemClock } from '../../adapters/node/clock.ts';
 import { hasFile } from '../../adapters/node/files/process-files.ts';
@@ -11,12 +12,11 @@ import { RestingThread } from '../../adapters/node/processes/resting-thread.ts';
 import { workInThread } from '../../adapters/node/processes/thread.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { InvalidInputError } from '../../base/errors.ts';
-import type { Archive, EngineAnswer } from '../../runtime/ports.ts';
+import type { Archive, ArchivedLog, EngineAnswer } from '../../runtime/ports.ts';
 import type { DailySums, PlayerDay, SumsSpan } from '../../wire/staff/daily-sums.ts';
 import { auditFoldersIn, findWorld, type World } from '../core/world-folder.ts';
-import { LostHistory } from './lost-history.ts';
 import { type LogProgress, Projector } from './projector.ts';
-import { otherHistoryIn, readersOf } from './rebuild.ts';
+import { otherHistoryIn } from './rebuild.ts';
 
 /** A page must open within a second, also while the sums are far behind. */
 export const COUNT_MS_MAX = 300;
@@ -80,12 +80,12 @@ export function mergedPlayerDays(sources: readonly DailySums[]): readonly Player
 }
 
 /** `catchUp` returns the logs that it hasn't finished. */
-async function withArchive(
-  opening: Promise<Archive>,
+async function withArchive<Opened extends Archive>(
+  opening: Promise<Opened>,
   { span, playerDays = [] }: SumsQuestion,
-  catchUp: (archive: Archive) => Promise<EngineAnswer<readonly string[]>>,
+  catchUp: (archive: Opened) => Promise<EngineAnswer<readonly string[]>>,
 ): Promise<EngineAnswer<DailySums>> {
-  let archive: Archive | undefined;
+  let archive: Opened | undefined;
   try {
     archive = await opening;
     const kept = playerDays.length === 0 ? undefined : await archive.keepPlayerDays(playerDays);
@@ -127,15 +127,12 @@ async function sumOlder(archive: Archive, world: World, hasTime: () => boolean):
   return lateLogsIn(round);
 }
 
-async function fillOwnSums(archive: Archive, world: World, hasTime: () => boolean): Promise<EngineAnswer<string[]>> {
+async function fillOwnSums(archive: OwnSums, world: World, hasTime: () => boolean): Promise<EngineAnswer<string[]>> {
   const places = await archive.places();
   if (places.kind !== 'done') return places;
-  const lostHistory = new LostHistory(readersOf(world), () => world.topology.rewind);
-  // Nobody else reads this file, so a log that has lost entries is simply counted again.
-  const sound = [...places.value].filter(([log, standing]) => lostHistory.faultIn(log, standing) === undefined);
-  if (sound.length < places.value.size) {
-    const cleared = await archive.clear(new Map(sound.map(([log]) => [log, undefined])));
-    if (cleared.kind !== 'done') return cleared;
+  for (const [log, standing] of places.value) {
+    const dropped = await dropLostDays(archive, world, log, standing);
+    if (dropped.kind !== 'done') return dropped;
   }
   let nextAtMs = 0;
   const round = await new Projector({
@@ -146,6 +143,18 @@ async function fillOwnSums(archive: Archive, world: World, hasTime: () => boolea
     mayPassGap: () => systemClock.wallMs() - nextAtMs >= GAP_MS[world.here === undefined ? 'oneMachine' : 'several'],
   }).round();
   return lateLogsIn(round);
+}
+
+/** The days before a restore's or a loss's first lost entry stay, because a trim may have removed their lines. */
+async function dropLostDays(
+  archive: OwnSums,
+  world: World,
+  log: string,
+  standing: ArchivedLog,
+): Promise<EngineAnswer<ArchivedLog>> {
+  if (otherHistoryIn(new Map([[log, standing]]), world) === undefined) return { kind: 'done', value: standing };
+  const earlier = await archive.dropLastDay(log);
+  return earlier.kind === 'done' ? dropLostDays(archive, world, log, earlier.value) : earlier;
 }
 
 /** Only groups hold gold and orders. */

@@ -58,6 +58,38 @@ test('a world without an archive keeps its supply through a trim, although nobod
   assert.deepEqual([days.at(-1)?.supply, notes], [123, []]);
 });
 
+test('a trim by a file that is named only for the command keeps the sums too', async (t) => {
+  const { world, enter } = await worldOf(t);
+  const first = writeEconomyFile(world, [made(1, 3, 60), made(2, 3, 40)]);
+  writeEconomyFile(world, [made(3, 1, 3)]);
+  assert.equal(await enter({ address: 'sqlite:copy.db', trims: 1 }), 0);
+  assert.deepEqual([existsSync(first), await supplyOf(world)], [false, 103]);
+});
+
+test('a loss after a trim costs the sums only its own gold, orders and refunds', async (t) => {
+  const { world, save, enter } = await worldOf(t);
+  const sold = (line: AuditLine, key: number, more = {}): AuditLine => {
+    const row = { store: 'apple', product: 'gems', currency: 'EUR', amount: 499, isSandbox: 'false' };
+    return { ...line, facts: [{ of: 'purchases.orders', key, row: { ...row, paidAtMs: line.atMs, ...more } }] };
+  };
+  const [old, kept] = [made(1, 6, 600), [made(3, 4, 100), made(4, 3, 20)]];
+  const refund = { paidAtMs: old.atMs, refundedAtMs: made(6, 2, 1).atMs, refundedAmount: 499 };
+  const first = writeEconomyFile(world, [sold(old, 1), made(2, 6, 400)]);
+  const last = writeEconomyFile(world, [...kept, sold(made(5, 3, 5_000), 2), sold(made(6, 2, 1), 1, refund)]);
+  await enter({ trims: 1 });
+  assert.deepEqual([existsSync(first), await supplyOf(world)], [false, 6_121]);
+  rmSync(last);
+  writeEconomyFile(world, [...kept, made(5, 1, 3)]);
+  const restored = save({ rewind: rewindByLoss(undefined, (TODAY - 1) * DAY_MS) });
+  const { days, notes } = await economyOf(restored);
+  assert.deepEqual([days.map(({ supply }) => supply), notes], [[1_000, 1_000, 1_100, 1_120, 1_120, 1_123, 1_123], []]);
+  const { logs } = valueOf(
+    await readDailySums(restored, { span: { ...NO_DAYS, toDay: TODAY, hasPayments: true }, countMs: 0 }),
+  );
+  assert.partialDeepStrictEqual(logs[0]?.payments, [{ day: TODAY - 6, orders: 1 }]);
+  assert.equal(logs[0]?.payments.length, 1);
+});
+
 test('a question without time for counting says that it is behind, and any time gives the next one a step', async (t) => {
   const { world } = await worldOf(t);
   writeEconomyFile(world, [made(1, 3, 100)]);
