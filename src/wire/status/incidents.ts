@@ -37,8 +37,9 @@ export interface RuleIncidents extends IncidentSource {
   readonly latest: readonly Incident[];
 }
 
-/** Players' numbers stay for no longer, which is well within the time that an erasure may take. */
 export const INCIDENT_DAYS = 7;
+/** A message may quote a player's name, and an erasure promises that names leave all files within four days. */
+export const ERROR_KEPT_MS: number = 3 * 86_400_000;
 /** A node keeps so many pairs of a rule and a log, for errors and for slow calls. The longest quiet one makes room. */
 export const INCIDENT_RULES_MAX = 50;
 /** Of one rule in one log. */

@@ -50,6 +50,17 @@ test('after a restore, a lost entry keeps its player and loses its replay', () =
   );
 });
 
+test("a query's replay goes with the node's copy of it, and a message within the time of an erasure", () => {
+  const book = bookOf([thrown(1, 7), thrown(2, 7, { rule: 'shop.list', isEntry: false })]);
+  const after = (days: number) => [
+    book.sweep((DAY + days) * DAY_MS),
+    ...book.list().map(({ error, latest }) => `${error} ${latest[0]?.replay}`),
+  ];
+  assert.deepEqual(after(1), [false, 'Error: sold out economy:1', 'Error: sold out economy:2']);
+  assert.deepEqual(after(2), [false, 'Error: sold out economy:1', 'Error: sold out undefined']);
+  assert.deepEqual(after(3.5), [true, 'undefined economy:1', 'undefined undefined']);
+});
+
 test('a player who repeats a failing call pushes nobody out, and each call still counts', () => {
   const flood = Array.from({ length: 5_000 }, (_, at) => thrown(2 + at, 666));
   const [rule] = troubledRulesOf(bookOf([thrown(1, 7), ...flood]).list(), DAY);
@@ -71,7 +82,8 @@ test("a node that runs its entries again after a restart doesn't count them twic
   const entries = [thrown(1, 7), thrown(2, 8)];
   const book = bookOf([...entries, thrown(3, 9)], bookOf(entries).list());
   assert.equal(troubledRulesOf(book.list(), DAY)[0]?.count, 3);
-  assert.equal(book.sweep((DAY + limits.INCIDENT_DAYS - 1) * DAY_MS), false);
+  book.sweep((DAY + limits.INCIDENT_DAYS - 1) * DAY_MS);
+  assert.equal(book.list()[0]?.latest.length, 3);
   assert.equal(book.sweep((DAY + limits.INCIDENT_DAYS) * DAY_MS), true);
   assert.deepEqual(book.list(), []);
 });

@@ -11,7 +11,7 @@ import { namesIn } from './process-files.ts';
 
 const FOLDER = 'failed-calls';
 export const FAILED_CALLS_MAX = 200;
-const KEPT_MS = 86_400_000;
+export const KEPT_MS = 86_400_000;
 const SWEEP_EVERY_MS = 3_600_000;
 
 /** Returns the function that keeps a call. It never throws: `failed` hears why a file wasn't written or removed. */

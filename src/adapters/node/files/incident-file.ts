@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { DAY_MS, dayOf } from '../../../wire/accounts/attendance-calls.ts';
 import { isListOf, isObject } from '../../../wire/json-checks.ts';
 import {
+  ERROR_KEPT_MS,
   type Incident,
   INCIDENT_DAYS,
   INCIDENT_RULES_MAX,
@@ -16,6 +17,7 @@ import {
   PLAYER_INCIDENTS_MAX,
   type RuleIncidents,
 } from '../../../wire/status/incidents.ts';
+import { KEPT_MS as CALL_KEPT_MS } from './failed-calls.ts';
 import { readJson } from './process-files.ts';
 
 const FILE = 'incidents.json';
@@ -60,13 +62,16 @@ export class IncidentBook {
     else if (latest.length > INCIDENTS_MAX) dropOneOf(latest, latest);
   }
 
-  /** Removes the days that are too old, and returns whether there were any. */
+  /** Removes the days, messages and replays that are too old, and returns whether the file must lose any. */
   sweep(nowMs: number): boolean {
     const firstDay = dayOf(nowMs) - INCIDENT_DAYS + 1;
     let hasChanged = false;
     for (const [key, kept] of this.#rules) {
       for (const day of kept.days.keys()) if (day < firstDay) hasChanged = kept.days.delete(day);
       kept.latest = kept.latest.filter(({ atMs }) => atMs >= firstDay * DAY_MS);
+      if (!kept.isEntry) kept.latest = kept.latest.map((each) => withoutGoneReplay(each, nowMs));
+      if (kept.error !== undefined && (kept.latest.at(-1)?.atMs ?? 0) < nowMs - ERROR_KEPT_MS)
+        [kept.error, hasChanged] = [undefined, true];
       if (kept.days.size === 0) this.#rules.delete(key);
     }
     return hasChanged;
@@ -81,6 +86,11 @@ export class IncidentBook {
     if (alike.length >= INCIDENT_RULES_MAX) this.#rules.delete(alike[0]?.[0] ?? '');
     return { ...source, error: undefined, days: new Map(), latest: [], countedUpToMs: 0 };
   }
+}
+
+/** No log has a query, and the node's own copy of it goes after a while. */
+function withoutGoneReplay(incident: Incident, nowMs: number): Incident {
+  return incident.atMs < nowMs - CALL_KEPT_MS ? { ...incident, replay: undefined } : incident;
 }
 
 /** Drops the oldest one that can't be replayed, or else the oldest. The newest always stays. */
