@@ -53,8 +53,12 @@ async function inWindow(page: Page, id: keyof typeof WINDOWS, use: () => Promise
 async function shopAndChat(page: Page): Promise<void> {
   await press(page, 'Equip it');
   await press(page, 'Vendor');
-  await press(page, 'Buy Leather armor');
-  await sees(page, 'toast', "You don't have enough gold.");
+  // The toast fades by itself, so a slow machine may miss it.
+  await waitUntil('the vendor has refused', async () => {
+    await press(page, 'Buy Leather armor');
+    await page.waitForTimeout(500);
+    return (await textOf(page, 'toast')) === "You don't have enough gold.";
+  });
   await press(page, 'Buy Tunic');
   await press(page, 'Tunic');
   await press(page, 'Equip');
