@@ -13,7 +13,7 @@ const [PLAYERS, REALMS, ROUND_MS] = [800, 7, 1_000];
 /** The first lots end after five minutes. */
 const [WARM_MS, COUNTED_MS] = [360_000, 180_000];
 /** The page watches the leaderboard, whose queries run again this often. */
-const [BEST_MS, AROUND_MS] = [5_000, 30_000];
+const [BEST_MS, AROUND_MS] = [5_000, 15_000];
 /** A busy node sends a batch every 5 ms, and forgets the taken events every 100 ms. Routes need that within 10 s. */
 const TRIM_MS = 8 * ROUND_MS;
 
