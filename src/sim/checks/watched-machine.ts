@@ -3,13 +3,15 @@
 // The checkers of groups and of regions hand them to the shipped drivers.
 import { crc32c } from '../../base/crc32c.ts';
 import type { StateMachine } from '../../protocols/state-machine.ts';
+import { isHashPlace } from '../../runtime/checkpoint-walk.ts';
 import { watchedMachine } from '../../runtime/watched-machine.ts';
+import { SIM_HASHED_BYTES } from '../machine/rotten-memory.ts';
 import type { LogHistory } from './log-history.ts';
 
 export interface Compared {
   readonly node: number;
   readonly history: LogHistory;
-  /** Copies compare their whole states after each entry with such a number, */
+  /** Copies compare their whole states after each entry with such a number, or more rarely if they're large, */
   readonly every: number;
   /** and after each entry while these have fewer bytes, so that the first one that parts copies is found. */
   readonly smallBytes: number;
@@ -26,12 +28,13 @@ export function comparedMachine(
 ): StateMachine {
   // All copies know it from the same places, so that they look at the same entries.
   let bytes = 0;
+  const places = { stateHashEvery: every, hashedBytesPerEntry: SIM_HASHED_BYTES };
   return watchedMachine(machine, {
     apply: (entry) => {
       on.applies?.();
       const applied = machine.apply(entry);
       if (history.applies(node, entry, applied)) on.isFirst?.(entry.index);
-      if (entry.index % every === 0 || bytes < smallBytes) {
+      if (isHashPlace(entry.index, bytes, places) || bytes < smallBytes) {
         const state = machine.snapshot();
         bytes = state.length;
         history.hashes(node, entry.index, crc32c(state));

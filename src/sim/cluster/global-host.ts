@@ -14,12 +14,12 @@ import type { GroupPlan } from '../../services/topology/topology.ts';
 import type { GroupAnswer } from '../../wire/peers/peer.ts';
 import { Drive } from '../machine/drive.ts';
 import type { VirtualProcess } from '../machine/process.ts';
-import { rottenMemory, SIM_HASH_EVERY } from '../machine/rotten-memory.ts';
+import { rottenMemory, SIM_HASH_EVERY, SIM_HASHED_BYTES } from '../machine/rotten-memory.ts';
 import { goingOn } from './copied-state.ts';
 import type { World } from './setting.ts';
 import type { HostedParts } from './shipped-node.ts';
 
-const SIM_HASHES = { stateHashEvery: SIM_HASH_EVERY, hashedBytesPerEntry: Number.MAX_SAFE_INTEGER };
+const SIM_HASHES = { stateHashEvery: SIM_HASH_EVERY, hashedBytesPerEntry: SIM_HASHED_BYTES };
 
 export class GlobalHost {
   readonly node: number;

@@ -6,6 +6,8 @@ import { restoredInSlices, slicesOf, type StateMachine } from '../../protocols/s
 
 /** No run decides as much as lies between two hashes that are shipped. */
 export const SIM_HASH_EVERY = 16;
+/** Larger states are hashed less often, or a long run would cost the square of its length. Most runs stay far below. */
+export const SIM_HASHED_BYTES: number = 16 * 1_024;
 
 export function rottenMemory(machine: StateMachine, isRotten: () => boolean): StateMachine {
   return {
