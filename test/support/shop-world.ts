@@ -3,7 +3,12 @@ import { feature, holdings, reject, t, table, takes, world } from 'bluemarble';
 import { purchases } from 'bluemarble/stock';
 import { TestStore } from './test-store.ts';
 
-const goods = holdings.with({ kinds: [{ kind: 'mount' }, { kind: 'rock' }], currencies: ['gems'], bag: 3 });
+const goods = holdings.with({
+  kinds: [{ kind: 'mount' }, { kind: 'rock' }],
+  currencies: ['gems'],
+  untradeable: ['gems'],
+  bag: 3,
+});
 const unless = <Reason extends string>(refused: Reason | undefined) => refused && reject(refused);
 
 export function shopParts(

@@ -22,8 +22,14 @@ const PURCHASES = 'purchases';
 const account = t.text(1, 255).optional;
 /** With `account`, it asks whose log-in that is. Without, it asks for the player's own ID at `logIn`. */
 const question = { order: t.int, player: t.player, logIn: t.text(1, 255).kept.optional, account };
-/** `buyer` is `null` for a guest, and for an ID that belongs to another player. */
-const answer = { order: t.int, player: t.player, buyer: t.player.optional, account: account.writtenBy('player') };
+/** `buyer` is `null` for a guest, and for an ID that belongs to another player. `owner` is the player's account. */
+const answer = {
+  order: t.int,
+  player: t.player,
+  owner: t.int,
+  buyer: t.player.optional,
+  account: account.writtenBy('player'),
+};
 
 export type BuyerAnswer = ObjectOf<typeof answer>;
 export const buyerAsked: EventShape<ObjectOf<typeof question>> = shapeOf(`${BUYERS}.asked`, question);
@@ -78,11 +84,11 @@ function answerTo({ proofs }: Buyers, asked: ObjectOf<typeof question>, { here }
     const owner = proofs.identities.get({ issuer: logIn, subject })?.player ?? null;
     // A restore may have taken the account back, too. Its player then has a new number.
     const buyer = owner === own ? player : proofs.accounts.of(own) === undefined ? owner : null;
-    return { order, player, buyer, account: null };
+    return { order, player, owner: own, buyer, account: null };
   }
   const linked = proofs.identities.by('player', own).find(({ issuer }) => issuer === logIn)?.subject ?? null;
   const mayBuy = logIn === null ? !isGuestAccount(proofs, own) : linked !== null;
-  return { order, player, buyer: mayBuy ? player : null, account: linked };
+  return { order, player, owner: own, buyer: mayBuy ? player : null, account: linked };
 }
 
 function shapeOf<C extends Columns>(name: string, columns: C): EventShape<ObjectOf<C>> {

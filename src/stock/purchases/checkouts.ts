@@ -18,7 +18,7 @@ import {
   sealKey,
   SECOND_MS,
 } from './purchase-tables.ts';
-import { assignOrder, failOrder, recordAnswer } from './store-answers.ts';
+import { assignOrder, failOrder, recordAnswer, UNSEEN_MS_MAX } from './store-answers.ts';
 import { type StoreAnswer, starterOf } from './store-effects.ts';
 import { type Finished, followList, question } from './store-questions.ts';
 
@@ -26,8 +26,8 @@ import { type Finished, followList, question } from './store-questions.ts';
 export const OPEN_ORDERS_MAX = 10;
 /** This many of a player's receipts may be with the stores at once. */
 export const REDEEMING_MAX = 4;
-/** An order that no store has heard of fails after this time. */
-export const UNSEEN_MS_MAX: number = HOUR_MS;
+/** A player keeps this many failed orders. They end at once, so only this limits their rows. */
+export const FAILED_ORDERS_MAX = 20;
 /** A bank transfer takes up to this long. */
 export const UNPAID_MS_MAX: number = 14 * DAY_MS;
 const OPENING_MS_MAX: number = 10 * MINUTE_MS;
@@ -47,6 +47,8 @@ export function beginOrder(
   if (till.isCallerBound()) return guestRefusal();
   const recent = orders.by('begun', player).filter(({ begunAtMs }) => begunAtMs > now - HOUR_MS);
   if (recent.length >= OPEN_ORDERS_MAX) return reject('too-many-orders');
+  const failed = orders.by('failed', player).toSorted((a, b) => b.order - a.order);
+  for (const { order } of failed.slice(FAILED_ORDERS_MAX - 1)) orders.delete(order);
   const key = sealKey(desk);
   let serial = Math.floor(now / SECOND_MS) + till.lostNumbers();
   while (orders.countBy('name', numberOf(key, player, serial)) > 0) serial++;
@@ -66,7 +68,7 @@ export function beginOrder(
   return { order, tag: tagOf(key, number) };
 }
 
-export function takeBuyer(desk: InShop, { order: key, buyer, account }: BuyerAnswer): void {
+export function takeBuyer(desk: InShop, { order: key, owner, buyer, account }: BuyerAnswer): void {
   const order = desk.orders.get(key);
   if (order?.player === null && buyer !== null) return void assignOrder(desk, order, buyer);
   if (order?.opening !== 'buyer' || order.number === null) return;
@@ -79,7 +81,7 @@ export function takeBuyer(desk: InShop, { order: key, buyer, account }: BuyerAns
     tag: tagOf(sealKey(desk), number),
     account,
   });
-  changeOrder(desk, order, { opening: 'store', dueAtMs: desk.now + OPENING_MS_MAX });
+  changeOrder(desk, order, { owner, opening: 'store', dueAtMs: desk.now + OPENING_MS_MAX });
 }
 
 export const takeBegun: Finished<'Begin'> = (desk, store, outcome, { order: key, player }) => {
@@ -162,10 +164,12 @@ export function takePretended(desk: InShop, order: Order, news: keyof typeof PRE
     quantity: 1,
     account: null,
     price: null,
+    boughtAtMs: null,
     refundedAmount: 0,
     refundedQuantity: 0,
     isFinished: true,
     isSandbox: true,
+    needsTester: false,
   };
   recordAnswer(desk, { store, receipt, askedAtMs: Infinity, claimant: null, isByStaff: false }, answer);
 }

@@ -20,7 +20,7 @@ const PRODUCTS_MAX = 1_000;
 const STORES_MAX = 8;
 /** A store's name also names its webhook among the calls, and its listing in a product. */
 const TAKEN =
-  'gives begin redeem collect mine owed begun redeemed find of unclaimed revenue check recover reread assign forgive pretend'.split(
+  'gives begin redeem collect mine owed begun redeemed find of unclaimed revenue check recover reread assign forgive pretend testers allowSandbox endSandbox'.split(
     ' ',
   );
 

@@ -2,6 +2,7 @@
 //
 // No table depends on the options, so a publish that changes those converts nothing.
 // All shards share the orders, so a payment counts once. Debts live with their players, so collecting them needs no hub.
+// Grants live there too, so no restore of one shard can part them from their goods.
 import { type ContextOf, event, eventTo, feature, type ObjectOf, push, t, table } from '../../authoring/index.ts';
 import { KEY_BYTES } from '../../base/keyed-hash.ts';
 import { QUANTITY_MAX } from '../../wire/economy/stores.ts';
@@ -55,7 +56,9 @@ const orderColumns = {
   player: t.player.optional.index,
   /** Only an order that began here has one. See `order-tags.ts`. */
   number: storeId.optional,
-  receipt: receipt.optional,
+  /** Names the player's account, if the order began here. */
+  owner: t.int.optional,
+  receipt: receipt.optional.unexported,
   address: address.optional,
   language: language.optional,
   sku,
@@ -65,6 +68,8 @@ const orderColumns = {
   wanted: quantity,
   /** The player has got them this many times. `deliveries.ts` moves it to `wanted`. */
   given: quantity,
+  /** The hub last compared `given` with the player's grant then. It's 0 before that. */
+  settledAtMs: t.int.index,
   items: t.list(t.int, REMEMBERED_ITEMS_MAX),
   /** Says how far the store's answers have come. It's `null` before the payment. */
   standing: t.word('paid', 'refunded', 'disputed', 'reinstated').optional,
@@ -79,7 +84,7 @@ const orderColumns = {
 export type Order = ObjectOf<typeof orderColumns>;
 
 export const dayColumns = { orders: t.int, amount: t.int, refunds: t.int, refundedAmount: t.int };
-const news = { order: t.int, player: t.player, store: storeName, product, quantity };
+const news = { order: t.int, player: t.player, store: storeName, product, quantity, isSandbox: t.flag };
 
 export const purchaseParts = {
   till,
@@ -88,11 +93,20 @@ export const purchaseParts = {
     name: ({ id, payment, receipt, number }) =>
       [...new Set([id, payment, receipt, number])].filter((each) => each !== null),
     begun: ({ player, state }) => (player !== null && state === 'begun' ? [player] : []),
+    failed: ({ player, state }) => (player !== null && state === 'failed' ? [player] : []),
     waiting: ({ player, wanted, given }) => (wanted > given ? [player ?? 0] : []),
   }),
   debts: table({ player: t.player.key, kind: kind.key, count: t.int(1), sinceMs: t.int, collectAtMs: t.time }).ownedBy(
     'player',
   ),
+  /** Says how many times a player has the goods of a payment. A digest names the payment, so that the row is small. */
+  grants: table({ player: t.player.key, digest: t.int.key, given: quantity }).ownedBy('player'),
+  /** These players are in the world, so they could spend what they owe. */
+  present: table({ player: t.player.key }).ownedBy('player'),
+  /** Its one row names the last accepted loss. Orders from before `noticedAtMs` must meet their grants again. */
+  losses: table({ row: t.int.key, loss: t.int, noticedAtMs: t.int, compareAtMs: t.time.optional }),
+  /** A real world delivers these accounts' purchases from a sandbox. */
+  testers: table({ player: t.player.key, endsAtMs: t.time }),
   /** A store must still say what became of these receipts. */
   questions: table({
     store: storeName.key.index,
@@ -122,7 +136,7 @@ export const purchaseParts = {
   /** Sums the real money of each day in UTC. `currency` is empty if the store names no price. */
   days: table({ dayMs: t.int.key.index, store: storeName.key, currency: t.text(3).kept.key, ...dayColumns }),
   /** Its one row has the key that seals this world's tags. */
-  seals: table({ row: t.int.key, key: t.list(t.int(0, 255), KEY_BYTES) }),
+  seals: table({ row: t.int.key, key: t.list(t.int(0, 255), KEY_BYTES).unexported }),
   askBuyer: eventTo(buyerAsked),
   paid: event(news),
   refunded: event({ ...news, isDispute: t.flag, isOwed: t.flag }),
@@ -130,6 +144,19 @@ export const purchaseParts = {
   begun: push({ order: t.int, address: address.optional, reason: shownToPlayer.reason }),
   redeemed: push({ receipt, order: t.int.optional, result: t.slug(32) }),
 };
+
+const UNARCHIVED = { told: [] } as const;
+/** The audit log and the archive keep their facts for years. So they get no receipt, address or key, and no mere retry. */
+export const purchaseStorage = {
+  orders: { told: [...Object.keys(shownToStaff), 'sku', 'goods', 'wanted', 'given'] },
+  debts: { told: ['player', 'kind', 'count'] },
+  grants: UNARCHIVED,
+  present: UNARCHIVED,
+  questions: UNARCHIVED,
+  redeeming: UNARCHIVED,
+  lists: UNARCHIVED,
+  seals: UNARCHIVED,
+} as const;
 
 export const purchaseDesk = feature('linearizable', purchaseParts);
 /** Timers and outcomes have no calling player. */
@@ -144,6 +171,7 @@ const BLANK = {
   isSandbox: false,
   wanted: 0,
   given: 0,
+  settledAtMs: 0,
   items: [],
   standingAtMs: 0,
   isPretend: false,

@@ -23,7 +23,7 @@ import {
   takeRedeemed,
   tendOrder,
 } from './checkouts.ts';
-import { collect, watchDebts } from './deliveries.ts';
+import { collect, compareGrants, noticeLoss, watchDebts } from './deliveries.ts';
 import {
   type PurchaseOptions,
   readPurchaseOptions,
@@ -32,7 +32,7 @@ import {
   type SomeStores,
 } from './purchase-options.ts';
 import { address, language, receipt, storeEffects, storeId } from './store-effects.ts';
-import { type Desk, type InShop, purchaseParts, sealKey, shownToPlayer } from './purchase-tables.ts';
+import { type Desk, type InShop, purchaseParts, purchaseStorage, sealKey, shownToPlayer } from './purchase-tables.ts';
 import { debtList, LISTED_DEBTS_MAX, LISTED_ORDERS_MAX, ordersOf, staffCommands, staffQueries } from './staff-calls.ts';
 import { storeHooks } from './store-hooks.ts';
 import {
@@ -45,6 +45,7 @@ import {
   takeFinish,
   takeList,
 } from './store-questions.ts';
+import { testerCommands, testerQueries } from './testers.ts';
 
 type Offer = OfferedBy<ReturnType<typeof purchaseFeature>>;
 type Taking<Name extends keyof Offer['commands'], Args> =
@@ -65,6 +66,8 @@ export interface PaidOrder<Product extends string = string, Store extends string
   readonly product: Product;
   /** Says how many times the player has got, or has lost, the product's goods. */
   readonly quantity: number;
+  /** No real money has moved. Grant nothing tradeable for such an order. */
+  readonly isSandbox: boolean;
 }
 
 /** The result of `purchases()`. List it in `stock`, and pass it to `.on`. */
@@ -103,7 +106,7 @@ export function purchases<Product extends string, Stores extends SomeStores = Re
     guarantee,
     parts,
     name: 'purchases',
-    '~plan': withOutcomes(bare, shop),
+    '~plan': { ...withOutcomes(bare, shop), storage: purchaseStorage },
     '~helpers': () => [buyers],
     '~stock': (own) => refuseUnknownKinds(shop, catalogueIn(own.flatMap((each) => Object.values(each?.parts ?? {})))),
   };
@@ -143,9 +146,9 @@ function purchaseFeature(shop: Shop) {
       // A watch of both shared and owned rows would keep its player in the hub, so this is a query of its own.
       owed: call({ returns: debtList }, ({ debts, player }) => debts.by('player', player).slice(0, LISTED_DEBTS_MAX)),
     })
-    .commandsBy('operator', staffCommands(shop, store))
+    .commandsBy('operator', { ...staffCommands(shop, store), ...testerCommands(shop) })
     .commandsBy('service', storeHooks(shop))
-    .queriesBy('operator', staffQueries)
+    .queriesBy('operator', { ...staffQueries, ...testerQueries })
     .onEvent(shopOpened, (desk) => {
       // Each backup must have the key and the lists' positions, also one from before the first order.
       sealKey(desk);
@@ -157,11 +160,17 @@ function purchaseFeature(shop: Shop) {
       if (kind === 'done' && order !== undefined) takePretended(inShop(desk), order, news);
     })
     .joined(watchDebts)
+    .left(({ present, player }) => void present.delete(player))
     .at('orders.dueAtMs', (desk, order) => tendOrder(inShop(desk), order))
     .at('orders.finishAtMs', finishOrder)
     .at('debts.collectAtMs', collect)
     .at('questions.askAtMs', askStore)
-    .at('lists.readAtMs', readList)
+    .at('lists.readAtMs', (desk, list) => {
+      noticeLoss(desk);
+      readList(inShop(desk), list);
+    })
+    .at('losses.compareAtMs', compareGrants)
+    .at('testers.endsAtMs', ({ testers }, { player }) => void testers.delete(player))
     .at('redeeming.endsAtMs', ({ redeeming }, { player }) => void redeeming.delete(player));
 }
 

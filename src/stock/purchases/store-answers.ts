@@ -4,11 +4,24 @@
 // 1. A store's ID has one row, which stays for ever once it's paid. So a refund that comes first stops the delivery.
 // 2. The store says which product was bought, and the tag says for whom. A client says neither.
 // 3. `paid` never undoes a refund. Only `reinstated` does, and only if it was asked after that refund was recorded.
+// 4. In a real world, only a tester's orders count from a sandbox (`testers.ts`).
 import { progressOf } from './deliveries.ts';
 import { mayBeOurs, numberInTag, playerIn } from './order-tags.ts';
-import { changeOrder, DAY_MS, type Desk, type InShop, insertOrder, type Order, sealKey } from './purchase-tables.ts';
+import {
+  changeOrder,
+  DAY_MS,
+  type Desk,
+  HOUR_MS,
+  type InShop,
+  insertOrder,
+  type Order,
+  sealKey,
+} from './purchase-tables.ts';
 import type { StoreAnswer } from './store-effects.ts';
+import { mayTest } from './testers.ts';
 
+/** An order that no store has heard of fails after this time. */
+export const UNSEEN_MS_MAX: number = HOUR_MS;
 /** Support can see a failed order for this long. Its tag still pays afterwards. */
 const FAILED_KEPT_MS: number = 30 * DAY_MS;
 
@@ -28,15 +41,15 @@ export type Unrecorded = 'not-yours' | 'sandbox' | 'pending' | 'not-bought' | 'o
 export function recordAnswer(desk: InShop, asked: Asked, answer: StoreAnswer): Order | Unrecorded {
   const { state } = answer;
   const number = numberIn(desk, asked.store, answer.tag);
-  const named = (name: string | undefined) =>
-    name === undefined ? [] : desk.orders.by('name', name).filter(({ store }) => store === asked.store);
-  const known =
-    named(answer.id).find(({ id, standing }) => id === answer.id && standing !== null) ??
-    named(number).find((each) => each.number === number && each.standing === null);
-  if (state === 'open' || state === 'failed' || state === 'sandbox') {
-    if (known?.standing === null) recordUnpaid(desk, known, asked, answer);
-    if (known !== undefined && known.standing !== null && state !== 'sandbox') return known;
-    return state === 'sandbox' ? state : state === 'open' ? 'pending' : 'not-bought';
+  const known = knownOrder(desk, asked.store, answer, number);
+  if (answer.needsTester && !isTesters(desk, known ?? taggedOrder(desk, asked.store, answer, number), answer)) {
+    if (known?.state === 'begun') failOrder(desk, known, 'sandbox');
+    return 'sandbox';
+  }
+  if (state === 'open' || state === 'failed') {
+    if (known !== undefined && known.standing !== null) return known;
+    if (known !== undefined) recordUnpaid(desk, known, asked, answer);
+    return state === 'open' ? 'pending' : 'not-bought';
   }
   const order = known ?? rowFor(desk, asked, answer, number);
   if (order === undefined) return 'not-yours';
@@ -80,9 +93,44 @@ function hasLogIn({ shop }: InShop, store: string): boolean {
   return shop.outlets.get(store)?.store.logIn !== undefined;
 }
 
+/** Returns the row of this payment, or else the unpaid order with its tag. */
+function knownOrder(desk: InShop, store: string, answer: StoreAnswer, number?: string): Order | undefined {
+  const named = (name: string | undefined) =>
+    name === undefined ? [] : desk.orders.by('name', name).filter((each) => each.store === store);
+  const paid = named(answer.id).find(({ id, standing }) => id === answer.id && standing !== null);
+  const begun = named(number).find((each) => each.number === number && each.standing === null);
+  if (paid !== undefined || begun === undefined) return paid;
+  // The store charges today's price. So a player mustn't save tags during a sale, and get its goods for weeks.
+  const isLate = (answer.boughtAtMs ?? desk.now) > begun.begunAtMs + UNSEEN_MS_MAX;
+  const listed = desk.shop.outlets.get(store)?.bySku.get(begun.sku);
+  if (!isLate || listed === undefined || begun.receipt === (answer.receipt ?? answer.id)) return begun;
+  return changeOrder(desk, begun, { product: listed.product, goods: listed.goods });
+}
+
+type Origin = Pick<Order, 'store' | 'player' | 'sku' | 'product' | 'goods'>;
+
+/** Returns what an answer alone says about an order. */
+function taggedOrder(desk: InShop, store: string, { sku }: StoreAnswer, number?: string): Origin {
+  const { product = '', goods = [] } = desk.shop.outlets.get(store)?.bySku.get(sku) ?? {};
+  const player = number === undefined || hasLogIn(desk, store) ? null : playerIn(number);
+  return { store, player, sku, product, goods };
+}
+
+/** A tester's paid order still hears of its refund after their time is over. */
+function isTesters(desk: InShop, order: Order | Origin, answer: StoreAnswer): boolean {
+  if ('standing' in order && order.standing !== null) return order.isSandbox;
+  const { product, goods } = boughtIn(desk, order, answer);
+  return product !== '' && mayTest(desk, [order.player, 'owner' in order ? order.owner : null], goods);
+}
+
+/** An app may pass one order's tag along with another product. */
+function boughtIn(desk: InShop, order: Origin, answer: StoreAnswer): Pick<Order, 'product' | 'goods'> {
+  return answer.sku === order.sku ? order : taggedOrder(desk, order.store, answer);
+}
+
 function recordUnpaid(desk: Desk, order: Order, { receipt }: Asked, answer: StoreAnswer): void {
   if (answer.state !== 'open') {
-    if (order.state === 'begun') failOrder(desk, order, answer.state === 'sandbox' ? 'sandbox' : 'not-paid');
+    if (order.state === 'begun') failOrder(desk, order, 'not-paid');
   } else if (order.receipt === null) {
     // An app's delayed payment may take days, and its store may list no payments. So the order's timer asks again.
     const pending = { state: 'begun', reason: 'pending', opening: null, dueAtMs: desk.now } as const;
@@ -91,17 +139,11 @@ function recordUnpaid(desk: Desk, order: Order, { receipt }: Asked, answer: Stor
 }
 
 /** Makes the row of an order that a restore has lost, or that began elsewhere. */
-function rowFor(
-  desk: InShop,
-  { store, isByStaff }: Asked,
-  { tag, sku }: StoreAnswer,
-  number?: string,
-): Order | undefined {
-  const listed = desk.shop.outlets.get(store)?.bySku.get(sku);
+function rowFor(desk: InShop, { store, isByStaff }: Asked, answer: StoreAnswer, number?: string): Order | undefined {
+  const order = taggedOrder(desk, store, answer, number);
   // Another world, or another shop of the studio, may use the same account at the store.
-  if (number === undefined && !isByStaff && (tag !== null || listed === undefined)) return undefined;
-  const player = number === undefined || hasLogIn(desk, store) ? null : playerIn(number);
-  return insertOrder(desk, { store, player, sku, product: listed?.product ?? '', goods: listed?.goods ?? [] });
+  if (number === undefined && !isByStaff && (answer.tag !== null || order.product === '')) return undefined;
+  return insertOrder(desk, order);
 }
 
 function playerFor({ shop }: InShop, order: Order, asked: Asked, answer: StoreAnswer): number | null {
@@ -116,24 +158,18 @@ function playerFor({ shop }: InShop, order: Order, asked: Asked, answer: StoreAn
   return order.player ?? (answer.tag === null && !answer.isFinished ? claimant : null);
 }
 
-function paidColumns(
-  { shop, now }: InShop,
-  order: Order,
-  answer: StoreAnswer,
-  standing: NonNullable<Order['standing']>,
-) {
+function paidColumns(desk: InShop, order: Order, answer: StoreAnswer, standing: NonNullable<Order['standing']>) {
+  const { now } = desk;
   const isFirst = order.standing === null;
   const quantity = isFirst ? answer.quantity : order.quantity;
   const { amount = null, currency = null } = order.amount === null ? (answer.price ?? {}) : order;
-  const isRenewed = isFirst || (standing === 'reinstated' && isTakenBack(order.standing));
+  const isRenewed = isFirst || (standing === 'reinstated' && order.standing !== standing);
   // Partial refunds only grow, so an old answer changes nothing.
   const kept = Math.max(0, Math.min(isRenewed ? quantity : order.wanted, quantity - answer.refundedQuantity));
   const partial = Math.max(isRenewed ? 0 : order.refundedAmount, answer.refundedAmount);
   const [wanted, refundedAmount] = isTakenBack(standing) ? [0, amount ?? 0] : [kept, partial];
   const hasRefund = wanted < quantity || refundedAmount > 0;
-  // An app may pass one order's tag along with another product.
-  const { product = '', goods = [] } =
-    (!isFirst || answer.sku === order.sku ? order : shop.outlets.get(order.store)?.bySku.get(answer.sku)) ?? {};
+  const { product, goods } = isFirst ? boughtIn(desk, order, answer) : order;
   return {
     ...(isFirst && { id: answer.id, sku: answer.sku, isSandbox: answer.isSandbox, paidAtMs: now }),
     payment: answer.payment ?? order.payment,

@@ -2,7 +2,7 @@
 //
 // Each store has its own effects. So a store that is down, or lacks its key, delays no other.
 // 1. Only a node of `dev` or `simulate` calls `pretend`. Rules can't know where they run, so they never decide that.
-// 2. In a real world, an order of a sandbox leaves here as `sandbox`, and never as `paid`.
+// 2. In a real world, an order of a sandbox leaves here with `needsTester`, which no store can unset.
 /* oxlint-disable oxc/no-async-await -- these functions run outside of the rules */
 import { type Effect, effect, type EffectStarter } from '../../authoring/effects/effect.ts';
 import { column, type ObjectOf, reject, t } from '../../authoring/index.ts';
@@ -54,17 +54,20 @@ const answered = {
   id: storeId,
   receipt: receipt.optional,
   payment: storeId.optional,
-  state: t.word('open', 'failed', 'paid', 'refunded', 'disputed', 'reinstated', 'sandbox'),
+  state: t.word('open', 'failed', 'paid', 'refunded', 'disputed', 'reinstated'),
   tag: t.text(64).kept.optional,
   sku,
   quantity: t.int(1, QUANTITY_MAX).default(1),
   /** It names a person at the store, so the list of lost work must hide it. */
   account: t.text(255).kept.withheld.optional,
   price: t.object({ amount: t.int, currency }).optional,
+  boughtAtMs: t.int.optional,
   refundedAmount: t.int.default(0),
   refundedQuantity: t.int.default(0),
   isFinished: t.flag.default(false),
   isSandbox: t.flag,
+  /** The order counts only if staff let its buyer use a sandbox. */
+  needsTester: t.flag,
 };
 /** `buyer` is no `t.player`, so that the list of lost work shows the receipt even after an erasure. */
 const finished = { order: t.int, receipt, sku, buyer: t.int };
@@ -100,7 +103,7 @@ export function storeEffects(name: string, { store, byProduct }: Outlet): Readon
     if ('reason' in order) return order;
     // Another program may have put anything there.
     const tag = order.tag?.slice(0, 64) ?? null;
-    return { ...order, tag, state: order.isSandbox && means.isRealWorld ? 'sandbox' : order.state } as StoreAnswer;
+    return { ...order, tag, needsTester: order.isSandbox && means.isRealWorld } as StoreAnswer;
   };
   const begin = effect(
     { takes: newOrder, returns: begun, refuses: ['store-refused'], secrets, withinMs: WAITED_MS },

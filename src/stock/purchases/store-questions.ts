@@ -89,8 +89,11 @@ export function followList({ lists, now }: Desk, store: string, sinceMs?: number
   lists.put({ store, sinceMs: first, skip: 0, askedAtMs: 0, readAtMs: now });
 }
 
-export function readList(desk: Desk, list: List): void {
-  const { lists, questions, now } = desk;
+export function readList(desk: InShop, list: List): void {
+  const { shop, lists, questions, now } = desk;
+  // A publish may have added a store. A restore to before its first order must find its list's position, too.
+  for (const name of shop.outlets.keys())
+    if (lists.get(name) === undefined) followList(desk, name, Math.max(0, list.readAtMs - LIST_OVERLAP_MS));
   const [{ store }, starter] = [list, starterOf(desk, list.store, 'List')];
   // A publish has removed the store. If it returns, its list goes on from the same time.
   if (starter === undefined) return void lists.update(store, { readAtMs: now + HOUR_MS });

@@ -3,6 +3,7 @@
 // `holdings` would refuse to take goods under a hold, and a chargeback often arrives during one.
 import type { Capability, CallUnderWay } from '../../authoring/core/capability.ts';
 import { isBoundSession } from '../../wire/calls/command.ts';
+import { homeHooksOf } from '../../world/division/home-hooks.ts';
 import { commandIn } from '../../world/ledger/booked.ts';
 import { ItemLedger } from '../../world/ledger/item-ledger.ts';
 import type { Ledger } from '../../world/ledger/ledger.ts';
@@ -17,6 +18,9 @@ export interface Till {
   isCallerBound(): boolean;
   /** Returns how many numbers a restored world must skip. */
   lostNumbers(): number;
+  /** Returns a number that changes whenever a shard has lost entries. It begins at 0. */
+  lastLoss(): number;
+  isTradeable(kind: string): boolean;
   /** Creates all the goods, and returns the IDs of the numbered items. After a refusal, nothing has changed. */
   give(player: number, goods: readonly Amount[]): readonly number[] | NoRoom;
   /** Destroys as many of these goods as are free, and returns their count. It takes the items `first`, then the newest. */
@@ -39,6 +43,8 @@ function tillOf(ledger: Ledger, call: CallUnderWay): Till {
     isHeld: (player) => call.restrictionOf(player) === 'goods-held',
     isCallerBound: () => isBoundSession(commandIn(call.entry).session),
     lostNumbers: () => lostNumbers(call.here),
+    lastLoss: () => homeHooksOf(call)?.lostIds ?? 0,
+    isTradeable: (kind) => kind === GOLD || items?.catalogue.isUntradeable(kind) !== true,
     give(player, goods) {
       const holder = ledger.holder(player);
       if (holder === undefined) return 'not-open';

@@ -10,7 +10,8 @@ import type { Rejection } from '../calls/offer.ts';
 export const STORE_ID_MAX = 100;
 /** A receipt has at most this many characters of printable ASCII, so that it fits an effect's input and result. */
 export const RECEIPT_MAX = 400;
-export const STORE_ADDRESS_MAX = 620;
+/** Stripe's addresses have up to about 610 characters. Beside its receipt, an effect's result has room for this many. */
+export const STORE_ADDRESS_MAX = 730;
 export const STORE_PAGE_MAX = 300;
 export const SKU_MAX = 100;
 export const QUANTITY_MAX = 100;
@@ -79,6 +80,8 @@ export interface StoreOrder {
   readonly account?: string | null;
   /** The price of the whole order, if the store says it. */
   readonly price?: Price | null;
+  /** The player bought it then, in Unix ms. A store in an app should say so, because its receipts may come late. */
+  readonly boughtAtMs?: number | null;
   /** After a partial refund, the order stays `paid`. This much of `price` went back. */
   readonly refundedAmount?: number;
   /** A partial refund has covered this many of `quantity`. Their goods are taken back. */

@@ -82,5 +82,5 @@ test("a real world's node never pretends, even without any key, and reports a sa
   assert.match((await tried(real, 'webBegin', order)).reason, /lacks STORE_KEY/);
   const receipt = store.sell('purse', { isSandbox: true });
   const { value } = await tried(real, 'webAsk', { receipt, askedAtMs: 0 }, 'key');
-  assert.partialDeepStrictEqual(fromJsonBytes(value), { state: 'sandbox' });
+  assert.partialDeepStrictEqual(fromJsonBytes(value), { state: 'paid', needsTester: true });
 });

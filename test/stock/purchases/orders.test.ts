@@ -3,61 +3,13 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { world } from 'bluemarble';
 import { purchases } from 'bluemarble/stock';
-import { type SimulateOptions, simulate } from 'bluemarble/test';
+import { simulate } from 'bluemarble/test';
+import { VirtualAuditLogs } from '../../../src/sim/cluster/virtual-audit-logs.ts';
+import { openShop, reasonOf } from '../../support/open-shop.ts';
 import { shopWorld } from '../../support/shop-world.ts';
 import { WITH_KEY } from '../../support/test-store.ts';
 
 const HOLD = { reason: 'fraud', by: 'mia', forMs: 86_400_000 };
-
-async function openShop(options: SimulateOptions = {}) {
-  const { file, stores } = shopWorld();
-  const game = await simulate(file, { ...options, effects: WITH_KEY });
-  const ann = await game.player('ann');
-  for (const store of Object.values(stores)) store.now = () => ann.session.now;
-  type Player = typeof ann;
-  let hooks = 0;
-  const notify = async (store: string, receipt: string) => {
-    await game.webhook(`purchases.${store}`, {
-      body: `${receipt} ${hooks++}`,
-      headers: { signature: 'right' },
-      ...WITH_KEY.purchases,
-    });
-    await game.pass('3 s');
-  };
-  const begin = async (player: Player, product: 'gems' | 'purse' | 'mount', store: keyof typeof stores = 'web') => {
-    const { order, tag } = await player.purchases.begin({ product, store }).orThrow();
-    await game.pass('3 s');
-    return { order, tag, receipt: stores[store].receiptOf(tag) ?? '' };
-  };
-  const news = async (receipt: string, changes: Parameters<typeof stores.web.change>[1]) => {
-    stores.web.change(receipt, changes);
-    await notify('web', receipt);
-  };
-  const buy = async (player: Player, product: 'gems' | 'purse' | 'mount') => {
-    const begun = await begin(player, product);
-    await news(begun.receipt, { state: 'paid' });
-    return begun;
-  };
-  const redeem = async (player: Player, receipt: string, store: keyof typeof stores = 'app') => {
-    const results: string[] = [];
-    const stop = player.purchases.redeemed.on(({ result }) => void results.push(result));
-    await player.purchases.redeem({ store, receipt }).orThrow();
-    await game.pass('3 s');
-    stop();
-    return results.join();
-  };
-  const gems = async (player: Player) =>
-    (await player.holdings.mine().orThrow()).stacks.find(({ kind }) => kind === 'gems')?.count ?? 0;
-  const states = async (player: Player) =>
-    (await player.purchases.mine().orThrow()).map(({ state, reason }) =>
-      reason === null ? state : `${state} ${reason}`,
-    );
-  return { game, ann, stores, notify, begin, news, buy, redeem, gems, states };
-}
-
-function reasonOf(outcome: { readonly kind: string; readonly reason?: string }): string {
-  return outcome.reason ?? outcome.kind;
-}
 
 test('a paid order is delivered once, however often its news arrives, and a watch shows each step', async () => {
   const { game, ann, stores, begin, news, notify, redeem, gems } = await openShop({ shards: 3, pingMs: 150 });
@@ -122,7 +74,7 @@ test('a chargeback under a hold takes what is left, and later goods pay the debt
   });
   await game.call('moderation.release', { player }).orThrow();
   await ann.game.find({ kind: 'gems', count: 100 }).orThrow();
-  await game.pass('31 s');
+  await game.pass('3 s');
   assert.deepEqual([await gems(ann), await ann.purchases.owed().orThrow()], [0, [{ kind: 'gems', count: 300 }]]);
   await buy(ann, 'gems');
   assert.deepEqual([await gems(ann), await ann.purchases.owed().orThrow()], [250, []]);
@@ -279,6 +231,67 @@ test('an order keeps its goods through a publish, and a store that is down delay
   stores.web.fails = () => false;
   await game.pass('3 min');
   assert.equal(await gems(ann), 1_150);
+});
+
+test("a saved tag buys today's goods, and a late receipt brings those of its purchase", async () => {
+  const { game, ann, stores, begin, redeem, gems } = await openShop();
+  const [saved, pinned, used] = [
+    await begin(ann, 'gems', 'app'),
+    await begin(ann, 'gems', 'app'),
+    await begin(ann, 'gems', 'app'),
+  ];
+  assert.equal(await redeem(ann, stores.app.sell('gems', { tag: pinned.tag, state: 'open' })), 'pending');
+  const late = stores.app.sell('gems', { tag: used.tag, boughtAtMs: ann.session.now });
+  await game.publish(shopWorld(stores, 10).file);
+  await game.pass('61 min');
+  await redeem(ann, stores.app.sell('gems', { tag: saved.tag }));
+  await redeem(ann, stores.app.sell('gems', { tag: pinned.tag, boughtAtMs: ann.session.now }));
+  assert.equal(await gems(ann), 20);
+  await redeem(ann, late);
+  assert.equal(await gems(ann), 570);
+});
+
+test('a player whose orders fail at once keeps only the newest twenty', async () => {
+  const { ann, begin, states } = await openShop();
+  for (let count = 0; count < 25; count++) await begin(ann, 'gems', 'overlay');
+  assert.deepEqual(
+    await states(ann),
+    Array.from({ length: 20 }, () => 'failed link-first'),
+  );
+});
+
+test('a reversed refund of a part returns that part', async () => {
+  const { ann, stores, redeem, notify, gems } = await openShop();
+  const receipt = stores.app.sell('gems', { quantity: 3, refundedQuantity: 2 });
+  assert.deepEqual([await redeem(ann, receipt), await gems(ann)], ['paid', 550]);
+  stores.app.change(receipt, { state: 'reinstated', refundedQuantity: 0 });
+  await notify('app', receipt);
+  assert.equal(await gems(ann), 1_650);
+});
+
+test("the world reads an added store's list before anybody has bought there", async () => {
+  const { file, stores } = shopWorld();
+  const products = { purse: { gives: { gold: 100 }, web: 'purse' } };
+  const first = world({}, { stock: [purchases({ stores: { web: stores.web.store }, products })], characters: 2 });
+  const game = await (await simulate(first, { effects: WITH_KEY })).publish(file);
+  const ann = await game.player('ann');
+  stores.overlay.now = () => ann.session.now;
+  stores.overlay.sell('gems');
+  await game.pass('16 min');
+  assert.partialDeepStrictEqual(await game.call('purchases.unclaimed').orThrow(), [{ store: 'overlay' }]);
+});
+
+test("the audit log has an order's ID, but no secret receipt, checkout address or key of tags", async (t) => {
+  const lines: unknown[] = [];
+  t.mock.method(VirtualAuditLogs.prototype, 'open', () => (line: unknown) => void lines.push(line));
+  const { ann, stores, begin, notify } = await openShop();
+  const id = stores.app.sell('gems', { receipt: 'its-secret-token' });
+  await notify('app', id);
+  await notify('app', 'another-secret-token');
+  await begin(ann, 'gems');
+  const written = JSON.stringify(lines);
+  assert.ok(written.includes(id));
+  assert.doesNotMatch(written, /secret-token|pay\.example|purchases\.seals/);
 });
 
 test("an erased player's receipt never pays again, and their refund still ends", async () => {

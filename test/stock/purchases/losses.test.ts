@@ -1,0 +1,60 @@
+// A site is lost just after a delivery or a refund, and its backup lacks that. The other site has its own half.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { feature, tilemaps, world } from 'bluemarble';
+import type { Game } from 'bluemarble/test';
+import { SiteLoss } from '../../../src/sim/realms/site-loss.ts';
+import { SimulatedGame } from '../../../src/sim/simulate/game.ts';
+import { shopParts } from '../../support/shop-world.ts';
+import { WITH_KEY } from '../../support/test-store.ts';
+
+const town = { rows: ['....'], objects: [{ type: 'spawn', x: 0.5, y: 0.5 }] };
+
+// The hub is in `eu`, and the buyer lives in `asia`.
+for (const realm of ['eu', 'asia']) {
+  for (const [state, left] of [
+    ['paid', 1_100],
+    ['refunded', 550],
+  ] as const) {
+    test(`${realm} is lost just after an order is ${state}, and its buyer then has the right goods`, async (t) => {
+      const { shop, game: rules, stores } = shopParts();
+      const land = feature('regional', { maps: tilemaps({ town }, { start: 'town', realms: true }) });
+      const file = world({ game: rules, land }, { stock: [shop] });
+      const simulated = new SimulatedGame(file, { seed: 1, regions: true, realms: ['eu', 'asia'], effects: WITH_KEY });
+      t.after(() => simulated.end());
+      const loss = new SiteLoss(simulated, { realm, atMs: 1, forMs: 3_000, bootMs: [] }, () => {});
+      const game = simulated as unknown as Game<typeof file>;
+      await simulated.start();
+      const bao = await game.player('bao', 'asia');
+      const { player } = bao.session;
+      stores.web.now = () => bao.session.now;
+      await loss.startBackup();
+      const gems = async () => (await bao.holdings.mine().orThrow()).stacks[0]?.count ?? 0;
+      const change = async (receipt: string, to: typeof state, count: number) => {
+        stores.web.change(receipt, { state: to });
+        await bao.purchases.redeem({ store: 'web', receipt }).orThrow();
+        while ((await gems()) !== count) await game.pass('5 ms');
+      };
+      const begin = async () => {
+        const { tag } = await bao.purchases.begin({ product: 'gems', store: 'web' }).orThrow();
+        await game.pass('5 s');
+        return stores.web.receiptOf(tag) ?? '';
+      };
+      await change(await begin(), 'paid', 550);
+      const receipt = await begin();
+      if (state === 'refunded') await change(receipt, 'paid', 1_100).then(() => game.pass('5 s'));
+      await change(receipt, state, left);
+      await loss.happen([]);
+      await game.heal();
+      await game.pass('70 s');
+      // Only a loss that the two sites disagree about holds the buyer.
+      await game.call('moderation.release', { player }).orThrow();
+      // The world would read the lists by itself within 15 minutes.
+      await game.call('purchases.reread', { sinceMs: bao.session.now }).orThrow();
+      await game.pass('40 s');
+      assert.deepEqual([await gems(), await bao.purchases.owed().orThrow()], [left, []]);
+      const states = (await bao.purchases.mine().orThrow()).map((order) => order.state);
+      assert.deepEqual(states, [state === 'paid' ? 'delivered' : state, 'delivered']);
+    });
+  }
+}
