@@ -27,15 +27,16 @@ export interface AppleApp {
 /**
  * Asks the production, and then the sandbox, as Apple advises. Returns `undefined` if neither knows the transaction.
  * Until an app is released, the production refuses its key, and App Review buys in the sandbox.
+ * With `isProductionOnly`, no answer of the sandbox can stand in for a refused one.
  */
 export async function askApple<Result>(
   app: AppleApp,
-  means: StoreMeans,
+  means: StoreMeans & { readonly isProductionOnly?: boolean },
   work: (client: AppStoreServerAPIClient, isSandbox: boolean) => Promise<Result>,
 ): Promise<Result | undefined> {
   const { APIException } = await library();
   let refusal: StoreError | undefined;
-  for (const isSandbox of [false, true]) {
+  for (const isSandbox of means.isProductionOnly === true ? [false] : [false, true]) {
     try {
       return await work(await openClient(app, isSandbox, means), isSandbox);
     } catch (cause) {

@@ -66,8 +66,11 @@ export function appleStore(options: AppleStoreOptions): Store<string> {
       });
       return order ?? rejected('no-such-order');
     },
-    changes: async (asked, means) =>
-      (await askApple(app, means, (client, isSandbox) => listChanges(client, asked, isSandbox))) ?? NO_CHANGES,
+    async changes(asked, means) {
+      // The world would take the sandbox's list for the real one, and skip that time's refunds.
+      const own = { ...means, isProductionOnly: means.isRealWorld };
+      return (await askApple(app, own, (client, isSandbox) => listChanges(client, asked, isSandbox))) ?? NO_CHANGES;
+    },
     async notified({ body }) {
       const signed = signedPayloadIn(body);
       // The sender picks only between two checks of Apple's signature, and each compares the environment.
@@ -114,6 +117,7 @@ function orderOf(
     sku,
     quantity,
     price,
+    boughtAtMs: transaction.purchaseDate === undefined ? null : Math.floor(transaction.purchaseDate),
     refundedAmount: Math.round((price?.amount ?? 0) * share),
     refundedQuantity: Math.floor(quantity * share),
     isSandbox,

@@ -99,6 +99,7 @@ async function findOrder(play: Play, receipt: string): Promise<StoreOrder | unde
     sku: item.productId,
     quantity,
     price: priceIn(order?.total),
+    boughtAtMs: Date.parse(purchase?.purchaseCompletionTime ?? '') || null,
     refundedAmount: refunds.reduce((sum, each) => sum + (priceIn(each)?.amount ?? 0), 0),
     refundedQuantity: quantity - (details?.refundableQuantity ?? quantity),
     isFinished: details?.consumptionState === CONSUMED,

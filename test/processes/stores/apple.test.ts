@@ -13,26 +13,34 @@ async function open(t: TestContext) {
 
 test('a transaction has its tag and price, and a restored one keeps its ID', async (t) => {
   const { apple, shop } = await open(t);
-  const [{ transactionId: id }, notice] = apple.sell({ appAccountToken: TAG.toUpperCase(), type: 'Non-Consumable' });
+  const [{ transactionId: id }, notice] = apple.sell({
+    appAccountToken: TAG.toUpperCase(),
+    type: 'Non-Consumable',
+    purchaseDate: 7,
+  });
   assert.deepEqual(await shop.notified(notice), [id]);
   apple.drop(/transactions/);
   await assert.rejects(shop.ask(id), { code: 'STORE_UNREACHABLE' });
   assert.deepEqual(await shop.ask(id), {
     ...{ id, receipt: id, state: 'paid', tag: TAG, sku: 'gems.550', quantity: 1, isSandbox: false },
-    ...{ price: { amount: 499, currency: 'USD' }, refundedAmount: 0, refundedQuantity: 0 },
+    ...{ price: { amount: 499, currency: 'USD' }, boughtAtMs: 7, refundedAmount: 0, refundedQuantity: 0 },
   });
   const [restored] = apple.sell({ originalTransactionId: id, price: 800_000, currency: 'JPY' });
   assert.partialDeepStrictEqual(await shop.ask(restored.transactionId), { id, price: { amount: 800 } });
 });
 
 test('a purchase in the sandbox says so, also while the production refuses an unreleased app', async (t) => {
-  const { apple, shop } = await open(t);
+  const { apple, store, shop } = await open(t);
   const [{ transactionId: id }, notice] = apple.sell({ environment: 'Sandbox' });
   const [real] = apple.sell();
   assert.deepEqual(await shop.notified(notice), [id]);
   for (apple.isReleased of [true, false])
     assert.partialDeepStrictEqual(await shop.ask(id), { id: `sandbox-${id}`, state: 'paid', isSandbox: true });
-  assert.deepEqual(await shop.changes(), [[{ receipt: id, news: 'paid' }]]);
+  // The sandbox's list would hide the real refunds of this time.
+  await assert.rejects(shop.changes(), { code: 'CHECK_APPLE_KEY' });
+  const underDev = { secrets: apple.secrets, signal: t.signal, isRealWorld: false };
+  const listed = await store.changes({ sinceMs: 0, untilMs: Date.now() + 1_000, page: null }, underDev);
+  assert.deepEqual(listed.orders, [{ receipt: id, news: 'paid' }]);
   await assert.rejects(shop.ask(real.transactionId), { code: 'CHECK_APPLE_KEY', status: 401 });
 });
 

@@ -19,6 +19,7 @@ test('a purchase has one ID by its token and by its order, and is consumed once 
   const order = {
     ...{ id: orderId, receipt: token, state: 'paid', tag: TAG, sku: 'gems_550', quantity: 2, isSandbox: false },
     ...{ price: { amount: 998, currency: 'USD' }, refundedAmount: 0, refundedQuantity: 0, isFinished: false },
+    boughtAtMs: Date.parse('2026-05-01T14:06:12Z'),
   };
   assert.deepEqual([await shop.ask(token), await shop.ask(orderId)], [order, order]);
   play.drop(/:consume/);
