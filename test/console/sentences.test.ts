@@ -24,6 +24,13 @@ test('a sanction names its end', () => {
   assert.equal(mute(null), 'Mute Bao Lin for good');
 });
 
+test('a second person reads that a tester pays nothing', () => {
+  assert.equal(
+    callSentence({ call: 'purchases.allowSandbox', args: { player: 2, forMs: 60_000 } }, nameOf, NOW_MS),
+    `Deliver the test purchases of Bao Lin without payment until ${timeText(NOW_MS + 60_000)}`,
+  );
+});
+
 test("a studio's call and its changes have no JSON and no milliseconds", () => {
   const args = {
     player: 2,

@@ -85,6 +85,8 @@ const SENTENCES: Readonly<Record<string, (said: Said) => string>> = {
   'gifts.open': ({ args }) => `Send ${goodsText(args)} to each of ${count(Number(args['players']), 'player')}`,
   'purchases.forgive': ({ args, who }) => `Forgive the ${args['kind']} that ${who} owes`,
   'purchases.assign': ({ args, who }) => `Deliver order ${args['order']} to ${who}`,
+  'purchases.allowSandbox': ({ who, until }) => `Deliver the test purchases of ${who} without payment ${until}`,
+  'purchases.endSandbox': ({ who }) => `Stop delivering the test purchases of ${who}`,
   'undo.approve': ({ args }) => `Take back the gains of an exploit, by plan ${args['plan']}`,
   'staff.decline': ({ args }) => `Decline request ${args['staffCall']}`,
   'staff.addCaller': ({ args }) => `Give ${args['name']} access${args['role'] ? ` as ${args['role']}` : ''}`,
