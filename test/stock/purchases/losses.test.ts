@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, tilemaps, world } from 'bluemarble';
 import type { Game } from 'bluemarble/test';
+import { MOMENT_EVERY_MS } from '../../../src/base/moment.ts';
 import { SiteLoss } from '../../../src/sim/realms/site-loss.ts';
 import { SimulatedGame } from '../../../src/sim/simulate/game.ts';
 import { shopParts } from '../../support/shop-world.ts';
@@ -43,11 +44,14 @@ for (const realm of ['eu', 'asia']) {
       await change(await begin(), 'paid', 550);
       const receipt = await begin();
       if (state === 'refunded') await change(receipt, 'paid', 1_100).then(() => game.pass('5 s'));
+      // The change must fall between two moments of the backup.
+      await simulated.wait(MOMENT_EVERY_MS + 100 - (bao.session.now % MOMENT_EVERY_MS));
       await change(receipt, state, left);
       await loss.happen([]);
       await game.heal();
       await game.pass('70 s');
       // Only a loss that the two sites disagree about holds the buyer.
+      assert.match(JSON.stringify(await game.call('moderation.list', { player }).orThrow()), /"hold"/);
       await game.call('moderation.release', { player }).orThrow();
       // The world would read the lists by itself within 15 minutes.
       await game.call('purchases.reread', { sinceMs: bao.session.now }).orThrow();
