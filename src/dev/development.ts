@@ -22,7 +22,6 @@ import { settleCode } from '../host/core/kept-code.ts';
 import { retiredNotes } from '../host/code/retired-notes.ts';
 import { forSupervisors, routesOf } from '../host/core/ask-node.ts';
 import { proveKept, readWorldFile, unkeptNotes, type WorldFile } from '../host/core/world-file.ts';
-import type { Clock } from '../runtime/ports.ts';
 import type { NodePlan, Topology } from '../services/topology/topology.ts';
 import { DevFolder, devTopology, GATEWAY } from './dev-folder.ts';
 import { bagWarnings } from '../world/ledger/bag-changes.ts';
@@ -30,17 +29,13 @@ import { delayedPlayers } from './delayed-players.ts';
 import { openDevConsole } from '../host/console/open-console.ts';
 import { answerRelayedQuestion, isRelayedQuestion } from '../host/console/relayed-desks.ts';
 import { type DevPage, openDevPage } from './dev-page.ts';
+import { steadyClock } from './steady-clock.ts';
 import { type DevRealm, devRealms, missingRealms, plannedTopology, type WantedRealms } from './dev-realms.ts';
 import { DevWorld } from './dev-world.ts';
 import { compareIfInDoubt } from './two-processes.ts';
 import { openEffectHost } from '../adapters/node/processes/effect-host.ts';
 import { hearOrderAlerts } from '../world/findings/order-alerts.ts';
 
-const TICK_MS = 20;
-/** Any timer may be so late. */
-const LATE_MS = 5;
-/** What was left out is made good within so many times as long. */
-const SLOWNESS = 10;
 const HOST = '127.0.0.1';
 const LOOK_MS = 50;
 /** Different errors of rules that are shown of one save. */
@@ -360,50 +355,4 @@ async function openNodeServer(
     logInPages: node.logInPages,
   });
   return () => listener.close().finally(() => delayed?.stop());
-}
-
-// A clock that stands still while its process does: for nodes that share one loop. A compiler or a browser beside them
-// can hold the loop up for longer than a leader may be silent. All nodes are held up together, so by this clock nobody
-// was. Afterwards it runs a little fast, until it's right again.
-
-interface SteadyClock extends Clock {
-  /** Timers that were set are still kept. */
-  stop(): void;
-}
-
-export function steadyClock(clock: Clock): SteadyClock {
-  let held = { ms: 0, sinceMs: 0 };
-  let tickDueMs = clock.monotonicMs() + TICK_MS;
-  let cancelTick = (): void => {};
-  /** How far it's behind. Whoever reads the time first after a stop finds it. */
-  const behindMs = (): number => {
-    const nowMs = clock.monotonicMs();
-    const left = Math.max(0, held.ms - Math.floor((nowMs - held.sinceMs) / SLOWNESS));
-    const stoodMs = nowMs - tickDueMs - LATE_MS;
-    if (stoodMs <= 0) return left;
-    tickDueMs += stoodMs;
-    held = { ms: left + stoodMs, sinceMs: nowMs };
-    return held.ms;
-  };
-  const monotonicMs = (): number => clock.monotonicMs() - behindMs();
-  const tick = (): void => {
-    behindMs();
-    tickDueMs = clock.monotonicMs() + TICK_MS;
-    cancelTick = clock.wakeAt(tickDueMs, tick);
-  };
-  tick();
-  return {
-    monotonicMs,
-    wallMs: () => clock.wallMs() - behindMs(),
-    defer: (run) => clock.defer(run),
-    wakeAt(atMs, wake) {
-      let cancel = (): void => {};
-      const arm = (): void => {
-        cancel = clock.wakeAt(atMs + behindMs(), () => (monotonicMs() >= atMs ? wake() : arm()));
-      };
-      arm();
-      return () => cancel();
-    },
-    stop: () => cancelTick(),
-  };
 }

@@ -22,6 +22,8 @@ export interface Clock {
   wakeAt(atMs: number, wake: () => void): () => void;
   /** Calls `run` after all input that the machine has already received is delivered. */
   defer(run: () => void): void;
+  /** All nodes of the world read this same clock, so none checks it against the others. */
+  readonly isShared?: boolean;
 }
 
 /** The port for cryptographically secure random bytes, used for salts, nonces and keys. */

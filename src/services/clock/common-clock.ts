@@ -47,7 +47,7 @@ export class CommonClock {
 
   /** It's true once another node's clock was read, or if there is no other node to ask. */
   get isChecked(): boolean {
-    return !this.#time.isAlone || this.#o.others.length === 0;
+    return !this.#time.isAlone || this.#o.others.length === 0 || this.#o.own.isShared === true;
   }
 
   start(): void {
@@ -77,7 +77,7 @@ export class CommonClock {
     const { own, peers } = this.#o;
     if (message.kind === 'clock') {
       const isForeign = this.#o.takes?.(from, message) === true && !this.#o.others.includes(from);
-      if (!isForeign) this.#time.heard(from, message, own.monotonicMs());
+      if (!isForeign && own.isShared !== true) this.#time.heard(from, message, own.monotonicMs());
     } else if (message.kind !== 'clock-asked') return false;
     else {
       const { askedMs } = message;
@@ -89,6 +89,7 @@ export class CommonClock {
 
   #ask(nodes: readonly NodeId[]): void {
     const { own, peers } = this.#o;
+    if (own.isShared === true) return;
     this.#askedMs = own.monotonicMs();
     const frame = encodePeerMessage({ kind: 'clock-asked', askedMs: this.#askedMs });
     for (const node of nodes) peers.send(node, frame);

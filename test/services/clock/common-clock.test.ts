@@ -33,7 +33,7 @@ function world(count: number, stallMs = 0): { readonly clock: VirtualClock; read
 function join(
   self: NodeId,
   ids: readonly NodeId[],
-  { clock, network }: { readonly clock: VirtualClock; readonly network: MemoryNetwork },
+  { clock, network, isShared = false }: { clock: VirtualClock; network: MemoryNetwork; isShared?: boolean },
 ): Member {
   let stalledMs = 0;
   const own: Clock = {
@@ -41,6 +41,7 @@ function join(
     wallMs: () => clock.wallMs() + member.wrongMs,
     wakeAt: (atMs, wake) => clock.wakeAt(atMs, wake),
     defer: (run) => clock.defer(run),
+    isShared,
   };
   const peers = network.join(self);
   const troubles = new Troubles(own);
@@ -94,4 +95,15 @@ test('a node that stood still during its first answers asks again at once', () =
   assert.ok(wrong !== undefined);
   wrong.wrongMs = HOUR_MS;
   assert.equal(wrong.clock.wallMs(), clock.wallMs());
+});
+
+test('nodes that share a clock follow its jump at once, and blame no machine', () => {
+  const clock = new VirtualClock();
+  const [network, ids] = [new MemoryNetwork(clock), [1, 2, 3].map(nodeId)];
+  const members = ids.map((self) => join(self, ids, { clock, network, isShared: true }));
+  clock.advance(6_000);
+  for (const member of members) member.wrongMs = HOUR_MS;
+  for (const member of members) assert.equal(member.clock.wallMs(), clock.wallMs() + HOUR_MS);
+  clock.advance(4_500);
+  assert.ok(members.every(({ says }) => says() === undefined));
 });

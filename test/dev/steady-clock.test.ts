@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { steadyClock } from '../../src/dev/development.ts';
+import { steadyClock } from '../../src/dev/steady-clock.ts';
 import type { Clock } from '../../src/runtime/ports.ts';
 
 /** Its process may be held up: whatever fell due meanwhile is late. */
@@ -60,7 +60,7 @@ test('it never runs backwards, and is right again some time after a stop', () =>
     machine.holdUp(step % 1_000 === 10 ? 300 : 1);
     const now = clock.monotonicMs();
     assert.ok(now >= before && Number.isInteger(now));
-    assert.equal(clock.wallMs(), now, 'both clocks go alike');
+    assert.equal(clock.wallMs(), machine.wallMs(), 'the wall time is never behind');
     before = now;
   }
   machine.pass(20_000);
