@@ -10,6 +10,7 @@ const lineOf = (order: number, ...moves: Move[]) => ({
   log: 'economy',
   order,
   atMs: order,
+  call: 'shop.buy',
   commandId: '',
   moves,
   facts: [],
@@ -78,4 +79,10 @@ test("an item's newest move and properties count", () => {
     facts: [{ of: 'props', key: 77, row }],
   }));
   assert.deepEqual(lastProps(facts), { bonus: 4 });
+});
+
+test('goods that a refund, a debt, staff or an undo took are no loss', () => {
+  const line = lineOf(4, { from: 2, to: 0, isLocked: false, gold: 10 });
+  for (const call of ['purchases.refund', 'purchases.chargeback', 'purchases.debt', 'holdings.take', 'undo.take'])
+    assert.equal(lossIn({ ...line, call }, 0, 2), undefined, call);
 });

@@ -11,7 +11,14 @@ export const NOWHERE: Surroundings = {
 
 export function entryContext(order: number = 1, nowMs: number = 0): EntryContext {
   // What a log hands over besides, as far as a call alone needs it.
-  const within = { session: 1, number: order, mark: () => () => {}, restrictionOf: () => undefined };
+  const within = {
+    session: 1,
+    number: order,
+    mark: () => () => {},
+    restrictionOf: () => undefined,
+    moved: () => 0,
+    nameMoves: () => {},
+  };
   const context: EntryContext & { readonly within: typeof within } = {
     within,
     order,

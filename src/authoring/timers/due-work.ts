@@ -146,6 +146,7 @@ function runDue(state: FeatureState, entry: Entry, { due, rule, work }: DueTask,
   noteCall(rule.options.at, 0, due.row, rule.rowShape);
   const within = nestedContextOf(entry);
   const takeBack = within.mark();
+  const moved = within.moved();
   const waitForRows = (): false => {
     takeBack();
     work.postpone(due, entry.nowMs + ABSENT_MS);
@@ -181,6 +182,7 @@ function runDue(state: FeatureState, entry: Entry, { due, rule, work }: DueTask,
     within.failed(rule.options.at, cause, atMs);
     work.postpone(due, atMs);
   } finally {
+    within.nameMoves(moved, rule.options.at);
     leaveRow();
     watcher?.end();
   }

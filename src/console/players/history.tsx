@@ -2,6 +2,7 @@
 import type { JSX } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import { isDeparture, type Move } from '../../wire/staff/audit-log.ts';
+import { causeWords, isTaking, orderIn } from '../../wire/staff/move-causes.ts';
 import type { HistoryLine } from '../../wire/console/player-questions.ts';
 import { type Address, numberIn } from '../kit/address.ts';
 import { callTitle, type NameOf, thingOf } from '../kit/call-words.ts';
@@ -88,10 +89,10 @@ function Item({ item }: { readonly item: number }): JSX.Element {
 
 function ItemNow({ last, story: { lines, nameOf } }: { readonly last: Move; readonly story: Story }): JSX.Element {
   const props = lastProps(lines);
-  const atMs = lines.find(({ moves }) => moves.includes(last))?.atMs ?? 0;
+  const { atMs = 0, call = '' } = lines.find(({ moves }) => moves.includes(last)) ?? {};
   const { from, to } = last;
   const isGone = holderAfter(last) === 0 && 'item' in last;
-  const mayReturn = isGone && may('holdings.give');
+  const mayReturn = isGone && !isTaking({ call }) && may('holdings.give');
   return (
     <Card
       title="Now"
@@ -206,7 +207,7 @@ function Line({ line, player, nameOf, offer }: LineProps): JSX.Element {
       <div>
         {moves.map((move, place) => (
           <div class="heading">
-            <MoveText move={move} player={player} nameOf={nameOf} />
+            <MoveText move={move} isTaken={isTaking(line)} player={player} nameOf={nameOf} />
             {offer(place)}
           </div>
         ))}
@@ -224,9 +225,10 @@ function Line({ line, player, nameOf, offer }: LineProps): JSX.Element {
 
 function MoveText({
   move,
+  isTaken,
   player,
   nameOf,
-}: { readonly move: Move } & Pick<LineProps, 'player' | 'nameOf'>): JSX.Element {
+}: { readonly move: Move; readonly isTaken: boolean } & Pick<LineProps, 'player' | 'nameOf'>): JSX.Element {
   const { from, to, isLocked } = move;
   const thing =
     'item' in move && player !== undefined ? <ItemLink item={move.item} kind={move.kind} /> : <b>{thingOf(move)}</b>;
@@ -260,7 +262,9 @@ function MoveText({
           −
         </span>
         {to === 0 ? (
-          <>Spent or lost {thing}</>
+          <>
+            {isTaken ? 'Taken away:' : 'Spent or lost'} {thing}
+          </>
         ) : (
           <>
             Gave {thing} to {link(to)}
@@ -270,7 +274,7 @@ function MoveText({
     );
   if (from === 0) return <p>{link(to)} was its first owner</p>;
   return to === 0 ? (
-    <p>{link(from)} spent or lost it</p>
+    <p>{isTaken ? <>It was taken from {link(from)}</> : <>{link(from)} spent or lost it</>}</p>
   ) : (
     <p>
       {link(from)} gave it to {link(to)}
@@ -283,21 +287,25 @@ function propsText(line: HistoryLine): string {
 }
 
 /** `known` is the player whose page this is. */
-function causeOf({ call, player, staff }: HistoryLine, nameOf: NameOf, known?: number): string {
+function causeOf({ call, player, commandId, staff }: HistoryLine, nameOf: NameOf, known?: number): string {
   if (staff !== undefined) return `By ${authorsOf(staff)} of the staff: ${staff.why}`;
   if (call === 'holdings.open') return 'What every new player gets';
   if (call === 'time' || call === '') return call === '' ? 'By an event in the game' : 'By a timer';
+  const [words, order] = [causeWords(call), orderIn({ commandId })];
+  if (words !== undefined) return `By ${words}${order === undefined ? '' : `, order ${order}`}`;
+  if (call.split('.').length > 2) return `By the timer ${call}`;
   return player === 0 || player === known ? callTitle(call) : `${callTitle(call)}, by ${nameOf(player)}`;
 }
 
 /** Returns a line's cause and its changes, for the filter and the download. */
 function textsOf(line: HistoryLine, nameOf: NameOf): readonly [string, string] {
   const { moves, facts, staff } = line;
+  const gone = isTaking(line) ? 'taken away' : 'spent or lost';
   const changes = moves.map((move) => {
     const { from, to, isLocked } = move;
     if (isDeparture(move)) return `${thingOf(move)} ${ON_ITS_WAY}`;
     if (from === to) return `${thingOf(move)} ${isLocked ? 'set aside' : 'free again'}`;
-    return `${thingOf(move)} ${from === 0 ? 'made' : `from ${nameOf(from)}`} ${to === 0 ? 'spent or lost' : `to ${nameOf(to)}`}`;
+    return `${thingOf(move)} ${from === 0 ? 'made' : `from ${nameOf(from)}`} ${to === 0 ? gone : `to ${nameOf(to)}`}`;
   });
   const others =
     facts.length > 0 ? propsText(line) : staff === undefined ? '' : `${deedOf(staff, nameOf)} ${stateOf(staff)}`.trim();

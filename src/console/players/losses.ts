@@ -6,10 +6,11 @@ import { parseJson } from '../../base/typed-amounts.ts';
 import type { StaffLogLine } from '../../wire/console/call-questions.ts';
 import { isObject } from '../../wire/json-checks.ts';
 import { isDeparture, type Move } from '../../wire/staff/audit-log.ts';
+import { isTaking } from '../../wire/staff/move-causes.ts';
 import { SHARED_ID } from '../../wire/staff/outside-call.ts';
 import type { HistoryLine } from '../../wire/console/player-questions.ts';
 
-type Line = Pick<HistoryLine, 'moves' | 'facts' | 'log' | 'order' | 'atMs' | 'commandId' | 'staff'>;
+type Line = Pick<HistoryLine, 'moves' | 'facts' | 'log' | 'order' | 'atMs' | 'call' | 'commandId' | 'staff'>;
 
 export interface Loss {
   readonly player: number;
@@ -30,8 +31,10 @@ export function holderAfter(move: Move): number {
   return isDeparture(move) ? move.from : move.to;
 }
 
-/** Returns the loss, if this move of the line took goods from the player. */
-export function lossIn({ moves, log, order, atMs, commandId }: Line, place: number, player: number): Loss | undefined {
+/** Returns the loss, if this move of the line took goods from the player. Goods that were taken on purpose are no loss. */
+export function lossIn(line: Line, place: number, player: number): Loss | undefined {
+  const { moves, log, order, atMs, commandId } = line;
+  if (isTaking(line)) return undefined;
   const move = moves[place];
   if (move === undefined || move.from !== player || holderAfter(move) === player) return undefined;
   // One entry may hold several commands, and each has its own line.

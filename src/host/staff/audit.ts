@@ -45,6 +45,7 @@ import {
   withUnwritten,
 } from '../audit/missing-history.ts';
 import { type HistorySources, writeNewestLines } from '../machines/newest-lines.ts';
+import { orderIn } from '../../wire/staff/move-causes.ts';
 import { bagNumberIn } from '../../wire/economy/bags.ts';
 
 /** One entry may hold a batch of many commands. */
@@ -301,6 +302,8 @@ export function textOf(line: AuditLineWithStaff): string {
 /** Names the call of a line, and who made it. */
 function causeOf({ call, player, commandId, staff }: AuditLineWithStaff): string {
   if (staff !== undefined) return madeBy(staff);
+  const order = orderIn({ commandId });
+  if (order !== undefined) return `${call} (order ${order})`;
   const by = BY_ITSELF[call] ?? `${call}${player === 0 ? '' : ` by player ${player}`}`;
   const ids = commandId === '' ? [] : commandId.split(' ');
   const more = ids.length > IDS_SHOWN_MAX ? ` and ${ids.length - IDS_SHOWN_MAX} more` : '';

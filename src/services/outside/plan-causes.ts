@@ -14,7 +14,7 @@ const DAYS_BEFORE_1970 = 719_468;
 const DEDUCTED = /, after (\d+) approved plans?$/;
 const DESCRIBED = new RegExp(
   [
-    /^(?:(?<call>[^.\s]+\.[^.\s]+?),? )?/,
+    /^(?:(?<call>[^.\s]+(?:\.[^.\s]+?){1,2}),? )?/,
     /(?:new items "(?<item>.*)",? )?/,
     /(?:\d+ entries (?:\((?<entries>\S+)\) )?)?/,
     /(?:until|from (?<from>\S+ \S+) to) (?<to>\S+ [\d:]+)/,

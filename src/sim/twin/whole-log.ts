@@ -151,6 +151,8 @@ export class WholeLog {
       session: context.within?.session ?? 0,
       number: context.within?.number ?? 0,
       sends: ignore,
+      moved: () => 0,
+      nameMoves: ignore,
       emitSurely: ignore,
       failed: ignore,
       commandsNamed: () => [],

@@ -39,8 +39,9 @@ export function settle(desk: InShop, known: Order): void {
   const settled = { given, settledAtMs: desk.now, dueAtMs: null };
   const order = changeOrder(desk, known, { ...settled, ...progressOf({ ...known, given }) });
   if (wanted === given) return;
-  if (wanted < given) return takeBack(desk, order, player);
-  const reason = deliver(desk, order, player);
+  const cause = order.standing === 'disputed' ? 'chargeback' : 'refund';
+  if (wanted < given) return desk.till.booking(cause, order.order, () => takeBack(desk, order, player));
+  const reason = desk.till.booking('delivery', order.order, () => deliver(desk, order, player));
   if (reason !== undefined)
     changeOrder(desk, order, { reason, dueAtMs: nextTryMs(desk.now, order.standingAtMs, AGE_SHARES) });
 }
@@ -53,7 +54,7 @@ export function progressOf({ standing, wanted, given, player }: Order): Pick<Ord
 
 export function collect(desk: Desk, debt: Debt): void {
   const { debts, till, now } = desk;
-  const count = debt.count - till.take(debt.player, debt);
+  const count = debt.count - till.booking('debt', undefined, () => till.take(debt.player, debt));
   const sinceMs = count < debt.count ? now : debt.sinceMs;
   if (count === 0) debts.delete(debt);
   else debts.update(debt, { count, sinceMs, collectAtMs: nextCollectionMs(desk, debt.player, sinceMs) });

@@ -3,8 +3,10 @@
 // `holdings` would refuse to take goods under a hold, and a chargeback often arrives during one.
 import type { Capability, CallUnderWay } from '../../authoring/core/capability.ts';
 import { isBoundSession } from '../../wire/calls/command.ts';
+import { orderMark, PURCHASE_CAUSES } from '../../wire/staff/move-causes.ts';
 import { homeHooksOf } from '../../world/division/home-hooks.ts';
 import { commandIn } from '../../world/ledger/booked.ts';
+import { nestedContextOf } from '../../world/core/nested-context.ts';
 import { ItemLedger } from '../../world/ledger/item-ledger.ts';
 import type { Ledger } from '../../world/ledger/ledger.ts';
 import { lostNumbers } from '../../world/rewinds/lost-numbers.ts';
@@ -21,6 +23,8 @@ export interface Till {
   /** Returns a number that changes whenever a shard has lost entries. It begins at 0. */
   lastLoss(): number;
   isTradeable(kind: string): boolean;
+  /** Runs `work`. Histories and charts show its moves under this cause and order. */
+  booking<Result>(cause: keyof typeof PURCHASE_CAUSES, order: number | undefined, work: () => Result): Result;
   /** Creates all the goods, and returns the IDs of the numbered items. After a refusal, nothing has changed. */
   give(player: number, goods: readonly Amount[]): readonly number[] | NoRoom;
   /** Destroys as many of these goods as are free, and returns their count. It takes the items `first`, then the newest. */
@@ -45,6 +49,13 @@ function tillOf(ledger: Ledger, call: CallUnderWay): Till {
     lostNumbers: () => lostNumbers(call.here),
     lastLoss: () => homeHooksOf(call)?.lostIds ?? 0,
     isTradeable: (kind) => kind === GOLD || items?.catalogue.isUntradeable(kind) !== true,
+    booking(cause, order, work) {
+      const within = nestedContextOf(call.entry);
+      const moved = within.moved();
+      const result = work();
+      within.nameMoves(moved, PURCHASE_CAUSES[cause], order === undefined ? '' : orderMark(order));
+      return result;
+    },
     give(player, goods) {
       const holder = ledger.holder(player);
       if (holder === undefined) return 'not-open';

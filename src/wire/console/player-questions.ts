@@ -20,7 +20,7 @@ export interface HistoryLine {
   readonly log: string;
   readonly order: number;
   readonly atMs: number;
-  /** `feature.call`, `time` for a timer, or empty for an event. */
+  /** The cause, as the audit log's `MoveSource` names it. */
   readonly call: string;
   /** The player who made the call, or 0. */
   readonly player: number;

@@ -42,10 +42,13 @@ export interface Fact {
 
 /** What caused a move. */
 export interface MoveSource {
-  /** The command that did it, or a studio's event that names none; `time` for what ended by itself, and empty for other events. */
+  /**
+   * The command that did it, a studio's event that names none, a timer's `feature.table.column`, or a name of
+   * `move-causes.ts`. It's `time` for other work that was due, and empty for other events.
+   */
   readonly call: string;
   readonly player: number;
-  /** `<session>.<number>`; empty without a session. */
+  /** `<session>.<number>`; empty without a session. A purchase has `#<order>`. */
   readonly commandId: string;
 }
 

@@ -14,6 +14,7 @@ import type {
   Suspicion,
   TroubledRule,
 } from './charts.ts';
+import { causeWords } from './move-causes.ts';
 
 /** `null` is unknown. */
 export type ChartCell = string | number | null;
@@ -46,7 +47,14 @@ export function cellText(cell: ChartCell, { decimals }: Pick<ChartColumn, 'decim
 }
 
 export function ruleText(rule: string): string {
-  return rule === '' ? '(other events)' : rule === 'time' ? '(timers)' : rule;
+  const words = causeWords(rule);
+  return rule === ''
+    ? '(other events)'
+    : rule === 'time'
+      ? '(other timers)'
+      : words === undefined
+        ? rule
+        : `${rule} (${words})`;
 }
 
 export function goldByDay({ days }: EconomyChart): ChartTable {

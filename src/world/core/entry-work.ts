@@ -148,6 +148,12 @@ export class EntryWork {
         Object.hasOwn(feature.commands, name) ? [`${feature.name}.${name}`] : [],
       ),
     sends: (head) => this.effects.attribution.add(head),
+    moved: () => this.#countTransfers(),
+    nameMoves: (since, call, commandId = '') => {
+      // A history merges the lines of all members by their causes, so all members must write the same names.
+      if (isRevised(this.#o.here, 'named-timers'))
+        this.effects.attribution.name({ call, commandId }, since, this.#countTransfers());
+    },
     answerLate: (late) => void this.effects.late.push(late),
     undo: () => void (this.effects.isUndone = true),
     emitSurely: (event, args, to) =>

@@ -25,6 +25,10 @@ export interface NestedCommandContext extends CommandId {
   travelOf(command: NestedCommand): Travel;
   /** What the entry moves is by this command, though another log decides it: for the audit log. */
   sends(command: NestedCommandHead): void;
+  /** Returns how often gold or items have changed hands in this entry. */
+  moved(): number;
+  /** Names the cause of the moves since that count, for the audit log. A name that was given meanwhile stays. */
+  nameMoves(since: number, call: string, commandId?: string): void;
   answerLate(late: LateAnswer): void;
   /** The entry's command counts as not asked: its number may come again. */
   undo(): void;
@@ -57,6 +61,8 @@ export function nestedContext(
     decide: means.decide,
     travelOf: means.travelOf,
     sends: means.sends,
+    moved: means.moved,
+    nameMoves: means.nameMoves,
     answerLate: means.answerLate,
     undo: means.undo,
     emitSurely: means.emitSurely,

@@ -77,6 +77,8 @@ export const FIRST_REVISIONS = {
   'staff-accounts': 3,
   /** A staff call under an ID that all staff share depends on its author's key, as any other does. */
   'shared-ids': 3,
+  /** The audit log names the rule of each timer that moves goods. */
+  'named-timers': 3,
 } as const;
 
 export type RevisedBehaviour = keyof typeof FIRST_REVISIONS;

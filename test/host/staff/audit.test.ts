@@ -244,7 +244,7 @@ test('what one entry does for several is told of each, with their own command', 
       moves.map((move) => 'gold' in move && move.gold),
     ]),
     [
-      ['time', 0, '', [20, false]],
+      ['auctions.lots.endsAtMs', 0, '', [20, false]],
       ['trade.give', 1, '1001.2', [5]],
       ['trade.give', 2, '1002.2', [6]],
     ],

@@ -28,7 +28,7 @@ export function causeOf(
 ): Cause | string {
   if (call === undefined && item === undefined && entries === undefined)
     return 'Name the call that went wrong, as FEATURE.CALL, or use --item or --entries.';
-  if (call !== undefined && !/^[^.\s]+\.[^.\s]+$/.test(call))
+  if (call !== undefined && !/^[^.\s]+(?:\.[^.\s]+){1,2}$/.test(call))
     return `"${call}" is no call and no plan: write feature.call, or the number of a plan.`;
   const [fromMs, toMs] = [
     from === undefined ? 0 : momentOf(from, nowMs),
