@@ -222,11 +222,13 @@ export function ownedAmong(state: Pick<Seen, 'callers'> & InLog, players: readon
 
 /**
  * Counts a permitted call. Returns a rejection if it exceeds the limit per day or per minute. A person over the daily
- * limit gets `needs-second` instead, and another person must confirm the call.
+ * limit gets `needs-second` instead, and another person must confirm the call. Its goods then count only with
+ * `countsExcess`, so that it blocks no smaller call while it waits.
  */
 export function spend(
   { callers, spent, now }: Desk,
   { by, keyNumber, gold, items }: Pick<WantedCall, 'by' | 'keyNumber' | 'gold' | 'items'>,
+  countsExcess: boolean,
 ): Rejection<'over-limit'> | Rejection<'too-fast'> | 'needs-second' | undefined {
   const caller = keyNumber === 0 ? undefined : callers.get(by);
   if (caller === undefined) return undefined;
@@ -241,12 +243,10 @@ export function spend(
         ? `${itemsADay} items a day, and has given ${used.items}`
         : undefined;
   if (tooMuch !== undefined && role === 'program') return reject('over-limit', `${by} may give ${tooMuch} today`);
-  // Cap the sum, so that a caller far over the limit can't overflow it.
-  const sum = (one: number, other: number): number => Math.min(Number.MAX_SAFE_INTEGER, one + other);
+  const isCounted = tooMuch === undefined || countsExcess;
   spent.put({
     ...used,
-    gold: sum(used.gold, gold),
-    items: sum(used.items, items),
+    ...(isCounted && { gold: sum(used.gold, gold), items: sum(used.items, items) }),
     calls: used.calls + 1,
     paidAtMs: paidAfter(pace, used.paidAtMs, now),
   });
@@ -254,13 +254,26 @@ export function spend(
 }
 
 /** Refunds the daily limit for a call that was rejected, and so gave nothing. */
-export function refundDailyLimit(
-  { spent }: Pick<Desk, 'spent'>,
-  { by, gold, items, atMs }: Pick<WantedCall, 'by' | 'gold' | 'items'> & { readonly atMs: number },
-): void {
+export function refundDailyLimit(state: Pick<Desk, 'spent'>, refused: Counted): void {
+  count(state, refused, (used, own) => Math.max(0, used - own));
+}
+
+/** Counts a call that exceeded the limit, once somebody has confirmed it. It belongs to the day of its request. */
+export function chargeDailyLimit(state: Pick<Desk, 'spent'>, confirmed: Counted): void {
+  count(state, confirmed, sum);
+}
+
+type Counted = Pick<WantedCall, 'by' | 'gold' | 'items'> & { readonly atMs: number };
+
+function count({ spent }: Pick<Desk, 'spent'>, { by, gold, items, atMs }: Counted, total: typeof sum): void {
   const used = spent.get(by);
   if (used === undefined || used.day !== dayOf(atMs) || gold + items === 0) return;
-  spent.update(by, { gold: Math.max(0, used.gold - gold), items: Math.max(0, used.items - items) });
+  spent.update(by, { gold: total(used.gold, gold), items: total(used.items, items) });
+}
+
+/** Caps the sum, so that a caller far over the limit can't overflow it. */
+function sum(one: number, other: number): number {
+  return Math.min(Number.MAX_SAFE_INTEGER, one + other);
 }
 
 function today(

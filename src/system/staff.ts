@@ -56,6 +56,7 @@ import {
   callerCommands,
   callerParts,
   callerQueries,
+  chargeDailyLimit,
   refundDailyLimit,
   keyStateOf,
   type NewCaller,
@@ -104,6 +105,8 @@ export const RESERVE_SHARE = 1_000;
 const FORGET_TRIES_MAX = 16;
 const WAITING_SHOWN_MAX = 100;
 const NAMING_ROLES: readonly string[] = ['record', 'addCaller'];
+/** A waiting call has this reason while its goods don't count against its author's daily limit. */
+const UNCOUNTED = 'over-limit';
 const NOTHING: Uint8Array = new Uint8Array(0);
 const { question, wanted, outcome, number, confirmation } = staffColumns;
 const { args: _args, keyNumber: _keyNumber, ...kept } = wanted;
@@ -174,7 +177,8 @@ const record = call({ takes: wanted, returns: outcome, refuses: recordCall.refus
   if (asked.keyNumber !== 0 && needsWorldKey(state, asked)) return reject('not-in-key');
   if (restoresErased(state, asked)) return reject('already-erased');
   if (!makeRoom(state, asked)) return reject('too-many-calls');
-  const isTooMuch = spend(state, asked);
+  const countsExcess = !isRevised(state.here, 'uncounted-waits');
+  const isTooMuch = spend(state, asked, countsExcess);
   if (typeof isTooMuch === 'object') return isTooMuch;
   // A lead, or a higher role, must confirm a call over a person's daily limit.
   const needsSecond = asked.needsSecond || isTooMuch === 'needs-second';
@@ -184,7 +188,7 @@ const record = call({ takes: wanted, returns: outcome, refuses: recordCall.refus
     needsSecond,
     role: isTooMuch === undefined || asked.role === 'operator' ? asked.role : 'lead',
     state: 'waiting',
-    reason: '',
+    reason: isTooMuch === undefined || countsExcess ? '' : UNCOUNTED,
     value: NOTHING,
     argsSum,
     command: '',
@@ -245,7 +249,8 @@ const confirm = call(
     if (author === 'paused') return reject('author-paused', row.by);
     if (author === 'ended') return drop(state, row, authorLeft(row));
     state.waiting.delete(staffCall);
-    return ask(state, state.calls.update(staffCall, { confirmedBy: caller.by }), held.args);
+    if (row.reason === UNCOUNTED) chargeDailyLimit(state, row);
+    return ask(state, state.calls.update(staffCall, { confirmedBy: caller.by, reason: '' }), held.args);
   },
 );
 
@@ -399,7 +404,7 @@ function dropping<Run extends (state: Office, asked: never) => unknown>(
 /** Refuses a call that waits. It no longer counts against its author's limit of the day. */
 function drop(state: Office, row: Recorded, reason: string): Recorded {
   state.waiting.delete(row.staffCall);
-  refundDailyLimit(state, row);
+  if (row.reason !== UNCOUNTED) refundDailyLimit(state, row);
   return state.calls.update(row.staffCall, { state: 'refused', reason });
 }
 

@@ -403,6 +403,25 @@ test('what somebody gives beyond their limit of the day waits for a lead', () =>
   assert.equal(steps().length, 2);
 });
 
+test('a call that waits because it exceeds the limit blocks no smaller call, and counts once it is confirmed', () => {
+  const { group, valueOf, ask, confirm } = openOffice();
+  const stateOf = (gold: number): unknown => valueOf(ask({ gold }))['state'];
+  const [first, second] = [550, 600].map((gold) => valueOf(ask({ gold }))['staffCall']);
+  assert.equal(stateOf(60), 'asked');
+  group.serve('staff.decline', { staffCall: first, by: 'lena' });
+  assert.deepEqual([stateOf(41), stateOf(30)], ['waiting', 'asked']);
+  assert.equal(confirm(second, 'lena', 6), 'done');
+  assert.equal(stateOf(1), 'waiting');
+  group.serve('staff.answer', { answers: [{ ticket: 3, outcome: 'refused', value: new Uint8Array(), reason: 'no' }] });
+  assert.deepEqual([stateOf(11), stateOf(10)], ['waiting', 'asked']);
+});
+
+test('a call within the limit counts while it waits, because its second person need not be a lead', () => {
+  const { valueOf, ask } = openOffice();
+  ask({ gold: 100, needsSecond: true });
+  assert.equal(valueOf(ask({ gold: 1 }))['state'], 'waiting');
+});
+
 test('a gateway learns which players belong to the staff', () => {
   const { group, valueOf } = openOffice();
   assert.deepEqual(valueOf(group.query(0, 'staff.owned', { players: [11, 12] })), { players: [12] });

@@ -79,6 +79,8 @@ export const FIRST_REVISIONS = {
   'shared-ids': 3,
   /** The audit log names the rule of each timer that moves goods. */
   'named-timers': 3,
+  /** A staff call that exceeds its author's daily limit counts against it only once it's confirmed. */
+  'uncounted-waits': 3,
 } as const;
 
 export type RevisedBehaviour = keyof typeof FIRST_REVISIONS;
