@@ -45,6 +45,7 @@ import {
   staffSessionOf,
   staffSteps,
   stepKeyOf,
+  UNCOUNTED,
   type WantedCall,
 } from '../wire/staff/staff-calls.ts';
 import type { Command } from '../world/core/feature.ts';
@@ -105,8 +106,6 @@ export const RESERVE_SHARE = 1_000;
 const FORGET_TRIES_MAX = 16;
 const WAITING_SHOWN_MAX = 100;
 const NAMING_ROLES: readonly string[] = ['record', 'addCaller'];
-/** A waiting call has this reason while its goods don't count against its author's daily limit. */
-const UNCOUNTED = 'over-limit';
 const NOTHING: Uint8Array = new Uint8Array(0);
 const { question, wanted, outcome, number, confirmation } = staffColumns;
 const { args: _args, keyNumber: _keyNumber, ...kept } = wanted;

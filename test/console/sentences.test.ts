@@ -61,6 +61,8 @@ test('arguments that the log has cut off give no false sentence', () => {
 
 test("a refusal is a sentence, also a studio's own", () => {
   assert.equal(refusalText({ reason: 'bag-full' }), "The player's bag is full.");
+  const detail = 'it needs the role lead: `bluemarble access staff` shows who has it';
+  assert.equal(refusalText({ reason: 'not-allowed', detail }), 'Not allowed: it needs the role lead.');
   assert.equal(refusalText({ reason: 'no-pass', detail: 'it has ended' }), 'No pass: it has ended.');
   assert.equal(refusalText({ reason: 'constructor' }), 'Constructor.');
 });

@@ -71,7 +71,8 @@ interface RequestProps {
 }
 
 function Request({ waiting, nameOf }: RequestProps): JSX.Element {
-  const { staffCall, by, why, atMs, totals, notes, args } = waiting;
+  const { staffCall, by, why, atMs, totals, notes, args, shownArgs, isInRole } = waiting;
+  const isHidden = shownArgs === '';
   const [player] = playersIn(args);
   const details = Object.entries(isObject(args) ? args : {}).filter(
     ([name, value]) => name !== 'player' && name !== 'by' && valueText(value, name) !== 'none',
@@ -81,7 +82,7 @@ function Request({ waiting, nameOf }: RequestProps): JSX.Element {
       <p class="question">{requestText(waiting, nameOf)}</p>
       <Facts
         rows={[
-          ['In all', totalsText(waiting)],
+          !isHidden && ['In all', totalsText(waiting)],
           player !== undefined && ['Player', <PlayerLink player={player} name={nameOf(player)} />],
           [
             'Asked by',
@@ -92,11 +93,12 @@ function Request({ waiting, nameOf }: RequestProps): JSX.Element {
               </a>
             </>,
           ],
-          ['Reason', <bdi>{why}</bdi>],
+          why !== '' && ['Reason', <bdi>{why}</bdi>],
           details.length > 0 && ['Details', <bdi>{valueText(Object.fromEntries(details))}</bdi>],
         ]}
       />
-      {totals === null && <Note tone="warn">Look again before you approve this.</Note>}
+      {isHidden && <p class="soft">Your role can't read the details.</p>}
+      {totals === null && isInRole && <Note tone="warn">Look again before you approve this.</Note>}
       {notes
         .filter((note) => !note.includes('`bluemarble'))
         .map((note) => (
@@ -107,13 +109,12 @@ function Request({ waiting, nameOf }: RequestProps): JSX.Element {
 }
 
 function Decision({ waiting, nameOf }: RequestProps): JSX.Element {
-  const { staffCall, by, call, atMs } = waiting;
+  const { staffCall, by, atMs, isInRole } = waiting;
   const isBarred = by === me().name && (me().limits !== undefined || Date.now() < atMs + OWN_AFTER_MS);
-  const mayApprove = may(call) || may(`*.${call.split('.').at(-1)}`);
   return (
     <>
       {isBarred && <small>You asked for this, so a colleague must approve it.</small>}
-      {!isBarred && !mayApprove && <small>Your role can't approve this.</small>}
+      {!isBarred && !isInRole && <small>Your role can't approve this.</small>}
       {may('staff.decline') && (
         <ActionButton
           name={`decline ${staffCall}`}
@@ -123,7 +124,7 @@ function Decision({ waiting, nameOf }: RequestProps): JSX.Element {
           says={() => [`Decline request ${staffCall} of ${by}`, 'Nobody can approve it afterwards.']}
         />
       )}
-      {!isBarred && mayApprove && (
+      {!isBarred && isInRole && (
         <ActionButton
           name={`approve ${staffCall}`}
           title={`Approve request ${staffCall}`}

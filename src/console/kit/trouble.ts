@@ -7,6 +7,9 @@ export class Trouble extends Error {}
 
 export const SILENT = "The world doesn't answer. Try again in a moment.";
 
+/** Gateways end some refusals with a command, and the console's people have no terminal. */
+const TERMINAL_ADVICE = /[.:;] [^.:;`]*`bluemarble .*$/s;
+
 const REFUSALS: Readonly<Record<string, string>> = {
   'wrong-key': 'Your access has ended. Sign in again.',
   'own-player': 'This is one of your own players, so a colleague must do it.',
@@ -33,7 +36,10 @@ const REFUSALS: Readonly<Record<string, string>> = {
 /** Explains a refusal. An unknown reason, such as a studio's own, is written out with its detail. */
 export function refusalText({ reason, detail = '' }: { readonly reason: string; readonly detail?: string }): string {
   if (Object.hasOwn(REFUSALS, reason)) return REFUSALS[reason] ?? '';
-  const said = detail.replace(/^args[.:] ?/, '').replace(/\.$/, '');
+  const said = detail
+    .replace(TERMINAL_ADVICE, '')
+    .replace(/^args[.:] ?/, '')
+    .replace(/\.$/, '');
   if (said === '') return `${labelOf(reason)}.`;
   return reason === 'bad-arguments' || reason === 'not-asked'
     ? `${capitalized(said)}.`

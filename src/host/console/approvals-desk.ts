@@ -14,8 +14,19 @@ const waiting = desk('waiting', { after: t.int.default(0) }, async ({ after }, {
   for (const each of page.value) {
     const notes: string[] = [];
     const review = await reviewed(each, world, { clock, terminal: { note: (text) => void notes.push(text.trim()) } });
-    const { staffCall, by, call, shownArgs, args, why, atMs, totals } = review;
-    calls.push({ staffCall, by, call, shownArgs, args, why, atMs, totals, notes: [...giftLines(review), ...notes] });
+    const { staffCall, by, call, shownArgs, args, why, atMs, totals, isInRole = true } = review;
+    calls.push({
+      staffCall,
+      by,
+      call,
+      shownArgs,
+      args,
+      why,
+      atMs,
+      totals,
+      isInRole,
+      notes: [...giftLines(review), ...notes],
+    });
   }
   return { kind: 'waiting', calls };
 });

@@ -153,6 +153,8 @@ export type WaitingCall = FeatureCalls['staff.waiting']['value'][number] & {
   readonly args?: unknown;
   /** A try of the call has moved these goods. */
   readonly moved?: Amounts;
+  /** Whether the reader's role may confirm it. */
+  readonly isInRole?: boolean;
 };
 
 export type OperatorCalls = Omit<FeatureCalls, keyof OtherCalls> & PlayerCalls & OtherCalls & CalendarCalls;

@@ -52,13 +52,14 @@ import {
   roleToLook,
   withRight,
 } from './permissions.ts';
-import { type RowCalls, withoutHiddenColumns } from './row-calls.ts';
+import { rowCallNamed, type RowCalls, withoutHiddenColumns } from './row-calls.ts';
 import { explained, faultIn, refused, whyNot } from './refusals.ts';
 import { withSanctionSpan } from './sanction-spans.ts';
 import { readKey, type ServiceKey } from './service-key.ts';
 import { StaffCalls, type StaffCallsOptions } from './staff-calls.ts';
 import { type AskingPerson, type AskSupervisor, StaffQuestions } from './staff-questions.ts';
 import { APPROVE, WaitingGuard } from './waiting-guard.ts';
+import { waitingListFor } from './waiting-list.ts';
 import { followConfirmed, followRow, type Hop, withZoneNamed } from './zone-hops.ts';
 import type { Salts } from '../topology/salts.ts';
 import { NOTE_KEY } from '../../wire/staff/issued-keys.ts';
@@ -399,14 +400,15 @@ export class OutsideCalls {
       readShardTotals(call, { shards: this.#o.shards?.calls?.opened ?? [], ask }) ??
       readBagLists(call, { shards: this.#o.shardsWithBags?.() ?? [], ask, search }) ??
       readOwnedRows(call, given, { shards: this.#o.homes?.() ?? [], ask, search });
-    const answer = await (ofAllShards ?? ask(log));
-    return call.name === WAITING && answer.kind === 'done'
-      ? this.#staff.withWholeArgs(answer.value, this.#meter)
-      : answer;
+    return ofAllShards ?? ask(log);
   }
 
-  /** Only the roles that may export a player's data read their address. */
+  /** Only the roles that may export a player's data read their address. Waiting calls also depend on the role. */
   async #shownTo(caller: StaffCaller, asked: OutsideCall, call: GroupCall, answer: StaffAnswer): Promise<StaffAnswer> {
+    if (call.name === WAITING && answer.kind === 'done' && this.#staff.isThere) {
+      const find = (name: string) => this.#o.calls.find(name) ?? rowCallNamed(name);
+      return done(await waitingListFor(caller, answer.value, { staff: this.#staff, meter: this.#meter, find }));
+    }
     if (call.name !== PROOFS_OF || answer.kind !== 'done') return answer;
     const mayRead = async () => (await this.#barredFrom(FIND_PERSONAL, caller, asked)) === undefined;
     return { ...answer, value: await withAddressHidden(answer.value, mayRead) };

@@ -122,19 +122,15 @@ export class StaffCalls {
     return this.#outcomeOf(() => this.#ask('confirm', confirmCall, { staffCall, by, keyNumber }));
   }
 
-  /** Adds `args` to each call of the list that `staff.waiting` returned. A call for a group also gets `moved`. */
-  async withWholeArgs(list: unknown, meter: GoodsMeter): Promise<StaffAnswer> {
-    if (!this.isThere) return done(list);
-    const whole = (list as readonly Pick<StaffOutcome, 'staffCall' | 'call'>[]).map(async (each) => {
-      const held = await this.#ask('held', heldCall, { staffCall: each.staffCall });
-      const args = held.kind === 'done' ? decoded(this.#named(each.call)?.args, held.value.args) : undefined;
-      if (held.kind !== 'done' || args === undefined) return each;
-      const call = this.#o.calls.find(each.call);
-      const moved = call?.group === undefined ? undefined : await meter.measure(call, call.group, held.value.args);
-      const hasGoods = moved?.kind === 'done' && moved.value.gold + moved.value.items > 0;
-      return { ...each, args, ...(hasGoods ? { moved: moved.value } : {}) };
-    });
-    return done(await Promise.all(whole));
+  /** Returns the `args` of a waiting call, if they can be read. A call for a group also gets `moved`. */
+  async wholeArgs(waiting: Pick<StaffOutcome, 'staffCall' | 'call'>, meter: GoodsMeter): Promise<object> {
+    const held = await this.#ask('held', heldCall, { staffCall: waiting.staffCall });
+    const args = held.kind === 'done' ? decoded(this.#named(waiting.call)?.args, held.value.args) : undefined;
+    if (held.kind !== 'done' || args === undefined) return {};
+    const call = this.#o.calls.find(waiting.call);
+    const moved = call?.group === undefined ? undefined : await meter.measure(call, call.group, held.value.args);
+    const hasGoods = moved?.kind === 'done' && moved.value.gold + moved.value.items > 0;
+    return { args, ...(hasGoods ? { moved: moved.value } : {}) };
   }
 
   #named(call: string): Pick<GroupCall, 'args' | 'value'> | undefined {

@@ -48,9 +48,11 @@ export interface AwaitedCall {
   readonly staffCall: number;
   readonly by: string;
   readonly call: string;
-  /** As JSON, and cut off if it's long. */
+  /** As JSON, and cut off if it's long. It's empty if this person's role may not read it. */
   readonly shownArgs: string;
   readonly args?: unknown;
+  /** Whether this person's role may approve it. */
+  readonly isInRole: boolean;
   readonly why: string;
   readonly atMs: number;
   /** What the call would move in all, or `null` if that can't be read. */

@@ -84,6 +84,9 @@ const wanted = {
 };
 export type WantedCall = ObjectOf<typeof wanted>;
 
+/** A call has this reason while it waits because it exceeds its author's daily limit. Its goods don't count yet. */
+export const UNCOUNTED = 'over-limit';
+
 const outcome = {
   staffCall: t.int(1),
   call: wanted.call,

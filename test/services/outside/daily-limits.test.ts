@@ -149,3 +149,22 @@ test('giving back counts what the plan took, also beside a hand-written feature 
   ]);
   assert.equal(await giveBack(players[0]), 'waiting');
 });
+
+test('people read only the waiting calls of their role, and learn which of them they may confirm', async (context) => {
+  const world = await StaffedWorld.open(context, own, 1);
+  const { player } = await world.enter();
+  const support = { role: 'support', goldADay: 1_000 };
+  const [mara, ole] = [await world.keyOf('mara', support), await world.keyOf('ole', support)];
+  const lena = await world.keyOf('lena', { role: 'lead' });
+  await world.ask('shop.pack', { buyer: player }, { key: mara });
+  await world.ask('shop.box', { buyer: player }, { key: mara });
+  await world.ask('erasures.erase', { player, days: 3 }, { key: lena });
+  const listOf = async (key: string) => {
+    const answer = await world.ask('staff.waiting', { after: 0 }, { key });
+    assert.equal(answer.kind, 'done');
+    const list = answer.value as { shownArgs: string; args?: unknown; isInRole: boolean }[];
+    return list.map(({ shownArgs, args, isInRole }) => [shownArgs !== '', args !== undefined, isInRole].join());
+  };
+  assert.deepEqual(await listOf(ole), ['true,true,false', 'true,true,true', 'false,false,false']);
+  assert.deepEqual(await listOf(lena), ['true,true,true', 'true,true,true', 'true,true,true']);
+});

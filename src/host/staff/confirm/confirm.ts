@@ -117,8 +117,10 @@ export function giftLines({ staffCall, receivers }: Reviewed): readonly string[]
 
 function linesOf(waiting: Reviewed): readonly string[] {
   const { staffCall, by, call, shownArgs, args, why, atMs, totals } = waiting;
+  const head = `${staffCall}  ${new Date(atMs).toISOString()}  ${plainText(call)} by ${plainText(by)}: ${plainText(why)}`;
+  if (shownArgs === '') return [head, "    Your role can't read its arguments."];
   return [
-    `${staffCall}  ${new Date(atMs).toISOString()}  ${plainText(call)} by ${plainText(by)}: ${plainText(why)}`,
+    head,
     `    ${totals === null ? "The totals can't be read now, and the next line may be incomplete." : `In all: ${totalsText(totals)}`}`,
     `    ${plainText(args === undefined ? shownArgs : JSON.stringify(args))}`,
     ...giftLines(waiting).map((line) => `    ${line}`),
