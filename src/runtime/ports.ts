@@ -179,6 +179,12 @@ export interface ArchivedBalances {
   readonly stacks?: readonly { readonly player: number; readonly kind: string; readonly count: number }[];
 }
 
+/** Selects the rows of the last `moments` different times before `beforeMs`. So a read never ends within a millisecond. */
+export interface NewestRows {
+  readonly beforeMs: number;
+  readonly moments: number;
+}
+
 /** The port for the archive: SQL tables outside the world, built from the audit logs, that a studio can query. */
 export interface Archive {
   /** Returns the position that the archive has reached in each log, by the log's name. */
@@ -204,17 +210,22 @@ export interface Archive {
    * Returns all lines that move an item or a player's goods, in no particular order. Other moves in these lines may be
    * missing.
    */
-  story(subject: {
-    readonly kind: 'player' | 'item';
-    readonly id: number;
-  }): Promise<EngineAnswer<readonly LoggedLine[]>>;
+  story(
+    subject: { readonly kind: 'player' | 'item'; readonly id: number },
+    newest?: NewestRows,
+  ): Promise<EngineAnswer<readonly LoggedLine[]>>;
   /** Runs a user's SQL query read-only, and returns its first column. */
   numbers(select: string): Promise<EngineAnswer<readonly number[]>>;
   /**
    * Returns the rows of a feature's table whose `column` has one of these texts. `of` names the table as
-   * `feature.table`.
+   * `feature.table`. `newest` goes by the rows' column `atMs`.
    */
-  things(of: string, column: string, texts: readonly string[]): Promise<EngineAnswer<readonly Fact[]>>;
+  things(
+    of: string,
+    column: string,
+    texts: readonly string[],
+    newest?: NewestRows,
+  ): Promise<EngineAnswer<readonly Fact[]>>;
   /** Returns a player's chat messages. It reads the whole table. */
   said(player: number): Promise<EngineAnswer<readonly ArchivedMessage[]>>;
   /** Blanks everything that these players ever wrote in a log. */

@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import type { Archive, ArchiveBatch, EngineAnswer } from '../../src/runtime/ports.ts';
+import { archivedStaff } from '../../src/host/audit/archived-staff.ts';
 import { storyOf } from '../../src/host/audit/audit-lines.ts';
 import type { AuditLine } from '../../src/wire/staff/audit-log.ts';
 import { PROPS_FACT, SLOTS_FACT } from '../../src/wire/economy/goods.ts';
@@ -268,6 +269,54 @@ function testEntering(database: string, bench: () => ArchiveBench, opened: Open)
     assert.deepEqual(await found('shownArgs', '"player":12'), [['12', 'a "ticket"']]);
     assert.equal((await found('command', '')).length, 2);
     assert.deepEqual(await found('command'), []);
+  });
+
+  test(`${database}: a page of a history reads only the newest rows, and ends no millisecond early`, async (t) => {
+    await bench().reset();
+    const archive = await opened(t);
+    const lines = [1, 2, 3, 3, 4, 5, 6, 7].map((ms, at): AuditLine => {
+      const [atMs, key, player] = [AT + ms, at + 1, at < 3 ? 12 : 120];
+      const row = {
+        atMs,
+        by: at === 1 ? 'lena' : 'mara',
+        confirmedBy: at === 0 ? 'lena' : '',
+        shownArgs: JSON.stringify({ player }),
+      };
+      const facts = [
+        { of: 'staff.calls', key, row },
+        { of: 'candles', key, row: { atMs: 'soon', by: 'mara' } },
+        { of: PROPS_FACT, key: 7, row: { owner: 1, kind: 'rope', props: `{"wear":${at}}` } },
+      ];
+      return {
+        order: key,
+        atMs,
+        call: 'a.b',
+        player: 0,
+        commandId: '',
+        moves: [{ from: 0, to: 1, isLocked: false, gold: 1 }],
+        facts,
+      };
+    });
+    valueOf(await archive.take(batchOf(lines, 0)));
+    for (const subject of [
+      { kind: 'player', id: 1 },
+      { kind: 'item', id: 7 },
+    ] as const) {
+      const story = valueOf(await archive.story(subject, { beforeMs: AT + 5, moments: 2 }));
+      assert.deepEqual(story.map(({ line }) => line.order).toSorted(), [3, 4, 5]);
+    }
+    assert.equal(
+      valueOf(await archive.story({ kind: 'player', id: 1 }, { beforeMs: Number.MAX_SAFE_INTEGER, moments: 1 })).length,
+      1,
+    );
+    const page = async (limit: object) => {
+      const found = await archivedStaff(archive, { kind: 'staff', id: 0 }, [], { lines: 2, ...limit });
+      return [found?.calls.map(({ staffCall }) => staffCall), found?.isCut];
+    };
+    assert.deepEqual(await page({}), [[7, 8], true]);
+    assert.deepEqual(await page({ beforeMs: AT + 2 }), [[1], false]);
+    assert.deepEqual(await page({ by: 'lena' }), [[1, 2], false]);
+    assert.deepEqual(await page({ player: 12 }), [[2, 3], true]);
   });
 
   test(`${database}: a line is entered once, however often and by however many it is brought`, async (t) => {

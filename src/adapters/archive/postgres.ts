@@ -16,6 +16,7 @@ import type {
   ArchiveGap,
   EngineAnswer,
   LoggedLine,
+  NewestRows,
 } from '../../runtime/ports.ts';
 import type { AuditLine } from '../../wire/staff/audit-log.ts';
 import { type FileNames, missingDriver, readTlsFiles, parseOrFailStart, tlsFault } from '../node/keys/engine-tls.ts';
@@ -38,6 +39,8 @@ import {
   TABLES,
   unfit,
   WRITTEN,
+  newestOf,
+  valuesOf,
 } from './tables.ts';
 import type { Fact } from '../../wire/staff/audit-log.ts';
 import {
@@ -191,19 +194,22 @@ class PostgresArchive implements Archive {
     );
   }
 
-  story({ kind, id }: Parameters<Archive['story']>[0]): Promise<EngineAnswer<readonly LoggedLine[]>> {
+  story(
+    { kind, id }: Parameters<Archive['story']>[0],
+    newest?: NewestRows,
+  ): Promise<EngineAnswer<readonly LoggedLine[]>> {
     const isMeant = kind === 'item' ? 'item = $1' : '(from_player = $1 or to_player = $1)';
+    const within = (rows: string): string =>
+      newest ? newestOf(rows, 'to_timestamp($2::bigint / 1000.0)', '$3') : rows;
+    const values = [id, ...valuesOf(newest)];
     return this.#answer(async (client) => {
-      const { rows } = await this.#transact(client, () =>
-        client.query<MoveRow>(`select *, ${unixMs('at')} as at from moves where ${isMeant} order by log, place, part`, [
-          id,
-        ]),
-      );
+      const select = `select *, ${unixMs('at')} as at ${within(`from moves where ${isMeant}`)} order by log, place, part`;
+      const { rows } = await this.#transact(client, () => client.query<MoveRow>(select, values));
       if (kind !== 'item') return linesOf(rows);
       const changes = await this.#transact(client, async () => {
         if ((await existing(client, [PROPERTIES.name])).length === 0) return [];
-        const text = `select *, props::text as props, ${unixMs('at')} as at ${PROPS_OF_ITEM} $1`;
-        return (await client.query<PropsRow>(text, [id])).rows;
+        const text = `select *, props::text as props, ${unixMs('at')} as at ${within(`${PROPS_OF_ITEM} $1`)}`;
+        return (await client.query<PropsRow>(text, values)).rows;
       });
       return [...linesOf(rows), ...changes.map(propsLineOf)];
     });
@@ -220,15 +226,20 @@ class PostgresArchive implements Archive {
     });
   }
 
-  things(of: string, column: string, texts: readonly string[]): Promise<EngineAnswer<readonly Fact[]>> {
+  things(
+    of: string,
+    column: string,
+    texts: readonly string[],
+    newest?: NewestRows,
+  ): Promise<EngineAnswer<readonly Fact[]>> {
     const isMeant = 'exists (select 1 from unnest($3::text[]) as part where position(part in "row" ->> $2) > 0)';
+    const meant = `from things where kind = $1 and ${isMeant}`;
+    // The offset keeps the planner from casting the rows of other tables, whose `atMs` may be any text.
+    const timed = `from (select id, "row", ("row" ->> 'atMs')::bigint as at ${meant} offset 0) as timed where true`;
+    const select = `select id, "row" ${newest ? newestOf(timed, '$4', '$5') : meant}`;
     return this.#answer(async (client) => {
       const { rows } = await this.#transact(client, () =>
-        client.query<{ id: string; row: Fact['row'] }>(`select id, "row" from things where kind = $1 and ${isMeant}`, [
-          of,
-          column,
-          texts,
-        ]),
+        client.query<{ id: string; row: Fact['row'] }>(select, [of, column, texts, ...valuesOf(newest)]),
       );
       return rows.map(({ id: key, row }) => ({ of, key, row }));
     });

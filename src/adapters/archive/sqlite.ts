@@ -14,6 +14,7 @@ import type {
   ArchiveGap,
   EngineAnswer,
   LoggedLine,
+  NewestRows,
 } from '../../runtime/ports.ts';
 import type { AuditLine } from '../../wire/staff/audit-log.ts';
 import type { Fact } from '../../wire/staff/audit-log.ts';
@@ -46,6 +47,8 @@ import {
   TABLES,
   unfit,
   WRITTEN,
+  newestOf,
+  valuesOf,
 } from './tables.ts';
 import { keepDatabaseOutOfGit, keepFolderOutOfGit } from '../node/files/keep-out-of-git.ts';
 import { balancesOfHomes, type Database, mergeHomes, type Steps } from './home-rows.ts';
@@ -177,12 +180,16 @@ class SqliteArchive implements OwnSums {
     });
   }
 
-  story({ kind, id }: Parameters<Archive['story']>[0]): Promise<EngineAnswer<readonly LoggedLine[]>> {
-    const isMeant = kind === 'item' ? 'item = ?' : '? in (from_player, to_player)';
+  story(
+    { kind, id }: Parameters<Archive['story']>[0],
+    newest?: NewestRows,
+  ): Promise<EngineAnswer<readonly LoggedLine[]>> {
+    const isMeant = kind === 'item' ? 'item = ?1' : '?1 in (from_player, to_player)';
+    const read = (rows: string, order = '') =>
+      this.#prepared(`select * ${newest ? newestOf(rows, '?2', '?3') : rows}${order}`).all(id, ...valuesOf(newest));
     return this.#answer(() => {
-      const rows = this.#prepared(`select * from moves where ${isMeant} order by log, place, part`).all(id);
-      const changes =
-        kind === 'item' && this.#has(PROPERTIES.name) ? this.#prepared(`select * ${PROPS_OF_ITEM} ?`).all(id) : [];
+      const rows = read(`from moves where ${isMeant}`, ' order by log, place, part');
+      const changes = kind === 'item' && this.#has(PROPERTIES.name) ? read(`${PROPS_OF_ITEM} ?1`) : [];
       return [
         ...linesOf(rows as unknown as readonly MoveRow[]),
         ...(changes as unknown as readonly PropsRow[]).map(propsLineOf),
@@ -204,14 +211,18 @@ class SqliteArchive implements OwnSums {
     });
   }
 
-  things(of: string, column: string, texts: readonly string[]): Promise<EngineAnswer<readonly Fact[]>> {
-    const isMeant = 'exists (select 1 from json_each(?) where instr(json_extract("row", ?), value) > 0)';
+  things(
+    of: string,
+    column: string,
+    texts: readonly string[],
+    newest?: NewestRows,
+  ): Promise<EngineAnswer<readonly Fact[]>> {
+    const isMeant = 'exists (select 1 from json_each(?2) where instr(json_extract("row", ?3), value) > 0)';
+    const meant = `from things where kind = ?1 and ${isMeant}`;
+    const timed = `from (select id, "row", json_extract("row", '$.atMs') as at ${meant}) where true`;
     return this.#answer(() => {
-      const rows = this.#prepared(`select id, "row" from things where kind = ? and ${isMeant}`).all(
-        of,
-        JSON.stringify(texts),
-        `$."${column}"`,
-      );
+      const select = this.#prepared(`select id, "row" ${newest ? newestOf(timed, '?4', '?5') : meant}`);
+      const rows = select.all(of, JSON.stringify(texts), `$."${column}"`, ...valuesOf(newest));
       return rows.map(({ id, row }) => ({ of, key: String(id), row: JSON.parse(String(row)) as Fact['row'] }));
     });
   }

@@ -3,7 +3,7 @@
 // Each row belongs to one log and has its name first, so that logs are entered independently of each other. Only
 // `home-rows.ts` merges some. A row says how its thing is after the last line that was entered, and since when.
 // Changes go into `MIGRATIONS` as a new step; what a released step says is never changed.
-import type { LoggedLine } from '../../runtime/ports.ts';
+import type { LoggedLine, NewestRows } from '../../runtime/ports.ts';
 import type { Move } from '../../wire/staff/audit-log.ts';
 import { PROPS_FACT } from '../../wire/economy/goods.ts';
 
@@ -289,6 +289,17 @@ export interface PropsRow extends Pick<MoveRow, 'log' | 'place' | 'at' | 'call' 
 
 /** Ends a statement that reads an item's properties. Naming the logs lets it use the table's key. */
 export const PROPS_OF_ITEM = 'from properties where log in (select log from places) and item = ';
+
+/** Adds the conditions of `NewestRows` to `rows`, which is `from … where …` and has a column `at`. */
+export function newestOf(rows: string, before: string, moments: string): string {
+  const earlier = `${rows} and at < ${before}`;
+  return `${earlier} and at >= (select min(at) from (select distinct at ${earlier} order by at desc limit ${moments}) as newest)`;
+}
+
+/** Returns the two parameters of `newestOf`, or none. */
+export function valuesOf(newest: NewestRows | undefined): readonly number[] {
+  return newest === undefined ? [] : [newest.beforeMs, newest.moments];
+}
 
 export function propsLineOf(row: PropsRow): LoggedLine {
   const { log, place: order, at: atMs, call, by_player: player, command: commandId, item, owner, kind, props } = row;

@@ -8,8 +8,7 @@ import { openArchive } from '../../adapters/archive/open.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import { done } from '../../base/errors.ts';
-import type { Archive, LoggedLine } from '../../runtime/ports.ts';
-import { SERVICE_SESSIONS } from '../../wire/calls/command.ts';
+import { archivedStaff, newestWithin } from '../audit/archived-staff.ts';
 import { otherHistoryIn } from '../archive/rebuild.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../core/commands.ts';
 import {
@@ -26,7 +25,6 @@ import {
 import { askFolders, NO_REMOTE_ANSWERS, openOthers, reportSilentMachines } from '../machines/far-world.ts';
 import { playerMeant } from './find-player.ts';
 import { plainText, printResult } from '../core/lines.ts';
-import { LOOKS, STAFF_CALLS } from '../../wire/staff/staff-records.ts';
 import { madeBy, type StaffCall, StaffHistory, staffLine } from '../audit/staff-history.ts';
 import { type AuditLineWithStaff, lineOfCall } from '../audit/staff-lines.ts';
 import { worldIn } from './calls.ts';
@@ -34,7 +32,6 @@ import { storyAtGateway } from './gateway-story.ts';
 import { staffKey } from '../../adapters/node/keys/staff-key.ts';
 import { operatedWorld } from '../machines/operators-folder.ts';
 import { findWorld, type World } from '../core/world-folder.ts';
-import { TOPOLOGY_CHANGES } from '../../wire/topology/topology-calls.ts';
 import type { LogSpan } from '../../wire/staff/audit-spans.ts';
 import { worldGroupOf } from '../../services/topology/sites.ts';
 import {
@@ -131,7 +128,7 @@ export interface MergedStory extends HistoryGaps {
   readonly isCut: boolean;
 }
 
-/** Merges the audit logs of all machines with the archive. `limit` applies to the audit logs. */
+/** Merges the audit logs of all machines with the archive. `limit` applies to each of them. */
 export async function storyAbout(
   subject: Subject,
   sources: HistorySources,
@@ -146,8 +143,9 @@ export async function storyAbout(
     after,
     spans,
     staff: archived,
+    isCut: isArchiveCut,
     ...reach
-  } = await archivedStory(subject, { folder, topology }, terminal);
+  } = await archivedStory(subject, { folder, topology, limit }, terminal);
   const { reported, silent } =
     others === undefined ? NO_REMOTE_ANSWERS : await askFolders(others, { kind: 'books', subject, after, limit });
   const elsewhere = reported.flatMap((found) => (found.kind === 'books' ? [found] : []));
@@ -159,7 +157,7 @@ export async function storyAbout(
   const gaps = missingHistory([...spans, ...here.spans], reported, { matters, ...reach });
   const history = new StaffHistory();
   for (const { staff = [] } of [{ staff: archived }, here, ...elsewhere]) for (const call of staff) history.add(call);
-  const isCut = [here, ...elsewhere].some((found) => found.isCut === true);
+  const isCut = isArchiveCut || [here, ...elsewhere].some((found) => found.isCut === true);
   return { told: withStaff(story, history.of(subject, story)), silent, ...withUnwritten(gaps, unwritten), isCut };
 }
 
@@ -212,6 +210,7 @@ export function withStaff(
 interface ArchivedStory extends ArchiveReach {
   readonly lines: readonly GroupAuditLine[];
   readonly staff: readonly StaffCall[];
+  readonly isCut: boolean;
   /** The audit logs can be skipped up to these positions. */
   readonly after: LogPositions;
   /** The parts of the logs that the archive has. */
@@ -221,10 +220,10 @@ interface ArchivedStory extends ArchiveReach {
 /** Returns an empty story if the world has no archive, or it doesn't answer. The audit logs then supply everything. */
 async function archivedStory(
   subject: Subject,
-  { folder, topology }: { readonly folder: string; readonly topology: Topology | undefined },
+  { folder, topology, limit }: Pick<HistorySources, 'folder' | 'topology'> & { readonly limit: StoryLimit | undefined },
   terminal: Pick<Terminal, 'note'>,
 ): Promise<ArchivedStory> {
-  const none = { lines: [], staff: [], after: {}, spans: [] };
+  const none = { lines: [], staff: [], isCut: false, after: {}, spans: [] };
   const address = topology?.engines?.archive;
   const { kind, id } = subject;
   if (topology === undefined || address === undefined) return none;
@@ -241,8 +240,8 @@ async function archivedStory(
         ? places
         : kind === 'staff' || kind === 'topology'
           ? done([])
-          : await archive.story({ kind, id });
-    const staff = story.kind === 'done' ? await archivedStaff(archive, subject, story.value) : undefined;
+          : await archive.story({ kind, id }, limit && newestWithin(limit));
+    const staff = story.kind === 'done' ? await archivedStaff(archive, subject, story.value, limit) : undefined;
     const gaps = staff && (await archive.gaps());
     if (places.kind === 'done' && story.kind === 'done' && staff !== undefined && gaps?.kind === 'done') {
       const spans = archivedSpans(places.value, gaps.value);
@@ -251,44 +250,14 @@ async function archivedStory(
       // Lines that were archived meanwhile are read from the audit log.
       const known = story.value.filter(({ log, line }) => line.order <= (places.value.get(log)?.place ?? 0));
       const lines = known.map(({ log: group, line }) => ({ group, ...line }));
-      return { lines, staff, after, spans, archived: places.value };
+      const isCut = staff.isCut || story.value.length >= (limit?.lines ?? Infinity);
+      return { lines, staff: staff.calls, isCut, after, spans, archived: places.value };
     }
     terminal.note(`The archive doesn't answer, so this comes from the nodes' audit logs.\n`);
     return { ...none, isArchiveSilent: true };
   } finally {
     await archive.close();
   }
-}
-
-/** Returns `undefined` if the archive doesn't answer. */
-async function archivedStaff(
-  archive: Archive,
-  { kind, id }: Subject,
-  story: readonly LoggedLine[],
-): Promise<readonly StaffCall[] | undefined> {
-  // Players' own commands have lower session numbers.
-  const commands = story
-    .flatMap(({ line }) => line.commandId.split(' '))
-    .filter((command) => Number(command.split('.', 1)[0]) >= SERVICE_SESSIONS);
-  const all = [
-    [STAFF_CALLS, 'by', ['']],
-    [LOOKS, 'by', ['']],
-    [TOPOLOGY_CHANGES, 'parts', ['']],
-  ] as const;
-  const ofPlayer = [
-    [STAFF_CALLS, 'shownArgs', [`"player":${id}`]],
-    [LOOKS, 'player', [String(id)]],
-  ] as const;
-  const history = new StaffHistory();
-  for (const [of, column, texts] of [
-    [STAFF_CALLS, 'command', commands] as const,
-    ...(id === 0 ? all : kind === 'player' ? ofPlayer : []),
-  ]) {
-    const found = texts.length === 0 ? done([]) : await archive.things(of, column, texts);
-    if (found.kind !== 'done') return undefined;
-    for (const fact of found.value) history.note(fact);
-  }
-  return history.all;
 }
 
 /** Formats a line for the terminal. */

@@ -1,7 +1,10 @@
 // The console refuses strangers, other pages and former staff, and such a request changes nothing.
 import assert from 'node:assert/strict';
 import { createHook } from 'node:async_hooks';
+import { once } from 'node:events';
+import { connect } from 'node:net';
 import test, { type TestContext } from 'node:test';
+import { CONNECTIONS_MAX } from '../../../src/adapters/node/http/console-server.ts';
 import { StartError } from '../../../src/adapters/node/start-error.ts';
 import { readConsoleAddress } from '../../../src/host/console/console-address.ts';
 import { FAILURE_PACE } from '../../../src/host/console/failed-sign-ins.ts';
@@ -10,6 +13,7 @@ import { ASK_PATH, QUESTION_BYTES_MAX, SIGN_IN_PATH, SIGN_OUT_PATH } from '../..
 import { ConsoleBrowser, openTestConsole } from '../../support/console-browser.ts';
 import { freeBasePort } from '../../support/free-base-port.ts';
 import { StaffedWorld } from '../../support/staffed-world.ts';
+import { waitUntil } from '../../support/wait-until.ts';
 
 const ORIGIN = 'https://staff.example.com';
 const files = { '/index.html': Buffer.from('<title>Staff</title>'), '/main.js': Buffer.alloc(100_000, ';') };
@@ -23,7 +27,7 @@ async function open(t: TestContext) {
   const gift = { kind: 'call', call: 'holdings.give', args: { player: ann.player, gold: 5 }, why: 'a test', id: 'a' };
   const before = await staffed.goldOf(ann);
   const assertUnchanged = async (): Promise<void> => assert.equal(await staffed.goldOf(ann), before);
-  return { staffed, staff, ann, gift, assertUnchanged, stranger: () => new ConsoleBrowser(ORIGIN, port) };
+  return { staffed, staff, ann, gift, assertUnchanged, port, stranger: () => new ConsoleBrowser(ORIGIN, port) };
 }
 
 test("the console's door", async (t) => {
@@ -191,4 +195,21 @@ test('the console listens on loopback unless asked, and other machines need HTTP
     [here, '0.0.0.0:8000'],
   ])
     assert.throws(() => readConsoleAddress(address, listen), StartError, `${address} ${listen}`);
+});
+
+test("one address behind the proxy can't take all connections, and gets its share back", async (t) => {
+  const { port, stranger } = await open(t);
+  const statusFor = async (from: string) => (await stranger().send('/', undefined, { 'x-forwarded-for': from })).status;
+  const { host } = new URL(ORIGIN);
+  const head = [
+    `POST ${SIGN_IN_PATH} HTTP/1.1`,
+    ...[`Host: ${host}`, `Origin: ${ORIGIN}`, 'X-Forwarded-For: 203.0.113.7', 'X-Forwarded-Proto: https'],
+    ...['Content-Type: application/json', 'Content-Length: 9', 'Expect: 100-continue'],
+  ];
+  const sockets = Array.from({ length: CONNECTIONS_MAX / 2 }, () => connect(port, '127.0.0.1'));
+  t.after(() => sockets.forEach((socket) => socket.destroy()));
+  await Promise.all(sockets.map((socket) => (socket.write(`${head.join('\r\n')}\r\n\r\n`), once(socket, 'data'))));
+  assert.deepEqual([await statusFor('203.0.113.7'), await statusFor('203.0.113.8')], [429, 200]);
+  for (const socket of sockets) socket.destroy();
+  await waitUntil('the address is served again', async () => (await statusFor('203.0.113.7')) === 200);
 });

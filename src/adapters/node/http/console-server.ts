@@ -5,7 +5,7 @@
 // 2. A `POST` must name the console's own origin, and be JSON. Other pages can do neither.
 // 3. The answers forbid the browser to load anything from elsewhere, or to turn text into markup.
 import type { IncomingMessage } from 'node:http';
-import type { BlockList } from 'node:net';
+import type { BlockList, Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import {
   ASK_PATH,
@@ -27,6 +27,7 @@ import { isObject } from '../../../wire/json-checks.ts';
 import { parseJson } from '../../../base/typed-amounts.ts';
 import { type PlayersCertificate, tlsFrontOf } from '../keys/players-certificate.ts';
 import { trackConnections } from '../open-connections.ts';
+import { AddressShares } from './address-shares.ts';
 import { ConsoleCookie } from './console-cookie.ts';
 import { isPrivate } from './http-calls.ts';
 import { http, listen } from './listen.ts';
@@ -37,7 +38,9 @@ import { playerAddress } from './player-address.ts';
 /** The build leaves the page here, in a clone and in the package alike. */
 const FOLDER: string = fileURLToPath(new URL('../../../../dist/console/', import.meta.url));
 const LOOPBACK = '127.0.0.1';
-const CONNECTIONS_MAX = 1_024;
+export const CONNECTIONS_MAX = 1_024;
+/** A browser opens six, and an office shares one address. The share only applies once half of all are taken. */
+export const ADDRESS_CONNECTIONS_MAX = 64;
 const REQUEST_MS_MAX = 10_000;
 const SIGN_IN_BYTES_MAX = 1_024;
 const OTHER_ORIGIN = consoleRefusal(
@@ -48,6 +51,7 @@ const UNENCRYPTED = consoleRefusal(
   'not-allowed',
   'This request came without encryption. If a proxy ends TLS, name it with --trust-proxy.',
 );
+const TOO_MANY = consoleRefusal('too-fast', 'Your address has too many open requests. Try again in a moment.');
 const NOT_FOUND = consoleRefusal('not-found', 'The console has no such address.');
 
 export interface SignIn {
@@ -105,8 +109,12 @@ export async function openConsoleServer(options: ConsoleServerOptions): Promise<
   const site = { ...options, page: options.page ?? readPage(FOLDER) };
   const always = origin?.startsWith('https:') === true ? { 'Strict-Transport-Security': 'max-age=31536000' } : {};
   const limits = { requestTimeout: REQUEST_MS_MAX, headersTimeout: REQUEST_MS_MAX, connectionsCheckingInterval: 5_000 };
+  const connections = new AddressShares(CONNECTIONS_MAX, ADDRESS_CONNECTIONS_MAX);
+  // Behind a proxy, only a request names its address. Each open one holds a connection of that proxy.
+  const requests = new AddressShares(CONNECTIONS_MAX, ADDRESS_CONNECTIONS_MAX);
   const server = http.createServer(limits, (request, response) => {
-    answer(request, site)
+    const isAdmitted = requests.admit(playerAddress(request, options.proxies), response);
+    (isAdmitted ? answer(request, site) : Promise.resolve(answerWith(TOO_MANY, { Connection: 'close' })))
       .catch((cause: unknown) => {
         if (request.complete) options.failed(cause);
         return json(500, { error: "the console has failed: see the world's output" });
@@ -117,6 +125,9 @@ export async function openConsoleServer(options: ConsoleServerOptions): Promise<
   });
   const front = options.certificate === undefined ? server : tlsFrontOf(server, options.certificate);
   front.maxConnections = CONNECTIONS_MAX;
+  front.on('connection', (socket: Socket) => {
+    if (!connections.admit(playerAddress({ socket, headers: {} }, options.proxies), socket)) socket.destroy();
+  });
   const endConnections = trackConnections(front);
   const port =
     origin === undefined

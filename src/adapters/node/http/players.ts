@@ -16,6 +16,7 @@ import type { Logger, PlayerListener } from '../../../runtime/ports.ts';
 import { READS_LISTS } from '../../../wire/clients/player.ts';
 import { http } from './listen.ts';
 import { rareLogger } from '../log.ts';
+import { AddressShares } from './address-shares.ts';
 import { playerAddress } from './player-address.ts';
 import { PlayerWrites } from './player-writes.ts';
 import { type Outgoing, SocketLink } from './socket-link.ts';
@@ -71,7 +72,7 @@ export class Players {
   readonly #upgrader: WebSocketServer;
   readonly #links = new Map<WebSocket, SocketLink>();
   /** Counts the links of each public address. */
-  readonly #addresses = new Map<string, number>();
+  readonly #addresses: AddressShares;
   readonly #heard: Heard;
   readonly #outgoing: Outgoing;
   readonly #pings: NodeJS.Timeout;
@@ -82,6 +83,7 @@ export class Players {
     this.#listener = options.listener;
     this.#rare = rareLogger(options.logger);
     this.#limits = options.limits;
+    this.#addresses = new AddressShares(options.limits.linksMax, options.limits.addressLinksMax);
     this.#path = options.path ?? PLAYERS_PATH;
     this.#proxies = options.proxies;
     this.#heard = hearing(this.#links, options.listener, this.#rare);
@@ -102,11 +104,9 @@ export class Players {
     const [path, query = ''] = (request.url ?? '').split('?', 2);
     const { links = this.#links.size } = this.#listener;
     const address = playerAddress(request, this.#proxies);
-    const { linksMax, addressLinksMax } = this.#limits;
-    const isGreedy = 2 * links >= linksMax && (this.#addresses.get(address ?? '') ?? 0) >= addressLinksMax;
     if (path !== this.#path) {
       refuse(socket, 404, `players connect to ${this.#path}`);
-    } else if (links >= linksMax || isGreedy) {
+    } else if (links >= this.#limits.linksMax || this.#addresses.isGreedy(address, links)) {
       this.#rare.log('warn', 'players-full', { links });
       refuse(socket, 503, 'this gateway is full: try another one, or later');
     } else {
@@ -142,16 +142,10 @@ export class Players {
     const { message, pong, error, close } = this.#heard;
     webSocket.on('message', message).on('pong', pong).on('error', error).on('close', close);
     if (address !== undefined) {
-      this.#count(address, 1);
-      webSocket.once('close', () => this.#count(address, -1));
+      this.#addresses.count(address, 1);
+      webSocket.once('close', () => this.#addresses.count(address, -1));
     }
     this.#listener.opened(link);
-  }
-
-  #count(address: string, more: 1 | -1): void {
-    const count = (this.#addresses.get(address) ?? 0) + more;
-    if (count > 0) this.#addresses.set(address, count);
-    else this.#addresses.delete(address);
   }
 
   /** A fifteenth of the links each second, so that pinging all never holds up the loop. */
