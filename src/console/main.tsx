@@ -18,12 +18,19 @@ function Console(): JSX.Element {
   return now?.kind === 'signed-in' ? <Shell key={now.person.name} /> : <SignIn state={now} />;
 }
 
-/** `dev` prints an address with a key. It leaves the address bar and the browser's history at once. */
+/**
+ * `dev` prints an address with a key. It leaves the address bar and the browser's history at once.
+ * Other consoles ignore such a key, because a link would sign its reader in as its sender.
+ */
 async function takeKeyFromAddress(): Promise<void> {
   if (!location.hash.startsWith(KEY_FRAGMENT)) return;
   const key = location.hash.slice(KEY_FRAGMENT.length);
   history.replaceState(null, '', location.pathname);
-  failure.set(await signIn(key));
+  await checkSession();
+  const known = session.value;
+  const stage = known?.kind === 'signed-in' ? known.world.stage : known?.stage;
+  if (stage === 'dev') failure.set(await signIn(key));
+  else if (known?.kind === 'signed-out') failure.set("A link can't sign you in here. Sign in as yourself.");
 }
 
 /** Nothing of one person's work stays on the screen for the next. */

@@ -15,6 +15,10 @@ const STAGES = {
   dev: ['Development world.', 'Try anything here.'],
 } as const;
 
+const DONE_SHOWN_MS = 10_000;
+/** Some forms lead to another page when they are done, and their notice belongs there. */
+const ARRIVAL_MS = 1_000;
+
 export function Shell(): JSX.Element {
   const { parts, query } = addressIn(useHash());
   const allowed = pages.filter(({ needs }) => (typeof needs === 'string' ? may(needs) : needs()));
@@ -135,7 +139,7 @@ function Page({ page, address }: { readonly page: ConsolePage | undefined; reado
   );
 }
 
-/** A notice stays until somebody closes it, opens a form or follows a link. So slow readers miss nothing. */
+/** A plain "Done" goes by itself. Any other notice stays until somebody closes it, opens a form or leaves the page. */
 function Notices(): JSX.Element {
   const shown = useCell(notice);
   const [first, ...others] = shown?.lines ?? [];
@@ -145,6 +149,16 @@ function Notices(): JSX.Element {
     addEventListener('click', leave);
     return () => removeEventListener('click', leave);
   }, []);
+  useEffect(() => {
+    if (shown === undefined) return undefined;
+    const close = (): void => void (notice.value === shown && notice.set(undefined));
+    const timers = [setTimeout(() => addEventListener('hashchange', close), ARRIVAL_MS)];
+    if (shown.tone === 'good') timers.push(setTimeout(close, DONE_SHOWN_MS));
+    return () => {
+      for (const timer of timers) clearTimeout(timer);
+      removeEventListener('hashchange', close);
+    };
+  }, [shown]);
   return (
     <div class="notices" role="status">
       {shown !== undefined && (

@@ -72,6 +72,10 @@ test('a test plans an event and a price, and a player pays only the price that t
   await assert.rejects(game.settings.set({ 'tuning.lootTimes': true }), /can't be true/);
   // @ts-expect-error The name is misspelled.
   await assert.rejects(game.settings.set({ 'tuning.lootTime': 2 }), /Did you mean/);
+  // @ts-expect-error The option is called isLocal.
+  await assert.rejects(game.settings.plan({ 'tuning.lootTimes': 2 }, { local: true }), /no option "local": .*isLocal/);
+  // @ts-expect-error Only a plan has an end.
+  await assert.rejects(game.settings.set({ 'tuning.lootTimes': 2 }, { until: '1 h' }), /no option "until"/);
   // @ts-expect-error Nobody can override a key.
   await assert.rejects(game.settings.set({ 'prices.wares.axe.kind': 'x' }), /has no setting/);
 });

@@ -76,7 +76,7 @@ function columnsFor(logs: readonly LogReach[], realms: readonly Realm[]): readon
   return [
     { title: 'Realm', cell: ({ name }) => name },
     { title: 'Local time', cell: ({ timeZone }) => `${timeText(Date.now(), timeZone)} (${timeZone})` },
-    { title: 'Logs', cell: badgesOf },
+    { title: 'Logs', cell: badgesOf, isWide: true },
     ...(may(SET_TIME_ZONE) ? [zone] : []),
   ];
 }

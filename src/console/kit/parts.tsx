@@ -85,6 +85,8 @@ export interface Column<Row> {
   readonly isNumber?: boolean;
   /** The column has buttons, so only screen readers get its title. */
   readonly isActions?: boolean;
+  /** A phone has no room for other columns beside it. */
+  readonly isWide?: boolean;
 }
 
 /** On a phone, a table with more columns shows each row as a list. */
@@ -107,7 +109,7 @@ export function Table<Row>({ label, rows, columns, empty, keyOf }: TableProps<Ro
     column.isNumber || column.isActions ? 'number' : undefined;
   return (
     <div class="scrolls" role="group" aria-label={label} tabIndex={0}>
-      <table class={columns.length > NARROW_COLUMNS_MAX ? 'stacks' : undefined}>
+      <table class={columns.length > NARROW_COLUMNS_MAX || columns.some(({ isWide }) => isWide) ? 'stacks' : undefined}>
         <thead>
           <tr>
             {columns.map((column) => (

@@ -196,9 +196,14 @@ async function attendedOn(day: number, setting: Asking): Promise<SetPart[] | und
 
 async function namesOf(rows: readonly { readonly player: number }[], setting: ChartSetting): Promise<PlayerNames> {
   const players = [...new Set(rows.map(({ player }) => player))].filter((player) => player > 0).slice(0, NAMES_MAX);
-  if (players.length === 0 || !hasStockFeature(setting.world, 'names')) return {};
-  const found = await ask({ call: 'names.find', args: { name: null, players } }, setting);
-  return Object.fromEntries((found ?? []).map(({ player, name }) => [player, name]));
+  if (players.length === 0 || !setting.showsPlayers) return {};
+  const [accounts = [], named = []] = await Promise.all([
+    ask({ call: 'accounts.find', args: { text: '', players } }, setting),
+    hasStockFeature(setting.world, 'names') ? ask({ call: 'names.find', args: { name: null, players } }, setting) : [],
+  ]);
+  // As on the console's other pages, a player without a name goes by their log-in.
+  const logIns = accounts.flatMap(({ player, logIn }) => (logIn ? [[player, logIn] as const] : []));
+  return Object.fromEntries([...logIns, ...named.map(({ player, name }) => [player, name] as const)]);
 }
 
 /** Asks as the operator, and gives up after one round. No chart waits for an election. */

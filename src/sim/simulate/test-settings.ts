@@ -60,11 +60,13 @@ export class GameSettings implements TestSettings<never> {
     this.#o = options;
   }
 
-  async set(values: object, { realms }: PlanOptions = {}): Promise<void> {
+  async set(values: object, options: PlanOptions = {}): Promise<void> {
+    const { realms } = checked(options, 'set', ['realms']);
     await this.#change(PLAN_ENTRY, { values, realms });
   }
 
-  async plan(values: object, { from, until, isLocal = false, realms }: PlanOptions = {}): Promise<number> {
+  async plan(values: object, options: PlanOptions = {}): Promise<number> {
+    const { from, until, isLocal = false, realms } = checked(options, 'plan', ['from', 'until', 'isLocal', 'realms']);
     const [start, end] = [from, until].map((time) => time && this.#timeOf(time, isLocal));
     const planned = await this.#change(PLAN_ENTRY, { values, from: start, until: end, isLocal, realms });
     return (planned as Planned).entry;
@@ -96,6 +98,13 @@ export class GameSettings implements TestSettings<never> {
     await time.untilTrue(() => isSpread(cluster, hub), SPREAD_MS_MAX);
     return outcome.value;
   }
+}
+
+/** Node runs tests without checking their types, and a misspelled option would plan another time. */
+function checked(options: PlanOptions, method: string, known: readonly (keyof PlanOptions)[]): PlanOptions {
+  const unknown = Object.keys(options).find((key) => !known.some((each) => each === key));
+  if (unknown === undefined) return options;
+  throw new InvalidInputError(`game.settings.${method}() has no option "${unknown}": it has ${known.join(', ')}`);
 }
 
 function isSpread(cluster: Cluster, hub: number): boolean {

@@ -16,7 +16,7 @@ export const ASK_PATH = '/v1/ask';
 export const PROVIDER_PATH = '/v1/provider';
 /** The provider sends the browser here. It goes on to `/`, or to `/?failed=` with a `ProviderFailure`. */
 export const PROVIDER_BACK_PATH = '/v1/provider/back';
-/** The address that `dev` prints ends with this and a key. The page signs in with that key, and then forgets it. */
+/** The address that `dev` prints ends with this and a key. Only the page of `dev` signs in with it. */
 export const KEY_FRAGMENT = '#key=';
 /** A call's arguments may have 64 KiB, and JSON spells some bytes with several. */
 export const QUESTION_BYTES_MAX: number = 128 * 1024;

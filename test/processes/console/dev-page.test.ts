@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { connect } from '../../../src/client/index.ts';
 import { withoutBrowser } from '../../support/browser.ts';
-import { confirm, devConsole, inspect, preview, signInAs } from '../../support/console-page.ts';
+import { confirm, devConsole, inspect, openAsStranger, preview, signInAs } from '../../support/console-page.ts';
 import { player, valueOf } from '../../support/players.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
@@ -32,6 +32,11 @@ test('a mute for "1d" lasts a day, and a gift of "1,000" gold has a thousand', {
   const { gold, items } = await ann.holdings.mine().orThrow();
   assert.deepEqual([gold, items.map(({ kind }) => kind)], [1_010, ['sword']]);
   await inspect(page, 'dev-player');
+  await page.getByRole('status').getByText('Done.').waitFor({ state: 'detached' });
+
+  const key = await world.command('access', 'staff', 'add', 'lea', '--role', 'lead');
+  const linked = await openAsStranger(world, `#key=${key.trim()}`);
+  await linked.page.getByRole('button', { name: 'Sign out', exact: true }).waitFor();
   assert.deepEqual(errors, []);
 });
 
@@ -76,6 +81,12 @@ test(
     await row.waitFor();
     await inspect(page, 'order-search');
     await row.getByRole('link', { name: 'ann' }).click();
+    await page.getByRole('link', { name: 'History' }).click();
+    await page.getByText('By a purchase, order 1').waitFor();
+    const taken = page.getByRole('listitem').filter({ hasText: 'By a chargeback, order 1' });
+    await taken.getByText('Taken away: 50 × gems').waitFor();
+    assert.equal(await taken.getByRole('button').count(), 0);
+    await inspect(page, 'order-history');
     await page.getByRole('link', { name: 'Orders' }).click();
     await page.getByRole('region', { name: 'Debts' }).getByText('500 × gems').waitFor();
     await inspect(page, 'orders');

@@ -76,11 +76,20 @@ async function meetStranger({ world }: Scene): Promise<void> {
 
   // The ticket's address still works after the sign-in, and a revoked person's screen empties by itself.
   const key = await world.command('access', 'staff', 'add', 'tom', '--role', 'support');
+  const linked = await openAsStranger(world, `#key=${key.trim()}`);
+  await linked.page.getByText("A link can't sign you in here.").waitFor();
+  assert.doesNotMatch(linked.page.url(), /bm_/);
+  await linked.page.context().close();
+  await page.clock.install();
+  await page.reload();
   await page.getByLabel('staff key').fill(key.trim());
   await page.keyboard.press('Enter');
   await page.getByRole('heading', { name: 'Bao Lin' }).waitFor();
   assert.doesNotMatch(await page.evaluate('JSON.stringify([sessionStorage, localStorage, document.cookie])'), /bm_/);
+  // The page gets five seconds of its own time, however slow this machine is.
+  await page.clock.pauseAt((await page.evaluate<number>('Date.now()')) + 30_000);
   await world.command('access', 'staff', 'remove', 'tom');
+  await page.clock.runFor(5_000);
   await page.getByLabel('staff key').waitFor();
   assert.doesNotMatch(await page.locator('body').innerText(), /Bao/);
   await page.context().close();
@@ -264,7 +273,7 @@ async function workCases(t: TestContext, { world, bao, milo, lena }: Scene): Pro
   assert.deepEqual(await bao.moderation.mine().orThrow(), []);
 }
 
-async function approve({ ann, mara, lena }: Scene): Promise<void> {
+async function approve({ ann, mara, milo, lena }: Scene): Promise<void> {
   await open(mara, '#/players/1');
   for (const Gold of ['900,000', '800,000']) {
     const form = await preview(mara, 'Give goods', { Gold });
@@ -275,6 +284,9 @@ async function approve({ ann, mara, lena }: Scene): Promise<void> {
   await follow(mara, /^Request \d+$/);
   await mara.getByText('You asked for this, so a colleague must approve it.').waitFor();
   assert.equal((await goodsOf(ann)).gold, 1_100);
+  await follow(milo, 'Approvals');
+  await milo.getByText("Your role can't approve this.").first().waitFor();
+  assert.equal(await milo.getByRole('button', { name: 'Approve' }).count(), 0);
 
   await follow(lena, 'Approvals');
   const request = (gold: string): Locator => lena.getByRole('region').filter({ hasText: `Give ${gold} gold to ann` });
