@@ -5,7 +5,7 @@ import type { ShownPlayer } from './support-questions.ts';
 /** Gateways name no region for a player who is hidden, or who has no position. */
 export function presenceText({ region, isRegionUnknown }: ShownPlayer): string {
   const prefix = realmRegionName('');
-  if (region?.startsWith(prefix) === true) return `online in ${region.slice(prefix.length)}`;
+  if (region?.startsWith(prefix) === true) return `online in the realm ${region.slice(prefix.length)}`;
   if (region !== undefined) return `online in ${region}`;
   return isRegionUnknown ? "may be online at a gateway that wasn't checked" : 'offline or out of sight';
 }

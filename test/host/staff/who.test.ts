@@ -73,7 +73,7 @@ test("a player is shown in a few lines, and what can't be read is left to a note
       { title: 'holdings', of: 'holdings', trouble: 'no node answers', words: '' },
     ],
   };
-  assert.match(linesOf({ ...shown, region: 'realm-asia' }).join(), /online in asia,/);
+  assert.match(linesOf({ ...shown, region: 'realm-asia' }).join(), /online in the realm asia,/);
   assert.deepEqual(linesOf(shown), ['player 12  Ada (log-in ann)  online in eu', '  land  2 parcels']);
   const held = { ...shown, sections: [{ title: 'bans', of: 'moderation', words: 'hold for good: we look' }] };
   assert.equal(linesOf(held)[1], '  sanctions  hold for good: we look');
