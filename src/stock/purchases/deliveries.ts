@@ -5,6 +5,7 @@
 // 2. A refund always ends at once. The goods that it doesn't find become a debt.
 // 3. A delivery pays debts first, and only the rest needs room in the bag.
 // 4. The player's grant changes in that step too. If the hub or their shard has gone back, the grant is right.
+// 5. A won dispute doesn't return goods whose debt staff have forgiven, because the player never gave them up.
 import { KEY_BYTES, keyedHash } from '../../base/keyed-hash.ts';
 import type { Amount } from './purchase-options.ts';
 import {
@@ -60,6 +61,18 @@ export function collect(desk: Desk, debt: Debt): void {
   else debts.update(debt, { count, sinceMs, collectAtMs: nextCollectionMs(desk, debt.player, sinceMs) });
 }
 
+/** Ends a debt. Collected goods count for the oldest refunds, so the newest ones are forgiven. */
+export function forgiveDebt({ debts, shortfalls }: Desk, debt: Debt): void {
+  const own = shortfalls.by('player', debt.player).filter(({ kind }) => kind === debt.kind);
+  let left = debt.count;
+  for (const each of own.toSorted((a, b) => b.sinceMs - a.sinceMs)) {
+    const share = Math.min(left, each.count);
+    left -= share;
+    shortfalls.update(each, { count: 0, forgiven: each.forgiven + share });
+  }
+  debts.delete(debt);
+}
+
 /** A player who enters could spend what they owe, so their debts become young again. */
 export function watchDebts({ debts, present, now, player }: AtPlayer): void {
   present.put({ player });
@@ -82,7 +95,7 @@ export function compareGrants(desk: Desk, { row, noticedAtMs }: Loss): void {
 }
 
 function deliver(desk: InShop, known: Order, player: number): string | undefined {
-  const { debts, till, send, shop } = desk;
+  const { debts, shortfalls, till, send, shop } = desk;
   // A later publish may have listed the product.
   const { product, goods } =
     known.product === '' ? (shop.outlets.get(known.store)?.bySku.get(known.sku) ?? known) : known;
@@ -90,8 +103,11 @@ function deliver(desk: InShop, known: Order, player: number): string | undefined
   if (till.isHeld(player)) return 'goods-held';
   const quantity = known.wanted - known.given;
   const owed = (kind: string): number => debts.get({ player, kind })?.count ?? 0;
-  const bought = times(goods, quantity);
-  const rest = bought.map(({ kind, count }) => ({ kind, count: count - owed(kind) }));
+  const digest = digestOf(known);
+  const rest = times(goods, quantity).map(({ kind, count }) => {
+    const forgiven = shortfalls.get({ player, digest, kind })?.forgiven ?? 0;
+    return { kind, count: Math.max(0, count - forgiven) - owed(kind) };
+  });
   const made = till.give(
     player,
     rest.filter(({ count }) => count > 0),
@@ -100,6 +116,7 @@ function deliver(desk: InShop, known: Order, player: number): string | undefined
   for (const { kind, count } of rest) {
     if (count < 0) debts.update({ player, kind }, { count: -count });
     else debts.delete({ player, kind });
+    shortfalls.delete({ player, digest, kind });
   }
   const items = [...known.items, ...made].slice(-REMEMBERED_ITEMS_MAX);
   grant(desk, changeOrder(desk, known, { product, goods, items, state: 'delivered', reason: null }), player);
@@ -108,7 +125,7 @@ function deliver(desk: InShop, known: Order, player: number): string | undefined
 }
 
 function takeBack(desk: Desk, order: Order, player: number): void {
-  const { debts, till, send, now } = desk;
+  const { debts, shortfalls, till, send, now } = desk;
   const quantity = order.given - order.wanted;
   let isOwed = false;
   for (const goods of times(order.goods, quantity)) {
@@ -117,6 +134,9 @@ function takeBack(desk: Desk, order: Order, player: number): void {
     isOwed = true;
     const count = missing + (debts.get({ player, kind })?.count ?? 0);
     debts.put({ player, kind, count, sinceMs: now, collectAtMs: nextCollectionMs(desk, player, now) });
+    const key = { player, digest: digestOf(order), kind };
+    const before = shortfalls.get(key) ?? { ...key, count: 0, forgiven: 0 };
+    shortfalls.put({ ...before, count: before.count + missing, sinceMs: now });
   }
   grant(desk, order, player);
   send('refunded', { ...order, player, quantity, isDispute: order.standing === 'disputed', isOwed });

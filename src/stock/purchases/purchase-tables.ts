@@ -101,6 +101,15 @@ export const purchaseParts = {
   ),
   /** Says how many times a player has the goods of a payment. A digest names the payment, so that the row is small. */
   grants: table({ player: t.player.key, digest: t.int.key, given: quantity }).ownedBy('player'),
+  /** Says how much a payment's refund has added to a debt, and how much of that staff have forgiven. */
+  shortfalls: table({
+    player: t.player.key,
+    digest: t.int.key,
+    kind: kind.key,
+    count: t.int,
+    forgiven: t.int,
+    sinceMs: t.int,
+  }).ownedBy('player'),
   /** These players are in the world, so they could spend what they owe. */
   present: table({ player: t.player.key }).ownedBy('player'),
   /** Its one row names the last accepted loss. Orders from before `noticedAtMs` must meet their grants again. */
@@ -151,6 +160,7 @@ export const purchaseStorage = {
   orders: { told: [...Object.keys(shownToStaff), 'sku', 'goods', 'wanted', 'given'] },
   debts: { told: ['player', 'kind', 'count'] },
   grants: UNARCHIVED,
+  shortfalls: UNARCHIVED,
   present: UNARCHIVED,
   questions: UNARCHIVED,
   redeeming: UNARCHIVED,

@@ -5,6 +5,7 @@ import { call, reject, t } from '../../authoring/index.ts';
 import { firstWithin } from '../../base/reached-limits.ts';
 import type { Column } from '../../wire/columns.ts';
 import { RECEIPT_MAX } from '../../wire/economy/stores.ts';
+import { forgiveDebt } from './deliveries.ts';
 import type { Shop } from './purchase-options.ts';
 import { amount, DAY_MS, dayColumns, type Desk, kind, type Order, shownToStaff, storeName } from './purchase-tables.ts';
 import { assignOrder } from './store-answers.ts';
@@ -96,10 +97,10 @@ export function staffCommands(shop: Shop, store: Column<string>) {
     /** Ends a player's debt of one kind. `gold` names gold. */
     forgive: call(
       { takes: { player: t.player, kind }, returns: { count: t.int }, refuses: ['no-debt'], role: 'lead' },
-      ({ debts }: Desk, key) => {
-        const debt = debts.get(key);
+      (desk: Desk, key) => {
+        const debt = desk.debts.get(key);
         if (debt === undefined) return reject('no-debt');
-        debts.delete(key);
+        forgiveDebt(desk, debt);
         return debt;
       },
     ),
@@ -110,7 +111,7 @@ export function staffCommands(shop: Shop, store: Column<string>) {
         const order = orders.get(asked.order);
         if (order === undefined) return reject('no-such-order');
         if (!order.isPretend)
-          return reject('not-pretend', 'a real store has this order, or no store has opened it yet');
+          return reject('not-pretend', "the pretend store hasn't opened this order. A real world never pretends");
         return pretendStore.start(asked);
       },
     ),

@@ -100,6 +100,24 @@ test('an old debt is collected when its player returns, unless staff have forgiv
   assert.equal(await gems(back), 5);
 });
 
+test('a won dispute returns only the goods that were taken back or collected', async () => {
+  const { game, ann, buy, news, gems } = await openShop({ shards: 2 });
+  const [first, second, third] = [await buy(ann, 'gems'), await buy(ann, 'gems'), await buy(ann, 'gems')];
+  await ann.game.spend({ gems: 1_000 }).orThrow();
+  for (const { receipt } of [first, second, third]) await news(receipt, { state: 'disputed' });
+  await ann.game.find({ kind: 'gems', count: 50 }).orThrow();
+  await game.pass('3 s');
+  await game.call('purchases.forgive', { player: ann.session.player, kind: 'gems' }).orThrow();
+  const counts = [];
+  for (const { receipt } of [third, second, first]) {
+    await news(receipt, { state: 'reinstated' });
+    counts.push(await gems(ann));
+  }
+  assert.deepEqual(counts, [0, 150, 700]);
+  await buy(ann, 'gems');
+  assert.equal(await gems(ann), 1_250);
+});
+
 test('a full bag or a hold delays a delivery, and a refund takes the very item that was bought', async () => {
   const { game, ann, buy, news, states } = await openShop();
   const { player } = ann.session;
