@@ -221,6 +221,9 @@ const GLOBALS: readonly NodeId[] = [1, 2, 3].map(nodeId);
 /** Players come in here: its port is the first at which clients look for a world on this machine. */
 export const GATEWAY: NodeId = nodeId(6);
 
+/** The pretend store's page takes the port of a node that `dev` lacks. */
+export const PRETEND_STORE = 4;
+
 const REGIONS: readonly NodeId[] = [GATEWAY, nodeId(7), nodeId(8)];
 
 export function devTopology(basePort: number, own: readonly Feature[] = []): Topology {

@@ -10,7 +10,7 @@ import { cellOf, PARCEL_RESOLUTION } from '../adapters/earth/land.ts';
 import { systemClock as clock } from '../adapters/node/clock.ts';
 import { openHttp } from '../adapters/node/http/http.ts';
 import { openSecrets, systemEntropy as entropy } from '../adapters/node/keys/secrets.ts';
-import { openPretendCheckout, type PretendedNews } from '../adapters/node/http/pretend-checkout.ts';
+import { openPretendCheckout, type PretendedNews, type PretendShop } from '../adapters/node/http/pretend-checkout.ts';
 import { callWorld } from '../host/staff/calls.ts';
 import { takenPort } from '../adapters/node/http/listen.ts';
 import { withStandIns } from '../adapters/node/code/kept-module.ts';
@@ -23,7 +23,7 @@ import { retiredNotes } from '../host/code/retired-notes.ts';
 import { forSupervisors, routesOf } from '../host/core/ask-node.ts';
 import { proveKept, readWorldFile, unkeptNotes, type WorldFile } from '../host/core/world-file.ts';
 import type { NodePlan, Topology } from '../services/topology/topology.ts';
-import { DevFolder, devTopology, GATEWAY } from './dev-folder.ts';
+import { DevFolder, devTopology, GATEWAY, PRETEND_STORE } from './dev-folder.ts';
 import { bagWarnings } from '../world/ledger/bag-changes.ts';
 import { delayedPlayers } from './delayed-players.ts';
 import { openDevConsole } from '../host/console/open-console.ts';
@@ -116,7 +116,7 @@ export class Development {
   /** Resolves once players can come. Rejects with `StartError` for a file or a port that must be changed first. */
   async start(): Promise<void> {
     const { basePort, file, notify } = this.#o;
-    await refuseTakenPorts(devTopology(basePort));
+    await refuseTakenPorts(devTopology(basePort), basePort + PRETEND_STORE);
     const answer = async (question: unknown): Promise<unknown> =>
       this.#page !== undefined && isRelayedQuestion(question)
         ? answerRelayedQuestion(question, {
@@ -129,7 +129,12 @@ export class Development {
     this.#folder = folder;
     this.#open.push(() => folder.release());
     await settleCode(folder.path);
-    const checkout = await openPretendCheckout((order, news) => pretendIn(folder, order, news));
+    const checkout = await openPretendCheckout({
+      port: basePort + PRETEND_STORE,
+      key: folder.key,
+      find: (order) => orderIn(folder, order),
+      pretend: (order, news) => pretendIn(folder, order, news),
+    });
     this.#open.push(() => checkout.close());
     const world = this.#worldIn(folder, checkout.address);
     const { read, isInForce } = await this.#begin(world, folder);
@@ -312,13 +317,19 @@ export class Development {
   }
 }
 
-async function refuseTakenPorts({ nodes }: Topology): Promise<void> {
-  const ports = nodes.map(({ httpPort }) => httpPort);
+async function refuseTakenPorts({ nodes }: Topology, ...others: readonly number[]): Promise<void> {
+  const ports = [...nodes.map(({ httpPort }) => httpPort), ...others];
   const taken = await takenPort(HOST, ports);
   if (taken === undefined) return;
   throw new StartError(
     `Port ${taken} is in use: end the world that runs there, or choose another first port with --port.`,
   );
+}
+
+async function orderIn({ world }: DevFolder, order: number): ReturnType<PretendShop['find']> {
+  const asked = { call: 'purchases.find', args: { id: String(order) }, why: 'the pretend store' } as const;
+  const outcome = await callWorld(world ?? notBegun(), asked, clock);
+  return outcome.kind === 'done' ? outcome.value.find((each) => each.order === order) : undefined;
 }
 
 async function pretendIn({ world }: DevFolder, order: number, news: PretendedNews): Promise<string | undefined> {

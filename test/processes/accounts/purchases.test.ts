@@ -144,11 +144,16 @@ test('a real world refuses guests, sandboxes and pretence, and delivers each ord
 
 test('under dev, a developer pays with a click and refunds with a command, without any key', async (t) => {
   const project = await devProject(t, FILE.replace('function storeAt', '// @ts-nocheck\nfunction storeAt'));
+  const first = project.run();
+  const before = await enter(t, (await first.next('ready')).address, 'ann');
+  await before.me.purchases.begin({ product: 'purse', store: 'web' }).orThrow();
+  const { order, address } = await before.newest((each) => each.address !== null);
+  before.me.session.close();
+  await first.end();
   const dev = project.run();
   const { address: gateway, folder } = await dev.next('ready');
   const ann = await enter(t, gateway, 'ann');
-  await ann.me.purchases.begin({ product: 'purse', store: 'web' }).orThrow();
-  const { order, address } = await ann.newest((each) => each.address !== null);
+  assert.match(await (await fetch(address ?? '')).text(), /purse for player \d+: begun/);
   assert.match(await (await fetch(`${address}?pay`)).text(), /<button formaction="\?pay">Pay/);
   assert.equal((await fetch(new URL(`/guess/${order}?pay`, address ?? ''), { method: 'POST' })).status, 404);
   assert.equal((await ann.newest(() => true)).state, 'begun');

@@ -1,7 +1,8 @@
 // Serves the page on which a developer pays an order of the pretend store.
 //
 // Only `dev` opens it, on loopback. Its addresses have a secret, so no other site can press its buttons.
-import { randomBytes } from 'node:crypto';
+// Orders keep their address, so the port and the secret must be the same after a restart.
+import { createHmac } from 'node:crypto';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { listen } from './listen.ts';
 
@@ -22,22 +23,39 @@ export interface PretendCheckout {
   close(): Promise<void>;
 }
 
-/** `pretend` returns the reason of a refusal, or `undefined` if the world has taken the news. */
-export async function openPretendCheckout(
-  pretend: (order: number, news: PretendedNews) => Promise<string | undefined>,
-): Promise<PretendCheckout> {
-  const path = `/${randomBytes(16).toString('hex')}/`;
+interface ShownOrder {
+  readonly product: string;
+  readonly player: number | null;
+  readonly state: string;
+  readonly reason: string | null;
+}
+
+export interface PretendShop {
+  readonly port: number;
+  /** The world's key, from which the addresses get their secret. */
+  readonly key: Uint8Array;
+  find(order: number): Promise<ShownOrder | undefined>;
+  /** Returns the reason of a refusal, or `undefined` if the world has taken the news. */
+  pretend(order: number, news: PretendedNews): Promise<string | undefined>;
+}
+
+export async function openPretendCheckout(shop: PretendShop): Promise<PretendCheckout> {
+  const path = `/${createHmac('sha256', shop.key).update('pretend store').digest('hex').slice(0, 32)}/`;
   const answer = async ({ url = '', method }: IncomingMessage, response: ServerResponse): Promise<void> => {
     const [, order, news] = (url.startsWith(path) && /^(\d{1,15})(?:\?(\w+))?$/.exec(url.slice(path.length))) || [];
     if (order === undefined) return void response.writeHead(404).end('No such order.');
-    if (method !== 'POST' || !isNews(news)) return void response.writeHead(200, HEADERS).end(pageOf(order, ''));
-    const refusal = await pretend(Number(order), news).catch(() => 'unavailable');
-    const said =
-      refusal === undefined ? `${BUTTONS[news]}: sent to your game.` : `Refused: ${refusal.replaceAll(/[^\w-]/g, '')}.`;
-    response.writeHead(refusal === undefined ? 200 : 409, HEADERS).end(pageOf(order, said));
+    if (method !== 'POST' || !isNews(news)) {
+      const found = await shop.find(Number(order)).catch(() => undefined);
+      return void response.writeHead(200, HEADERS).end(pageOf(order, describe(found)));
+    }
+    const refusal = await shop.pretend(Number(order), news).catch(() => 'unavailable');
+    const said = refusal === undefined ? `${BUTTONS[news]}: sent to your game.` : `Refused: ${plain(refusal)}.`;
+    response
+      .writeHead(refusal === undefined ? 200 : 409, HEADERS)
+      .end(pageOf(order, `${said} <a href="${order}">Show the order</a>`));
   };
   const server = createServer((request, response) => void answer(request, response));
-  const port = await listen(server, { host: HOST, port: 0, setting: 'port' });
+  const port = await listen(server, { host: HOST, port: shop.port, setting: '--port' });
   return {
     address: `http://${HOST}:${port}${path}`,
     close() {
@@ -49,6 +67,16 @@ export async function openPretendCheckout(
 
 function isNews(word: string | undefined): word is PretendedNews {
   return word !== undefined && Object.hasOwn(BUTTONS, word);
+}
+
+function describe(found: ShownOrder | undefined): string {
+  if (found === undefined) return "The world doesn't show this order.";
+  const { product, player, state, reason } = found;
+  return `${plain(product)} for player ${player ?? '?'}: ${plain(state)}${reason === null ? '' : ` (${plain(reason)})`}`;
+}
+
+function plain(word: string): string {
+  return word.replaceAll(/[^\w.-]/g, '');
 }
 
 function pageOf(order: string, said: string): string {
