@@ -16,7 +16,8 @@ export function missingSecrets(setting: NodeSetting): string | undefined {
     return undefined;
   const names = new Set(effects.values().flatMap(({ secrets }) => secrets));
   const missing = [...names].filter((name) => (host.secret(name) ?? '') === '').join(', ');
-  if (missing === '') return undefined;
+  const troubles = host.pretends === undefined ? [...effects.values()].map(({ realTrouble }) => realTrouble) : [];
+  if (missing === '') return troubles.find((text) => text !== undefined);
   return `the environment lacks ${missing}, so effects fail while this node leads the economy. Set it, and run \`bluemarble up\` again on this machine`;
 }
 

@@ -3,6 +3,9 @@
 import { rejected } from '../../base/errors.ts';
 import type { Store } from '../../wire/economy/stores.ts';
 
+export const SELLS_NOTHING =
+  'purchases() has no stores, and a real world never pretends, so every order fails. Add a store such as stripeStore(), and publish';
+
 /** It has no secrets, so `dev` and tests pretend in its place. In a real world, it sells nothing. */
 export const NO_STORE: Store<string> = {
   secrets: [],

@@ -19,6 +19,7 @@ import {
 } from '../../wire/economy/stores.ts';
 import { text } from '../../wire/schema.ts';
 import { RESULT_BYTES_MAX, toJsonBytes } from '../../world/sagas/effects.ts';
+import { NO_STORE, SELLS_NOTHING } from './no-store.ts';
 import { type Outlet, PRODUCT_NAME_MAX } from './purchase-options.ts';
 
 const DAY_MS = 86_400_000;
@@ -120,6 +121,7 @@ export function storeEffects(name: string, { store, byProduct }: Outlet): Readon
   const list = effect({ takes: span, returns: listed, secrets }, async (input, means) =>
     partOf(await store.changes(input, means), input.skip),
   );
+  const realTrouble = store === NO_STORE ? SELLS_NOTHING : undefined;
   const unknown = () => reject('no-such-order');
   return {
     [`${name}Begin`]: pretending(begin, ({ order, number }, checkout) => ({
@@ -130,9 +132,12 @@ export function storeEffects(name: string, { store, byProduct }: Outlet): Readon
     [`${name}Ask`]: pretending(effect({ ...asking, takes: asked }, ask), unknown),
     [`${name}Redeem`]: pretending(effect({ ...asking, takes: redeemed, withinMs: WAITED_MS }, ask), unknown),
     [`${name}Finish`]: pretending(finish, () => null),
-    [`${name}List`]: pretending({ ...list, '~effect': { ...list['~effect'], packages: store.packages } }, () => ({
-      isPretend: true,
-    })),
+    [`${name}List`]: pretending(
+      { ...list, '~effect': { ...list['~effect'], packages: store.packages, realTrouble } },
+      () => ({
+        isPretend: true,
+      }),
+    ),
   };
 }
 

@@ -52,6 +52,8 @@ export interface KnownEffect extends EffectLimits {
   readonly secrets: readonly string[];
   /** Names the optional packages that a stock feature's function loads. */
   readonly packages?: readonly string[] | undefined;
+  /** A real world's `status` reports this text, because the effect works only by `pretend`. */
+  readonly realTrouble?: string | undefined;
   readonly result: Schema<unknown>;
   /** Both readers take fields by name, and fill in defaults. They throw `InvalidInputError`. */
   readInput(given: unknown): unknown;

@@ -84,3 +84,16 @@ test("a real world's node never pretends, even without any key, and reports a sa
   const { value } = await tried(real, 'webAsk', { receipt, askedAtMs: 0 }, 'key');
   assert.partialDeepStrictEqual(fromJsonBytes(value), { state: 'paid', needsTester: true });
 });
+
+test("a real world's status reports a shop without stores", () => {
+  const troubleOf = (options: object) =>
+    [
+      ...(world({}, { stock: [purchases(options as never)] })
+        .find(hasEffects)
+        ?.effects.values() ?? []),
+    ]
+      .map(({ realTrouble }) => realTrouble ?? '')
+      .join('');
+  assert.match(troubleOf({ products: { purse: { gives: {} } } }), /has no stores/);
+  assert.equal(troubleOf({ stores: { web: new TestStore('web').store }, products: { purse } }), '');
+});
