@@ -68,7 +68,7 @@ export function settingZone(
   return {
     name: `time zone ${name}`,
     title: `Set the time zone of ${realm ?? 'the world'}`,
-    verb: 'Set zone',
+    verb: 'Set the time zone',
     fields: [{ name: 'timeZone', label: 'Time zone', form, initial: timeZone, hint: 'Such as Asia/Tokyo.' }],
     toCall: (values) => ({ call: SET_TIME_ZONE, args: { ...values, realm } }),
     says,
