@@ -221,8 +221,8 @@ const GLOBALS: readonly NodeId[] = [1, 2, 3].map(nodeId);
 /** Players come in here: its port is the first at which clients look for a world on this machine. */
 export const GATEWAY: NodeId = nodeId(6);
 
-/** The pretend store's page takes the port of a node that `dev` lacks. */
-export const PRETEND_STORE = 4;
+/** The pretend store's page takes the port between those for players and those for nodes, which no node has. */
+export const PRETEND_STORE = 50;
 
 const REGIONS: readonly NodeId[] = [GATEWAY, nodeId(7), nodeId(8)];
 
