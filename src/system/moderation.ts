@@ -340,7 +340,7 @@ function adopt(state: Imposer, realm: string, own: Sanction): void {
   if ((forMs ?? 1) > 0 && state.accounts.of(player) !== undefined)
     imposeUnlessShorter(state, { kind, player, reason, note, by, forMs });
   // The receipt outlasts the realm's own sanction, whatever that realm's clock says.
-  const keptMs = forMs === null ? null : Math.max(forMs, 0) + DAY_MS;
+  const keptMs = forMs === null ? null : Math.min(Math.max(forMs, 0) + DAY_MS, Number.MAX_SAFE_INTEGER - state.now);
   imposeAlone(state, { kind: 'ended', player, session, call: String(atMs), reason: '', by, forMs: keptMs });
 }
 
