@@ -79,6 +79,10 @@ export const TOO_SLOW: readonly string[] = [
   'test/sim/simulate/large-map.test.ts',
   'test/sim/steps/',
   'test/sim/twin/',
+  'test/stock/purchases/losses.test.ts',
+  'test/stock/purchases/orders.test.ts',
+  'test/stock/seasons/realms.test.ts',
+  'test/stock/seasons/seeds.test.ts',
 ];
 
 export const SLOW_LIST: string = join(import.meta.dirname, 'slow-files.txt');
