@@ -16,6 +16,8 @@ import { findWorld, livingNodes, type World } from '../core/world-folder.ts';
 
 /** Test players settle and count for up to forty seconds, and copies are compared then. */
 const SUPERVISOR_MS_MAX = 60_000;
+/** The process outlives its socket for a moment. A script's signal would then change its exit code. */
+const EXIT_MS_MAX = 3_000;
 /** A machine that missed the poll may only be busy, and nobody tells it later that the world has stopped. */
 const BUSY_MACHINE_MS_MAX = 10_000;
 
@@ -64,7 +66,8 @@ async function endSupervisor(folder: string, pid: number, { terminal, clock }: C
   // A paused process can't hear the first signal.
   signalProcess(pid, 'SIGCONT');
   const isGone = async (): Promise<boolean> => (await supervisorOf(folder)) === undefined;
-  if (await pauseUntil(clock, SUPERVISOR_MS_MAX, isGone)) return;
+  if (await pauseUntil(clock, SUPERVISOR_MS_MAX, isGone))
+    return void (await pauseUntil(clock, EXIT_MS_MAX, () => !signalProcess(pid, 0)));
   terminal.note(`its supervisor (process ${pid}) doesn't react: killing it\n`);
   signalProcess(pid, 'SIGKILL');
 }
