@@ -20,6 +20,7 @@ import { waitUntil } from './wait-until.ts';
 const ROOT = join(import.meta.dirname, '../..');
 /** Caddy signs for such a name by itself. certbot asks Pebble. */
 export const DOMAIN = 'farm.localhost';
+export const CONSOLE = `staff.${DOMAIN}`;
 /** ssh reaches each server here too, but the domain doesn't point here. */
 export const OTHER_ADDRESS = '127.0.0.2';
 const REGISTRY_PORT = 4_873;
@@ -32,7 +33,7 @@ const PEBBLE = {
   httpPort: 80,
   tlsPort: 443,
 };
-const SET_UP = `echo 127.0.0.1 localhost server ${DOMAIN} >/etc/hosts; : >/etc/resolv.conf
+const SET_UP = `echo 127.0.0.1 localhost server ${DOMAIN} ${CONSOLE} >/etc/hosts; : >/etc/resolv.conf
   useradd --uid 1500 dev; chown -R dev /home/dev
   useradd --create-home admin; echo 'admin ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/admin
   useradd --create-home guest

@@ -7,7 +7,13 @@ import { shellWord } from '../../../src/base/shell-word.ts';
 import { whyNoDebianServer } from '../../support/debian-server.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { withS3 } from '../../support/s3-server.ts';
-import { DOMAIN, openShippingStudio, OTHER_ADDRESS, type RentedServer } from '../../support/shipping-studio.ts';
+import {
+  CONSOLE,
+  DOMAIN,
+  openShippingStudio,
+  OTHER_ADDRESS,
+  type RentedServer,
+} from '../../support/shipping-studio.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
 const PLAY = `import { connect } from 'bluemarble/client';
@@ -37,6 +43,16 @@ async function play(server: RentedServer): Promise<unknown> {
   return JSON.parse(await atStudio(server, `node --no-warnings --input-type=module -e ${shellWord(PLAY)}`));
 }
 
+/** A new member of staff signs in to the console over HTTPS. */
+async function signIn(server: RentedServer, name: string): Promise<void> {
+  const [key] = /bm_\S+/.exec(await server.read(`farm access staff add ${name} --role support`)) ?? assert.fail();
+  const script = `const headers = { origin: 'https://${CONSOLE}', 'content-type': 'application/json' };
+    const answer = await fetch('https://${CONSOLE}/v1/sign-in', { method: 'POST', headers, body: '{"key":"${key}"}' });
+    console.log(answer.status, answer.headers.get('set-cookie'), await answer.text());`;
+  const said = await atStudio(server, `node --input-type=module -e ${shellWord(script)}`);
+  assert.match(said, new RegExp(`^200 .*Secure.*"${name}"`));
+}
+
 /** The next release adds `step` for each wave, and its page has that number. */
 function change(server: RentedServer, step: number): Promise<string> {
   return atStudio(server, `sed -i -E 's/\\) \\+ [0-9]+ /) + ${step} /' waves.ts; printf ${step} >page/news.txt`);
@@ -58,7 +74,7 @@ const skip = untilNight || withS3.skip || whyNoDebianServer();
 
 test('a shipped game lives through changes, a failed restart and the loss of its server', { skip }, async (t) => {
   const studio = await openShippingStudio(t);
-  const plan = `--domain ${DOMAIN} --backup ${shellWord(studio.bucket)}`;
+  const plan = `--domain ${DOMAIN} --console ${CONSOLE} --backup ${shellWord(studio.bucket)}`;
   let server = await studio.rent('root', 'admin', 'guest');
   const step = async (name: string, work: () => Promise<void>): Promise<void> => {
     let hasPassed = false;
@@ -80,6 +96,7 @@ test('a shipped game lives through changes, a failed restart and the loss of its
     assert.match(said, /Installing.* caddy/);
     assert.doesNotMatch(said, /Ctrl-C/);
     assert.deepEqual(await play(server), [1, '1']);
+    await signIn(server, 'mara');
     assert.equal(await server.read('stat -c %U:%a /etc/farm.env /var/lib/farm'), 'root:600\nfarm:700');
     assert.match(await server.read('runuser -u admin -- farm status'), /BACKUP +encrypted/);
   });
@@ -138,6 +155,7 @@ test('a shipped game lives through changes, a failed restart and the loss of its
   await step('a sudo user replaces the lost server by one with nginx and certbot', async () => {
     assert.match(await atStudio(server, AS_ADMIN), /Restoring/);
     assert.deepEqual(await play(server), [521, '100']);
+    await signIn(server, 'ole');
     assert.match(await server.read('nginx -T'), /worker_connections 32768;/);
     await awaitBackup(server);
   });
