@@ -6,11 +6,11 @@ import fs from 'node:fs';
 import os from 'node:os';
 import { join } from 'node:path';
 import { systemClock } from '../src/adapters/node/clock.ts';
+import { loadOrCreateWorldKey } from '../src/adapters/node/keys/world-key.ts';
 import { postgres } from '../src/adapters/servers/postgres.ts';
 import { Random } from '../src/base/random.ts';
 import { readChart } from '../src/host/charts/chart-reader.ts';
-import type { World } from '../src/host/core/world-folder.ts';
-import { seedTopology } from '../src/services/topology/topology.ts';
+import { KEY_FILE, type World } from '../src/host/core/world-folder.ts';
 import { DAY_MS, dayOf } from '../src/wire/accounts/attendance-calls.ts';
 import type { EconomyChart } from '../src/wire/staff/charts.ts';
 import { saveChartedWorld, writeEconomyFile } from '../test/support/charted-folder.ts';
@@ -31,17 +31,15 @@ export async function benchCharts(rounds: number, words: readonly string[]): Pro
   const home = fs.mkdtempSync(join(os.tmpdir(), 'bench-charts-'));
   fs.chmodSync(home, 0o711);
   const [folder, port] = [join(home, 'world'), await freeBasePort()];
-  // No gateway runs, so the chart must not ask for names.
-  const groups = seedTopology({ world: 'charted' }).groups.map((group) => {
-    return { ...group, features: group.features.filter((name) => name !== 'names') };
-  });
   const server = kinds.includes('postgres') ? await postgres.start(join(home, 'postgres')) : undefined;
   try {
     const supply = writeMoves(saveChartedWorld(folder, port), moves);
+    // The chart asks for the earners' names. No gateway runs, so it gets none.
+    loadOrCreateWorldKey(join(folder, KEY_FILE));
     const rows: Record<string, string>[] = [];
     for (const kind of kinds) {
       const archive = kind === 'sqlite' ? 'sqlite:' : kind === 'postgres' ? server?.address : undefined;
-      const world = saveChartedWorld(folder, port, { groups, ...(archive && { engines: { archive } }) });
+      const world = saveChartedWorld(folder, port, { ...(archive && { engines: { archive } }) });
       rows.push({ archive: kind, moves: String(moves), ...(await measure(world, supply, rounds)) });
       fs.rmSync(join(folder, 'charts.db'), { force: true });
     }
