@@ -404,7 +404,8 @@ async function retryUntilDecided(
     // Once the outcome is uncertain, a later `unavailable` doesn't prove that the call didn't happen.
     if (last.kind !== 'uncertain' && outcome !== undefined) last = outcome;
     if (clock.monotonicMs() >= endsAtMs) return last;
-    await waitFor(clock, AGAIN_MS).over;
+    // A node that wasn't reached says nothing about one that hasn't been tried.
+    if (outcome !== undefined || turn >= asks.length - 1) await waitFor(clock, AGAIN_MS).over;
   }
 }
 
