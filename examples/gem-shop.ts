@@ -1,3 +1,4 @@
+// A shop that sells a pack of gems through Stripe.
 import { feature, holdings, stripeStore, world } from 'bluemarble';
 import { purchases } from 'bluemarble/stock';
 

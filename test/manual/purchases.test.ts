@@ -9,7 +9,9 @@ import { readPage } from '../support/manual.ts';
 
 test('a first product takes under 20 lines, and the pretend store sells it without any key', async () => {
   const source = readFileSync(new URL('../../examples/gem-shop.ts', import.meta.url), 'utf8');
-  assert.ok(source.split('\n').length < 20 && readPage('docs/build/purchases.md').includes(source));
+  assert.ok(
+    source.split('\n').length < 20 && readPage('docs/build/purchases.md').includes(source.replace(/^.*\n/, '')),
+  );
   const game = await simulate(gemShop, { pingMs: 150 });
   const me = await game.player('ann');
   const drawn: string[] = [];
