@@ -8,7 +8,7 @@ import type { Clock } from '../runtime/ports.ts';
 const TICK_MS = 20;
 /** Any timer may be so late. */
 const LATE_MS = 5;
-/** What was left out is made good within so many times as long. */
+/** After a stall, the clock needs this many times as long to catch up. */
 const SLOWNESS = 10;
 
 interface SteadyClock extends Clock {

@@ -2,6 +2,7 @@
 //
 // Their rows are in the audit log of the group that records them, and in the archive. `audit.ts` shows them beside the
 // goods that they moved. Only files are read, so the world may be running or stopped.
+import type { StaffLogLine } from '../../wire/console/call-questions.ts';
 import type { Fact } from '../../wire/staff/audit-log.ts';
 import { withoutStamp } from '../../wire/staff/rewind-stamp.ts';
 import { LOOKS, STAFF_CALLS, withoutSecrets } from '../../wire/staff/staff-records.ts';
@@ -9,26 +10,8 @@ import { plainText } from '../core/lines.ts';
 import { TOPOLOGY_CHANGES } from '../../wire/topology/topology-calls.ts';
 import { THE_WORLD, TOPOLOGY_CALL, topologyChangeIn } from './topology-changes.ts';
 
-export interface StaffCall {
-  /** The call's number, or 0 for a look at a player or a change of the topology. */
-  readonly staffCall: number;
-  readonly atMs: number;
-  readonly call: string;
-  /** The arguments as JSON, truncated if they are long. */
-  readonly args: string;
-  readonly by: string;
-  readonly why: string;
-  /** The second person, if it needed one. */
-  readonly confirmedBy: string;
-  /** `waiting` means that it needs a second person. `asked` means that its outcome isn't known yet. */
-  readonly state: string;
-  /** Why it was refused. */
-  readonly reason: string;
-  /** The command ID in audit lines. It's empty if the call was sent to no log. */
-  readonly command: string;
-  /** The player that the call is about, or 0 for none. */
-  readonly player: number;
-}
+/** The console's staff log shows these calls as they are. */
+export type StaffCall = StaffLogLine;
 
 /** Doesn't match inside a string argument, because quotation marks are escaped there. */
 const PLAYER = /"player":(\d+)/;

@@ -1,8 +1,8 @@
-// Makes a service's call in a log, and returns its outcome as a promise.
+// Makes a service's call in a log, and returns its outcome as a promise or to a callback.
 import type { Outcome } from '../../base/errors.ts';
-import { type ServiceCall, serviceRequest } from '../../wire/calls/command.ts';
+import { type ServiceCall, serviceRequest, serviceValue } from '../../wire/calls/command.ts';
 import { type AskingRoute, outcomeOf } from './group-calls.ts';
-import { type Ask, ASK_DEADLINE_MS } from './route.ts';
+import { type Ask, ASK_DEADLINE_MS, type Route } from './route.ts';
 
 /** The call has no session, so a command must be safe to repeat. */
 export function askService<Args, Value>(
@@ -19,5 +19,21 @@ export function askService<Args, Value>(
       deadlineMs,
       answer: (answer) => resolve(outcomeOf(answer, call.shape.value)),
     });
+  });
+}
+
+/** Works like `askService`, for an outbox. `notify` gets `undefined` if the log is away, or still lacks the feature. */
+export function askForValue<Args, Value>(
+  route: Pick<Route, 'ask'>,
+  call: ServiceCall<Args, Value>,
+  { mode, to, args }: Pick<Ask, 'mode'> & { readonly to: number; readonly args: Args },
+  notify: (value: Value | undefined) => void,
+): void {
+  route.ask({
+    group: to,
+    mode,
+    body: serviceRequest(mode, call, args),
+    deadlineMs: ASK_DEADLINE_MS,
+    answer: (said) => notify(said.kind === 'answered' ? serviceValue(call, said.reply) : undefined),
   });
 }

@@ -6,7 +6,7 @@
 // 2. Logs are asked again now and then, since one may have been put back to an older checkpoint.
 import type { Clock } from '../../runtime/ports.ts';
 import type { Troubles } from '../../runtime/troubles.ts';
-import { serviceRequest, serviceValue, type ServiceCall } from '../../wire/calls/command.ts';
+import { serviceRequest, serviceValue } from '../../wire/calls/command.ts';
 import {
   addTombstones,
   decidedSanctions,
@@ -16,7 +16,8 @@ import {
   sanctionsKnown,
 } from '../../wire/staff/sanction-calls.ts';
 import { renewPasses, stalePasses } from '../../wire/staff/door-calls.ts';
-import { ASK_DEADLINE_MS, type Route } from '../calls/route.ts';
+import { askForValue } from '../calls/ask-service.ts';
+import type { Route } from '../calls/route.ts';
 import type { LedLog, LogOutbox, Recording, Task } from '../core/dispatcher.ts';
 import { TombstoneSearch } from './tombstone-search.ts';
 
@@ -98,7 +99,7 @@ export class SanctionsOutbox implements LogOutbox<Delivery, number> {
     const mustWait = this.isIdle || this.#readers.values().some(isFarBehind);
     const players = mustWait ? undefined : this.#search.next(this.log, this.#o.clock.monotonicMs());
     if (players !== undefined)
-      this.#ask('command', addTombstones, { to: this.log.number, args: { players } }, () => {});
+      askForValue(this.#o.route, addTombstones, { mode: 'command', to: this.log.number, args: { players } }, () => {});
     if (all === undefined || all.length === 0) {
       for (const reader of this.#readers.values()) this.#judge(reader, true, 0);
       return [];
@@ -118,8 +119,8 @@ export class SanctionsOutbox implements LogOutbox<Delivery, number> {
     };
     if (list === undefined) {
       reader.askedAtMs = this.#o.clock.monotonicMs();
-      this.#ask('query', sanctionsKnown, { to, args: {} }, notify);
-    } else this.#ask('command', learnSanctions, { to, args: { list } }, notify);
+      askForValue(this.#o.route, sanctionsKnown, { mode: 'query', to, args: {} }, notify);
+    } else askForValue(this.#o.route, learnSanctions, { mode: 'command', to, args: { list } }, notify);
   }
 
   failed({ reader }: Delivery): void {
@@ -138,7 +139,8 @@ export class SanctionsOutbox implements LogOutbox<Delivery, number> {
     if (nowMs - this.#passesReadAtMs < PASSES_EVERY_MS) return;
     this.#passesReadAtMs = nowMs;
     const found = serviceValue(stalePasses, this.log.read(serviceRequest('query', stalePasses, {})));
-    if (found?.isStale === true) this.#ask('command', renewPasses, { to: this.log.number, args: {} }, () => {});
+    if (found?.isStale === true)
+      askForValue(this.#o.route, renewPasses, { mode: 'command', to: this.log.number, args: {} }, () => {});
   }
 
   #deliveryFor(
@@ -173,22 +175,6 @@ export class SanctionsOutbox implements LogOutbox<Delivery, number> {
 
   #changesAfter(after: number): readonly Sanction[] | undefined {
     return serviceValue(decidedSanctions, this.log.read(serviceRequest('query', decidedSanctions, { after })))?.list;
-  }
-
-  #ask<Args, Value>(
-    mode: 'command' | 'query',
-    call: ServiceCall<Args, Value>,
-    { to, args }: { readonly to: number; readonly args: Args },
-    notify: (value: Value | undefined) => void,
-  ): void {
-    this.#o.route.ask({
-      group: to,
-      mode,
-      body: serviceRequest(mode, call, args),
-      deadlineMs: ASK_DEADLINE_MS,
-      // A log that has no such feature yet refuses.
-      answer: (said) => notify(said.kind === 'answered' ? serviceValue(call, said.reply) : undefined),
-    });
   }
 }
 

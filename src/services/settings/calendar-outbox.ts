@@ -16,7 +16,8 @@ import {
   OVERTAKE,
   STAMPED_ROWS,
 } from '../../wire/settings/copy-calls.ts';
-import { ASK_DEADLINE_MS, type Route } from '../calls/route.ts';
+import { askForValue } from '../calls/ask-service.ts';
+import type { Route } from '../calls/route.ts';
 import type { LedLog, LogOutbox, Recording, Task } from '../core/dispatcher.ts';
 
 const ASK_AGAIN_MS = 10_000;
@@ -108,16 +109,16 @@ export class CalendarOutbox implements LogOutbox<Delivery, true> {
     if (overtakes !== undefined) {
       // A leader that has been replaced must not ask in a loop.
       const askAgain = (): void => void (reader.askedAtMs = -Infinity);
-      this.#ask('command', OVERTAKE, { to, args: { change: overtakes } }, take(askAgain));
+      askForValue(this.#o.route, OVERTAKE, { mode: 'command', to, args: { change: overtakes } }, take(askAgain));
     } else if (lesson !== undefined) {
       const note = ({ mark }: { readonly mark: number }): void => noteLesson(reader, lesson, mark);
-      this.#ask('command', LEARN_CALENDAR, { to, args: lesson }, take(note));
+      askForValue(this.#o.route, LEARN_CALENDAR, { mode: 'command', to, args: lesson }, take(note));
     } else {
       reader.askedAtMs = this.#o.clock.monotonicMs();
       const note = take<ReturnType<typeof KNOWN_CALENDAR.shape.value.decode>>(({ mark, change, stamps }) => {
         Object.assign(reader, { mark, change }, stamps && { stamps: new Set(stamps) });
       });
-      this.#ask('query', KNOWN_CALENDAR, { to, args: { mark: reader.mark } }, note);
+      askForValue(this.#o.route, KNOWN_CALENDAR, { mode: 'query', to, args: { mark: reader.mark } }, note);
     }
   }
 
@@ -171,22 +172,6 @@ export class CalendarOutbox implements LogOutbox<Delivery, true> {
 
   #read<Args, Value>(call: ServiceCall<Args, Value>, args: Args): Value | undefined {
     return serviceValue(call, this.log.read(serviceRequest('query', call, args)));
-  }
-
-  #ask<Args, Value>(
-    mode: 'command' | 'query',
-    call: ServiceCall<Args, Value>,
-    { to, args }: { readonly to: number; readonly args: Args },
-    notify: (value: Value | undefined) => void,
-  ): void {
-    this.#o.route.ask({
-      group: to,
-      mode,
-      body: serviceRequest(mode, call, args),
-      deadlineMs: ASK_DEADLINE_MS,
-      // A log refuses until it has taken the publish that brings the feature.
-      answer: (said) => notify(said.kind === 'answered' ? serviceValue(call, said.reply) : undefined),
-    });
   }
 }
 
