@@ -7,6 +7,7 @@
 // way is no line of longitude and the prediction soon breaks: that costs messages, never truth.
 // Source: IEEE 1278.1 (DIS), dead reckoning model "constant velocity, world coordinates".
 import { cosine, LAT_MAX, type LatLon, MM_PER_UNIT, normalLon } from './earth.ts';
+import { hasHeight } from './height.ts';
 
 /** More lateness than this is not believed: a stamp is the sender's own word. */
 export const LATE_MS_MAX = 500;
@@ -27,6 +28,8 @@ export interface Velocity {
   readonly north: number;
   /** The change of longitude per second, in units of 1e-7 degree. */
   readonly east: number;
+  /** The change of height per second, in centimetres. Only movements on a level have it. */
+  readonly rise?: number;
 }
 
 /** Who stood at a place at `atMs` and went on from there; `atMs` is of whatever clock both sides mean. */
@@ -47,13 +50,25 @@ export function lonAt(track: Track, nowMs: number): number {
   return normalLon(track.lon + Math.floor((track.east * (nowMs - track.atMs)) / 1_000));
 }
 
+/** Height at that time. */
+export function upAt({ up = 0, rise = 0, atMs }: Track, nowMs: number): number {
+  return up + Math.floor((rise * (nowMs - atMs)) / 1_000);
+}
+
+/** Predicts a track as if there were no walls. */
+export function placeOnTrack(track: Track, nowMs: number): LatLon {
+  const [lat, lon] = [latAt(track, nowMs), lonAt(track, nowMs)];
+  return hasHeight(track) ? { lat, lon, up: upAt(track, nowMs) } : { lat, lon };
+}
+
 /** The velocity that leads from one place to the other in that time, as far as it can be said. */
 export function velocityBetween(from: LatLon, to: LatLon, milliseconds: number): Velocity {
   if (milliseconds <= 0) return { north: 0, east: 0 };
-  return {
-    north: part(to.lat - from.lat, milliseconds),
-    east: part(normalLon(to.lon - from.lon), milliseconds),
-  };
+  const north = part(to.lat - from.lat, milliseconds);
+  const east = part(normalLon(to.lon - from.lon), milliseconds);
+  return hasHeight(from) && hasHeight(to)
+    ? { north, east, rise: part(to.up - from.up, milliseconds) }
+    : { north, east };
 }
 
 /** The velocity, or none when it is above `PREDICTED_METRES_PER_SECOND_MAX` on the ground there. */

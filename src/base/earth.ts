@@ -10,6 +10,8 @@
 export interface LatLon {
   readonly lat: number;
   readonly lon: number;
+  /** In centimetres. It counts only on a level: see `height.ts`. */
+  readonly up?: number;
 }
 
 export const LAT_MAX = 900_000_000;

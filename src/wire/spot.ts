@@ -25,8 +25,6 @@ export interface Way extends Velocity {
  * 1e-7 degree.
  */
 export interface Spot extends Place {
-  /** The height in centimetres. The default is 0. */
-  readonly up?: number;
   /** The movement that starts at this position. `walk` sets it. */
   readonly way?: Way | null;
 }

@@ -44,5 +44,14 @@ const shops = world({ shop });
 
 test('a client may leave out what has a default, and names a place instead of a parcel', () => {
   type Args = ArgsOf<OfferOf<typeof shops>['shop']['commands']['buy']>;
-  holds<Same<Args, { where: { readonly lat: number; readonly lon: number }; count?: number; note?: string | null }>>();
+  holds<
+    Same<
+      Args,
+      {
+        where: { readonly lat: number; readonly lon: number; readonly up?: number };
+        count?: number;
+        note?: string | null;
+      }
+    >
+  >();
 });

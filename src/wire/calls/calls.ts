@@ -27,6 +27,11 @@ export interface Place {
   readonly lat: number;
   /** The longitude, from -1,800,000,000 (west) to 1,800,000,000 (east). */
   readonly lon: number;
+  /**
+   * The height in centimetres. The default is 0. Distances count it only on a level, where each place needs it:
+   * `map.pointOf` and `map.placeOf` convert it.
+   */
+  readonly up?: number;
 }
 
 // Accounts, as players ask them of gateways.

@@ -1,6 +1,7 @@
 // Describes what clients and gateways say in a world with maps.
 //
 // The gateway answers these calls by itself, like those of `position-calls.ts`. A world without maps refuses them.
+import type { Body, Movement } from '../../base/levels/level.ts';
 import { type Shape, shape } from '../calls/call-shape.ts';
 import type { Place } from '../calls/calls.ts';
 import { enter, type Entered } from './position-calls.ts';
@@ -79,6 +80,10 @@ export interface MapNews {
   readonly hasDashes?: boolean;
   /** A rule has shoved the player to `place`. The client shows that over this time. */
   readonly glideMs?: number | undefined;
+  /** The map is a level, and this is the players' body. `origin` is where `x` and `z` are 0, and there are no tiles. */
+  readonly body?: Body | undefined;
+  /** It's absent for a player who may only walk. */
+  readonly movement?: Movement | undefined;
   /** Where the player stands now. It's `null` if the player goes on from where they are. */
   readonly place: Place | null;
 }

@@ -3,6 +3,7 @@
 // The feature `$plots` keeps the maps, instances, doors and stays. Steps stay outside the log: the primary checks them
 // against this view, and saves where players are from time to time.
 import type { LatLon } from '../../base/earth.ts';
+import type { Movement } from '../../base/levels/level.ts';
 import type { TileGrid } from '../../base/tile-grid.ts';
 import type { LayerChunk, LayerDescription } from '../../base/tile-layers.ts';
 import type { ClosedTiles, TileMap } from '../../base/tile-map.ts';
@@ -10,6 +11,7 @@ import { type Shape, shape } from '../../wire/calls/call-shape.ts';
 import { integer, list, nothing, object } from '../../wire/schema.ts';
 import type { DoorColumn } from '../../wire/space/map-calls.ts';
 import type { Bounds } from '../../wire/space/chunks.ts';
+import type { OpenLevel } from './open-level.ts';
 
 export const PLOTS = '$plots';
 /** All plots lie in the region that holds this place. */
@@ -33,6 +35,8 @@ export interface OpenMap {
   readonly doors: ReadonlySet<number>;
   /** A map without layers lacks it. `tiles` follows the layers by itself. */
   readonly layers?: MapLayers | undefined;
+  /** A map of tiles lacks it. */
+  readonly level?: OpenLevel | undefined;
 }
 
 /** Shows the layers of one map as players may see them. Read it between entries. */
@@ -82,6 +86,8 @@ export interface Stay {
   readonly baseSpeed?: number | undefined;
   /** The last move was a shove, which the client shows over this time. */
   readonly glideMs?: number | undefined;
+  /** It's absent for a player who may only walk. */
+  readonly movement?: Movement | undefined;
 }
 
 /** The current state of the region's log. Ask for it anew after a restore or a change of rules. */

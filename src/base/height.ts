@@ -1,0 +1,44 @@
+// Says when the height of a place counts, and measures distances with it.
+//
+// A level lies 200 km above its plot, higher than any place on the Earth or on tiles. So a place itself says whether it
+// has a height, and a place that has lost its `up` is near nothing on a level.
+// Invariant: places without a height give the same results, with the same fields, as if levels didn't exist.
+import { distanceMm, type LatLon } from './earth.ts';
+
+/** On the Earth and on tiles, `up` reaches this far either way, and counts for no distance. */
+export const FLAT_UP_MAX = 10_000_000;
+/** The `up` at which a level has `y` 0. */
+export const LEVEL_UP = 20_000_000;
+/** On a level, `up` stays within this many centimetres of `LEVEL_UP`. */
+export const LEVEL_UP_SPAN = 1_000_000;
+
+/** A place on a level. */
+export interface HighPlace extends LatLon {
+  readonly up: number;
+}
+
+export function hasHeight<Place extends LatLon>(place: Place): place is Place & HighPlace {
+  return place.up !== undefined && place.up > FLAT_UP_MAX;
+}
+
+/** Copies the coordinates of anything with a place. It keeps `up` only on a level. */
+export function placeFrom(place: LatLon): LatLon {
+  const { lat, lon } = place;
+  return hasHeight(place) ? { lat, lon, up: place.up } : { lat, lon };
+}
+
+export function isSamePlace(one: LatLon, other: LatLon): boolean {
+  return one.lat === other.lat && one.lon === other.lon && climbMm(one, other) === 0;
+}
+
+/** Returns how much higher `to` lies. It's 0 unless one of the places is on a level. */
+export function climbMm(from: LatLon, to: LatLon): number {
+  return hasHeight(from) || hasHeight(to) ? 10 * ((to.up ?? 0) - (from.up ?? 0)) : 0;
+}
+
+/** As `distanceMm`, but it counts the height on a level. */
+export function straightMm(from: LatLon, to: LatLon): number {
+  const flat = distanceMm(from, to);
+  const climb = climbMm(from, to);
+  return climb === 0 ? flat : Math.round(Math.sqrt(flat * flat + climb * climb));
+}
