@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { InvalidInputError } from '../../../src/base/errors.ts';
 import { LEVEL_CM_MAX, type Mesh } from '../../../src/base/levels/level.ts';
 import { packLevel, unpackLevel } from '../../../src/base/levels/packed-level.ts';
