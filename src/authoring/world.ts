@@ -2,7 +2,7 @@
 import { InvalidInputError } from '../base/errors.ts';
 import { standIn } from '../base/sealing/stand-in.ts';
 import type { Catalogued, PropsOf } from '../wire/economy/goods.ts';
-import type { Listing, Offering } from '../wire/calls/offer.ts';
+import type { Listing, MapKindsOf, Mapped, Offering } from '../wire/calls/offer.ts';
 import type { Feature } from '../world/core/feature.ts';
 import type { WorldMaps } from '../world/maps/plots.ts';
 import { bareSetup, type ListedFeature } from '../world/core/world-setup.ts';
@@ -66,6 +66,9 @@ import type { FeatureState } from './core/feature-state.ts';
 type Features = Readonly<Record<string, SomeFeature>>;
 /** The properties of items, if one of the features has a part from `holdings.with()`. */
 type PropsIn<F extends Features> = { [Name in keyof F]: PropsOf<F[Name]['parts'][keyof F[Name]['parts']]> }[keyof F];
+type MapKindsIn<F extends Features> = {
+  [Name in keyof F]: MapKindsOf<F[Name]['parts'][keyof F[Name]['parts']]>;
+}[keyof F];
 
 /**
  * The list of features that `world()` returns. Clients and tests take the types of their calls from it. `Stock` holds
@@ -76,6 +79,7 @@ export interface World<F extends Features, Stock extends string = string>
     ReadonlyArray<Feature>,
     Offering<{ readonly [Name in keyof F]: OfferedBy<F[Name]> }>,
     Listing<Stock>,
+    Mapped<MapKindsIn<F>>,
     Catalogued<PropsIn<F>> {}
 
 /**

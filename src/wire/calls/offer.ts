@@ -55,3 +55,11 @@ export interface Listing<Name extends string> {
 }
 /** The names of the stock features that a world lists. It's `string` for a world without options, which has them all. */
 export type StockOf<World> = World extends Listing<infer Name> ? Name : string;
+
+declare const MAPS: unique symbol;
+/** Attaches the kinds of its maps, `tiles` or `level`, to `tilemaps()` and to a world. It adds nothing at run time. */
+export interface Mapped<Kind> {
+  readonly [MAPS]?: readonly Kind[];
+}
+/** The kinds of maps that a part or a world has. It's `never` without maps. */
+export type MapKindsOf<World> = World extends Mapped<infer Kind> ? (unknown extends Kind ? never : Kind) : never;
