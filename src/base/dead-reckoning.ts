@@ -7,7 +7,7 @@
 // way is no line of longitude and the prediction soon breaks: that costs messages, never truth.
 // Source: IEEE 1278.1 (DIS), dead reckoning model "constant velocity, world coordinates".
 import { cosine, LAT_MAX, type LatLon, MM_PER_UNIT, normalLon } from './earth.ts';
-import { hasHeight } from './height.ts';
+import { clampedUp, hasHeight } from './height.ts';
 
 /** More lateness than this is not believed: a stamp is the sender's own word. */
 export const LATE_MS_MAX = 500;
@@ -50,15 +50,20 @@ export function lonAt(track: Track, nowMs: number): number {
   return normalLon(track.lon + Math.floor((track.east * (nowMs - track.atMs)) / 1_000));
 }
 
-/** Height at that time. */
+/** Height at that time, for a track on a level. A long fall ends at the level's lowest `up`. */
 export function upAt({ up = 0, rise = 0, atMs }: Track, nowMs: number): number {
-  return up + Math.floor((rise * (nowMs - atMs)) / 1_000);
+  return clampedUp(up + Math.floor((rise * (nowMs - atMs)) / 1_000));
 }
 
 /** Predicts a track as if there were no walls. */
 export function placeOnTrack(track: Track, nowMs: number): LatLon {
-  const [lat, lon] = [latAt(track, nowMs), lonAt(track, nowMs)];
+  const lat = latAt(track, nowMs);
+  const lon = lonAt(track, nowMs);
   return hasHeight(track) ? { lat, lon, up: upAt(track, nowMs) } : { lat, lon };
+}
+
+export function isMoving({ north, east, rise = 0 }: Velocity): boolean {
+  return north !== 0 || east !== 0 || rise !== 0;
 }
 
 /** The velocity that leads from one place to the other in that time, as far as it can be said. */

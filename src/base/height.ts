@@ -21,6 +21,16 @@ export function hasHeight<Place extends LatLon>(place: Place): place is Place & 
   return place.up !== undefined && place.up > FLAT_UP_MAX;
 }
 
+/** Whether a place on a level can have this `up`. */
+export function isLevelUp(up: number): boolean {
+  return Math.abs(up - LEVEL_UP) <= LEVEL_UP_SPAN;
+}
+
+/** Returns the nearest `up` that a place on a level can have. */
+export function clampedUp(up: number): number {
+  return Math.max(LEVEL_UP - LEVEL_UP_SPAN, Math.min(LEVEL_UP + LEVEL_UP_SPAN, up));
+}
+
 /** Copies the coordinates of anything with a place. It keeps `up` only on a level. */
 export function placeFrom(place: LatLon): LatLon {
   const { lat, lon } = place;

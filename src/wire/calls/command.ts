@@ -8,6 +8,7 @@ import { noteLimit } from '../../base/reached-limits.ts';
 import { readCallName } from './call-names.ts';
 import type { Shape } from './call-shape.ts';
 import type { Place } from './calls.ts';
+import { readPlace, writePlace } from '../heights.ts';
 import { decodeWith, encodeWith, type Schema } from '../schema.ts';
 import { type OtherPlayers, otherPlayers, seenPast } from '../space/turns.ts';
 
@@ -126,7 +127,7 @@ export function encodeCommand(command: CommandEnvelope): Uint8Array {
     .text(command.call)
     .bytes(command.args);
   if (others !== undefined) writer.u8(at === undefined ? 0 : 1);
-  if (at !== undefined) writer.i32(at.lat).i32(at.lon);
+  if (at !== undefined) writePlace(writer, at);
   if (others !== undefined) otherPlayers.encode(writer, others);
   if (others?.past !== undefined) seenPast.encode(writer, others.past);
   return writer.finish();
@@ -147,7 +148,7 @@ export function decodeCommand(bytes: Uint8Array): CommandEnvelope {
   };
   const isLooking = bytes[0] === LOOKING_VERSION || bytes[0] === REWOUND_VERSION;
   const isPlaced = isLooking ? reader.u8() === 1 : bytes[0] === PLACED_VERSION;
-  const placed = isPlaced ? { ...command, at: { lat: reader.i32(), lon: reader.i32() } } : command;
+  const placed = isPlaced ? { ...command, at: readPlace(reader) } : command;
   let others = isLooking ? otherPlayers.decode(reader) : undefined;
   if (others !== undefined && bytes[0] === REWOUND_VERSION) others = { ...others, past: seenPast.decode(reader) };
   reader.end();
@@ -195,7 +196,8 @@ export interface QueryEnvelope {
 export function encodeQuery({ player, call, args, at }: QueryEnvelope): Uint8Array {
   const writer = new ByteWriter(32 + args.length).varint(player).text(call).bytes(args);
   if (at !== undefined) writer.raw(PLACED_QUERY).u8(at === null ? 0 : 1);
-  return (at ? writer.i32(at.lat).i32(at.lon) : writer).finish();
+  if (at) writePlace(writer, at);
+  return writer.finish();
 }
 
 export function decodeQuery(bytes: Uint8Array): QueryEnvelope {
@@ -206,7 +208,7 @@ export function decodeQuery(bytes: Uint8Array): QueryEnvelope {
     args: reader.view(COMMAND_BYTES_MAX),
   };
   if (reader.remaining === 0) return query;
-  const at = reader.skipIfNext(PLACED_QUERY) && reader.u8() === 1 ? { lat: reader.i32(), lon: reader.i32() } : null;
+  const at = reader.skipIfNext(PLACED_QUERY) && reader.u8() === 1 ? readPlace(reader) : null;
   reader.end();
   return { ...query, at };
 }

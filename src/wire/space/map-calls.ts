@@ -9,16 +9,23 @@ import { boolean, integer, nullable, object, text } from '../schema.ts';
 
 /** A world with layers or blank maps refuses `position.appear` for this reason, unless the call has `layers: true`. */
 export const NEEDS_LAYERS = 'needs-layers';
+/** A world with a level refuses `position.appear` for this reason, unless the call has `levels: true`. */
+export const NEEDS_LEVELS = 'needs-levels';
 
 /**
  * `position.appear` puts the player where the world has them. `MAP_PUSH` arrives before the answer. From then on,
  * this connection's corrections may have the reasons `moved` (byte 4) and `blocked` (byte 5).
  */
 export const appear: Shape<
-  { readonly layers: boolean | null } | null,
+  { readonly layers: boolean | null; readonly levels: boolean | null } | null,
   Entered,
-  'no-maps' | 'region-full' | typeof NEEDS_LAYERS
-> = shape(nullable(object({ layers: nullable(boolean()) })), enter.value, ['no-maps', 'region-full', NEEDS_LAYERS]);
+  'no-maps' | 'region-full' | typeof NEEDS_LAYERS | typeof NEEDS_LEVELS
+> = shape(nullable(object({ layers: nullable(boolean()), levels: nullable(boolean()) })), enter.value, [
+  'no-maps',
+  'region-full',
+  NEEDS_LAYERS,
+  NEEDS_LEVELS,
+]);
 
 /** A thing of the table `of` closes its tile while its `column` is true. */
 export interface DoorColumn {

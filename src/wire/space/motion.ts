@@ -5,9 +5,10 @@
 // docs/reference/motion.md gives every byte for other languages.
 // Invariant: a frame has a length that its kind allows, else it is refused whole.
 import { ByteReader, ByteWriter, dataViewOf } from '../../base/bytes.ts';
-import { latAt, lonAt, type Track, type Velocity } from '../../base/dead-reckoning.ts';
+import { latAt, lonAt, type Track, upAt, type Velocity } from '../../base/dead-reckoning.ts';
 import { LAT_MAX, LON_HALF_TURN } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
+import { clampedUp, FLAT_UP_MAX, hasHeight } from '../../base/height.ts';
 import type { Place } from '../calls/calls.ts';
 
 /** Player ids travel in 32 bits: a region takes no player beyond this one. */
@@ -37,6 +38,12 @@ export const VANISHED: Place & Velocity = { lat: -LAT_MAX, lon: 0, north: -0x800
 const CORRECTION = 3;
 const UPDATE = 4;
 const TICK = 5;
+// Players on a level get these kinds instead. Each place ends with `up`, and with `rise` if it has a velocity.
+const LEVEL_UPDATE = 7;
+const LEVEL_TICK = 8;
+const LEVEL_CORRECTION = 9;
+const LEVEL_AVATAR_BYTES = 22;
+const LEVEL_CORRECTION_BYTES = 18;
 const TICK_HEAD_BYTES = 5;
 const CORRECTION_BYTES = 14;
 const REASONS = ['too-fast', 'outside-region', 'not-in-the-world', 'moved', 'blocked'] as const;
@@ -71,72 +78,95 @@ export type ServerMotion =
 
 /** Client to server. A client writes no other bytes, so its bundle does without `ByteWriter`. */
 export function encodeUpdate(update: MotionUpdate): Uint8Array<ArrayBuffer> {
-  const view = new DataView(new ArrayBuffer(21));
-  view.setUint8(0, UPDATE);
+  const isOnLevel = hasHeight(update);
+  const view = new DataView(new ArrayBuffer(isOnLevel ? 27 : 21));
+  view.setUint8(0, isOnLevel ? LEVEL_UPDATE : UPDATE);
   view.setUint32(1, update.sequence, true);
   view.setUint32(5, update.timeMs, true);
   view.setInt32(9, update.lat, true);
   view.setInt32(13, update.lon, true);
   view.setInt16(17, update.north, true);
   view.setInt16(19, update.east, true);
+  if (isOnLevel) {
+    view.setInt32(21, update.up, true);
+    view.setInt16(25, update.rise ?? 0, true);
+  }
   return new Uint8Array(view.buffer);
 }
 
-/** Throws `InvalidInputError` for every other kind or length and for places that are not on Earth. */
+/**
+ * Throws `InvalidInputError` for every other kind or length and for places that are not on Earth. It clamps a height
+ * that no level has, so a player who falls for ever is corrected and keeps their link.
+ */
 export function decodeUpdate(bytes: Uint8Array): MotionUpdate {
   const reader = new ByteReader(bytes);
-  if (reader.u8() !== UPDATE) throw new InvalidInputError('a motion frame that is no update');
+  const kind = reader.u8();
+  if (kind !== UPDATE && kind !== LEVEL_UPDATE) throw new InvalidInputError('a motion frame that is no update');
   const [sequence, timeMs] = [reader.u32(), reader.u32()];
   const [lat, lon] = [checkedLat(reader.i32()), checkedLon(reader.i32())];
   const update = { sequence, timeMs, lat, lon, north: readI16(reader), east: readI16(reader) };
+  const whole = kind === UPDATE ? update : { ...update, up: clampedUp(reader.i32()), rise: readI16(reader) };
   reader.end();
-  return update;
+  return whole;
 }
 
 /** Server to client. */
 export function encodeCorrection(correction: Correction): Uint8Array {
-  const writer = new ByteWriter(CORRECTION_BYTES);
-  return writer
-    .u8(CORRECTION)
+  const isOnLevel = hasHeight(correction);
+  const writer = new ByteWriter(LEVEL_CORRECTION_BYTES)
+    .u8(isOnLevel ? LEVEL_CORRECTION : CORRECTION)
     .u32(correction.sequence)
     .i32(correction.lat)
     .i32(correction.lon)
-    .u8(REASONS.indexOf(correction.reason) + 1)
-    .finish();
+    .u8(REASONS.indexOf(correction.reason) + 1);
+  return (isOnLevel ? writer.i32(correction.up) : writer).finish();
 }
 
 /**
  * Starts a tick frame, which the avatars follow. `timeMs` is of the region's clock: it travels modulo
  * 2^32, and all places of the frame are as of then.
  */
-export function writeTickHead(writer: ByteWriter, timeMs: number): void {
-  writer.u8(TICK).u32(timeMs);
+export function writeTickHead(writer: ByteWriter, timeMs: number, isOnLevel: boolean = false): void {
+  writer.u8(isOnLevel ? LEVEL_TICK : TICK).u32(timeMs);
 }
 
-/** Appends `AVATAR_BYTES`: where the player is at the frame's time by their track, and how they go on. */
-export function writeAvatar(writer: ByteWriter, avatar: Track & { readonly player: number }, timeMs: number): void {
+/** Appends where the player is at the frame's time by their track, and how they go on. `isOnLevel` is the head's. */
+export function writeAvatar(
+  writer: ByteWriter,
+  avatar: Track & { readonly player: number },
+  timeMs: number,
+  isOnLevel: boolean = false,
+): void {
   writer.u32(avatar.player).i32(latAt(avatar, timeMs)).i32(lonAt(avatar, timeMs));
   writer.u16(avatar.north).u16(avatar.east);
+  if (isOnLevel) writer.i32(hasHeight(avatar) ? upAt(avatar, timeMs) : 0).u16(avatar.rise ?? 0);
 }
 
 /** What a server sends; throws `InvalidInputError` for anything else. */
 export function decodeServerMotion(bytes: Uint8Array): ServerMotion {
   const { 0: kind, length } = bytes;
-  if (kind === TICK && length % AVATAR_BYTES === TICK_HEAD_BYTES) return readTick(dataViewOf(bytes), length);
-  if (kind === CORRECTION && length === CORRECTION_BYTES) return readCorrection(dataViewOf(bytes));
+  const step = kind === TICK ? AVATAR_BYTES : LEVEL_AVATAR_BYTES;
+  if ((kind === TICK || kind === LEVEL_TICK) && length % step === TICK_HEAD_BYTES)
+    return readTick(dataViewOf(bytes), length, step);
+  if (
+    kind === CORRECTION ? length === CORRECTION_BYTES : kind === LEVEL_CORRECTION && length === LEVEL_CORRECTION_BYTES
+  )
+    return readCorrection(dataViewOf(bytes));
   throw new InvalidInputError(`motion frame ${kind} of ${length} bytes`);
 }
 
-function readTick(view: DataView, length: number): ServerMotion {
+function readTick(view: DataView, length: number, step: number): ServerMotion {
   const avatars: Avatar[] = [];
-  for (let at = TICK_HEAD_BYTES; at < length; at += AVATAR_BYTES) {
-    avatars.push({
+  for (let at = TICK_HEAD_BYTES; at < length; at += step) {
+    const avatar = {
       player: view.getUint32(at, true),
       lat: checkedLat(view.getInt32(at + 4, true)),
       lon: checkedLon(view.getInt32(at + 8, true)),
       north: view.getInt16(at + 12, true),
       east: view.getInt16(at + 14, true),
-    });
+    };
+    const up = step === AVATAR_BYTES ? 0 : view.getInt32(at + 16, true);
+    avatars.push(up > FLAT_UP_MAX ? { ...avatar, up, rise: view.getInt16(at + 20, true) } : avatar);
   }
   return { kind: 'tick', timeMs: view.getUint32(1, true), avatars };
 }
@@ -146,7 +176,9 @@ function readCorrection(view: DataView): ServerMotion {
   const lon = checkedLon(view.getInt32(9, true));
   const reason = REASONS[view.getUint8(13) - 1];
   if (reason === undefined) throw new InvalidInputError('a correction without a known reason');
-  return { kind: 'correction', correction: { sequence: view.getUint32(1, true), lat, lon, reason } };
+  const flat = { sequence: view.getUint32(1, true), lat, lon, reason };
+  const correction = view.byteLength === CORRECTION_BYTES ? flat : { ...flat, up: view.getInt32(14, true) };
+  return { kind: 'correction', correction };
 }
 
 function checkedLat(lat: number): number {

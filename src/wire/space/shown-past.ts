@@ -3,10 +3,11 @@
 // News about a turn comes late, so the prediction jumps. The figure keeps that jump as an error, which fades.
 // The client draws by this. In a world with `rewinds`, the primary runs it on the news that it has sent.
 // Invariant: the result depends on when news was sent, and not on when it arrived or when a game drew its frames.
-import { distanceMm, LAT_MAX, normalLon } from '../../base/earth.ts';
+import { LAT_MAX, normalLon } from '../../base/earth.ts';
 import type { Track } from '../../base/dead-reckoning.ts';
+import { clampedUp, climbMm, hasHeight, straightMm } from '../../base/height.ts';
 import type { Place } from '../calls/calls.ts';
-import { groundSpeed, placeAt, type Spot } from '../spot.ts';
+import { placeAt, type Spot, waySpeed, withRise } from '../spot.ts';
 
 /** A figure keeps its former way for this long after a change was sent. So that much jitter alters no screen. */
 export const HOLD_MS = 30;
@@ -64,21 +65,23 @@ export class ShownPast<Id> {
     const { atMs: viewMs, metresPerSecond, predict = placeAt } = view;
     const [first, ...later] = this.#changesOf(id) ?? [];
     if (first === undefined) return undefined;
-    let [shown, north, east] = [first.spot, 0, 0];
+    let [shown, north, east, above] = [first.spot, 0, 0, 0];
     for (const { spot, at } of later) {
       const sentMs = sentAtMs(at);
       if (sentMs > viewMs) break;
       const atMs = Math.min(viewMs, sentMs + HOLD_MS);
       const [before, after] = [predict(shown, atMs), predict(spot, atMs)];
-      const mm = distanceMm(before, after);
+      const mm = straightMm(before, after);
       const isJump = mm > metresPerSecond * 1_000 && mm > Math.max(speedOf(shown), speedOf(spot)) * 1_000;
       const left = leftAfter(viewMs - atMs);
       north = isJump ? 0 : north + (before.lat - after.lat) * left;
       east = isJump ? 0 : east + normalLon(before.lon - after.lon) * left;
+      above = isJump ? 0 : above + (climbMm(after, before) / 10) * left;
       shown = spot;
     }
-    const { lat, lon } = predict(shown, viewMs);
-    return { lat: clampedLat(lat + Math.round(north)), lon: normalLon(lon + Math.round(east)) };
+    const place = predict(shown, viewMs);
+    const flat = { lat: clampedLat(place.lat + Math.round(north)), lon: normalLon(place.lon + Math.round(east)) };
+    return hasHeight(place) ? { ...flat, up: clampedUp(place.up + Math.round(above)) } : flat;
   }
 
   #changesOf(id: Id): Change[] | undefined {
@@ -88,8 +91,10 @@ export class ShownPast<Id> {
 }
 
 /** Returns a player's track as a way without an end. */
-export function spotOf({ lat, lon, north, east, atMs }: Track): Spot {
-  return { lat, lon, way: { north, east, since: atMs, until: Infinity } };
+export function spotOf(track: Track): Spot {
+  const { lat, lon, north, east, atMs } = track;
+  const way = { north, east, since: atMs, until: Infinity };
+  return hasHeight(track) ? { lat, lon, up: track.up, way: withRise(way, track.rise) } : { lat, lon, way };
 }
 
 /** Returns the time that a client notes for a change. A very late one fades from its arrival, so that nothing leaps. */
@@ -105,7 +110,7 @@ function leftAfter(ms: number): number {
 }
 
 function speedOf({ way, lat }: Spot): number {
-  return way ? groundSpeed(way, lat) : 0;
+  return way ? waySpeed(way, lat) : 0;
 }
 
 function clampedLat(lat: number): number {

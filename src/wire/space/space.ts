@@ -7,6 +7,7 @@ import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { LAT_MAX, LON_HALF_TURN } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Place } from '../calls/calls.ts';
+import { readPlace as readAnyPlace, writePlace } from '../heights.ts';
 import {
   type CheckedCells,
   checkedCells,
@@ -414,15 +415,10 @@ function readStay(reader: ByteReader): StayMark {
   return { player: reader.varint(), epoch: reader.varint() };
 }
 
-function writePlace(writer: ByteWriter, place: Place): void {
-  writer.i32(place.lat).i32(place.lon);
-}
-
 function readPlace(reader: ByteReader): Place {
-  const lat = reader.i32();
-  const lon = reader.i32();
-  if (Math.abs(lat) > LAT_MAX || Math.abs(lon) > LON_HALF_TURN) {
+  const place = readAnyPlace(reader);
+  if (Math.abs(place.lat) > LAT_MAX || Math.abs(place.lon) > LON_HALF_TURN) {
     throw new InvalidInputError('no place on Earth');
   }
-  return { lat, lon };
+  return place;
 }

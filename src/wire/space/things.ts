@@ -1,7 +1,7 @@
 // Things that players see: rows with a place, as a region's primary sends them to gateways, and gateways to players.
 //
 // `world/space/things.ts` keeps those of a region, `world/space/scenes.ts` what each player was shown. A player gets them in
-// frames of their own (kind 6), and only after the call `position.scene`: docs/reference/motion.md has every byte.
+// frames of their own (kind 6, or 10 on a level), and only after the call `position.scene`: docs/reference/motion.md has every byte.
 // Invariant: a frame that was cut or has anything behind its end is refused whole.
 import { type ByteReader, ByteWriter, dataViewOf } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
@@ -124,6 +124,8 @@ function readAudience(reader: ByteReader): Audience | undefined {
 
 /** The first byte of the frames below. */
 export const THINGS = 6;
+/** Takes the place of `THINGS` if a thing's way rises or falls. Each place then has two more bytes. */
+export const RISING_THINGS = 10;
 const FORGET_ALL = 1;
 /** The next frame goes on with the same. */
 const MORE = 2;
@@ -138,6 +140,10 @@ const FRAME_BYTES = 8_192;
 const GONE_MAX = 2_000;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
+
+export function isThingsFrame({ 0: kind }: Uint8Array): boolean {
+  return kind === THINGS || kind === RISING_THINGS;
+}
 
 /** A thing under the number that a player knows it by. */
 export interface NumberedThing {
@@ -186,8 +192,9 @@ export function bytesOf(numbered: NumberedThing | undefined): number {
 
 function frameOf({ isAll, put, gone }: ThingsShown, isMore: boolean, nowMs: number): Uint8Array {
   const writer = new ByteWriter(64 + 64 * put.length);
+  const hasRise = put.some(({ thing }) => thing.place.way?.rise);
   writer
-    .u8(THINGS)
+    .u8(hasRise ? RISING_THINGS : THINGS)
     .u32(nowMs)
     .u8((isAll ? FORGET_ALL : 0) | (isMore ? MORE : 0))
     .u16(put.length);
@@ -195,7 +202,7 @@ function frameOf({ isAll, put, gone }: ThingsShown, isMore: boolean, nowMs: numb
     number,
     thing: { place },
   } of put)
-    writeSeen(writer.u32(number), place, nowMs);
+    writeSeen(writer.u32(number), place, nowMs, hasRise);
   const rows = put
     .filter(({ isMoved }) => isMoved !== true)
     .map(({ number, region, thing: { of, key, row } }) => {
@@ -251,16 +258,18 @@ interface Described {
  * anything that a gateway would not send.
  */
 export function decodeThings(bytes: Uint8Array, at: number | ((stampMs: number) => number)): ThingsFrame {
-  if (bytes[0] !== THINGS || bytes.length < HEAD_BYTES) throw new InvalidInputError('a frame that shows no things');
+  if (!isThingsFrame(bytes) || bytes.length < HEAD_BYTES) throw new InvalidInputError('a frame that shows no things');
   const view = dataViewOf(bytes);
   const timeMs = view.getUint32(1, true);
   const nowMs = typeof at === 'number' ? at : at(timeMs);
   const flags = view.getUint8(5);
-  const end = HEAD_BYTES + view.getUint16(6, true) * PLACE_BYTES;
+  const hasRise = bytes[0] === RISING_THINGS;
+  const placeBytes = hasRise ? PLACE_BYTES + 2 : PLACE_BYTES;
+  const end = HEAD_BYTES + view.getUint16(6, true) * placeBytes;
   if (end > bytes.length) throw new InvalidInputError('things without their places');
   const moved: PlacedThing[] = [];
-  for (let from = HEAD_BYTES; from < end; from += PLACE_BYTES)
-    moved.push({ thing: view.getUint32(from, true), place: readSeen(view, from + 4, nowMs) });
+  for (let from = HEAD_BYTES; from < end; from += placeBytes)
+    moved.push({ thing: view.getUint32(from, true), place: readSeen(view, from + 4, nowMs, hasRise) });
   const { rows, gone }: Described = end === bytes.length ? {} : describedIn(bytes.subarray(end));
   const things = (rows ?? []).map(({ thing, region = '', of, key, row }) => {
     // Gateways write the rows in the order of their places, so the search is short.
