@@ -4,6 +4,7 @@
 // `world/space/cells.ts`, whose exact numbers are the same on every copy.
 import { distanceMm, mayBeWithin } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
+import { straightMm } from '../../base/height.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { placeAt, type Spot } from '../../wire/spot.ts';
 import { Cells } from '../../world/space/cells.ts';
@@ -63,7 +64,7 @@ export function rowsNear(
     for (const row of table.by(NEAR, cell)) {
       const at = placeAt(row[column] as Spot, nowMs);
       if (!mayBeWithin(from, at, metres * 1_000)) continue;
-      const mm = distanceMm(from, at);
+      const mm = straightMm(from, at);
       if (mm <= metres * 1_000) found.set(row, mm);
     }
   }

@@ -1,8 +1,8 @@
 // What the rules of a region see and do in space: who is near, and how a thing walks.
 //
 // `entry.ts` puts these functions into the context of each rule. They know only what stands in the entry.
-import { distanceMm } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
+import { isSamePlace, placeFrom, straightMm } from '../../base/height.ts';
 import { playerId } from '../../base/id.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { placeAt, type Spot, spot } from '../../wire/spot.ts';
@@ -93,16 +93,15 @@ class NearestFirst {
   #all: readonly { readonly seen: NearPlayer; readonly mm: number }[] = [];
 
   within(of: readonly NearPlayer[], from: Place, mm: number): readonly Near[] {
-    if (of !== this.#of || from.lat !== this.#from.lat || from.lon !== this.#from.lon) {
+    if (of !== this.#of || !isSamePlace(from, this.#from)) {
       [this.#of, this.#from] = [of, from];
-      const all = of.map((seen) => ({ seen, mm: distanceMm(from, seen) }));
+      const all = of.map((seen) => ({ seen, mm: straightMm(from, seen) }));
       this.#all = all.sort((a, b) => a.mm - b.mm || a.seen.player - b.seen.player);
     }
     const near: Near[] = [];
     for (const each of this.#all) {
       if (each.mm > mm) break;
-      const { player, lat, lon } = each.seen;
-      near.push({ player, place: { lat, lon } });
+      near.push({ player: each.seen.player, place: placeFrom(each.seen) });
     }
     return near;
   }
@@ -189,12 +188,12 @@ export function placeIn(
   }
   const isAsked = (each: NearPlayer): boolean => each.player === player;
   const found = look?.located?.find(isAsked) ?? look?.near.find(isAsked);
-  return found && { lat: found.lat, lon: found.lon };
+  return found && placeFrom(found);
 }
 
 /** A player who stands nowhere is near nothing. */
 export function standsNear(at: Place | undefined, place: Spot, metres: number, nowMs: number): boolean {
-  return at !== undefined && distanceMm(at, placeAt(place, nowMs)) <= metres * 1_000;
+  return at !== undefined && straightMm(at, placeAt(place, nowMs)) <= metres * 1_000;
 }
 
 function sightOf(entry: () => Seen, moved: Moved): Omit<OwnSight, 'standsAt' | 'placeOf'> {

@@ -3,7 +3,7 @@
 // `player-session.ts` hands them over once the player is logged in.
 import { done, type Outcome, rejected } from '../../base/errors.ts';
 import type { PlayerId } from '../../base/id.ts';
-import { appear, NEEDS_LAYERS, tiles } from '../../wire/space/map-calls.ts';
+import { appear, NEEDS_LAYERS, NEEDS_LEVELS, tiles } from '../../wire/space/map-calls.ts';
 import { enter, leave, scene, time, whereabouts } from '../../wire/space/position-calls.ts';
 import type { Schema } from '../../wire/schema.ts';
 import type { MapViewer } from '../space/map-link.ts';
@@ -13,6 +13,11 @@ import type { GatewayParts } from './gateway-parts.ts';
 const OLD_CLIENT = rejected(
   NEEDS_LAYERS,
   "This world has layers or blank maps, which this client can't show. Update the game's BlueMarble client.",
+);
+
+const FLAT_CLIENT = rejected(
+  NEEDS_LEVELS,
+  "This world has a level, which this client can't show. Update the game's BlueMarble client, and enter without a place.",
 );
 
 const NO_POSE = rejected('bad-arguments', 'this world has no pose. Add pose({ … }) to a regional feature');
@@ -65,9 +70,12 @@ export function answerPositionCall(
       if (given === undefined) return;
       const barred = call.barred();
       if (barred !== undefined) return answer(barred);
-      if (given.value !== null && 'lat' in given.value)
+      if (given.value !== null && 'lat' in given.value) {
+        if (presences.needsLevels) return answer(FLAT_CLIENT);
         return presences.enter(player, { place: given.value, viewer, settle: answer });
+      }
       if (presences.mapsRegion === undefined) return answer(rejected('no-maps'));
+      if (presences.needsLevels && given.value?.levels !== true) return answer(FLAT_CLIENT);
       if (presences.needsLayers && given.value?.layers !== true) return answer(OLD_CLIENT);
       presences.appear(player, { viewer, settle: answer });
     }

@@ -8,7 +8,7 @@ import type { Place } from '../../wire/calls/calls.ts';
 import { type ConnectionNews, connectionNews, NO_REGION } from '../../wire/peers/connections.ts';
 import { encodePeerMessage } from '../../wire/peers/peer.ts';
 import { decodeWith, encodeWith } from '../../wire/schema.ts';
-import { NEAR_MAX, type NearPlayer } from '../../wire/space/turns.ts';
+import { NEAR_MAX, type NearPlayer, nearPlayerAt } from '../../wire/space/turns.ts';
 import { Quitters } from '../../world/space/quitters.ts';
 import type { Residents } from '../../world/space/residents/residents.ts';
 import { type BatchedSender, EVEN_IF_SILENT } from '../calls/batched-sender.ts';
@@ -107,7 +107,7 @@ export class Connections {
     if (place === undefined) return;
     const quitters = this.#quitters.get(region) ?? new Quitters((each) => this.#seenAt(region, each) !== undefined);
     this.#quitters.set(region, quitters);
-    quitters.add({ player, lat: place.lat, lon: place.lon }, this.#nowMs);
+    quitters.add(nearPlayerAt(player, place), this.#nowMs);
   }
 
   #seenAt(region: number, player: number): Place | undefined {

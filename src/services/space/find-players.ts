@@ -7,7 +7,7 @@ import { type PlayerId, playerId } from '../../base/id.ts';
 import { firstWithin } from '../../base/reached-limits.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import type { CommandEnvelope } from '../../wire/calls/command.ts';
-import { NEAR_MAX, type NearPlayer, type OtherPlayers, WIDE_NEAR_MAX } from '../../wire/space/turns.ts';
+import { NEAR_MAX, type NearPlayer, nearPlayerAt, type OtherPlayers, WIDE_NEAR_MAX } from '../../wire/space/turns.ts';
 import type { WantedPlayers } from '../../world/hooks/looking.ts';
 import { type PastScreen, seenPastOf } from './past-screen.ts';
 
@@ -74,7 +74,7 @@ export function findPlayers(
   for (const player of named) {
     const seen = space.seenAt(region, playerId(player));
     const at = seen === undefined || 'inMs' in seen ? space.quitAt?.(region, playerId(player)) : seen;
-    if (at !== undefined) located.push({ player, lat: at.lat, lon: at.lon });
+    if (at !== undefined) located.push(nearPlayerAt(player, at));
   }
   if (around !== undefined && metres > 0) {
     const near = playersNear(space, region, around, { metres, max, rule });

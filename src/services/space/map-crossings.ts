@@ -3,6 +3,7 @@
 // `map-space.ts` has one, which does nothing until the region has zones. A gateway may ask any log to let a player in.
 // That log fetches the player's stay, and either has the stay's plot or names the log that has it.
 // Invariant: a player enters only a log that has both their stay and its plot.
+import { placeFrom } from '../../base/height.ts';
 import { type NodeId, type PlayerId, playerId } from '../../base/id.ts';
 import { isInside, TILE_SHIFT_MIN, tileAt, type TileOwner, type TileOwners } from '../../base/zone-tiles.ts';
 import type { Place } from '../../wire/calls/calls.ts';
@@ -116,12 +117,11 @@ export class MapCrossings {
     if (waiting === undefined) return;
     this.#waiting.delete(player);
     const { gateway, entry } = waiting;
-    const { lat, lon } = terrain().stayOf(player).place;
+    const back = placeFrom(terrain().stayOf(player).place);
     const to = this.#logOf(player, zone);
-    if (to !== zone.number)
-      return toGateway(gateway, { kind: 'map-elsewhere', player, epoch: entry.epoch, to, back: { lat, lon } });
+    if (to !== zone.number) return toGateway(gateway, { kind: 'map-elsewhere', player, epoch: entry.epoch, to, back });
     // The gateway must ask this log for things, before the topology says so.
-    const owner = zone.owners.newestAround(tileAt({ lat, lon }, TILE_SHIFT_MIN));
+    const owner = zone.owners.newestAround(tileAt(back, TILE_SHIFT_MIN));
     if (owner !== undefined) toGateway(gateway, { kind: 'owners', from: to, serial: 0, owners: [owner] });
     this.#gone.delete(player);
     admit(gateway, entry);

@@ -2,7 +2,7 @@
 //
 // `find-players.ts` calls it on the primary. The caller only names a time, and the places come from the primary.
 // Invariant: whatever time a caller names, the screen is at most `REWIND_MS_MAX` old, and never in the future.
-import { distanceMm } from '../../base/earth.ts';
+import { isSamePlace, straightMm } from '../../base/height.ts';
 import { type PlayerId, playerId } from '../../base/id.ts';
 import { firstWithin } from '../../base/reached-limits.ts';
 import type { Place } from '../../wire/calls/calls.ts';
@@ -38,15 +38,16 @@ export function seenPastOf(
   const screen = screenAt(agoMs);
   if (screen === undefined || at === undefined) return { agoMs, players: [], things: [] };
   const present = new Map([...near, ...located].map((each) => [each.player, each]));
-  const players = [...present.values()].flatMap(({ player, lat, lon }) => {
+  const players = [...present.values()].flatMap((now) => {
+    const { player } = now;
     const shown = player === caller ? undefined : screen.placeOf(playerId(player));
-    return shown === undefined || (shown.lat === lat && shown.lon === lon) ? [] : { player, ...shown };
+    return shown === undefined || isSamePlace(shown, now) ? [] : { player, ...shown };
   });
   const feature = call.slice(0, call.indexOf('.') + 1);
   const nearestFirst = screen
     .thingsNear(at, metres)
-    .filter(({ of, place }) => of.startsWith(feature) && distanceMm(at, place) <= metres * 1_000)
-    .sort((a, b) => distanceMm(at, a.place) - distanceMm(at, b.place));
+    .filter(({ of, place }) => of.startsWith(feature) && straightMm(at, place) <= metres * 1_000)
+    .sort((a, b) => straightMm(at, a.place) - straightMm(at, b.place));
   let keysLength = 0;
   const fitting = nearestFirst.filter(({ key }) => (keysLength += key.length) <= KEYS_LENGTH_MAX).length;
   const things = firstWithin(nearestFirst, Math.min(PAST_THINGS_MAX, fitting), 'listed-rows', call);

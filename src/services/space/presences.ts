@@ -6,6 +6,7 @@
 // Invariant: whoever called `enter` is answered exactly once, unless their link ends first.
 import { nextTickMs } from '../../base/ticks.ts';
 import type { Decision } from '../../base/errors.ts';
+import { hasHeight, placeFrom } from '../../base/height.ts';
 import { type PlayerId, playerId } from '../../base/id.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { Place } from '../../wire/calls/calls.ts';
@@ -90,6 +91,8 @@ export class Presences {
   mapsRegion: RegionPlan | undefined;
   /** The world has layers or blank maps, so a client must say that it can show them. */
   needsLayers = false;
+  /** The world has a level, so a client must say that it knows heights. */
+  needsLevels = false;
   readonly tilePages: TilePages;
   readonly #options: PresencesOptions;
   readonly #territory: Territory<RegionPlan>;
@@ -277,10 +280,13 @@ export class Presences {
   moved(player: PlayerId, bytes: Uint8Array): void {
     const known = this.#players.get(player);
     if (known === undefined) return;
-    const { lat, lon, sequence } = decodeUpdate(bytes);
+    const update = decodeUpdate(bytes);
+    // A primary of the previous release can't read it. An honest client sends one if a publish has removed its level.
+    if (hasHeight(update) && !this.needsLevels) return;
+    const [place, { sequence }] = [placeFrom(update), update];
     known.sequence = sequence;
-    if (known.onMap === undefined) return this.#do(player, known.presence.moved({ lat, lon }, bytes, this.#nowMs));
-    known.onMap.presence.stepped({ lat, lon }, sequence, this.#nowMs);
+    if (known.onMap === undefined) return this.#do(player, known.presence.moved(place, bytes, this.#nowMs));
+    known.onMap.presence.stepped(place, sequence, this.#nowMs);
     const stay = known.presence.settledStay;
     if (stay !== undefined) this.#options.send(stay.region, { kind: 'move', player, epoch: stay.epoch, update: bytes });
   }

@@ -89,6 +89,8 @@ export interface SpacesOptions extends Pick<ConnectionsOptions, 'gateways' | 'se
   hasMaps?(): boolean;
   /** Returns true if the world's code has layers or blank maps. */
   needsLayers?(): boolean;
+  /** Returns true if the world's code has a level. */
+  needsLevels?(): boolean;
   /** Returns the log of a region that has a copy here. */
   mapLog?(region: number): MapLog | undefined;
   /** Returns whether the world's code has `.sight`. Call `codeChanged` when the answer may differ. */
@@ -154,7 +156,7 @@ export class Spaces {
       },
     });
     this.presences.mapsRegion = this.#mapsRegion;
-    this.presences.needsLayers = options.needsLayers?.() === true;
+    this.#updateNeeds();
     this.connections = new Connections(options, this);
     this.sights = new Sights({
       clock,
@@ -287,16 +289,15 @@ export class Spaces {
     this.presences.regionLost(region);
   }
 
-  /** Returns true if the world has gained or lost its maps, or gained layers. Then all players must enter again. */
+  /** Returns true if the world has gained or lost its maps, or gained layers or levels. Then all players must enter again. */
   codeChanged(): boolean {
     this.sights.keepsPast = this.#options.looksBack?.() === true;
     this.#hasSight = this.#options.hasSight?.() === true;
     this.poses.codeChanged();
     this.#territoryChanged([]);
     const region = this.#mapsRegion;
-    const neededLayers = this.presences.needsLayers;
-    this.presences.needsLayers = this.#options.needsLayers?.() === true;
-    if (region === this.presences.mapsRegion) return this.presences.needsLayers && !neededLayers;
+    const needsMore = this.#updateNeeds();
+    if (region === this.presences.mapsRegion) return needsMore;
     this.presences.mapsRegion = region;
     for (const space of this.#spaces.values()) {
       if (!space.isOpen) continue;
@@ -528,6 +529,15 @@ export class Spaces {
 
   #terrainOf(region: number): Terrain | undefined {
     return this.#spaces.get(region)?.hasMaps === true ? this.#options.mapLog?.(region)?.terrain() : undefined;
+  }
+
+  /** Returns true if clients must know more than before. */
+  #updateNeeds(): boolean {
+    const { presences } = this;
+    const { needsLayers, needsLevels } = presences;
+    presences.needsLayers = this.#options.needsLayers?.() === true;
+    presences.needsLevels = this.#options.needsLevels?.() === true;
+    return (presences.needsLayers && !needsLayers) || (presences.needsLevels && !needsLevels);
   }
 
   get #mapsRegion(): RegionPlan | undefined {

@@ -3,7 +3,8 @@
 // `region-copies.ts` has one for all its regions. Only a primary looks, and never before the last turns are applied: what the
 // next ones see follows from them. Players who come near a row are looked for once a second.
 // `close-meetings.ts` handles the short distances.
-import { distanceMm, LON_TURN, mayBeWithin } from '../../base/earth.ts';
+import { LON_TURN, mayBeWithin } from '../../base/earth.ts';
+import { straightMm } from '../../base/height.ts';
 import { nextTickMs } from '../../base/ticks.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { Place } from '../../wire/calls/calls.ts';
@@ -246,7 +247,7 @@ class Crowd {
   /** Whether anybody is within so many metres. */
   isNear(place: Place, metres: number): boolean {
     const mm = metres * 1_000;
-    const isHere = (person: Place): boolean => mayBeWithin(place, person, mm) && distanceMm(place, person) <= mm;
+    const isHere = (person: Place): boolean => mayBeWithin(place, person, mm) && straightMm(place, person) <= mm;
     return this.#grid.within(place, metres).some((cell) => this.#cells.get(cell)?.some(isHere) === true);
   }
 }

@@ -3,6 +3,7 @@
 // `services/space/recent-moves.ts` stamps and repeats the notice, and `world/space/taken-moves.ts` lets it count once.
 import { shape } from '../calls/call-shape.ts';
 import type { Place } from '../calls/calls.ts';
+import { withHeight } from '../heights.ts';
 import { parsedJson } from '../json-checks.ts';
 import { boolean, type Infer, integer, list, nothing, nullable, object, type Schema } from '../schema.ts';
 import { enter } from './position-calls.ts';
@@ -10,7 +11,7 @@ import { enter } from './position-calls.ts';
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 
 const coordinate = integer(-(2 ** 31), 2 ** 31);
-const target = object({ lat: coordinate, lon: coordinate });
+const target = withHeight(object({ lat: coordinate, lon: coordinate }));
 const sentFields = { player: count, place: target, timeMs: count, isOnMap: boolean() };
 
 /** One zone tells another this much of a move. */

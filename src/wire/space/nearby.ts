@@ -3,7 +3,9 @@
 // A rule's `tellNear` leaves its log as a `NEAR_PUSH`. The primary that knows the place finds the listeners, and sends
 // the region's gateways a `FOUND_PUSH`. No client gets either.
 import { LAT_MAX, LON_HALF_TURN } from '../../base/earth.ts';
+import { placeFrom } from '../../base/height.ts';
 import type { Place } from '../calls/calls.ts';
+import { withHeight } from '../heights.ts';
 import { type Infer, integer, list, nullable, object, text } from '../schema.ts';
 import { GROUP_BYTES_MAX, SHOWN_TO_MAX } from './audiences.ts';
 import { POSE_LENGTH_MAX } from './poses.ts';
@@ -39,7 +41,7 @@ export const nearPush = object({
   ...said,
   /** The middle of the circle is `place`, or else this player. With both, the player is on their way there, and gets the push too. */
   around: count,
-  place: nullable(object({ lat: integer(-LAT_MAX, LAT_MAX), lon: integer(-LON_HALF_TURN, LON_HALF_TURN) })),
+  place: nullable(withHeight(object({ lat: integer(-LAT_MAX, LAT_MAX), lon: integer(-LON_HALF_TURN, LON_HALF_TURN) }))),
   mm: integer(0, NEAR_METRES_MAX * 1_000),
 });
 export type NearPush = Infer<typeof nearPush>;
@@ -58,7 +60,7 @@ export interface NearWords {
 
 /** Returns the value of a `NEAR_PUSH`. */
 export function nearPushOf({ around, movedTo, metres, by, push, value }: NearWords): NearPush {
-  const destination = movedTo === undefined ? null : { lat: movedTo.lat, lon: movedTo.lon };
+  const destination = movedTo === undefined ? null : placeFrom(movedTo);
   const middle = typeof around === 'number' ? { around, place: destination } : { around: 0, place: around };
   const unknown = [...new Set(by)].map((player) => ({ player, shownTo: null }));
   return { push, value: JSON.stringify(value), by: unknown, ...middle, mm: Math.round(metres * 1_000) };

@@ -3,7 +3,10 @@
 // `services/space/turns.ts` collects them ten times a second, and `authoring/places/turns.ts` runs the rules. So every copy
 // and every replay sees the same players.
 import { LAT_MAX, LON_HALF_TURN } from '../../base/earth.ts';
+import { hasHeight, isSamePlace } from '../../base/height.ts';
 import { type Shape, shape } from '../calls/call-shape.ts';
+import type { Place } from '../calls/calls.ts';
+import { withHeight } from '../heights.ts';
 import { formOf, integer, layoutOf, list, nothing, object, type Schema, text } from '../schema.ts';
 
 /** Of each feature with such rules: a command that the region's primary makes. */
@@ -25,10 +28,13 @@ export const WIDE_NEAR_MAX = 256;
 export const LOCATED_MAX = 40;
 
 /** A player as a look shows them. */
-export interface NearPlayer {
+export interface NearPlayer extends Place {
   readonly player: number;
-  readonly lat: number;
-  readonly lon: number;
+}
+
+export function nearPlayerAt(player: number, place: Place): NearPlayer {
+  const { lat, lon } = place;
+  return hasHeight(place) ? { player, lat, lon, up: place.up } : { player, lat, lon };
 }
 
 /** The players whom the primary has found for a command. */
@@ -53,12 +59,7 @@ export interface SeenPast {
   /** It leaves out those who were where `near` or `located` has them. */
   readonly players: readonly NearPlayer[];
   /** It leaves out those whose place hasn't been written of late. `key` is JSON. */
-  readonly things: readonly {
-    readonly table: string;
-    readonly key: string;
-    readonly lat: number;
-    readonly lon: number;
-  }[];
+  readonly things: readonly (Place & { readonly table: string; readonly key: string })[];
 }
 
 /** A row, and who is near it. */
@@ -83,21 +84,19 @@ export interface Turns {
 
 const PEOPLE_MAX: number = TURNS_MAX * NEAR_MAX;
 const WIDE_PEOPLE_MAX: number = TURNS_MAX * (WIDE_NEAR_MAX + LOCATED_MAX);
-const personFurtherOn = object({
-  player: integer(1, Number.MAX_SAFE_INTEGER),
-  lat: integer(-2 * LAT_MAX, 2 * LAT_MAX),
-  lon: integer(-2 * LON_HALF_TURN, 2 * LON_HALF_TURN),
-});
+const personFurtherOn = withHeight(
+  object({
+    player: integer(1, Number.MAX_SAFE_INTEGER),
+    lat: integer(-2 * LAT_MAX, 2 * LAT_MAX),
+    lon: integer(-2 * LON_HALF_TURN, 2 * LON_HALF_TURN),
+  }),
+);
 /** Each is written by how far they are from the former one: those near a creature are near each other, which halves the log. */
 const peopleUpTo = (max: number): Schema<readonly NearPlayer[]> =>
   inSteps(
     list(personFurtherOn, max),
-    (person, former) => ({
-      player: person.player,
-      lat: person.lat - (former?.lat ?? 0),
-      lon: person.lon - (former?.lon ?? 0),
-    }),
-    (step, former) => ({ player: step.player, lat: step.lat + (former?.lat ?? 0), lon: step.lon + (former?.lon ?? 0) }),
+    (person, former) => shifted(person, -(former?.lat ?? 0), -(former?.lon ?? 0)),
+    (step, former) => shifted(step, former?.lat ?? 0, former?.lon ?? 0),
   );
 const placesAmong = (people: number, max: number): Schema<readonly number[]> =>
   inSteps(
@@ -141,15 +140,22 @@ export const seenPast: Schema<SeenPast> = object({
   agoMs: integer(0, REWIND_MS_MAX),
   players: peopleUpTo(WIDE_NEAR_MAX + LOCATED_MAX),
   things: list(
-    object({
-      table: text(1, 256),
-      key: rowOfRule.key,
-      lat: integer(-LAT_MAX, LAT_MAX),
-      lon: integer(-LON_HALF_TURN, LON_HALF_TURN),
-    }),
+    withHeight(
+      object({
+        table: text(1, 256),
+        key: rowOfRule.key,
+        lat: integer(-LAT_MAX, LAT_MAX),
+        lon: integer(-LON_HALF_TURN, LON_HALF_TURN),
+      }),
+    ),
     PAST_THINGS_MAX,
   ),
 });
+
+function shifted(person: NearPlayer, north: number, east: number): NearPlayer {
+  const flat = { player: person.player, lat: person.lat + north, lon: person.lon + east };
+  return hasHeight(person) ? { ...flat, up: person.up } : flat;
+}
 
 /** A list of which each item is written by what it adds to the former one. */
 function inSteps<Item>(
@@ -192,7 +198,7 @@ export function turnsOf(rows: readonly LookedRow[]): Turns {
   const placeAmongPeople = (person: NearPlayer): number => {
     const found = people.get(person.player) ?? seen.length;
     // A player who has passed a row has another place for that row's rule.
-    if (seen[found]?.lat === person.lat && seen[found].lon === person.lon) return found;
+    if (seen[found] !== undefined && isSamePlace(seen[found], person)) return found;
     people.set(person.player, seen.length);
     return seen.push(person) - 1;
   };

@@ -2,6 +2,7 @@
 //
 // `space.ts` carries them among its own. All may be lost, doubled and late: `world/space/residents/zone-edges.ts` repeats them.
 import { LAT_MAX, LON_HALF_TURN } from '../../base/earth.ts';
+import { withHeight } from '../heights.ts';
 import { type Infer, integer, list, nullable, object, type Schema } from '../schema.ts';
 import { LOG_NUMBER_MAX } from '../topology/topology-calls.ts';
 import type { HiddenPlayers, PlayerAudience } from '../space/audiences.ts';
@@ -15,7 +16,7 @@ export const OWNERS_MAX = 512;
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 const log = integer(1, LOG_NUMBER_MAX);
 const [lat, lon] = [integer(-LAT_MAX, LAT_MAX), integer(-LON_HALF_TURN, LON_HALF_TURN)];
-const place = object({ lat, lon });
+const place = withHeight(object({ lat, lon }));
 const speed = integer(-(2 ** 15), 2 ** 15);
 const stay = { player: count, epoch: count };
 

@@ -3,6 +3,7 @@
 // `entry-work.ts` has one, and rules reach it through their surroundings. `last-moves.ts` keeps the moves afterwards.
 // 1. A rule that is undone takes its moves back.
 // 2. A step that a rollback scope repeats reads the same moves as in its first run.
+import { placeFrom } from '../../base/height.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import type { CommandEnvelope } from '../../wire/calls/command.ts';
 import type { KeptMove, SentMove } from '../../wire/space/moves.ts';
@@ -56,9 +57,9 @@ export class EntryMoves {
   }
 
   /** A rule has moved the player. The times of one player's moves rise, whatever the clocks of two zones say. */
-  note(player: number, { lat, lon }: Place, isOnMap: boolean): void {
+  note(player: number, place: Place, isOnMap: boolean): void {
     const timeMs = Math.max(this.#now().step.timeMs, (this.of(player)?.move.timeMs ?? 0) + 1);
-    this.#put({ player, place: { lat, lon }, timeMs, isOnMap }, true);
+    this.#put({ player, place: placeFrom(place), timeMs, isOnMap }, true);
   }
 
   /** Another zone has sent this move ahead of the player's rows. */

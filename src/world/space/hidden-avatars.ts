@@ -4,6 +4,7 @@
 // Invariant: a viewer hears that a player has vanished only where the viewer could see that player before.
 import { ByteWriter } from '../../base/bytes.ts';
 import type { Track } from '../../base/dead-reckoning.ts';
+import { hasHeight } from '../../base/height.ts';
 import type { PlayerId } from '../../base/id.ts';
 import { isAmong, NO_GROUPS, type PlayerAudience } from '../../wire/space/audiences.ts';
 import { TICK_AVATARS_MAX, VANISHED, writeAvatar, writeTickHead } from '../../wire/space/motion.ts';
@@ -116,10 +117,11 @@ export function* framesOf(
   to: Omit<TickFrame, 'bytes'>,
   nowMs: number,
 ): Iterable<TickFrame> {
+  const isOnLevel = avatars.some(hasHeight);
   for (let at = 0; at < avatars.length; at += TICK_AVATARS_MAX) {
     const frame = new ByteWriter(256);
-    writeTickHead(frame, nowMs);
-    for (const avatar of avatars.slice(at, at + TICK_AVATARS_MAX)) writeAvatar(frame, avatar, nowMs);
+    writeTickHead(frame, nowMs, isOnLevel);
+    for (const avatar of avatars.slice(at, at + TICK_AVATARS_MAX)) writeAvatar(frame, avatar, nowMs, isOnLevel);
     yield { ...to, bytes: frame.finish() };
   }
 }

@@ -8,9 +8,10 @@
 // frame knows each place to `REGION_STRAY_MM` of the last update, while `news-allowance.ts` has room;
 // (3) a frame holds at most `TICK_AVATARS_MAX`, the nearest cells first; what found no room comes with the next ones.
 import { ByteWriter } from '../../base/bytes.ts';
-import { latAt, lonAt, PREDICTED_METRES_PER_SECOND_MAX, type Track } from '../../base/dead-reckoning.ts';
-import { distanceMm, mayBeWithin } from '../../base/earth.ts';
+import { isMoving, placeOnTrack, PREDICTED_METRES_PER_SECOND_MAX, type Track } from '../../base/dead-reckoning.ts';
+import { mayBeWithin } from '../../base/earth.ts';
 import { invariant } from '../../base/errors.ts';
+import { hasHeight, isSamePlace, straightMm } from '../../base/height.ts';
 import type { PlayerId } from '../../base/id.ts';
 import { firstWithin, noteLimit } from '../../base/reached-limits.ts';
 import type { Place } from '../../wire/calls/calls.ts';
@@ -24,7 +25,7 @@ import {
   writeTickHead,
 } from '../../wire/space/motion.ts';
 import type { View } from '../../wire/space/shown-past.ts';
-import type { NearPlayer } from '../../wire/space/turns.ts';
+import { type NearPlayer, nearPlayerAt } from '../../wire/space/turns.ts';
 import { Cells } from './cells.ts';
 import { framesOf, HiddenAvatars, type TickFrame } from './hidden-avatars.ts';
 import { NewsAllowance } from './news-allowance.ts';
@@ -54,6 +55,9 @@ interface Tracked extends Track {
   lon: number;
   north: number;
   east: number;
+  /** Both are 0 unless the player is on a level. */
+  up: number;
+  rise: number;
   atMs: number;
   /** When the last update of his came, told or not. */
   heardAtMs: number;
@@ -106,6 +110,7 @@ interface Packing {
   readonly serial: number;
   readonly frame: ByteWriter;
   readonly nowMs: number;
+  readonly isOnLevel: boolean;
   readonly withGhosts: boolean;
   /** Only a frame for another region holds hidden avatars, and lists them here. */
   readonly hidden?: Tracked[];
@@ -172,14 +177,12 @@ export class Interest {
       known.cell.people += isGhost ? -1 : 1;
     }
     if (known === undefined) {
-      const { lat, lon, north, east, atMs } = track;
       const cell = this.#cellFor(key);
       const indexInCell = cell.avatars.length;
-      const way = { lat, lon, north, east, atMs };
       const tracked = {
         player,
         isGhost,
-        ...way,
+        ...fieldsOf(track),
         heardAtMs: nowMs,
         cell,
         indexInCell,
@@ -255,8 +258,7 @@ export class Interest {
   redirect(player: PlayerId, track: Track): void {
     const known = this.#tracked.get(player);
     if (known === undefined) return;
-    const bothStand = known.north === 0 && known.east === 0 && track.north === 0 && track.east === 0;
-    if (bothStand && known.lat === track.lat && known.lon === track.lon) return;
+    if (!isMoving(known) && !isMoving(track) && isSamePlace(known, track)) return;
     this.#rebase(known, track);
     this.#changed(known);
   }
@@ -284,10 +286,11 @@ export class Interest {
   /** A tick frame for somebody who looks at a place and stands nowhere: of the nearest cells first. */
   lookAt(place: Place, nowMs: number): Uint8Array {
     const frame = new ByteWriter(1_024);
-    writeTickHead(frame, nowMs);
     const seen = this.#grid.around(this.#grid.at(place)).flatMap((key) => this.#cells.get(key)?.avatars ?? []);
+    const isOnLevel = seen.some(hasHeight);
+    writeTickHead(frame, nowMs, isOnLevel);
     for (const avatar of firstWithin(seen.filter(isPublic), TICK_AVATARS_MAX, 'listed-rows', 'the dashboard'))
-      writeAvatar(frame, avatar, nowMs);
+      writeAvatar(frame, avatar, nowMs, isOnLevel);
     return frame.finish();
   }
 
@@ -303,28 +306,27 @@ export class Interest {
           [avatar.seen, avatar.lookedAtMs] = [look.seenAt(avatar.player), nowMs];
         const { player, seen } = avatar;
         if (seen === undefined || !mayBeWithin(place, seen, withinMm)) continue;
-        const mm = distanceMm(place, seen);
+        const mm = straightMm(place, seen);
         if (mm > withinMm) continue;
-        insertByDistance(nearest, { player, lat: seen.lat, lon: seen.lon, mm });
+        insertByDistance(nearest, { player, seen, mm });
         if (nearest.length <= max) continue;
         nearest.pop();
         withinMm = nearest.at(-1)?.mm ?? withinMm;
       }
     }
-    return nearest.map(({ player, lat, lon }) => ({ player, lat, lon }));
+    return nearest.map(({ player, seen }) => nearPlayerAt(player, seen));
   }
 
   /** Returns all players within so many metres, as viewers see them. Newcomers and ghosts count too. */
   playersAround(middle: Place | PlayerId, metres: number, nowMs: number): readonly PlayerId[] {
-    const placeOf = (track: Track): Place => ({ lat: latAt(track, nowMs), lon: lonAt(track, nowMs) });
     const track = typeof middle === 'number' ? this.#tracked.get(middle) : { ...middle, north: 0, east: 0, atMs: 0 };
     if (track === undefined) return [];
-    const place = placeOf(track);
+    const place = placeOnTrack(track, nowMs);
     // A walker has the cell of their last update, which is a heartbeat old at most.
     const players: PlayerId[] = [];
     for (const key of this.#grid.within(place, metres + PREDICTED_METRES_PER_SECOND_MAX))
       for (const avatar of this.#cells.get(key)?.avatars ?? [])
-        if (distanceMm(place, placeOf(avatar)) <= metres * 1_000) players.push(avatar.player);
+        if (straightMm(place, placeOnTrack(avatar, nowMs)) <= metres * 1_000) players.push(avatar.player);
     return players;
   }
 
@@ -413,6 +415,7 @@ export class Interest {
         serial: ++this.#packings,
         frame,
         nowMs,
+        isOnLevel: false,
         withGhosts: false,
         hidden: [],
         room: GHOSTS_MAX,
@@ -438,10 +441,8 @@ export class Interest {
     }
     cell.allowance.reserve(this.#hidden === undefined ? inSight : inSight - this.#hiddenAround(cell, 0).length);
     for (const avatar of cell.avatars) {
-      const isWalking = avatar.north !== 0 || avatar.east !== 0;
-      if (!isWalking || nowMs - avatar.heardAtMs < SILENT_MS) continue;
-      const [lat, lon] = [latAt(avatar, nowMs), lonAt(avatar, nowMs)];
-      this.#rebase(avatar, { lat, lon, north: 0, east: 0, atMs: nowMs });
+      if (!isMoving(avatar) || nowMs - avatar.heardAtMs < SILENT_MS) continue;
+      this.#rebase(avatar, { ...placeOnTrack(avatar, nowMs), north: 0, east: 0, atMs: nowMs });
       this.#changed(avatar);
     }
   }
@@ -449,9 +450,19 @@ export class Interest {
   /** News first, then what only repeats: who turns shall not wait for those who stand. */
   #pack(cell: Cell, nowMs: number): TickFrame | undefined {
     const frame = this.#frame.reset();
-    writeTickHead(frame, nowMs);
+    // Nobody sees another map, so one avatar speaks for all.
+    const isOnLevel = cell.avatars[0] !== undefined && hasHeight(cell.avatars[0]);
+    writeTickHead(frame, nowMs, isOnLevel);
     const room = TICK_AVATARS_MAX;
-    const packing: Packing = { serial: ++this.#packings, frame, nowMs, withGhosts: true, room, last: undefined };
+    const packing: Packing = {
+      serial: ++this.#packings,
+      frame,
+      nowMs,
+      isOnLevel,
+      withGhosts: true,
+      room,
+      last: undefined,
+    };
     this.#packNews(cell, packing);
     let isWhole = false;
     for (let i = 0; i < cell.around.length && packing.room > 0; i++) {
@@ -492,9 +503,8 @@ export class Interest {
   }
 
   #rebase(avatar: Tracked, track: Track): void {
-    const { lat, lon, north, east, atMs } = track;
     this.#past?.changes(avatar, track, this.#round);
-    Object.assign(avatar, { lat, lon, north, east, atMs });
+    Object.assign(avatar, fieldsOf(track));
   }
 
   #changed(avatar: Tracked): void {
@@ -542,6 +552,12 @@ export class Interest {
     this.#cells.delete(cell.key);
     this.#phases[cell.phase]?.delete(cell);
   }
+}
+
+function fieldsOf(track: Track): Required<Track> {
+  const { lat, lon, north, east, atMs } = track;
+  const isOnLevel = hasHeight(track);
+  return { lat, lon, north, east, up: isOnLevel ? track.up : 0, rise: isOnLevel ? (track.rise ?? 0) : 0, atMs };
 }
 
 function reportedOf(cell: Cell, index: number): CellFeed {
@@ -595,7 +611,7 @@ function sweep(sweep: Sweep, { avatars }: Cell, packing: Packing, isDue: (avatar
       if (packing.hidden === undefined) continue;
       packing.hidden.push(avatar);
     } else avatar.shownIn = avatar.cell;
-    writeAvatar(packing.frame, avatar, packing.nowMs);
+    writeAvatar(packing.frame, avatar, packing.nowMs, packing.isOnLevel);
     avatar.packedIn = packing.serial;
     packing.room -= 1;
     packing.last = avatar.player;
@@ -616,13 +632,12 @@ function viewersOf(cell: Cell, but: PlayerId | undefined): readonly PlayerId[] {
 
 /** How far from what was told a player will be at that time if he goes on as he now says. */
 function strayMm(reported: Track, way: Track, atMs: number): number {
-  return distanceMm(
-    { lat: latAt(reported, atMs), lon: lonAt(reported, atMs) },
-    { lat: latAt(way, atMs), lon: lonAt(way, atMs) },
-  );
+  return straightMm(placeOnTrack(reported, atMs), placeOnTrack(way, atMs));
 }
 
-interface MeasuredPlayer extends NearPlayer {
+interface MeasuredPlayer {
+  readonly player: PlayerId;
+  readonly seen: Place;
   readonly mm: number;
 }
 

@@ -2,7 +2,8 @@
 //
 // `services/space/close-meetings.ts` has one for each player.
 // Invariant: a rule meets the same row and player again only after they have been apart, or `.opened` has reset the row.
-import { distanceMm, mayBeWithin } from '../../base/earth.ts';
+import { mayBeWithin } from '../../base/earth.ts';
+import { straightMm } from '../../base/height.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { placeAt } from '../../wire/spot.ts';
 import { apartMetres, type MetRow, type MetRows, type MetRule } from '../hooks/looking.ts';
@@ -70,7 +71,7 @@ export class PassedRows {
 
 function contactsOn(leg: Leg, { rules, fromMs, toMs }: Sweep): readonly Contact[] {
   const contacts: Contact[] = [];
-  const [middle, lengthMm] = [placeAlong(leg, 0.5), distanceMm(leg.from, leg.to)];
+  const [middle, lengthMm] = [placeAlong(leg, 0.5), straightMm(leg.from, leg.to)];
   for (const { feature, rule, rows } of rules) {
     const [reachMm, apartMm] = [rule.metres * 1_000, apartMetres(rule) * 1_000];
     const aroundMm = lengthMm / 2 + apartMm;
@@ -79,10 +80,10 @@ function contactsOn(leg: Leg, { rules, fromMs, toMs }: Sweep): readonly Contact[
       const own = { from: placeAt(place, fromMs), to: placeAt(place, toMs) };
       const share = closestShare(leg, own);
       const passedAt = placeAlong(leg, share);
-      const mm = distanceMm(passedAt, placeAlong(own, share));
+      const mm = straightMm(passedAt, placeAlong(own, share));
       if (mm > apartMm) continue;
       const entersMm = mm > reachMm ? undefined : share * lengthMm - Math.sqrt(reachMm * reachMm - mm * mm);
-      const staysClose = distanceMm(leg.to, own.to) <= apartMm;
+      const staysClose = straightMm(leg.to, own.to) <= apartMm;
       contacts.push({
         id: `${feature}.${rule.at} ${key}`,
         feature,

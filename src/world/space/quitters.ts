@@ -3,7 +3,8 @@
 // `services/space/connections.ts` has one for each region whose primary runs here. Only rules see these players. Other
 // players don't, and `left` doesn't wait for them. Time is the primary's monotonic clock.
 // Invariant: rules see a quitter for `QUIT_MS` at most, and never once they see the player again.
-import { distanceMm, mayBeWithin, UNITS_PER_METRE } from '../../base/earth.ts';
+import { mayBeWithin, UNITS_PER_METRE } from '../../base/earth.ts';
+import { straightMm } from '../../base/height.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import type { NearPlayer } from '../../wire/space/turns.ts';
 import { REGION_PLAYERS_MAX } from './region.ts';
@@ -46,13 +47,13 @@ export class Quitters {
     const [mm, units] = [metres * 1_000, metres * UNITS_PER_METRE];
     for (let stripe = stripeOf(place.lat - units) - 1; stripe <= stripeOf(place.lat + units) + 1; stripe++) {
       for (const person of this.#stripes.get(stripe) ?? []) {
-        if (!mayBeWithin(place, person, mm) || distanceMm(place, person) > mm) continue;
+        if (!mayBeWithin(place, person, mm) || straightMm(place, person) > mm) continue;
         if (this.#isBack(person.player)) this.#forget(person.player);
         else found.push(person);
       }
     }
     if (found.length === 0) return near;
-    const measured = [...near, ...found].map((person) => ({ person, mm: distanceMm(place, person) }));
+    const measured = [...near, ...found].map((person) => ({ person, mm: straightMm(place, person) }));
     return measured.sort((a, b) => a.mm - b.mm || a.person.player - b.person.player).map(({ person }) => person);
   }
 
