@@ -1,21 +1,54 @@
-// Says which lines of a level are free, and what lies under a point.
+// Says which lines of a level are free, what lies under a point, and how far a box can move.
 //
 // Rules and the primary both ask. Replays depend on the results, so they must never change.
+// Invariant: a query's result and its `visits` depend only on the mesh and the arguments.
 import type { At, Mesh } from './level.ts';
+import { Probe, type Shape } from './solids-probe.ts';
+import { buildTree, COUNT, DEPTH_MAX, FIRST, NODE_SIZE, type SolidsTree } from './solids-tree.ts';
+
+export type { Shape } from './solids-probe.ts';
+
+const LINE: Shape = { half: 0, bottom: 0, height: 0 };
+/** Boxes of the tree count as this much larger, so that rounding never hides a triangle. */
+const SKIN_CM = 0.5;
 
 export class Solids {
   readonly mesh: Mesh;
-  /** Counts the work of all queries so far. A rule pays steps for it. */
+  /** Counts the boxes and triangles that all queries have tested so far. A rule pays steps for it. */
   visits = 0;
+  /** After `sweep` has hit something, this direction leads away from it. Its length is 1. */
+  readonly away = { x: 0, y: 0, z: 0 };
+  readonly #probe: Probe;
+  readonly #end = { x: 0, y: 0, z: 0 };
+  /** The nodes that a query has yet to open, and the share at which its line enters each. */
+  readonly #open = new Int32Array(DEPTH_MAX);
+  readonly #openShares = new Float64Array(DEPTH_MAX);
+  /** For each axis: the start plus the probe's reach, the start minus it, and the inverse of the line. */
+  readonly #slabs = new Float64Array(9);
+  #built: SolidsTree | undefined;
 
   constructor(mesh: Mesh) {
     this.mesh = mesh;
+    this.#probe = new Probe(mesh);
+  }
+
+  /** The height of the lowest corner. */
+  get lowest(): number {
+    return this.#tree.nodes[1] ?? 0;
+  }
+
+  get #tree(): SolidsTree {
+    return (this.#built ??= buildTree(this.mesh));
   }
 
   /** Returns the height of the highest surface under a point, at most `depthCm` below it. */
   below(at: At, depthCm: number): number | undefined {
-    const share = this.firstHit(at, { ...at, y: at.y - depthCm });
-    return share === Infinity ? undefined : Math.round(at.y - share * depthCm);
+    const end = this.#end;
+    end.x = at.x;
+    end.y = at.y - depthCm;
+    end.z = at.z;
+    const share = this.firstHit(at, end);
+    return share === Infinity ? undefined : Math.round(at.y - share * depthCm) + 0;
   }
 
   /** Returns whether a straight line touches no triangle. */
@@ -25,26 +58,87 @@ export class Solids {
 
   /** Returns the share of the line that lies before the first triangle, or `Infinity` if it touches none. */
   firstHit(from: At, to: At): number {
-    const { points, corners } = this.mesh;
-    const line = [to.x - from.x, to.y - from.y, to.z - from.z] as const;
-    const cornerOf = (at: number): Vector => {
-      const first = 3 * (corners[at] ?? 0);
-      return [(points[first] ?? 0) - from.x, (points[first + 1] ?? 0) - from.y, (points[first + 2] ?? 0) - from.z];
-    };
+    return this.sweep(from, to, LINE);
+  }
+
+  /** Returns the share of the line that a box can move: 0 if it begins in a triangle, and `Infinity` if it's free. */
+  sweep(from: At, to: At, shape: Shape): number {
+    const { nodes, triangles } = this.#tree;
+    const open = this.#open;
+    const shares = this.#openShares;
+    this.#aim(from, to, shape);
     let first = Infinity;
-    for (let at = 0; at < corners.length; at += 3, this.visits++) {
-      const [a, b, c] = [cornerOf(at), cornerOf(at + 1), cornerOf(at + 2)];
-      const [u, v, w] = [volume(line, b, c), volume(line, c, a), volume(line, a, b)];
-      if ((u < 0 || v < 0 || w < 0) && (u > 0 || v > 0 || w > 0)) continue;
-      const share = volume(a, b, c) / (u + v + w);
-      if (share >= 0 && share <= 1) first = Math.min(first, share);
+    let count = triangles.length > 0 ? 1 : 0;
+    open[0] = 0;
+    shares[0] = 0;
+    while (count > 0) {
+      const node = open[--count] ?? 0;
+      if ((shares[count] ?? 0) > first) continue;
+      const start = nodes[node + FIRST] ?? 0;
+      const end = start + (nodes[node + COUNT] ?? 0);
+      this.visits += end === start ? 2 : end - start;
+      for (let at = start; at < end; at++) first = this.#test(triangles[at] ?? 0, first);
+      if (end > start) continue;
+      const one = this.#enters(nodes, start);
+      const other = this.#enters(nodes, start + NODE_SIZE);
+      // The nearer child is opened first, because its hit may spare the other one.
+      const isOneNearer = one <= other;
+      open[count] = isOneNearer ? start + NODE_SIZE : start;
+      shares[count] = isOneNearer ? other : one;
+      if ((isOneNearer ? other : one) <= 1) count++;
+      open[count] = isOneNearer ? start : start + NODE_SIZE;
+      shares[count] = isOneNearer ? one : other;
+      if ((isOneNearer ? one : other) <= 1) count++;
     }
     return first;
   }
-}
 
-type Vector = readonly [number, number, number];
+  #aim(from: At, to: At, shape: Shape): void {
+    const probe = this.#probe;
+    probe.aim(from, to, shape);
+    this.#setSlab(0, probe.x, probe.half, probe.dx);
+    this.#setSlab(3, probe.y, probe.halfHeight, probe.dy);
+    this.#setSlab(6, probe.z, probe.half, probe.dz);
+  }
 
-function volume([ax, ay, az]: Vector, [bx, by, bz]: Vector, [cx, cy, cz]: Vector): number {
-  return ax * (by * cz - bz * cy) + ay * (bz * cx - bx * cz) + az * (bx * cy - by * cx);
+  #setSlab(at: number, start: number, reach: number, length: number): void {
+    this.#slabs[at] = start + reach + SKIN_CM;
+    this.#slabs[at + 1] = start - reach - SKIN_CM;
+    // A huge factor stands for a line that doesn't move along this axis. `Infinity` could give `NaN`.
+    this.#slabs[at + 2] = length === 0 ? 1e9 : 1 / length;
+  }
+
+  /** Returns the share at which the probe enters a node's box. It's above 1 for a miss. */
+  #enters(nodes: Int32Array, node: number): number {
+    const slabs = this.#slabs;
+    let enters = 0;
+    let leaves = 1;
+    for (let axis = 0; axis < 3; axis++) {
+      const inverse = slabs[3 * axis + 2] ?? 0;
+      const low = ((nodes[node + axis] ?? 0) - (slabs[3 * axis] ?? 0)) * inverse;
+      const high = ((nodes[node + axis + 3] ?? 0) - (slabs[3 * axis + 1] ?? 0)) * inverse;
+      const near = inverse > 0 ? low : high;
+      const far = inverse > 0 ? high : low;
+      if (near > enters) enters = near;
+      if (far < leaves) leaves = far;
+      if (enters > leaves) return 2;
+    }
+    return enters;
+  }
+
+  /** Returns the earlier of `first` and the triangle's share. Of two contacts at once, the more level one counts. */
+  #test(triangle: number, first: number): number {
+    const probe = this.#probe;
+    if (probe.half === 0) return Math.min(first, probe.lineShare(triangle));
+    const share = probe.boxShare(triangle);
+    if (share === Infinity || share > first) return first;
+    const { awayX, awayY, awayZ } = probe;
+    const length = Math.sqrt(awayX * awayX + awayY * awayY + awayZ * awayZ) || 1;
+    const { away } = this;
+    if (share === first && awayY / length <= away.y) return first;
+    away.x = awayX / length;
+    away.y = awayY / length;
+    away.z = awayZ / length;
+    return share;
+  }
 }
