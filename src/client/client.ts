@@ -18,6 +18,8 @@ import type { ClientState, Renewed, SessionOptions, StoredSession } from './sess
 import type { ThingChange } from './things.ts';
 import type { CallName, StockCalls, Unsurveyed } from './stock-world.ts';
 import { InvalidInputError, type Outcome, rejected } from '../base/errors.ts';
+import { hasHeight, placeFrom } from '../base/height.ts';
+import type { Point3 } from '../base/levels/level.ts';
 import type { Point } from '../base/tile-grid.ts';
 import type { LoggedIn, LogIn, Place } from '../wire/calls/calls.ts';
 import type { Entered, Whereabouts } from '../wire/space/position-calls.ts';
@@ -144,7 +146,7 @@ export class Client {
     return this.#connection.stay.map;
   }
 
-  /** The player's own position on `map`, in tiles. */
+  /** The player's own position on `map`: in tiles, or on a level in metres with a `z`. */
   get point(): Point | undefined {
     return this.#connection.stay.point;
   }
@@ -167,6 +169,12 @@ export class Client {
   /** Returns the players and things in sight, with positions for drawing. `of` picks one table, or `players`. */
   figures(of?: string): readonly Figure[] {
     return this.#figures.list(this.#connection.surroundings, this.#calls.playerTables ?? [], of);
+  }
+
+  /** Returns a thing's position on `map`. Just after a portal, a thing may still be on a map of the other kind. */
+  pointOf(place: Place): Point | undefined {
+    const { map } = this.#connection.stay;
+    return hasHeight(place) === (map?.news.body !== undefined) ? map?.pointOf(place) : undefined;
   }
 
   /** Returns a layer by its feature and name, such as `building.land`. */
@@ -275,15 +283,15 @@ export class Client {
   /**
    * Moves the player with the next tick. A newer place replaces one that wasn't sent yet. It does nothing until the
    * player has entered. If the region refuses the move, `onMotion` gets a `correction`. Throws `InvalidInputError` for
-   * an invalid place. On a map, pass `{ x, y }` in tiles.
+   * an invalid place. On a map, pass `{ x, y }` in tiles. On a level, pass `{ x, y, z }` in metres.
    */
-  moveTo(to: Place | Point): void {
+  moveTo(to: Place | Point | Point3): void {
     if (!('lat' in to) && 'x' in to) return this.#connection.onMap((stay, nowMs) => stay.moveTo(to, nowMs));
     const { lat, lon } = to;
     if (!isWithin(lat, LAT_MAX) || !isWithin(lon, LON_MAX)) {
       throw new InvalidInputError('lat and lon must be integers, in units of 1e-7 degree');
     }
-    this.#connection.moveTo({ lat, lon });
+    this.#connection.moveTo(placeFrom(to));
   }
 
   /** Walks in a direction for one frame of the game, at the player's speed and along walls. */

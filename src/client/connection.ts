@@ -26,6 +26,8 @@ import {
 import { type ThingChange, ThingsInSight } from './things.ts';
 import { type GatewayAsker, WorldClock } from './world-clock.ts';
 import { InvalidInputError, type Outcome } from '../base/errors.ts';
+import { hasHeight } from '../base/height.ts';
+import type { Point } from '../base/tile-grid.ts';
 import type { Place } from '../wire/calls/calls.ts';
 import { CALLS_PUSH } from '../wire/calls/described-calls.ts';
 import { CHUNKS_PUSH } from '../wire/space/chunks.ts';
@@ -52,16 +54,16 @@ export type { Socket, SocketConstructor };
  * Reports what the region says about movement, such as new positions or a refused move. `kind` tells the events apart.
  *
  * - `tick`: the region sent the positions of players in sight.
- * - `correction`: the region refused a move, and put the player back. On a map, `point` is the place in tiles, and
+ * - `correction`: the region refused a move, and put the player back. On a map, `point` is the place there, and
  *   the reason `moved` says that a rule has moved the player.
  * - `map`: the player has come to a map, or their speed or the map's tiles have changed.
  * - `tiles`: layers have changed near the player, or the player has come near other parts of them.
  * - `entered`: the player entered a region, crossed a border, or entered again after a reconnect.
  * - `out`: the player couldn't enter again after a reconnect. With the reason `player-banned`, they enter when the ban ends.
  */
-export type Motion =
+export type Motion<At extends Point = Point> =
   | Extract<ServerMotion, { readonly kind: 'tick' }>
-  | MapMotion
+  | MapMotion<At>
   | { readonly kind: 'entered'; readonly entered: Entered }
   | { readonly kind: 'out'; readonly reason: string };
 
@@ -150,7 +152,8 @@ export class Connection {
   }
 
   get others(): ReadonlyMap<number, Seen> {
-    return this.#others.at(this.#nowMs, this.stay.map);
+    const { map } = this.stay;
+    return this.#others.at(this.#nowMs, map?.walls, map);
   }
 
   /** From the first call on the gateway sends them. */
@@ -170,6 +173,7 @@ export class Connection {
       nowMs: this.#nowMs,
       player: this.#player,
       place,
+      point: map?.news.body && this.stay.point,
       map,
       others,
       things,
@@ -279,8 +283,10 @@ export class Connection {
   }
 
   moveTo(place: Place): void {
-    const nowMs = this.#nowMs;
-    this.#lane.moveTo(place, nowMs, this.stay.map);
+    const [nowMs, { map }] = [this.#nowMs, this.stay];
+    if (map?.news.body !== undefined) this.stay.moveTo(map.pointOf(place), nowMs);
+    // A place of the level that the player has left is no step here.
+    else if (!hasHeight(place)) this.#lane.moveTo(place, nowMs, map);
     this.#afterMotion(nowMs);
   }
 

@@ -2,10 +2,11 @@
 //
 // `client.ts` owns one, and `typed-figures.ts` gives it the world's types. It works only while a game reads it.
 import { type Seen, untilObstacle } from './motion.ts';
-import type { PlayerMap } from './player-map.ts';
 import { headed, type Heading, minus, stepped } from './headings.ts';
 import type { Velocity } from '../base/dead-reckoning.ts';
 import { cosine, MM_PER_UNIT, normalLon } from '../base/earth.ts';
+import { placeFrom } from '../base/height.ts';
+import type { Point3 } from '../base/levels/level.ts';
 import type { Point } from '../base/tile-grid.ts';
 import type { Walls } from '../base/tile-map.ts';
 import type { Place } from '../wire/calls/calls.ts';
@@ -55,15 +56,21 @@ export interface Figure extends Point {
   readonly pose: Row | undefined;
 }
 
+/** A figure on a level. `x`, `y` and `z` are the position of its feet, in metres, with `y` up. */
+export interface LevelFigure extends Figure, Point3 {
+  /** The direction in which the figure moves, or moved last. Its length is 1 and its `y` is 0. At first its `z` is 1. */
+  readonly facing: Point3;
+}
+
 /** All that the client knows of its surroundings at one moment. */
 export interface Surroundings {
   readonly nowMs: number;
   readonly player: number;
   /** It's `undefined` while the player isn't in the world, and while a map loads. */
   readonly place: Place | undefined;
-  readonly map:
-    | (Ground & Walls & { readonly news: { readonly speed: number }; holds(place: Place): boolean })
-    | undefined;
+  /** The own player's position, as the game gave it. It's only needed on a level. */
+  readonly point?: Point | undefined;
+  readonly map: MapGround | undefined;
   readonly others: ReadonlyMap<number, Seen>;
   readonly things: ReadonlyMap<number, SeenThing>;
   readonly playersPast: ShownPast<number>;
@@ -73,7 +80,16 @@ export interface Surroundings {
   readonly pose: Row | undefined;
 }
 
-type Ground = Pick<PlayerMap, 'pointOf'>;
+interface Ground {
+  pointOf(place: Place): Point;
+}
+
+interface MapGround extends Ground {
+  readonly news: { readonly speed: number };
+  readonly walls: Walls | undefined;
+  holds(place: Place): boolean;
+}
+
 type Identity = Omit<Figure, keyof Point | 'place' | 'facing' | 'isMoving'>;
 
 export class Figures {
@@ -87,7 +103,8 @@ export class Figures {
     if (place === undefined) return [];
     const ground = map ?? this.#earthAround(place);
     const view = { atMs: nowMs, metresPerSecond: map?.news.speed ?? EARTH_SPEED };
-    const walled = { ...view, predict: (spot: Spot, atMs: number) => untilObstacle(map, spot, placeAt(spot, atMs)) };
+    const walls = map?.walls;
+    const walled = { ...view, predict: (spot: Spot, atMs: number) => untilObstacle(walls, spot, placeAt(spot, atMs)) };
     const figures: Figure[] = [];
     const rowsOf = new Map<unknown, Record<string, Row>>();
     for (const { thing, of: table, key, row, place: at } of around.things.values()) {
@@ -95,7 +112,7 @@ export class Figures {
       else if ((of ?? table) === table && map?.holds(at) !== false) {
         const identity = { id: `thing ${thing}`, of: table, key, row, ...NO_PLAYER };
         const shown = around.thingsPast.shownAt(thing, view) ?? at;
-        figures.push(this.#figure(identity, { ...STANDING, ...at.way, ...shown }, ground, nowMs));
+        figures.push(this.#figure(identity, { ...STANDING, ...at.way, ...shown }, ground, around));
       }
     }
     for (const [player, seen] of [[around.player, { ...place, ...STANDING }] as const, ...around.others]) {
@@ -106,17 +123,21 @@ export class Figures {
       const pose = isMe ? around.pose : around.poses.get(player);
       const identity = { id: `player ${player}`, of: of ?? PLAYERS, key: player, row, player, isMe, rows, pose };
       const shown = isMe ? undefined : around.playersPast.shownAt(player, walled);
-      figures.push(this.#figure(identity, { ...seen, ...shown }, ground, nowMs));
+      figures.push(this.#figure(identity, { ...seen, ...shown }, ground, around));
     }
     return figures;
   }
 
-  #figure(identity: Identity, at: Place & Velocity, ground: Ground, atMs: number): Figure {
-    const point = ground.pointOf(at);
-    const velocity = minus(ground.pointOf({ lat: at.lat + at.north, lon: at.lon + at.east }), point);
-    const next = (identity.isMe ? stepped : headed)(this.#headings.get(identity.id), { point, velocity, atMs });
+  #figure(identity: Identity, at: Place & Velocity, ground: Ground, around: Surroundings): Figure {
+    const place = placeFrom(at);
+    const shown = (identity.isMe ? around.point : undefined) ?? ground.pointOf(place);
+    const point = fromAbove(shown);
+    const ahead = ground.pointOf({ ...place, lat: at.lat + at.north, lon: at.lon + at.east });
+    const course = { point, velocity: minus(fromAbove(ahead), point), atMs: around.nowMs };
+    const next = (identity.isMe ? stepped : headed)(this.#headings.get(identity.id), course);
     this.#headings.set(identity.id, next);
-    return { ...identity, ...point, place: { lat: at.lat, lon: at.lon }, facing: next.facing, isMoving: next.isMoving };
+    const facing = point === shown ? next.facing : { x: next.facing.x, y: 0, z: next.facing.y };
+    return { ...identity, ...shown, place, facing, isMoving: next.isMoving };
   }
 
   #earthAround(place: Place): Ground {
@@ -124,6 +145,11 @@ export class Figures {
     if (this.#earth === undefined || Math.hypot(x, y) > ORIGIN_METRES_MAX) this.#earth = groundAround(place);
     return this.#earth;
   }
+}
+
+/** Figures turn in the plane of the ground, which is `x` and `z` on a level. */
+function fromAbove(point: Point & Partial<Point3>): Point {
+  return point.z === undefined ? point : { x: point.x, y: point.z };
 }
 
 function groundAround({ lat, lon }: Place): Ground {

@@ -5,6 +5,8 @@ import type { Point } from '../base/tile-grid.ts';
 
 /** A game may read its own figure more often than it moves it. */
 const STEP_MS = 80;
+/** Physics lets a standing body tremble. No step on tiles is this short. */
+const TREMOR = 1e-4;
 const ZERO: Point = { x: 0, y: 0 };
 const DOWN: Point = { x: 0, y: 1 };
 
@@ -30,7 +32,7 @@ export function headed(last: Heading | undefined, next: Course): Heading {
 /** The player's own steps say where their figure faces. */
 export function stepped(last: Heading | undefined, next: Course): Heading {
   const step = last === undefined ? ZERO : minus(next.point, last.point);
-  const hasMoved = lengthOf(step) > 0;
+  const hasMoved = lengthOf(step) > TREMOR;
   const movedAtMs = hasMoved ? next.atMs : (last?.movedAtMs ?? -Infinity);
   const facing = hasMoved ? unit(step) : (last?.facing ?? DOWN);
   return { ...next, facing, isMoving: next.atMs - movedAtMs < STEP_MS, movedAtMs };

@@ -10,10 +10,14 @@ import { KnownChunks } from './known-chunks.ts';
 import { areasOf, type TilesChange } from './map-layers.ts';
 import { readMapNews } from './map-news.ts';
 import type { MotionLane } from './motion.ts';
-import { checkedPoint, KnownMap, type PlayerMap, type Sight } from './player-map.ts';
+import { checkedPoint3, isOnLevel, KnownLevel } from './player-level.ts';
+import { checkedPoint, KnownMap, type Sight } from './player-map.ts';
 import type { ThingChange } from './things.ts';
+import type { MapWith } from './typed-points.ts';
 import { PREDICTED_METRES_PER_SECOND_MAX } from '../base/dead-reckoning.ts';
 import { InvalidInputError, type Outcome } from '../base/errors.ts';
+import { isSamePlace } from '../base/height.ts';
+import type { Point3 } from '../base/levels/level.ts';
 import type { Point } from '../base/tile-grid.ts';
 import { STOPS_SIGHT, STOPS_STEPS } from '../base/tile-layers.ts';
 import { TileMap } from '../base/tile-map.ts';
@@ -40,10 +44,10 @@ export interface DashOptions {
 }
 
 /** The events that only a player on a map gets. */
-export type MapMotion =
+export type MapMotion<At extends Point = Point> =
   | TilesChange
-  | { readonly kind: 'map'; readonly map: PlayerMap }
-  | { readonly kind: 'correction'; readonly correction: Correction; readonly point?: Point };
+  | { readonly kind: 'map'; readonly map: MapWith<At> }
+  | { readonly kind: 'correction'; readonly correction: Correction; readonly point?: At };
 
 /** The stay uses its connection through these members. */
 export interface StayLink extends Sight {
@@ -67,6 +71,8 @@ export class MapStay {
   #glide: Glide | undefined;
   /** The game expects this speed, until the world names another or the time is over. */
   #boost: { readonly speed: number; readonly untilMs: number } | undefined;
+  /** The game's last step on a level. Its physics starts from these numbers again, so they must not be rounded. */
+  #given: { readonly point: Point3; readonly place: Place } | undefined;
   #isFetching = false;
   #cancelWait: (() => void) | undefined;
   /** Each waits for the tiles on behalf of a call of `enter`. */
@@ -92,7 +98,8 @@ export class MapStay {
 
   get point(): Point | undefined {
     const place = this.#glide === undefined ? this.#link.lane.place : this.glide(this.#link.nowMs());
-    return place && this.map?.pointOf(place);
+    const given = this.#given;
+    return place && this.map && (given && isSamePlace(given.place, place) ? given.point : this.map.pointOf(place));
   }
 
   /** Brings a dash or a shove up to this time. Returns where the screen has the player. */
@@ -111,6 +118,7 @@ export class MapStay {
   /** Returns false if the player can't dash now. */
   dash(direction: Point, { metres, overMs }: DashOptions, nowMs: number): boolean {
     const { x, y } = checkedPoint(direction);
+    this.#needTiles();
     if (!(metres >= 0 && metres <= DASH_METRES_MAX && overMs >= 0 && overMs <= GLIDE_MS_MAX))
       throw new InvalidInputError(`a dash takes up to ${DASH_METRES_MAX} metres and ${GLIDE_MS_MAX} ms`);
     if (this.map !== undefined && this.map.news.hasDashes !== true)
@@ -135,6 +143,7 @@ export class MapStay {
 
   boost(times: number, nowMs: number): void {
     if (!(times >= 0)) throw new InvalidInputError(`a boost needs a factor such as 1.5, but got ${times}`);
+    this.#needTiles();
     const { speed: now = 0, baseSpeed: base = now } = this.map?.news ?? {};
     const speed = Math.min(PREDICTED_METRES_PER_SECOND_MAX, boosted(base, now, times));
     this.#boost = this.map && { speed, untilMs: nowMs + BOOST_WAIT_MS };
@@ -147,7 +156,8 @@ export class MapStay {
     const grid = this.#kept.of(news);
     const former = this.#current;
     const isSameMap = former?.grid === grid && former.map.id === news.id && isSame(former.map.news.origin, news.origin);
-    const map = isSameMap && former.map.news.hasLayers === news.hasLayers ? former.map : this.#newMap(news, grid);
+    const isSameKind = former?.map.news.hasLayers === news.hasLayers && !former?.map.news.body === !news.body;
+    const map = isSameMap && isSameKind ? former.map : this.#newMap(news, grid);
     const shownAt = this.glide(nowMs);
     if (news.speed !== former?.map.news.speed) this.#boost = undefined;
     if (news.speed === 0 && this.#glide?.isDash === true) this.#glide = undefined;
@@ -159,7 +169,7 @@ export class MapStay {
       const overMs = isSameMap && !isAppearing ? news.glideMs : undefined;
       const isShove = shownAt !== undefined && overMs !== undefined;
       this.#glide = isShove ? { from: shownAt, to: news.place, sinceMs: nowMs, overMs, isDash: false } : undefined;
-      const isTold = isAppearing || isShove || (this.#toldMove !== undefined && isSame(this.#toldMove, news.place));
+      const isTold = isAppearing || isShove || (this.#toldMove !== undefined && isSamePlace(this.#toldMove, news.place));
       this.#untoldMove = isTold ? undefined : { sequence: lane.sequence, ...news.place, reason: 'moved' };
       this.#toldMove = undefined;
       lane.put(news.place, nowMs);
@@ -227,9 +237,13 @@ export class MapStay {
     return map.holds(place) ? { kind: change.kind, thing: change.thing, point: map.pointOf(place) } : change;
   }
 
-  moveTo(point: Point, nowMs: number): void {
-    checkedPoint(point);
+  moveTo(point: Point & Partial<Point3>, nowMs: number): void {
     const { map } = this;
+    if (map instanceof KnownLevel) return this.#stepOnLevel(map, checkedPoint3(point), nowMs);
+    // The sprites of some 2D engines have a `z` too. It's a mistake only in a game that has moved on a level.
+    if (map !== undefined && this.#given !== undefined && point.z !== undefined)
+      throw new InvalidInputError(`"${map.name}" has tiles, so pass x and y without z. Only levels have a map.body`);
+    checkedPoint(point);
     if (map !== undefined && !this.#glides(nowMs)) this.#link.lane.moveTo(map.placeOf(point), nowMs, map);
   }
 
@@ -249,7 +263,24 @@ export class MapStay {
     return isEarly ? 'walking' : progress;
   }
 
+  /**
+   * A player without a connection stands still, as on tiles. One who falls out of all bounds stays there until the world
+   * puts them back. Either way, `point` differs from the game's numbers, so the game stops its fall.
+   */
+  #stepOnLevel(level: KnownLevel, point: Point3, nowMs: number): void {
+    const { lane } = this.#link;
+    if (this.#glides(nowMs) || !lane.isInRegion || !isOnLevel(point)) return;
+    this.#given = { point, place: level.placeOf(point) };
+    lane.moveTo(this.#given.place, nowMs);
+  }
+
+  /** Throws on a level. */
+  #needTiles(): void {
+    void this.map?.tiles;
+  }
+
   #newMap(news: MapNews, grid: FetchedGrid): KnownMap {
+    if (news.body !== undefined) return new KnownLevel(news, this.#link);
     if (news.hasLayers !== true) return new KnownMap(news, new TileMap(grid, news), this.#link);
     const stopsAt = (x: number, y: number): number => map.chunks?.valueAt(0, x, y) ?? STOPS_STEPS | STOPS_SIGHT;
     const map = new KnownMap(news, new TileMap(grid, news, { stopsAt }), this.#link, this.#chunks);
@@ -266,6 +297,7 @@ export class MapStay {
     if (!Number.isFinite(elapsedMs)) {
       throw new InvalidInputError(`elapsedMs must be the milliseconds since the last frame, but is ${elapsedMs}`);
     }
+    this.#needTiles();
     if (this.#glides(nowMs)) return undefined;
     const { map } = this;
     const { place: from, isInRegion } = this.#link.lane;

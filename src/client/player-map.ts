@@ -19,19 +19,19 @@ import type { SeenThing } from '../wire/space/things.ts';
 const COORDINATE_MAX = 20_000;
 
 /** Another player on the map, at their predicted position. The prediction stops at walls and closed doors. */
-export interface MapPlayer extends Point {
-  /** The player's velocity, in tiles per second. */
-  readonly velocity: Point;
+export interface MapPlayer<At extends Point = Point> extends Point {
+  /** The player's velocity, in tiles per second, or on a level in metres per second. */
+  readonly velocity: At;
 }
 
 /** A thing on the map, at its current position. */
-export interface MapThing extends Point, Omit<SeenThing, 'place'> {
-  /** The thing's velocity, in tiles per second. */
-  readonly velocity: Point;
+export interface MapThing<At extends Point = Point> extends Point, Omit<SeenThing, 'place'> {
+  /** The thing's velocity, in tiles per second, or on a level in metres per second. */
+  readonly velocity: At;
 }
 
-/** The type of `me.position.map`: the map or instance that the player is on. All points are in tiles. */
-export interface PlayerMap {
+/** The type of `me.position.map`: the map or instance that the player is on. Points are in tiles, but see `PlayerLevel`. */
+export interface PlayerMap<At extends Point = Point> {
   /** The number of this map or instance. No other one ever gets it. */
   readonly id: number;
   /** The map's name in `tilemaps`. All its instances have the same one. */
@@ -47,9 +47,9 @@ export interface PlayerMap {
   /** The player's top speed, in tiles per second. */
   readonly speed: number;
   /** The other players in sight, by player number. */
-  readonly others: ReadonlyMap<number, MapPlayer>;
+  readonly others: ReadonlyMap<number, MapPlayer<At> & At>;
   /** The things in sight, by the same numbers as in `position.things`. */
-  readonly things: ReadonlyMap<number, MapThing>;
+  readonly things: ReadonlyMap<number, MapThing<At> & At>;
   /** The client knows the layers in these areas around the player. All other tiles of a map with layers count as blocked. */
   readonly areas: readonly TileArea[];
   /** Returns the tile under a point as it's drawn, without layers. Everything outside the map is a wall. */
@@ -66,10 +66,10 @@ export interface PlayerMap {
   slide(from: Point, wanted: Point): Point;
   /** Returns the ends of a path's straight legs, or `undefined` if a search of 65,536 tiles finds none. */
   path(from: Point, to: Point): readonly Point[] | undefined;
-  /** Converts the value of a `t.place`, such as in a call's result, to tiles. */
-  pointOf(place: Place): Point;
-  /** Converts tiles to the value of a `t.place`, such as for a call's arguments. */
-  placeOf(point: Point): Place;
+  /** Converts the value of a `t.place`, such as in a call's result, to a point. */
+  pointOf(place: Place): At;
+  /** Converts a point to the value of a `t.place`, such as for a call's arguments. */
+  placeOf(point: At): Place;
 }
 
 /** Lists the players and things in sight, on any map. */
@@ -81,18 +81,31 @@ export interface Sight {
 const STANDING: Velocity = { north: 0, east: 0 };
 
 export class KnownMap implements PlayerMap, Walls, LayerSource {
-  readonly tiles: TileMap;
+  readonly #tiles: TileMap | undefined;
   /** A later push may change the speed and the door columns. */
   news: MapNews;
   readonly #sight: Sight;
   readonly #chunks: KnownChunks | undefined;
   #closed: ReadonlySet<number> | undefined;
 
-  constructor(news: MapNews, tiles: TileMap, sight: Sight, chunks?: KnownChunks) {
+  constructor(news: MapNews, tiles: TileMap | undefined, sight: Sight, chunks?: KnownChunks) {
     this.#chunks = chunks;
     this.news = news;
-    this.tiles = tiles;
+    this.#tiles = tiles;
     this.#sight = sight;
+  }
+
+  /** Throws on a level. So does each method that needs tiles. */
+  get tiles(): TileMap {
+    if (this.#tiles !== undefined) return this.#tiles;
+    throw new InvalidInputError(
+      `"${this.name}" is a level, and has no tiles. Use your game's physics there, and call position.moveTo({ x, y, z })`,
+    );
+  }
+
+  /** A client knows no walls of a level. */
+  get walls(): Walls | undefined {
+    return this.#tiles && this;
   }
 
   get id(): number {
@@ -136,7 +149,7 @@ export class KnownMap implements PlayerMap, Walls, LayerSource {
   get others(): ReadonlyMap<number, MapPlayer> {
     const others = new Map<number, MapPlayer>();
     for (const [player, seen] of this.#sight.others()) {
-      if (this.holds(seen)) others.set(player, { ...this.pointOf(seen), velocity: this.#inTiles(seen) });
+      if (this.holds(seen)) others.set(player, { ...this.pointOf(seen), velocity: this.perSecond(seen) });
     }
     return others;
   }
@@ -145,7 +158,7 @@ export class KnownMap implements PlayerMap, Walls, LayerSource {
     const things = new Map<number, MapThing>();
     for (const [number, { place, ...thing }] of this.#sight.things()) {
       if (!this.holds(place)) continue;
-      things.set(number, { ...thing, ...this.pointOf(place), velocity: this.#inTiles(place.way ?? STANDING) });
+      things.set(number, { ...thing, ...this.pointOf(place), velocity: this.perSecond(place.way ?? STANDING) });
     }
     return things;
   }
@@ -217,7 +230,7 @@ export class KnownMap implements PlayerMap, Walls, LayerSource {
     return this.tiles.tileAt(this.placeOf(point));
   }
 
-  #inTiles({ north, east }: Velocity): Point {
+  protected perSecond({ north, east }: Velocity): Point {
     const { unitsPerTile } = this.news;
     return { x: east / unitsPerTile, y: (0 - north) / unitsPerTile };
   }

@@ -16,9 +16,9 @@ import { logOut, type LogOutOptions, type LogOutRefusal } from './log-out.ts';
 import type { TypedLayers } from './map-layers.ts';
 import type { DashOptions } from './map-stay.ts';
 import type { Seen } from './motion.ts';
-import type { PlayerMap } from './player-map.ts';
 import type { ClientState, StoredSession } from './session.ts';
 import type { TypedFigures } from './typed-figures.ts';
+import type { FigureWith, MapWith, PointIn } from './typed-points.ts';
 import { type TypedThings, typedThings } from './typed-things.ts';
 import type { ThingChange } from './things.ts';
 import { Watches } from './watches.ts';
@@ -93,7 +93,7 @@ interface PlayersQuery {
 }
 
 /** The type of `me.position`. It moves the player, and shows the players and things in sight. */
-export interface Position {
+export interface Position<At extends Point = Point> {
   /**
    * In a world with maps, puts the player where the world has them. It resolves once `map` is there. The client enters
    * again after a reconnect.
@@ -110,9 +110,10 @@ export interface Position {
   of(asked: PlayersQuery): Pending<readonly Whereabouts[], never>;
   /**
    * Moves the player with the next tick. A newer place replaces one that wasn't sent yet. On a map it takes tiles, and
-   * checks neither walls nor speed: `walk` does.
+   * checks neither walls nor speed: `walk` does. On a level, pass the feet as `{ x, y, z }` after each step of your
+   * physics. There it does nothing during a shove, and without a connection.
    */
-  moveTo(place: Place | Point): void;
+  moveTo(place: Place | At): void;
   /**
    * Walks on the map for one frame of the game, at the player's speed and along walls. `{ x: 1, y: 0 }` leads right, and
    * `{ x: 0, y: 1 }` down. A direction that is shorter than 1 walks more slowly.
@@ -136,9 +137,12 @@ export interface Position {
    */
   readonly seenAt: number;
   /** The player's map. It's `undefined` until `enter()` resolves, and while the tiles of the next map load. */
-  readonly map: PlayerMap | undefined;
-  /** The player's own position on `map`, in tiles. Corrections and portals change it too. */
-  readonly point: Point | undefined;
+  readonly map: MapWith<At> | undefined;
+  /**
+   * The player's own position on `map`. Corrections, portals and shoves change it too. On a level it otherwise has
+   * exactly the numbers of your last `moveTo`. So start your physics from it, and stop a fall if its `y` differs.
+   */
+  readonly point: At | undefined;
   /** The other players in sight at their predicted positions, by player number. */
   readonly others: ReadonlyMap<number, Seen>;
   /**
@@ -147,24 +151,24 @@ export interface Position {
    */
   readonly things: ReadonlyMap<number, SeenThing>;
   /** All players and things in sight, the own player too, with smooth positions for drawing. Read it in each frame. */
-  readonly figures: readonly Figure[];
+  readonly figures: readonly FigureWith<At>[];
   /** Listens for things that come into sight, change or disappear. */
-  onThing(listener: (change: ThingChange) => void): Stop;
+  onThing(listener: (change: ThingChange<At>) => void): Stop;
   /** Listens for ticks, corrections, maps and changed tiles, and for the player entering a region or dropping out of the world. */
-  on(listener: (motion: Motion) => void): Stop;
+  on(listener: (motion: Motion<At>) => void): Stop;
 }
 
 /** A thing as `position.thingsOf` returns it. */
-export interface ThingInSight extends SeenThing {
-  /** The thing's position in tiles. It's `undefined` unless the player is on a map. */
-  readonly point: Point | undefined;
+export interface ThingInSight<At extends Point = Point> extends SeenThing {
+  /** The thing's position on the map. It's `undefined` unless the player is on one. */
+  readonly point: At | undefined;
 }
 
 interface Own<World> {
   /** The player's log-in and connection. */
   readonly session: Session;
   /** The player's position, and the players and things in sight. */
-  readonly position: Position & TypedThings<World, ThingInSight> & TypedLayers<World> & TypedFigures<World>;
+  readonly position: Position<PointIn<World>> & TypedThings<World, ThingInSight<PointIn<World>>> & TypedLayers<World> & TypedFigures<World>;
   /** The ways in which the player logs in, and the account's characters. All characters share it. */
   readonly account: Account<World, Player<World>>;
 }
@@ -342,7 +346,7 @@ export function positionOf(client: Client, carrier: Carrier): Position {
   return {
     ...typedThings(
       () => client.things.values(),
-      (thing) => ({ ...thing, point: client.map?.pointOf(thing.place) }),
+      (thing) => ({ ...thing, point: client.pointOf(thing.place) }),
     ),
     enter: part('enter'),
     leave: part('leave'),

@@ -10,13 +10,13 @@ import { isSameSpot, spotFrom } from '../wire/spot.ts';
 import { decodeThings, type PlacedThing, type SeenThing, type ThingsFrame } from '../wire/space/things.ts';
 
 /** Reports that a thing came into sight, changed, or went out of sight. */
-export interface ThingChange {
+export interface ThingChange<At extends Point = Point> {
   /** Says whether the thing came into sight, changed or went. */
   readonly kind: 'came' | 'changed' | 'went';
   /** The thing as it is now. If it went out of sight, this is its last known state. */
   readonly thing: SeenThing;
-  /** The thing's position in tiles, if it's on the player's map. */
-  readonly point?: Point;
+  /** The thing's position on the player's map, if it's there. */
+  readonly point?: At;
 }
 
 export class ThingsInSight {

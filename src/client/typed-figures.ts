@@ -4,6 +4,7 @@
 import type { Figure, FigureView, Tracker } from './figures.ts';
 import type { Shown } from './stock-world.ts';
 import type { ThingOf } from './typed-things.ts';
+import type { FigureWith, PointIn } from './typed-points.ts';
 import type { KnownOffer } from './world-calls.ts';
 
 type Tables<World> = ThingOf<World, string>;
@@ -31,9 +32,8 @@ interface PoseMethod<Pose> {
   /** Shows others the player's pose, such as their aim. Call it as often as you like: the client sends changes. */
   setPose(pose: Pose): void;
 }
-type Typed<World, Kind> = Kind extends Named
-  ? Shown<Omit<Figure, keyof Kind | keyof OfWorld<World>> & Kind & OfWorld<World>>
-  : never;
+type With<Drawn, Fields> = Drawn extends unknown ? Shown<Omit<Drawn, keyof Fields> & Fields> : never;
+type Typed<World, Kind> = Kind extends Named ? With<FigureWith<PointIn<World>>, Kind & OfWorld<World>> : never;
 
 /** A figure of one table, such as `FigureOf<typeof world, 'arena.foes'>`, or of `players`. Without a table, it's any figure. */
 export type FigureOf<World, Table = string> = Typed<World, Extract<Tables<World> | OfPlayers, { readonly of: Table }>>;

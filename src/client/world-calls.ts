@@ -114,7 +114,7 @@ type CallsTo<Feature, IsLive = true> =
     : never;
 
 /** `World` may be the type of a whole module, with its `logIns`. The features are then its default export. */
-type Features<World> = World extends { readonly default: infer File } ? File : World;
+export type Features<World> = World extends { readonly default: infer File } ? File : World;
 /** A world file without types offers nothing that is known here. */
 export type KnownOffer<World> = [OfferOf<Features<World>>] extends [never] ? unknown : OfferOf<Features<World>>;
 

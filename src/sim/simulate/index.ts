@@ -8,6 +8,7 @@ import type { TypedLayers } from '../../client/map-layers.ts';
 import type { Characters } from '../../client/characters.ts';
 import type { Position as ClientPosition, ThingInSight, Session } from '../../client/player.ts';
 import type { TypedFigures } from '../../client/typed-figures.ts';
+import type { PointIn } from '../../client/typed-points.ts';
 import type { TypedThings } from '../../client/typed-things.ts';
 import type { Pending, Stop, WorldCalls } from '../../client/world-calls.ts';
 import { exportedFeatures } from '../../presets/exported-features.ts';
@@ -78,7 +79,7 @@ export interface PlayerSession extends Pick<
 export type Player<World, Where = Position> = WorldCalls<World> & {
   readonly session: PlayerSession;
   readonly position: Where &
-    TypedThings<World, Where extends Position ? SeenThing : ThingInSight> &
+    TypedThings<World, Where extends Position ? SeenThing : ThingInSight<PointIn<World>>> &
     TypedLayers<World> &
     (Where extends Position ? unknown : TypedFigures<World>);
   readonly account: { readonly characters: Characters<Player<World, Where>> };
@@ -190,12 +191,12 @@ export interface WalkingOptions extends SimulateOptions {
 export function simulate<World extends readonly Feature[]>(
   world: World,
   options: WalkingOptions & WithEffects<NoInfer<World>>,
-): Promise<Game<World, ClientPosition>>;
+): Promise<Game<World, ClientPosition<PointIn<World>>>>;
 /** Starts a simulated world in which players walk, runs your test in `play`, and then ends the world. */
 export function simulate<World extends readonly Feature[], Result>(
   world: World,
   options: WalkingOptions & WithEffects<NoInfer<World>>,
-  play: (game: Game<World, ClientPosition>) => Promise<Result>,
+  play: (game: Game<World, ClientPosition<PointIn<World>>>) => Promise<Result>,
 ): Promise<Result>;
 /**
  * Starts a simulated world of nine nodes for a test. Virtual time passes while the test awaits the game. If the test
