@@ -31,12 +31,12 @@ import type { Point } from '../base/tile-grid.ts';
 import type { Place } from '../wire/calls/calls.ts';
 import { CALLS_PUSH } from '../wire/calls/described-calls.ts';
 import { CHUNKS_PUSH } from '../wire/space/chunks.ts';
-import { MAP_PUSH, NEEDS_LAYERS } from '../wire/space/map-calls.ts';
+import { MAP_PUSH, NEEDS_LAYERS, NEEDS_LEVELS } from '../wire/space/map-calls.ts';
 import { type Entered, enter } from '../wire/space/position-calls.ts';
 import { type Correction, decodeServerMotion, type ServerMotion } from '../wire/space/motion.ts';
 import { POSES } from '../wire/space/poses.ts';
 import { PAST_MS, ShownPast } from '../wire/space/shown-past.ts';
-import { type SeenThing, THINGS } from '../wire/space/things.ts';
+import { isThingsFrame, type SeenThing } from '../wire/space/things.ts';
 import { DOOR_PUSH } from '../wire/clients/door.ts';
 import { CROSSED_PUSH } from '../wire/clients/player.ts';
 import { LIST_REALMS, type RealmList } from '../wire/clients/realm-list.ts';
@@ -47,6 +47,11 @@ const TIMER_MS_MAX = 60_000;
 const AGAIN_MS = 250;
 /** A link with so much unsent gets no motion: a newer place will be sent in its stead. */
 const MOTION_BUFFERED_BYTES_MAX = 16_384;
+/** The arguments with which `position.appear` answers each refusal. */
+const NEEDED = new Map<string, object>([
+  [NEEDS_LAYERS, { layers: true }],
+  [NEEDS_LEVELS, { layers: true, levels: true }],
+]);
 
 export type { Socket, SocketConstructor };
 
@@ -320,12 +325,13 @@ export class Connection {
     this.call({ ticket: this.ticketFor(settle), call, kind: 'position', promise: 'ephemeral', args });
   }
 
-  /** The client names layers only if the world asks for that. */
-  #askToEnter(place: Place | null, request: number, settle: Settle): void {
+  /** The client names layers and levels only if the world asks for them, because older gateways refuse those fields. */
+  #askToEnter(place: Place | null, request: number, settle: Settle, knows: object | null = null): void {
     if (place !== null) return this.#askPosition('position.enter', place, settle);
-    this.#askPosition('position.appear', null, (answer) => {
-      if (answer.kind !== 'rejected' || answer.reason !== NEEDS_LAYERS) settle(answer);
-      else if (request === this.#enterRequests) this.#askPosition('position.appear', { layers: true }, settle);
+    this.#askPosition('position.appear', knows, (answer) => {
+      const needed = answer.kind === 'rejected' ? NEEDED.get(answer.reason) : undefined;
+      if (needed === undefined || needed === knows || knows === NEEDED.get(NEEDS_LEVELS)) settle(answer);
+      else if (request === this.#enterRequests) this.#askToEnter(null, request, settle, needed);
       else settle({ kind: 'unavailable', retryAfterMs: 0 });
     });
   }
@@ -507,7 +513,7 @@ export class Connection {
     this.session.heard(link, nowMs);
     let motion: ServerMotion;
     try {
-      if (bytes[0] === THINGS) return this.#isOut ? undefined : this.#tellThings(this.#things.received(bytes, nowMs));
+      if (isThingsFrame(bytes)) return this.#isOut ? undefined : this.#tellThings(this.#things.received(bytes, nowMs));
       motion = decodeServerMotion(bytes);
     } catch (cause) {
       if (!(cause instanceof InvalidInputError)) throw cause;

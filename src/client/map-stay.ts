@@ -169,7 +169,8 @@ export class MapStay {
       const overMs = isSameMap && !isAppearing ? news.glideMs : undefined;
       const isShove = shownAt !== undefined && overMs !== undefined;
       this.#glide = isShove ? { from: shownAt, to: news.place, sinceMs: nowMs, overMs, isDash: false } : undefined;
-      const isTold = isAppearing || isShove || (this.#toldMove !== undefined && isSamePlace(this.#toldMove, news.place));
+      const isTold =
+        isAppearing || isShove || (this.#toldMove !== undefined && isSamePlace(this.#toldMove, news.place));
       this.#untoldMove = isTold ? undefined : { sequence: lane.sequence, ...news.place, reason: 'moved' };
       this.#toldMove = undefined;
       lane.put(news.place, nowMs);

@@ -6,14 +6,17 @@
 // a break the player enters again at the last place, or ashore when he has waded into the sea.
 import {
   believed,
+  isMoving,
   latAt,
   lonAt,
+  placeOnTrack,
   RemoteClock,
   type Track,
+  upAt,
   type Velocity,
   velocityBetween,
 } from '../base/dead-reckoning.ts';
-import { distanceMm } from '../base/earth.ts';
+import { hasHeight, isSamePlace, placeFrom, straightMm } from '../base/height.ts';
 import type { Walls } from '../base/tile-map.ts';
 import type { Place } from '../wire/calls/calls.ts';
 import {
@@ -88,8 +91,7 @@ export class MotionLane {
   /** Where to enter again once a link is proven; `undefined` when there is no need to. */
   get reentry(): Place | undefined {
     if (this.#tickMs > 0 || this.#step === undefined) return undefined;
-    const { lat, lon } = this.#step;
-    return { lat, lon };
+    return placeFrom(this.#step);
   }
 
   /** When `take` has something to give if nothing happens before; infinity while it has not. */
@@ -99,7 +101,7 @@ export class MotionLane {
     const told = this.#told;
     if (told === undefined) return this.#sendAtMs(step.atMs);
     const heartbeatAtMs = this.#sentAtMs + HEARTBEAT_MS;
-    if (isWalking(told)) return this.#sendAtMs(Math.min(heartbeatAtMs, this.#restsAtMs(step)));
+    if (isMoving(told)) return this.#sendAtMs(Math.min(heartbeatAtMs, this.#restsAtMs(step)));
     return this.#repeats > 0 ? this.#sendAtMs(heartbeatAtMs) : Infinity;
   }
 
@@ -147,10 +149,10 @@ export class MotionLane {
   }
 
   /** Ignored before the first `entered` and after `left`. */
-  moveTo({ lat, lon }: Place, nowMs: number, walls?: Walls): void {
+  moveTo(place: Place, nowMs: number, walls?: Walls): void {
     const last = this.#step;
     if (last === undefined) return;
-    this.#step = { lat, lon, atMs: nowMs };
+    this.#step = stepAt(place, nowMs);
     this.#everyMs = nowMs - last.atMs;
     const newest = this.#anchors[0] ?? last;
     if (this.#everyMs > STEP_MS_MAX) this.#anchors = [];
@@ -158,8 +160,8 @@ export class MotionLane {
     else if (this.#anchors.length === 0) this.#anchors = [last];
     const told = this.#told;
     if (told === undefined) return;
-    const predicted = { lat: latAt(told, nowMs), lon: lonAt(told, nowMs) };
-    if (distanceMm(predicted, this.#step) > CLIENT_STRAY_MM) this.#told = undefined;
+    const predicted = placeOnTrack(told, nowMs);
+    if (straightMm(predicted, this.#step) > CLIENT_STRAY_MM) this.#told = undefined;
     // The region sees only straight lines between updates, and its prediction stops at a wall.
     else if (walls !== undefined && !(canStep(walls, told, this.#step) && canStep(walls, told, predicted)))
       this.#told = undefined;
@@ -205,7 +207,7 @@ export class MotionLane {
   flush(nowMs: number, send: (update: Uint8Array<ArrayBuffer>) => void): number | undefined {
     const [step, told, tickMs] = [this.#step, this.#told, this.#tickMs];
     if (step === undefined || tickMs === 0) return undefined;
-    if (told?.lat === step.lat && told.lon === step.lon)
+    if (told !== undefined && isSamePlace(told, step))
       return nowMs - this.#sentAtMs < HEARTBEAT_MS ? this.#sequence : undefined;
     if (this.#extraAtMs > nowMs) return undefined;
     this.#extraAtMs = Math.max(this.#extraAtMs, nowMs - EXTRA_BURST * tickMs) + tickMs;
@@ -215,20 +217,22 @@ export class MotionLane {
 
   #update(step: Step, nowMs: number): Uint8Array<ArrayBuffer> {
     const way = this.#velocity(step, nowMs);
-    const isNews = this.#told === undefined || isWalking(this.#told);
+    const isNews = this.#told === undefined || isMoving(this.#told);
     this.#repeats = isNews ? 1 : 0;
     // Who stands has been there up to now; of a walker it is known as of his step.
-    const atMs = Math.round(isWalking(way) ? step.atMs : nowMs);
-    this.#told = { lat: step.lat, lon: step.lon, north: way.north, east: way.east, atMs };
+    const atMs = Math.round(isMoving(way) ? step.atMs : nowMs);
+    const { lat, lon } = step;
+    const { north, east, rise = 0 } = way;
+    const height = hasHeight(step) ? { up: step.up, rise } : undefined;
+    this.#told = { lat, lon, north, east, atMs, ...height };
     this.#sentAtMs = nowMs;
     this.#sequence = (this.#sequence + 1) % SEQUENCE_END;
-    const { lat, lon, north, east } = this.#told;
-    return encodeUpdate({ sequence: this.#sequence, timeMs: atMs, lat, lon, north, east });
+    return encodeUpdate({ sequence: this.#sequence, timeMs: atMs, lat, lon, north, east, ...height });
   }
 
-  #stand({ lat, lon }: Place, atMs: number): void {
-    this.#step = { lat, lon, atMs };
-    this.#told = { lat, lon, ...STANDING, atMs };
+  #stand(place: Place, atMs: number): void {
+    this.#step = stepAt(place, atMs);
+    this.#told = { ...placeFrom(place), ...STANDING, atMs };
     this.#anchors = [];
     this.#repeats = 0;
   }
@@ -236,7 +240,8 @@ export class MotionLane {
   #velocity(step: Step, nowMs: number): Velocity {
     const from = this.#anchors.at(-1);
     if (from === undefined || nowMs >= this.#restsAtMs(step)) return STANDING;
-    return believed(velocityBetween(from, step, step.atMs - from.atMs), step.lat);
+    const velocity = velocityBetween(from, step, step.atMs - from.atMs);
+    return { ...velocity, ...believed(velocity, step.lat) };
   }
 
   /** From then on a player stands whom the game moves no more. */
@@ -264,7 +269,7 @@ export interface Seen extends Place, Velocity {
 }
 
 /** Each tick overwrites it, because a new object would live long enough to burden the garbage collector. */
-type Told = { -readonly [Field in keyof (Track & Seen)]: number };
+type Told = { -readonly [Field in keyof (Track & Seen)]: (Track & Seen)[Field] };
 
 /** The other players in sight; whoever was not heard of for 3 s went out of it. */
 export class Others {
@@ -296,22 +301,24 @@ export class Others {
   }
 
   /** Returns everybody at their predicted place. On a map, it stops at obstacles and leaves out other maps. */
-  at(nowMs: number, walls?: Walls): ReadonlyMap<number, Seen> {
+  at(nowMs: number, walls?: Walls, map?: { holds(place: Place): boolean }): ReadonlyMap<number, Seen> {
     const seen = new Map<number, Seen>();
     for (const [player, told] of this.#told) {
       if (nowMs - told.seenAtMs >= FORGET_AFTER_MS) this.#told.delete(player);
-      else if (walls === undefined || walls.tiles.tileAt(told) >= 0) seen.set(player, seenAt(told, nowMs, walls));
+      else if (map?.holds(told) !== false) seen.set(player, seenAt(told, nowMs, walls));
     }
     return seen;
   }
 
-  #put({ player, lat, lon, north, east }: Avatar, atMs: number, seenAtMs: number): void {
+  #put({ player, lat, lon, up = 0, north, east, rise = 0 }: Avatar, atMs: number, seenAtMs: number): void {
     const told = this.#told.get(player);
     if (told === undefined) {
       this.past?.forget(player);
-      return void this.#told.set(player, { lat, lon, north, east, atMs, seenAtMs });
+      return void this.#told.set(player, { lat, lon, up, north, east, rise, atMs, seenAtMs });
     }
-    this.past?.note(player, spotOf(told), spotOf({ lat, lon, north, east, atMs }), notedAtMs(atMs, seenAtMs));
+    this.past?.note(player, spotOf(told), spotOf({ lat, lon, up, north, east, rise, atMs }), notedAtMs(atMs, seenAtMs));
+    told.up = up;
+    told.rise = rise;
     told.lat = lat;
     told.lon = lon;
     told.north = north;
@@ -329,6 +336,7 @@ export function untilObstacle(walls: Walls | undefined, from: Place, to: Place):
 function seenAt(told: Track & Seen, nowMs: number, walls: Walls | undefined): Seen {
   const { north, east, seenAtMs } = told;
   const seen = { lat: latAt(told, nowMs), lon: lonAt(told, nowMs), north, east, seenAtMs };
+  if (hasHeight(told)) return { ...seen, up: upAt(told, nowMs), rise: told.rise ?? 0 };
   const end = untilObstacle(walls, told, seen);
   return end === seen ? seen : { lat: end.lat, lon: end.lon, ...STANDING, seenAtMs };
 }
@@ -337,6 +345,7 @@ function canStep({ tiles, closed }: Walls, from: Place, to: Place): boolean {
   return tiles.canStep(from, to, closed);
 }
 
-function isWalking({ north, east }: Velocity): boolean {
-  return north !== 0 || east !== 0;
+function stepAt(place: Place, atMs: number): Step {
+  const { lat, lon } = place;
+  return hasHeight(place) ? { lat, lon, up: place.up, atMs } : { lat, lon, atMs };
 }

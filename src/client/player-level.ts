@@ -57,7 +57,10 @@ export class KnownLevel extends KnownMap {
 }
 
 /** Returns a copy, because games reuse their vectors. Throws `InvalidInputError` for anything but three numbers. */
-export function checkedPoint3({ x, y, z = NaN }: Point & Partial<Point3>, metresMax: number = Number.MAX_VALUE): Point3 {
+export function checkedPoint3(
+  { x, y, z = NaN }: Point & Partial<Point3>,
+  metresMax: number = Number.MAX_VALUE,
+): Point3 {
   if (Math.abs(x) <= metresMax && Math.abs(y) <= metresMax && Math.abs(z) <= metresMax) return { x, y, z };
   throw new InvalidInputError(`a point on a level needs x, y and z in metres, with y up, but has ${x}, ${y} and ${z}`);
 }

@@ -168,7 +168,10 @@ interface Own<World> {
   /** The player's log-in and connection. */
   readonly session: Session;
   /** The player's position, and the players and things in sight. */
-  readonly position: Position<PointIn<World>> & TypedThings<World, ThingInSight<PointIn<World>>> & TypedLayers<World> & TypedFigures<World>;
+  readonly position: Position<PointIn<World>> &
+    TypedThings<World, ThingInSight<PointIn<World>>> &
+    TypedLayers<World> &
+    TypedFigures<World>;
   /** The ways in which the player logs in, and the account's characters. All characters share it. */
   readonly account: Account<World, Player<World>>;
 }

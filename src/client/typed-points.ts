@@ -18,8 +18,7 @@ export interface TilePoint extends Point {
 type PointOn<Kind> = Kind extends 'level' ? Point3 : TilePoint;
 
 /** The type of a world's points: `Point` without levels, `Point3` with only levels, and otherwise a union. */
-export type PointIn<World> =
-  'level' extends MapKindsOf<Features<World>> ? PointOn<MapKindsOf<Features<World>>> : Point;
+export type PointIn<World> = 'level' extends MapKindsOf<Features<World>> ? PointOn<MapKindsOf<Features<World>>> : Point;
 
 export type MapWith<At> = At extends Point3
   ? PlayerLevel
