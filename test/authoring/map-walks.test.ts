@@ -6,6 +6,7 @@ import { feature, placeAt, t, table, takes, tilemaps, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
 import { Random } from '../../src/base/random.ts';
 import { randomMaze } from '../support/mazes.ts';
+import { TileGround } from '../../src/world/maps/tile-ground.ts';
 import { walkOn } from '../../src/world/maps/walks.ts';
 
 const objects = [
@@ -73,7 +74,7 @@ test('walks never change, and wrong arguments get a sentence', () => {
   const digest = createHash('sha256');
   for (let seed = 1; seed <= 20; seed++) {
     const { map, closed, anywhere } = randomMaze(new Random(`pinned walks ${seed}`));
-    const grounds = { mapAt: () => ({ tiles: map, closed }) };
+    const grounds = { mapAt: () => ({ ground: new TileGround({ tiles: map, closed }) }) };
     for (let count = 1; count <= 20; count++)
       digest.update(JSON.stringify([walkOn(grounds, anywhere(), anywhere(), { speed: count / 4, nowMs: 7 })]));
   }

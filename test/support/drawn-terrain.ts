@@ -6,6 +6,7 @@ import { gridOf, type Point } from '../../src/base/tile-grid.ts';
 import { TileMap } from '../../src/base/tile-map.ts';
 import type { Place } from '../../src/wire/calls/calls.ts';
 import type { DoorColumn } from '../../src/wire/space/map-calls.ts';
+import { TileGround } from '../../src/world/maps/tile-ground.ts';
 import type { OpenMap, SavedStay, Stay, Terrain } from '../../src/world/terrain/terrain.ts';
 
 /** A tile is one metre wide. */
@@ -23,6 +24,7 @@ export function drawnMap(id: number, name: string, rows: readonly string[]): Dra
     new Set(letters.flatMap((letter, tile) => (wanted.includes(letter) ? [tile] : [])));
   const grid = gridOf(rows.map((row) => row.replaceAll(/[+/]/g, '.')));
   const tiles = new TileMap(grid, { origin: { lat: PLOT_UNITS, lon: id * PLOT_UNITS }, unitsPerTile: UNITS_PER_TILE });
+  const closed = tilesOf('+');
   return {
     id,
     name,
@@ -30,7 +32,8 @@ export function drawnMap(id: number, name: string, rows: readonly string[]): Dra
     hash: name,
     metresPerTile: 1,
     tiles,
-    closed: tilesOf('+'),
+    closed,
+    ground: new TileGround({ tiles, closed }),
     doors: tilesOf('+/'),
   };
 }

@@ -4,6 +4,7 @@ import { CHUNK_TILES, STOPS_STEPS } from '../../src/base/tile-layers.ts';
 import { TileMap } from '../../src/base/tile-map.ts';
 import { chunkUnder, tileInChunk } from '../../src/wire/space/chunks.ts';
 import { WrittenChunks } from '../../src/world/layers/written-chunks.ts';
+import { TileGround } from '../../src/world/maps/tile-ground.ts';
 import type { ChunkAddress, ChunkChanges, MapLayers, OpenMap } from '../../src/world/terrain/terrain.ts';
 import { drawnMap, DrawnTerrain } from './drawn-terrain.ts';
 
@@ -53,5 +54,5 @@ function layeredMap(heightAt: (tile: Point) => number): OpenMap {
   };
   const grid = { width: SIDE, height: SIDE, tiles: new Uint8Array(0) };
   const tiles = new TileMap(grid, drawn.tiles.plot, { stopsAt: (x, y) => stopsOf(heightAt({ x, y })) });
-  return { ...drawn, tiles, layers };
+  return { ...drawn, tiles, layers, ground: new TileGround({ ...drawn, tiles }) };
 }

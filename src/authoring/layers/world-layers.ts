@@ -9,19 +9,28 @@ import type { Layer } from './layer-api.ts';
 
 /** Throws `InvalidInputError` with a sentence for the author. */
 export function layersOf(features: Readonly<Record<string, SomeFeature>>, atlas: Atlas | undefined): LayerCode[] {
-  const maps = [...(atlas?.blueprints.keys() ?? [])];
+  const all = [...(atlas?.blueprints.values() ?? [])];
+  const maps = all.filter(({ level }) => level === undefined).map(({ name }) => name);
   const layers = Object.entries(features).flatMap(([featureName, feature]) =>
     Object.entries(feature.parts).flatMap(([partName, part]) => {
       if (part.kind !== 'layer') return [];
       const name = `${featureName}.${partName}`;
       const { form, generate, on = maps } = (part as Layer)['~layer'];
-      const fault = faultOf(feature, on, maps) ?? channelFault(on, atlas);
+      const fault = levelFault(on, atlas) ?? faultOf(feature, on, maps) ?? channelFault(on, atlas);
       if (fault !== undefined) throw new InvalidInputError(`the layer ${name} ${fault}`);
       return [{ name, form, generate: tileGenerator(name, generate), on }];
     }),
   );
   if (layers.length <= LAYERS_MAX) return layers;
   throw new InvalidInputError(`the world has ${layers.length} layers, and ${LAYERS_MAX} are the most: join some`);
+}
+
+/** Without `on`, a layer lies on all maps of tiles. */
+function levelFault(on: readonly string[], atlas: Atlas | undefined): string | undefined {
+  const named = on.length > 0 ? on : [...(atlas?.blueprints.keys() ?? [])];
+  const levels = named.filter((name) => atlas?.blueprints.get(name)?.level !== undefined);
+  if (levels.length === 0 || (on.length === 0 && levels.length < named.length)) return undefined;
+  return `can't lie on "${levels[0]}", because a level has no tiles: keep such things in a table with a t.place`;
 }
 
 function channelFault(on: readonly string[], atlas: Atlas | undefined): string | undefined {

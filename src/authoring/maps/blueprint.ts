@@ -14,6 +14,7 @@ import {
   WATER,
 } from '../../base/tile-grid.ts';
 import { type Blueprint, OBJECT_IDS } from '../../world/terrain/atlas.ts';
+import type { MapPoint } from '../../world/terrain/ground.ts';
 import { knownEditions, knownGrids } from '../../world/terrain/known-grids.ts';
 import { MAP_METRES_MAX } from '../../world/terrain/plot-grid.ts';
 
@@ -25,7 +26,7 @@ export interface MapUse {
   readonly metresPerTile: number;
   readonly shift: Point;
   /** The option `spawns`, which replaces the `spawn` objects of all maps. */
-  readonly spawns?: ReadonlyMap<string, Point> | undefined;
+  readonly spawns?: ReadonlyMap<string, MapPoint> | undefined;
 }
 
 export function blueprintOf(data: MapData, use: MapUse, edges: readonly MapEdge[] = []): Blueprint {

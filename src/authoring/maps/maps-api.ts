@@ -49,6 +49,8 @@ export interface RayOptions {
   readonly metres: number;
   /** With `sight`, the default, the ray passes water and fences. With `steps`, it ends where a walker must stop. */
   readonly stops?: 'sight' | 'steps';
+  /** On a level, a ray of sight begins this many metres above its place. The default is the height of a player's eyes. */
+  readonly startHeight?: number;
 }
 
 /** The free part of a straight line, as `maps.ray` returns it. */
@@ -59,8 +61,11 @@ export interface Ray {
   readonly metres: number;
   /** Whether an obstacle has ended the ray early. */
   readonly isBlocked: boolean;
-  /** Returns after how many metres the ray passes a place within `radius` metres, or `undefined` if it misses. */
-  hits(place: Spot | null | undefined, radius: number): number | undefined;
+  /**
+   * Returns after how many metres the ray passes a place within `radius` metres, or `undefined` if it misses. On a level,
+   * the target stands on its place, and is `height` metres tall. The default is a player's height.
+   */
+  hits(place: Spot | null | undefined, radius: number, height?: number): number | undefined;
 }
 
 /** Rules use the maps of `tilemaps` through these methods. Queries have those that only read, apart from paths and rays. */
@@ -89,6 +94,8 @@ export interface Maps<Name extends string = string, Instanced extends string = s
   ray(from: Spot | null | undefined, direction: Point, options: RayOptions): Ray | undefined;
   /** Returns whether a player can stand at a place: on the ground of an open map, and in no closed door. */
   isFree(place: Spot | null | undefined): boolean;
+  /** Returns the place on the ground under a place, or `undefined` if there is none. Doors and layers don't count. */
+  groundAt(place: Spot | null | undefined): Place | undefined;
   /**
    * Opens an instance of a map. It closes after `lastsMs`, or after five minutes without players. Returns `undefined` if
    * 2,000 instances are open. With `partOf`, it's a further floor of that instance: a player on any floor keeps all open.

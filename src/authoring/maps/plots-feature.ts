@@ -18,6 +18,7 @@ import { DEPARTURES, departureTakers } from '../../world/maps/departures.ts';
 import type { MapEdit } from '../../world/maps/edited-objects.ts';
 import { BOOSTS, IMPULSES } from '../../world/maps/impulses.ts';
 import type { LaidMap } from '../../world/maps/laid-map.ts';
+import { LEVEL_STAYS } from '../../world/maps/level-stays.ts';
 import type { PlotsFeature } from '../../world/maps/maps-change.ts';
 import { PlotZoning } from '../../world/maps/plot-zoning.ts';
 import { holdsMaps, Plots, type WorldMaps } from '../../world/maps/plots.ts';
@@ -64,7 +65,7 @@ export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): 
     version: 1,
     needs: [REGION_VISITS],
     zoning: new PlotZoning(),
-    stockTraits: { personal: { tables: { [STAYS]: deleted, ...impulses, ...seats } } },
+    stockTraits: { personal: { tables: { [STAYS]: deleted, [LEVEL_STAYS]: deleted, ...impulses, ...seats } } },
     commands: {
       save: command('service', saveStays, ({ stays }: Plots, saved, context) => {
         for (const each of saved.filter(({ player }) => player > 0)) {

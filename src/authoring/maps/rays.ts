@@ -1,73 +1,35 @@
-// Casts a ray over a map until it meets an obstacle.
-//
-// `rule-maps.ts` calls it for `maps.ray`. Replays depend on its results, so it uses only exactly rounded arithmetic.
-// Invariant: the straight line from a ray's start to its end is free.
+// Checks the options of `maps.ray`, and shows the ground's ray to a studio's rule.
 import { InvalidInputError } from '../../base/errors.ts';
-import { addSteps, STEPS_OF } from '../../base/step-budget.ts';
-import type { Point } from '../../base/tile-grid.ts';
-import type { Walls } from '../../base/tile-map.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { placeAt } from '../../wire/spot.ts';
+import type { Ground, MapPoint } from '../../world/terrain/ground.ts';
 import type { Ray, RayOptions } from './maps-api.ts';
 
 export const RAY_METRES_MAX = 500;
-
-/** A map at the time of a rule. */
-export interface RayGround extends Walls {
-  readonly metresPerTile: number;
-  readonly nowMs: number;
-}
+const START_HEIGHT_MAX = 100;
 
 /** Throws `InvalidInputError` with a sentence for the author. */
-export function castRay(ground: RayGround, start: Place, direction: Point, options: RayOptions): Ray {
-  const { tiles, closed, metresPerTile, nowMs } = ground;
-  const { metres, stops = 'sight' } = Object(options) as RayOptions;
-  if (typeof metres !== 'number' || !(metres >= 0 && metres <= RAY_METRES_MAX))
+export function castRay(
+  { ground, nowMs }: { readonly ground: Ground; readonly nowMs: number },
+  start: Place,
+  direction: MapPoint,
+  options: RayOptions,
+): Ray {
+  const { metres, stops = 'sight', startHeight } = Object(options) as RayOptions;
+  if (!isUpTo(metres, RAY_METRES_MAX))
     throw new InvalidInputError(`a ray can't be ${metres} metres long: pass { metres } from 0 to ${RAY_METRES_MAX}`);
   if (stops !== 'sight' && stops !== 'steps')
     throw new InvalidInputError(`a ray got ${String(stops)} for stops: pass 'sight' or 'steps'`);
-  addSteps(STEPS_OF.read * (1 + Math.ceil(metres / metresPerTile)));
-  const { x, y } = unitOf(direction);
-  const unitsPerMetre = tiles.plot.unitsPerTile / metresPerTile;
-  const units = metres * unitsPerMetre;
-  const wanted = { lat: start.lat - Math.round(y * units), lon: start.lon + Math.round(x * units) };
-  const end = tiles.reach(start, wanted, closed, stops);
-  const offsetOf = ({ lat, lon }: Place): Point => ({
-    x: (lon - start.lon) / unitsPerMetre,
-    y: (start.lat - lat) / unitsPerMetre,
-  });
-  const reached = end === wanted && (x !== 0 || y !== 0) ? metres : lengthOf(offsetOf(end));
+  if (startHeight !== undefined && !isUpTo(startHeight, START_HEIGHT_MAX))
+    throw new InvalidInputError(`a ray got ${startHeight} for startHeight: pass 0 to ${START_HEIGHT_MAX} metres`);
+  const ray = ground.ray(start, { direction, metres, stops, startHeight });
   return Object.freeze({
-    end: Object.freeze({ lat: end.lat, lon: end.lon }),
-    metres: reached,
-    isBlocked: end !== wanted,
-    hits(target, radius) {
-      if (!target) return undefined;
-      const place = placeAt(target, nowMs);
-      const offset = offsetOf(place);
-      const along = offset.x * x + offset.y * y;
-      if (reached === 0 || along < 0) return undefined;
-      if (along <= reached) return Math.abs(offset.x * y - offset.y * x) <= radius ? along : undefined;
-      // An obstacle can end the ray inside a body, before its middle. The body may also stand behind a thin wall.
-      const beyond = lengthOf({ x: offset.x - x * reached, y: offset.y - y * reached });
-      if (end === wanted || !(beyond <= radius)) return undefined;
-      addSteps(STEPS_OF.read * Math.ceil(beyond / metresPerTile));
-      return tiles.reach(end, place, closed, stops) === place ? reached : undefined;
-    },
+    ...ray,
+    end: Object.freeze(ray.end),
+    hits: (target, radius, height) => (target ? ray.hits(placeAt(target, nowMs), radius, height) : undefined),
   } satisfies Ray);
 }
 
-/** A player may send a direction without a length. It leads nowhere. */
-function unitOf(direction: Point): Point {
-  const { x, y } = Object(direction) as Point;
-  if (!Number.isFinite(x) || !Number.isFinite(y))
-    throw new InvalidInputError(`a direction needs two numbers, and got ${x} and ${y}: pass one like { x: 1, y: 0 }`);
-  const longer = Math.max(Math.abs(x), Math.abs(y));
-  if (longer === 0) return { x: 0, y: 0 };
-  const length = lengthOf({ x: x / longer, y: y / longer });
-  return { x: x / longer / length, y: y / longer / length };
-}
-
-function lengthOf({ x, y }: Point): number {
-  return Math.sqrt(x * x + y * y);
+function isUpTo(value: unknown, max: number): boolean {
+  return typeof value === 'number' && value >= 0 && value <= max;
 }

@@ -80,7 +80,7 @@ export function impulseMethods(
       const way = ray(from, direction, { metres, stops: 'steps' });
       const map = way && plots.mapAt(way.end);
       // A player in a closing door may not get out of it.
-      if (!way?.metres || map?.tiles.isFree(map.tiles.tileAt(way.end), map.closed) !== true) return way;
+      if (!way?.metres || map?.ground.hasRoom(way.end) !== true) return way;
       addSteps(STEPS_OF.write);
       if (move(player, way.end, true)) impulses.shoved(player, stays.of(player), Math.ceil(overMs), call.nowMs);
       return way;

@@ -1,5 +1,6 @@
 // Implements `maps` and `move` for the rules of a world with maps. Wrong use throws a sentence for the author.
 import { InvalidInputError } from '../../base/errors.ts';
+import { placeFrom } from '../../base/height.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import type { NearPlayer } from '../../wire/space/turns.ts';
 import { placeAt, type Spot, spot } from '../../wire/spot.ts';
@@ -10,6 +11,7 @@ import { holdsMaps, type Plots } from '../../world/maps/plots.ts';
 import { seatingOf } from '../../world/maps/channel-choice.ts';
 import type { Destination } from '../../world/maps/waiting-moves.ts';
 import { isOutdated, isStamped, onOriginal } from '../../world/maps/place-stamps.ts';
+import { metresOnTiles } from '../../world/maps/tile-ground.ts';
 import { canSeeOn, walkOn } from '../../world/maps/walks.ts';
 import { zoneHooksOf } from '../../world/division/zone-guard.ts';
 import type { Call, Entry } from '../core/entry.ts';
@@ -20,7 +22,7 @@ import type { Maps } from './maps-api.ts';
 import { mustBeOnChannel } from './original-places.ts';
 import { castRay } from './rays.ts';
 import { impulseMethods } from './rule-impulses.ts';
-import { groundsOf, isDoorInWay } from './rule-doors.ts';
+import { isDoorInWay } from './rule-doors.ts';
 import { closingTime, waitsForStun } from './rule-stuns.ts';
 import { plotsJoinedWith } from '../../world/maps/joined-maps.ts';
 
@@ -65,11 +67,11 @@ export function readMaps(plots: Plots, placeNow: (place: Spot) => Place = standi
         return Infinity;
       }
       if (isLargePlot(plotAt(from)) && register.at(from) === undefined) return Infinity;
-      const start = placeNow(from);
-      const end = placeNow(to);
-      const north = end.lat - start.lat;
-      const east = end.lon - start.lon;
-      return (Math.sqrt(north * north + east * east) / maps.atlas.unitsPerTile) * maps.atlas.metresPerTile;
+      const [start, end] = [placeNow(from), placeNow(to)];
+      const level = plots.hasLevels ? register.at(from)?.level : undefined;
+      if (level !== undefined) return level.metresBetween(start, end);
+      // A closed instance has no ground any more, and its places keep their distance.
+      return metresOnTiles(start, end, maps.atlas);
     },
   };
 }
@@ -91,21 +93,21 @@ export function mapsApi(plots: Plots, call: Call): Maps {
     walk(from, to, speed) {
       if (isOutdated(register, from) || isOutdated(register, to)) return undefined;
       needDoors(from, to);
-      return walkOn(groundsOf(plots, call), from, to, { speed, nowMs: call.nowMs });
+      return walkOn(plots, from, to, { speed, nowMs: call.nowMs });
     },
     canSee(from, to) {
       if (isOutdated(register, from) || isOutdated(register, to)) return false;
       needDoors(from, to);
-      return canSeeOn(groundsOf(plots, call, to), from, to, call.nowMs);
+      return canSeeOn(plots, from, to, call.nowMs);
     },
     isFree(at) {
-      const known = at && placeToday(plots, spot.parse(at, 'the place of maps.isFree()'));
-      if (!known) return false;
-      const place = placeAt(known, call.nowMs);
-      const map = register.open(register.at(place)?.id ?? 0);
-      if (map === undefined) return false;
-      if (!map.isOriginal) needDoors(place, place);
-      return map.tiles.isFree(map.tiles.tileAt(place), map.closed);
+      const found = onOpenMap(plots, call, at && spot.parse(at, 'the place of maps.isFree()'));
+      if (found?.map.isOriginal === false) needDoors(found.place, found.place);
+      return found?.map.ground.isFree(found.place) === true;
+    },
+    groundAt(at) {
+      const found = onOpenMap(plots, call, at && spot.parse(at, 'the place of maps.groundAt()'));
+      return found?.map.ground.groundAt(found.place);
     },
     open: (name, options) => openInstance(plots, call, name, options),
     close(instance, { inMs = 0 } = {}) {
@@ -129,11 +131,8 @@ function actionMethods(
     if (!from || isOutdated(plots.register, from)) return undefined;
     const start = placeAt(spot.parse(from, 'the start of maps.ray()'), call.nowMs);
     needDoors(start, start);
-    const walls = groundsOf(plots, call).mapAt(start);
-    if (walls === undefined || walls.tiles.tileAt(start) < 0) return undefined;
-    const { tiles, closed } = walls;
-    const { metresPerTile } = plots.maps.atlas;
-    return castRay({ tiles, closed, metresPerTile, nowMs: call.nowMs }, start, direction, options);
+    const under = plots.mapAt(start)?.ground;
+    return under?.holds(start) === true ? castRay({ ground: under, nowMs: call.nowMs }, start, direction, options) : undefined;
   };
   const begin = (method: string, player: number): void => {
     beginChange(plots, call, method);
@@ -177,14 +176,13 @@ function tryMove(plots: Plots, call: Call): (player: number, to: Spot, isShove: 
   const { stays, waitingMoves } = plots;
   return (player, to, isShove) => {
     beginChange(plots, call, 'move');
-    const destination = destinationOf(plots, call, player, to);
-    const { map, place } = destination;
-    if (!map.isGround(place)) {
-      const { x, y } = map.tiles.pointOf(place);
-      throw new InvalidInputError(
-        `move() can't put a player on tile ${Math.floor(x)}, ${Math.floor(y)} of "${map.name}": choose a tile of ground`,
-      );
-    }
+    const wanted = destinationOf(plots, call, player, to);
+    const { map } = wanted;
+    // A shove has checked its end, which may lie in the air.
+    const place = isShove ? wanted.place : map.ground.landingAt(wanted.place);
+    if (place === undefined)
+      throw new InvalidInputError(`move() can't put a player ${map.ground.whyNoLanding(wanted.place, map.name)}`);
+    const destination = { ...wanted, place };
     if (isDoorInWay(plots, map, place))
       throw new InvalidInputError(
         `move() can't put a player into a closed door of "${map.name}": check maps.isFree(place) first`,
@@ -203,14 +201,20 @@ function tryMove(plots: Plots, call: Call): (player: number, to: Spot, isShove: 
 
 /** A place on a map with channels leads to the same spot of one of them. */
 function destinationOf(plots: Plots, call: Call, player: number, to: Spot): Destination {
-  const { register, channels } = plots;
-  const known = placeToday(plots, spot.parse(to, 'the place of move()'));
-  const place = known && placeAt(known, call.nowMs);
-  const named = place && register.open(register.at(place)?.id ?? 0);
+  const { place, map: named } = onOpenMap(plots, call, spot.parse(to, 'the place of move()')) ?? {};
   if (place === undefined || named === undefined)
     throw new InvalidInputError('the place of move() is on no open map: pass a place such as maps.get(name).spawn');
-  const map = channels?.targetOf(named, playerOf(plots, player, 'move'), seatingOf(call.entry)) ?? named;
+  const map = plots.channels?.targetOf(named, playerOf(plots, player, 'move'), seatingOf(call.entry)) ?? named;
   return { map, named, place: map === named ? place : map.sameSpot(named, place) };
+}
+
+/** Returns where a place is now, unless it lies on no open map. */
+function onOpenMap(plots: Plots, call: Call, at: Spot | null | undefined): Omit<Destination, 'named'> | undefined {
+  const known = at && placeToday(plots, at);
+  if (!known) return undefined;
+  const place = placeAt(known, call.nowMs);
+  const map = plots.register.open(plots.register.at(place)?.id ?? 0);
+  return map && { map, place };
 }
 
 /** A saved place of a closed channel means the same spot of any channel. One of a closed instance means none. */
@@ -228,7 +232,11 @@ export function onMapOfStay(plots: Plots, entry: Entry): Entry {
   const own = at === undefined || !player ? undefined : corrected(player, at);
   const placed = own === undefined ? entry : { ...entry, at: own };
   if (look === undefined) return placed;
-  const onOwnMap = (each: NearPlayer): NearPlayer => ({ ...each, ...corrected(each.player, each) });
+  const onOwnMap = (each: NearPlayer): NearPlayer => {
+    const place = corrected(each.player, each);
+    const { up: _, ...flat } = each;
+    return place === undefined ? each : { ...flat, ...place };
+  };
   const isNearOutdated = hasAnyLeft(plots, look.near);
   if (!isNearOutdated && !look.located?.some((each) => corrected(each.player, each))) return placed;
   const near = look.near.map((each) => (isNearOutdated && each !== look.comer ? onOwnMap(each) : each));
@@ -247,7 +255,7 @@ function hasAnyLeft({ register, stays }: Plots, near: readonly NearPlayer[]): bo
 /** Returns the place of a player's stay, unless the primary saw them on the same map. */
 function placeOnOtherMap(plots: Plots, player: number, seen: Place): Place | undefined {
   const { map, place } = plots.stayOf(player);
-  return plotAt(seen) === map.plot ? undefined : { lat: place.lat, lon: place.lon };
+  return plotAt(seen) === map.plot ? undefined : placeFrom(place);
 }
 
 function standing(place: Spot): Place {

@@ -2,10 +2,12 @@
 import { type BlocksOption, checkedBlocks, mustFitSomeMap, withBlocks } from '../../base/blocks-option.ts';
 import { UNITS_PER_METRE } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
+import type { Body, LevelData } from '../../base/levels/level.ts';
 import type { Blocks, ReadReport } from '../../base/map-blocks.ts';
 import type { MapEdge } from '../../base/tile-edges.ts';
 import { type MapData, type Point, SIDE_TILES_MAX } from '../../base/tile-grid.ts';
 import { type Atlas, type Blueprint, MAPS_MAX, PLAYER_SPEED_MAX } from '../../world/terrain/atlas.ts';
+import type { MapPoint } from '../../world/terrain/ground.ts';
 import { LARGE_MAPS_MAX, MAP_METRES_MAX } from '../../world/terrain/plot-grid.ts';
 import type { Plots } from '../../world/maps/plots.ts';
 import { PLOTS } from '../../world/terrain/terrain.ts';
@@ -13,7 +15,9 @@ import type { Capability } from '../core/capability.ts';
 import type { Call } from '../core/entry.ts';
 import { blankBlueprintOf, type BlankMap, isBlankMap } from './blank-map.ts';
 import { blueprintOf, type MapUse } from './blueprint.ts';
+import { checkedBody } from './body-option.ts';
 import { checkedChannels } from './channels-option.ts';
+import { isLevel, levelBlueprintOf } from './level-blueprint.ts';
 import { checkedEdges, mapDataOf, type PlainGrid, type TiledJson } from './map-data.ts';
 import type { Maps } from './maps-api.ts';
 import { mapsApi, readMaps } from './rule-maps.ts';
@@ -35,6 +39,7 @@ const OPTIONS = [
   'blocks',
   'edges',
   'spawns',
+  'body',
 ];
 const NAME_BYTES_MAX = 64;
 const TILE_METRES_MIN = 0.25;
@@ -56,8 +61,10 @@ export interface TilemapsOptions<Name extends string = string, Instanced extends
   readonly blocks?: BlocksOption;
   /** Adds thin walls, fences and one-way edges, by map. */
   readonly edges?: { readonly [Each in Name]?: readonly MapEdge[] };
-  /** The tile on which players appear, by map. With this option, `spawn` objects mean something only to your rules. */
-  readonly spawns?: { readonly [Each in Name]?: Point };
+  /** The point at which players appear, by map. With this option, `spawn` objects mean something only to your rules. */
+  readonly spawns?: { readonly [Each in Name]?: MapPoint };
+  /** The measures of a player on levels, as your game's physics has them. */
+  readonly body?: Partial<Body>;
   /** The side of a tile, from 0.25 to 100 metres. The default is 1. */
   readonly metresPerTile?: number;
   /** The players' top speed, up to 15 metres per second. The default is 5. */
@@ -91,7 +98,7 @@ export interface Tilemaps<Name extends string = string, Instanced extends string
  * the result among the parts of each regional feature that uses maps.
  */
 export function tilemaps<Name extends string, const Instanced extends NoInfer<Name> = never>(
-  maps: Readonly<Record<Name, MapData | TiledJson | PlainGrid | BlankMap>>,
+  maps: Readonly<Record<Name, MapData | TiledJson | PlainGrid | BlankMap | LevelData>>,
   options: TilemapsOptions<NoInfer<Name>, Instanced>,
 ): Tilemaps<Name, Instanced> {
   const names = Object.keys(Object(maps) as object).sort();
@@ -99,16 +106,19 @@ export function tilemaps<Name extends string, const Instanced extends NoInfer<Na
     names,
     options,
   );
+  const levels = names.filter((name) => isLevel(maps[name as Name]));
+  const body = checkedBody(options.body, levels.length > 0);
+  mustFitLevels(names, levels, options);
   const shifts = checkedShifts(names, shifted, metresPerTile);
   const renamed = checkedRenames(names, formerly, removed);
-  const [blocks, spawns] = [checkedBlocks(options.blocks), checkedSpawns(names, options.spawns)];
+  const [blocks, spawns] = [checkedBlocks(options.blocks), checkedSpawns(names, levels, options.spawns)];
   const unitsPerTile = Math.round(metresPerTile * UNITS_PER_METRE);
   const edges = edgesByMap(names, options.edges);
   const reports: ReadReport[] = [];
   const blueprints = names.map((name) => {
     const shift = shifts.get(name) ?? { x: 0, y: 0 };
     const use = { name, isStart: name === start, isInstanced: instanced.includes(name), metresPerTile, shift, spawns };
-    return [name, prepared(maps[name as Name], use, { blocks, reports, edges: edges.get(name) })] as const;
+    return [name, prepared(maps[name as Name], use, { blocks, reports, body, edges: edges.get(name) })] as const;
   });
   mustFitSomeMap(reports);
   mustStayApart([...new Map(blueprints).values()], metresPerTile);
@@ -145,8 +155,9 @@ function checkedRealms(given: unknown = false): boolean {
 function prepared(
   given: unknown,
   use: MapUse,
-  o: { readonly blocks: Blocks | undefined; readonly edges: unknown; readonly reports: ReadReport[] },
+  o: { readonly blocks: Blocks | undefined; readonly edges: unknown; readonly reports: ReadReport[]; readonly body: Body },
 ): Blueprint {
+  if (isLevel(given)) return levelBlueprintOf(given, use, o.body);
   if (isBlankMap(given)) {
     if (o.edges !== undefined) refuse(`got edges for "${use.name}", which has no drawing: give that map rows`);
     return blankBlueprintOf(given, use);
@@ -154,6 +165,17 @@ function prepared(
   const { map, edges } = withBlocks(given, o.blocks, o.reports);
   const data = mapDataOf(map, use.name);
   return blueprintOf(data, use, [...edges, ...checkedEdges(o.edges, data)]);
+}
+
+/** Refuses the options that only tiles have. */
+function mustFitLevels(names: readonly string[], levels: readonly string[], options: TilemapsOptions): void {
+  const instead = { edges: 'build its walls in its file', shifted: 'keep its origin where it is' };
+  for (const option of ['edges', 'shifted'] as const) {
+    const level = levels.find((name) => Object.hasOwn(Object(options[option]) as object, name));
+    if (level !== undefined) refuse(`got ${option} for "${level}", but a level has no tiles: ${instead[option]}`);
+  }
+  if (levels.length === names.length && options.blocks !== undefined)
+    refuse('got blocks, but levels have no tiles: mark the solids in their files');
 }
 
 function edgesByMap(names: readonly string[], edges: unknown): ReadonlyMap<string, unknown> {
@@ -167,7 +189,7 @@ function edgesByMap(names: readonly string[], edges: unknown): ReadonlyMap<strin
 function checkedOptions(
   names: readonly string[],
   options: TilemapsOptions,
-): Required<Omit<TilemapsOptions, 'blocks' | 'edges' | 'spawns' | 'together' | 'dashes' | 'channels' | 'realms'>> {
+): Required<Omit<TilemapsOptions, 'blocks' | 'body' | 'edges' | 'spawns' | 'together' | 'dashes' | 'channels' | 'realms'>> {
   const {
     start,
     instanced = [],
@@ -203,14 +225,16 @@ function checkedOptions(
   return { start, instanced, metresPerTile, speed, formerly, removed, shifted, acceptedEdits };
 }
 
-function checkedSpawns(names: readonly string[], spawns: unknown): ReadonlyMap<string, Point> | undefined {
+function checkedSpawns(names: readonly string[], levels: readonly string[], spawns: unknown): MapUse['spawns'] {
   if (spawns === undefined) return undefined;
   const points = Object.entries(Object(spawns) as Readonly<Record<string, unknown>>).map(([name, point]) => {
-    const { x, y } = Object(point) as Point;
+    const { x, y, z } = Object(point) as Required<MapPoint>;
+    const checked = levels.includes(name) ? { x, y, z } : { x, y };
     if (!names.includes(name)) refuse(`got "${name}" under spawns: name one of ${names.join(', ')}`);
-    if (![x, y].every(Number.isFinite))
-      refuse(`got ${JSON.stringify(point)} for the spawn point of "${name}": pass { x, y } in tiles`);
-    return [name, { x, y }] as const;
+    const form = 'z' in checked ? '{ x, y, z } in metres' : '{ x, y } in tiles';
+    if (!Object.values(checked).every(Number.isFinite))
+      refuse(`got ${JSON.stringify(point)} for the spawn point of "${name}": pass ${form}`);
+    return [name, checked] as const;
   });
   return new Map(points);
 }

@@ -1,17 +1,21 @@
-// A map or an instance on its plot: its tiles, its spawn point and its doors.
+// A map or an instance on its plot: its ground, its spawn point and its doors.
 //
 // `plot-register.ts` makes one for each plot in use. It holds no state of the log, so a rollback leaves it right.
 import type { LatLon } from '../../base/earth.ts';
-import { drawnAt, GROUND } from '../../base/tile-grid.ts';
+import { placeFrom } from '../../base/height.ts';
+import { LEVEL_UNITS_PER_METRE } from '../../base/levels/level-frame.ts';
 import type { TileCover } from '../../base/tile-layers.ts';
 import { type ClosedTiles, TileMap } from '../../base/tile-map.ts';
 import { coveredTiles } from '../../wire/space/map-calls.ts';
 import type { LaidLayers, RegionLayers } from '../layers/region-layers.ts';
 import type { Atlas, Blueprint } from '../terrain/atlas.ts';
 import { Gates } from '../terrain/gates.ts';
+import type { Ground } from '../terrain/ground.ts';
 import type { Door, PlacedRows } from '../terrain/placed-rows.ts';
 import { originOf, plotAt } from '../terrain/plot-grid.ts';
 import type { OpenMap } from '../terrain/terrain.ts';
+import { LevelGround } from './level-ground.ts';
+import { TileGround } from './tile-ground.ts';
 
 /** A shifted grid moves the other way on its plot. So each spot of the drawing keeps its place, and no row changes. */
 export function tilesOn(plot: number, { grid, shift }: Blueprint, { unitsPerTile }: Atlas, cover?: TileCover): TileMap {
@@ -33,12 +37,12 @@ export class LaidMap implements OpenMap {
   /** How many players fill a channel. Only an original and its channels have it. */
   readonly channelSize: number | undefined;
   readonly hash: string;
+  readonly ground: Ground;
+  readonly level: LevelGround | undefined;
   readonly metresPerTile: number;
   readonly layers: LaidLayers | undefined;
   readonly tiles: TileMap;
   readonly closed: ClosedTiles;
-  /** It has only the tiles on which closed doors' rows stand. */
-  readonly closedByRows: ClosedTiles;
   readonly gates: Gates;
   readonly spawn: LatLon;
   readonly #rows: PlacedRows;
@@ -62,15 +66,18 @@ export class LaidMap implements OpenMap {
     this.channelSize = atlas.channels?.get(blueprint.name);
     this.isOriginal = isOriginal;
     this.hash = blueprint.hash;
-    this.metresPerTile = atlas.metresPerTile;
+    this.level = blueprint.level && new LevelGround({ id, plot }, blueprint.level, rows);
+    this.metresPerTile = this.level === undefined ? atlas.metresPerTile : 1;
     this.layers = layers.over({ id, plot, blueprint });
-    this.tiles = tilesOn(plot, blueprint, atlas, this.layers?.canBlock === true ? this.layers : undefined);
-    this.closedByRows = {
-      has: (tile) => tile >= 0 && rows.isClosed(plot, (tile % width) - x, Math.floor(tile / width) - y),
-    };
+    this.tiles =
+      this.level === undefined
+        ? tilesOn(plot, blueprint, atlas, this.layers?.canBlock === true ? this.layers : undefined)
+        : new TileMap(blueprint.grid, { origin: this.level.frame.origin, unitsPerTile: LEVEL_UNITS_PER_METRE });
+    const hasRow = (tile: number): boolean => rows.isClosed(plot, (tile % width) - x, Math.floor(tile / width) - y);
     this.gates = new Gates(this, (tile) => rows.closedAt(plot, (tile % width) - x, Math.floor(tile / width) - y));
-    this.closed = { has: (tile) => rows.hasDoors && (this.closedByRows.has(tile) || this.gates.closes(tile)) };
-    this.spawn = Object.freeze(this.tiles.placeOf(blueprint.spawn));
+    this.closed = { has: (tile) => rows.hasDoors && ((tile >= 0 && hasRow(tile)) || this.gates.closes(tile)) };
+    this.ground = this.level ?? new TileGround(this, this.metresPerTile, this.gates);
+    this.spawn = Object.freeze(this.ground.placeOf(blueprint.spawn));
     this.#rows = rows;
   }
 
@@ -87,19 +94,19 @@ export class LaidMap implements OpenMap {
   }
 
   /** Returns the place of this map that matches a place of another copy. */
-  sameSpot(other: LaidMap, { lat, lon }: LatLon): LatLon {
+  sameSpot(other: LaidMap, place: LatLon): LatLon {
     const [from, to] = [other.tiles.plot.origin, this.tiles.plot.origin];
-    return { lat: lat - from.lat + to.lat, lon: lon - from.lon + to.lon };
+    return { ...placeFrom(place), lat: place.lat - from.lat + to.lat, lon: place.lon - from.lon + to.lon };
   }
 
   /** As `sameSpot`, for a place of a copy that may have closed. */
   spotFromPlotOf(place: LatLon): LatLon {
     const [from, to] = [originOf(plotAt(place)), originOf(this.plot)];
-    return { lat: place.lat - from.lat + to.lat, lon: place.lon - from.lon + to.lon };
+    return { ...placeFrom(place), lat: place.lat - from.lat + to.lat, lon: place.lon - from.lon + to.lon };
   }
 
-  /** Returns whether the place is on this map, and neither in a wall nor in water. Doors and layers don't count. */
+  /** Returns whether the log may keep a player here. Doors and layers don't count. */
   isGround(place: LatLon): boolean {
-    return drawnAt(this.tiles.grid, this.tiles.tileAt(place)) === GROUND;
+    return this.ground.isGround(place);
   }
 }

@@ -77,6 +77,7 @@ const MARKS = {
   openers: 9,
   edits: 10,
   waitingMoves: 11,
+  levelStays: 12,
 };
 type Mark = keyof typeof MARKS;
 

@@ -7,6 +7,7 @@ import { playerTable, TableZoning } from '../partitions/table-zoning.ts';
 import type { CarriedRow, Copying, Partition } from '../partitions/zoning.ts';
 import { DEPARTURES, departuresPlan } from './departures.ts';
 import { BOOSTS, boostsPlan, IMPULSES, impulsesPlan } from './impulses.ts';
+import { LEVEL_STAYS, levelStaysPlan } from './level-stays.ts';
 import { type PlotNews, ZONED_IDS } from './plot-copies.ts';
 import { isPlotIn } from '../terrain/plot-grid.ts';
 import type { PlotRow } from './plot-register.ts';
@@ -16,7 +17,7 @@ import { type StayRow, STAYS, staysPlan } from './stays.ts';
 import { WAITING_MOVES, waitingMovesPlan } from './waiting-moves.ts';
 
 /** A log saves these tables only once it has their mark. */
-const MARK_OF = { [BOOSTS]: 'boosts', [DEPARTURES]: 'departures', [WAITING_MOVES]: 'waitingMoves' } as const;
+const MARK_OF = { [BOOSTS]: 'boosts', [DEPARTURES]: 'departures', [WAITING_MOVES]: 'waitingMoves', [LEVEL_STAYS]: 'levelStays' } as const;
 
 const copying: Copying<Plots> = {
   introduce({ copies, register, floors }, zone, link) {
@@ -51,9 +52,10 @@ export class PlotZoning extends TableZoning<Plots> {
   readonly copying: Copying<Plots> = copying;
 
   constructor() {
-    // A seat arrives before its stay, which then checks it.
+    // A seat and the heights arrive before their stay, which then checks them.
     super([
       playerTable(SEATS, seatsPlan),
+      playerTable(LEVEL_STAYS, levelStaysPlan),
       playerTable(STAYS, staysPlan),
       playerTable(IMPULSES, impulsesPlan),
       playerTable(BOOSTS, boostsPlan),

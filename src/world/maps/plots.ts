@@ -25,6 +25,7 @@ import type { PlotsFeature } from './maps-change.ts';
 import { Openers } from './openers.ts';
 import { PlotCopies } from './plot-copies.ts';
 import { type MapsCode, PlotRegister } from './plot-register.ts';
+import type { Blueprint } from '../terrain/atlas.ts';
 import type { ResetRows } from '../terrain/reset-rows.ts';
 import { Seats } from './seats.ts';
 import { type LaidStay, Stays } from './stays.ts';
@@ -54,6 +55,7 @@ export class Plots implements Terrain {
   readonly departures: Departures;
   readonly waitingMoves: WaitingMoves;
   readonly hasDashes: boolean;
+  readonly hasLevels: boolean;
   /** The log sets it, and `.opened` writes to it. */
   resets?: ResetRows;
   /** In a log with zones, it has the guard of the rule under way. */
@@ -73,6 +75,7 @@ export class Plots implements Terrain {
     this.departures = new Departures(this, this.undoLog);
     this.waitingMoves = new WaitingMoves(this, this.undoLog);
     this.hasDashes = maps.atlas.hasDashes === true;
+    this.hasLevels = maps.atlas.blueprints.values().some(({ level }) => level !== undefined);
     this.instances = new Instances(this.register, this.stays, visitors, this);
     this.channels = this.register.hasChannels ? new Channels(this, visitors) : undefined;
     const tables = [
@@ -88,6 +91,7 @@ export class Plots implements Terrain {
       this.openers.rows,
       this.edits.rows,
       this.waitingMoves.rows,
+      this.stays.onLevels.rows,
     ];
     this.tables = tables as readonly unknown[] as readonly Table[];
   }
@@ -153,8 +157,18 @@ export function layersIn(features: readonly Pick<Feature, 'name'>[]): readonly L
 
 /** Returns true if the world has layers or blank maps. Only a client that knows layers can show those. */
 export function needsLayers(features: readonly Pick<Feature, 'name'>[]): boolean {
+  const isBlankMap = ({ grid, level }: Blueprint): boolean => level === undefined && isBlank(grid);
+  return layersIn(features).length > 0 || blueprintsIn(features).some(isBlankMap);
+}
+
+/** Returns true if one of the world's maps is a level. Only a client that knows heights can play there. */
+export function needsLevels(features: readonly Pick<Feature, 'name'>[]): boolean {
+  return blueprintsIn(features).some(({ level }) => level !== undefined);
+}
+
+function blueprintsIn(features: readonly Pick<Feature, 'name'>[]): readonly Blueprint[] {
   const plots = features.find(({ name }) => name === PLOTS) as PlotsFeature | undefined;
-  return layersIn(features).length > 0 || plots?.atlas.blueprints.values().some(({ grid }) => isBlank(grid)) === true;
+  return [...(plots?.atlas.blueprints.values() ?? [])];
 }
 
 /** Whether this log is the region with the maps. A log without a topology is. */

@@ -29,7 +29,7 @@ function tablesInUse(plots: Plots): TablesState {
 }
 
 function isInUse(
-  { register, copies, floors, impulses, seats, departures, openers, edits, waitingMoves }: Plots,
+  { register, copies, floors, impulses, seats, departures, openers, edits, waitingMoves, stays }: Plots,
   table: unknown,
 ): boolean {
   if (table === impulses.rows) return impulses.isInUse;
@@ -38,6 +38,7 @@ function isInUse(
   if (table === openers.rows) return register.isMarked('openers');
   if (table === edits.rows) return register.isMarked('edits');
   if (table === waitingMoves.rows) return register.isMarked('waitingMoves');
+  if (table === stays.onLevels.rows) return register.isMarked('levelStays');
   if (table === seats.rows) return register.isMarked('seats');
   return table === copies.reserved ? copies.isInUse : table !== floors.rows || register.isMarked('floors');
 }

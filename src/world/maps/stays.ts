@@ -14,6 +14,7 @@ import type { Table } from '../tables/table.ts';
 import type { UndoLog } from '../tables/undo-log.ts';
 import { isBehindClosedDoors } from './closed-doors.ts';
 import type { LaidMap } from './laid-map.ts';
+import { LevelStays, upOf } from './level-stays.ts';
 import type { PlotRegister } from './plot-register.ts';
 import { PLOTS, type SavedStay, type Stay } from '../terrain/terrain.ts';
 
@@ -60,6 +61,7 @@ export interface LaidStay extends Stay {
 
 export class Stays {
   readonly rows: Table<StayRow, number>;
+  readonly onLevels: LevelStays;
   readonly #plots: PlotRegister;
   readonly #speed: number;
 
@@ -68,9 +70,16 @@ export class Stays {
     this.#plots = plots;
     this.#speed = speed;
     this.rows = createTable(staysPlan, undoLog);
+    this.onLevels = new LevelStays(plots, undoLog);
   }
 
   of(player: number): LaidStay {
+    const stay = this.#corrected(player);
+    const movement = stay.map.level && this.onLevels.movementOf(player);
+    return movement === undefined || movement === 'walk' ? stay : { ...stay, movement };
+  }
+
+  #corrected(player: number): LaidStay {
     const plots = this.#plots;
     const row = this.rows.get(player);
     if (row === undefined) return stayOn(plots.start, plots.start.spawn, this.#speed, NEWCOMER_MOVES);
@@ -79,7 +88,7 @@ export class Stays {
     if (row.instance > 0) {
       moves = Math.max(moves, plots.changeOf(row.instance));
       const instance = plots.open(row.instance);
-      if (instance !== undefined) return stayOn(instance, { lat: row.instanceLat, lon: row.instanceLon }, speed, moves);
+      if (instance !== undefined) return stayOn(instance, this.#placeIn(row, instance), speed, moves);
     }
     const map = plots.open(row.map);
     if (plots.hasChannels) {
@@ -88,9 +97,9 @@ export class Stays {
       if (channel.channelSize !== undefined && channel.name === plots.at(row)?.name)
         return stayOn(channel, place, speed, channel.id === row.map ? moves : moves + 1);
     }
+    const stay = map && stayOn(map, this.#placeIn(row, map), speed, Math.max(moves, plots.changeOf(map.id)));
     // A publish may have left the map without any ground.
-    if (map !== undefined && (map.isGround(row) || map.isGround(map.spawn)))
-      return stayOn(map, { lat: row.lat, lon: row.lon }, speed, Math.max(moves, plots.changeOf(map.id)));
+    if (stay !== undefined && (stay.isWalledUp !== true || stay.map.isGround(stay.place))) return stay;
     return stayOn(plots.start, plots.start.spawn, speed, Math.max(moves, plots.settledStamp));
   }
 
@@ -111,8 +120,16 @@ export class Stays {
     const plots = this.#plots;
     const map = open ?? (row && this.#firstChannelAt(row));
     if (row === undefined || map === undefined) return { map: plots.start, place: plots.start.spawn };
-    const place = { lat: row.lat, lon: row.lon };
+    const place = this.#placeIn(row, map);
     return { map, place: map.isFurtherChannel ? map.sameSpot(plots.firstChannelOf(map), place) : place };
+  }
+
+  /** `map` is the row's map or its instance. */
+  #placeIn(row: StayRow, { isInstance, level }: LaidMap): LatLon {
+    const lat = isInstance ? row.instanceLat : row.lat;
+    const lon = isInstance ? row.instanceLon : row.lon;
+    if (level === undefined) return { lat, lon };
+    return this.onLevels.placeOf(row.player, isInstance ? 'instanceUp' : 'up', lat, lon);
   }
 
   /** Puts a player on the same spot of this channel. A player in an instance stays there, and goes back to the channel. */
@@ -121,7 +138,7 @@ export class Stays {
     const spot = channel.sameSpot(map, place);
     const isShutIn = this.rows.get(player)?.map !== channel.id && this.#shutsIn(channel, spot);
     const to = { map: channel, place: isShutIn ? channel.spawn : spot };
-    if (stay.map.isInstance) this.rows.update(player, { map: channel.id, ...this.#stored(to) });
+    if (stay.map.isInstance) this.#writeWayBack(player, to);
     else if (map === channel && !isShutIn) this.#write(player, stay);
     else this.move(player, to, undefined);
   }
@@ -179,10 +196,16 @@ export class Stays {
   }
 
   /** The primary learns of a move after the log. It then reports where the player stood before. */
-  #saveWayBack({ player, moves, lat, lon }: SavedStay): void {
-    const row = this.rows.get(player);
-    const map = row?.movesBefore === moves ? this.#plots.open(row.map) : undefined;
-    if (map?.isGround({ lat, lon }) === true) this.rows.update(player, this.#stored({ map, place: { lat, lon } }));
+  #saveWayBack(saved: SavedStay): void {
+    const row = this.rows.get(saved.player);
+    const map = row?.movesBefore === saved.moves ? this.#plots.open(row.map) : undefined;
+    if (map?.isGround(saved) === true) this.#writeWayBack(saved.player, { map, place: saved });
+  }
+
+  #writeWayBack(player: number, to: Pick<LaidStay, 'map' | 'place'>): void {
+    const { lat, lon } = this.#stored(to);
+    this.rows.update(player, { map: to.map.id, lat, lon });
+    this.onLevels.set(player, { up: upOf(to.place) });
   }
 
   #firstChannelAt(place: LatLon): LaidMap | undefined {
@@ -196,6 +219,7 @@ export class Stays {
 
   #write(player: number, { map, place, moves }: Omit<LaidStay, 'speed'>): void {
     const { lat, lon } = this.#stored({ map, place });
+    this.onLevels.set(player, map.isInstance ? { instanceUp: upOf(place) } : { up: upOf(place), instanceUp: 0 });
     if (map.isInstance) {
       this.rows.update(player, { instance: map.id, instanceLat: lat, instanceLon: lon, moves });
       return;

@@ -15,6 +15,7 @@ import type { Channels } from './channels.ts';
 import type { Impulses } from './impulses.ts';
 import type { Instances } from './instances.ts';
 import type { LaidMap } from './laid-map.ts';
+import { upOf } from './level-stays.ts';
 import type { PlotRegister } from './plot-register.ts';
 import type { Stays } from './stays.ts';
 
@@ -78,7 +79,7 @@ export class WaitingMoves {
     const left = stays.of(player).map;
     stays.move(player, { map, place }, from);
     if (left === map) return;
-    this.rows.delete(player);
+    this.#delete(player);
     channels?.moved(player, named);
     // A player who takes the stairs must not leave their dungeon empty for a moment.
     for (const { id } of register.isRevised ? [map, left] : [left, map]) instances.review(id, nowMs);
@@ -86,25 +87,28 @@ export class WaitingMoves {
   }
 
   /** The player must be stunned. */
-  add(player: number, { map, place: { lat, lon } }: Destination): void {
-    const { register, impulses } = this.#parts;
+  add(player: number, { map, place }: Destination): void {
+    const { register, impulses, stays } = this.#parts;
+    const { lat, lon } = place;
     const firstChannel = map.isFurtherChannel ? register.firstChannelOf(map).id : 0;
     register.mark('waitingMoves');
     this.rows.put({ player, map: map.id, firstChannel, lat, lon, dueAtMs: impulses.stunEndOf(player) });
+    stays.onLevels.set(player, { waitingUp: upOf(place) });
   }
 
   /** Carries out a player's waiting move, unless they are still stunned. Returns their new place if they have moved. */
   release(player: number, moment: Moment): LatLon | undefined {
-    const { register, impulses } = this.#parts;
+    const { register, impulses, stays } = this.#parts;
     const row = this.rows.get(player);
     if (row === undefined) return undefined;
     if (impulses.isStunned(player))
       return void this.rows.update(player, { dueAtMs: Math.max(impulses.stunEndOf(player), moment.nowMs + 1) });
-    this.rows.delete(player);
+    const saved = stays.onLevels.placeOf(player, 'waitingUp', row.lat, row.lon);
+    this.#delete(player);
     const map = register.open(row.map) ?? register.open(row.firstChannel);
     if (map === undefined) return undefined;
-    const spot = map.id === row.map ? { lat: row.lat, lon: row.lon } : map.spotFromPlotOf(row);
-    const place = map.isGround(spot) && !map.closed.has(map.tiles.tileAt(spot)) ? spot : map.spawn;
+    const spot = map.id === row.map ? saved : map.spotFromPlotOf(saved);
+    const place = map.isGround(spot) && !map.ground.isInClosedDoor(spot) ? spot : map.spawn;
     if (!map.isGround(place)) return undefined;
     this.moveNow(player, { map, place, named: map }, undefined, moment);
     return place;
@@ -117,5 +121,11 @@ export class WaitingMoves {
       const place = this.release(row.player, moment);
       if (place !== undefined) movesOf(moment)?.note(row.player, place, true);
     }
+  }
+
+  #delete(player: number): void {
+    if (!this.rows.has(player)) return;
+    this.rows.delete(player);
+    this.#parts.stays.onLevels.set(player, { waitingUp: 0 });
   }
 }

@@ -1,5 +1,11 @@
 // Describes the maps in a world's code. `tilemaps` makes an atlas, and `$plots` lays its maps on plots.
+import type { Barriers } from '../../base/levels/boxes.ts';
+import type { Footing } from '../../base/levels/footing.ts';
+import type { Body, Box } from '../../base/levels/level.ts';
 import type { MapObjectData, Point, TileGrid } from '../../base/tile-grid.ts';
+import type { MapPoint } from './ground.ts';
+import type { KnownLevel } from './known-levels.ts';
+import type { Openings } from './level-doors.ts';
 
 export const MAPS_MAX = 256;
 /** No region has this many players, so a map of this size keeps one channel. */
@@ -9,19 +15,38 @@ export const PLAYER_SPEED_MAX = 15;
 /** An object's ID in the world is its map's ID times this number, plus its ID in the file. */
 export const OBJECT_IDS: number = 2 ** 20;
 
+/** On a level, its position and its size are in metres, and it has `z` and `depth`. */
+export interface BlueprintObject extends MapObjectData, MapPoint {
+  readonly depth?: number;
+  readonly box?: Box;
+}
+
+/** The parts of a blueprint that only a level has. */
+export interface LevelBlueprint {
+  /** The file's path, for messages. */
+  readonly file: string;
+  readonly known: KnownLevel;
+  readonly body: Body;
+  readonly footing: Footing;
+  readonly water: Barriers;
+  readonly openings: Openings;
+}
+
 /** A map as the code has it. All its instances share it. */
 export interface Blueprint {
   readonly name: string;
   readonly isInstanced: boolean;
   /** A map that is too wide for an ordinary plot lies on a large one. */
   readonly isLarge?: boolean;
+  /** A level's grid has no tiles. */
   readonly grid: TileGrid;
-  readonly objects: readonly MapObjectData[];
+  readonly level?: LevelBlueprint;
+  readonly objects: readonly BlueprintObject[];
   /** The `spawn` object. On a map without one, it's the first tile of ground. */
-  readonly spawn: Point;
+  readonly spawn: MapPoint;
   /** How many tiles the drawing has moved within its grid. The grid lies that far left of and above its plot's origin. */
   readonly shift: Point;
-  /** Names the tiles, their edges, their size and their shift. */
+  /** Names the tiles, their edges, their size and their shift. For a level, it names the triangles, water and body. */
   readonly hash: string;
   /** Names all that `hash` does, and the objects. */
   readonly edition: string;

@@ -3,6 +3,7 @@
 // `blueprint.ts` calls it. Each result depends only on the given texts, and nothing writes to a grid.
 import type { TileGrid } from '../../base/tile-grid.ts';
 import { MAPS_MAX } from './atlas.ts';
+import { forgetLevels } from './known-levels.ts';
 
 export interface KnownGrid {
   readonly grid: TileGrid;
@@ -39,4 +40,5 @@ export const knownEditions: LastResults<string> = new LastResults();
 export function forgetGrids(): void {
   knownGrids.clear();
   knownEditions.clear();
+  forgetLevels();
 }

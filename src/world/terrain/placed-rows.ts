@@ -3,6 +3,7 @@
 // In a world with maps, each table with a place has the indexes of `plotIndexes`. A table keeps its indexes through
 // writes, rollbacks, restores and publishes. So the closed tiles are never stored, and can't differ from the rows.
 import type { LatLon } from '../../base/earth.ts';
+import { hasHeight } from '../../base/height.ts';
 import { BLANK_SIDE_TILES_MAX, SIDE_TILES_MAX } from '../../base/tile-grid.ts';
 import type { Spot } from '../../wire/spot.ts';
 import type { Table } from '../tables/table.ts';
@@ -19,6 +20,8 @@ const NAMES_PLOT = '$names';
 
 /** A shifted map reaches up to `SIDE_TILES_MAX` beyond an unshifted one, in each direction. */
 const REACH = BLANK_SIDE_TILES_MAX + 2 * SIDE_TILES_MAX;
+/** On a level, closed doors are found by squares of four metres, whatever the size of the world's tiles. */
+const SQUARE_UNITS = 360;
 
 /** The columns that put a table's rows on maps. */
 export interface PlacedColumns {
@@ -67,7 +70,7 @@ export function plotIndexes(
   const onPlot = (row: Row): readonly number[] => (row[place] === null ? [] : [plotAt(row[place] as LatLon)]);
   const closes = (row: Row): readonly number[] =>
     row[place] !== null && blocking.some((column) => row[column] === true)
-      ? tileKeysAt(row[place] as LatLon, unitsPerTile)
+      ? closingKeysAt(row[place] as LatLon, unitsPerTile)
       : [];
   const names = (row: Row): readonly number[] =>
     morePlaces.flatMap((column) => (row[column] === null ? [] : [plotAt(row[column] as LatLon)]));
@@ -108,6 +111,16 @@ function doorOf({ table, place, objectKeys }: PlacedTable, row: Row): Door {
     keys: objectKeys.map((column) => row[column]),
     isShownAs: (of, key) => of === table.name && key === table.factOf(table.keyOf(row), undefined).key,
   };
+}
+
+/** The keys of a level are negative. A row has one for its square, and one for its whole plot. */
+function closingKeysAt(place: LatLon, unitsPerTile: number): readonly number[] {
+  if (!hasHeight(place)) return tileKeysAt(place, unitsPerTile);
+  return tileKeysAt(place, SQUARE_UNITS).flatMap((key) => [-key, levelKey(plotAt(place))]);
+}
+
+function levelKey(plot: number): number {
+  return -tileKey(plot, -SIDE_TILES_MAX, -SIDE_TILES_MAX) - 1;
 }
 
 function tileKeysAt(place: LatLon, unitsPerTile: number): readonly number[] {
@@ -166,8 +179,12 @@ export class PlacedRows {
 
   /** `x` and `y` count tiles from the plot's origin. */
   isClosed(plot: number, x: number, y: number): boolean {
+    return this.#hasClosed(tileKey(plot, x, y));
+  }
+
+  #hasClosed(key: number): boolean {
     for (let at = 0; at < this.#doors.length; at++) {
-      if ((this.#doors[at] as PlacedTable).table.count(CLOSES, tileKey(plot, x, y)) > 0) return true;
+      if ((this.#doors[at] as PlacedTable).table.count(CLOSES, key) > 0) return true;
     }
     return false;
   }
@@ -186,6 +203,25 @@ export class PlacedRows {
   /** Returns the rows for which `isClosed` is true. */
   closedAt(plot: number, x: number, y: number): readonly Door[] {
     return this.isClosed(plot, x, y) ? this.#doorsBy(CLOSES, tileKey(plot, x, y)) : [];
+  }
+
+  /** Returns at least the closed doors of a level that stand within a rectangle. It reads few others. */
+  closedOnLevel(plot: number, northWest: LatLon, southEast: LatLon): readonly Door[] {
+    const count = this.#doors.reduce((sum, { table }) => sum + table.count(CLOSES, levelKey(plot)), 0);
+    if (count === 0) return [];
+    const origin = originOf(plot);
+    const columnOf = ({ lon }: LatLon): number => Math.floor((lon - origin.lon) / SQUARE_UNITS);
+    const rowOf = ({ lat }: LatLon): number => Math.floor((origin.lat - lat) / SQUARE_UNITS);
+    const [left, right, top, bottom] = [columnOf(northWest), columnOf(southEast), rowOf(northWest), rowOf(southEast)];
+    if ((right - left + 1) * (bottom - top + 1) > 4 * count) return this.#doorsBy(CLOSES, levelKey(plot));
+    const found: Door[] = [];
+    for (let y = top; y <= bottom; y++) {
+      for (let x = left; x <= right; x++) {
+        const key = -tileKey(plot, x, y);
+        if (this.#hasClosed(key)) found.push(...this.#doorsBy(CLOSES, key));
+      }
+    }
+    return found;
   }
 
   /** Returns a plot's doors, open or closed. */

@@ -11,6 +11,8 @@ import { type Shape, shape } from '../../wire/calls/call-shape.ts';
 import { integer, list, nothing, object } from '../../wire/schema.ts';
 import type { DoorColumn } from '../../wire/space/map-calls.ts';
 import type { Bounds } from '../../wire/space/chunks.ts';
+import { withHeight } from '../../wire/heights.ts';
+import type { Ground } from './ground.ts';
 import type { OpenLevel } from './open-level.ts';
 
 export const PLOTS = '$plots';
@@ -27,7 +29,10 @@ export interface OpenMap {
   readonly isFurtherChannel?: boolean;
   /** Names the grid. It changes when a publish changes the tiles. */
   readonly hash: string;
+  readonly ground: Ground;
+  /** It's 1 on a level. */
   readonly metresPerTile: number;
+  /** A level has no tiles. Its empty grid lies at its origin. */
   readonly tiles: TileMap;
   /** The tiles that doors close now. It follows the log. */
   readonly closed: ClosedTiles;
@@ -126,7 +131,7 @@ const coordinate = integer(-1_800_000_000, 1_800_000_000);
 
 /** The service command `$plots.save`, which the primary makes. */
 export const saveStays: Shape<readonly SavedStay[], null, never> = shape(
-  list(object({ player: count, moves: count, lat: coordinate, lon: coordinate }), SAVED_STAYS_MAX),
+  list(withHeight(object({ player: count, moves: count, lat: coordinate, lon: coordinate })), SAVED_STAYS_MAX),
   nothing,
   [],
 );

@@ -5,6 +5,7 @@
 import { distanceMm, type LatLon } from '../../../src/base/earth.ts';
 import { Random } from '../../../src/base/random.ts';
 import { placeAt, type Spot } from '../../../src/wire/spot.ts';
+import { TileGround } from '../../../src/world/maps/tile-ground.ts';
 import { walkOn } from '../../../src/world/maps/walks.ts';
 import { type Maze, randomMaze, reachableFrom } from '../../support/mazes.ts';
 import type { Scenario } from './scenario.ts';
@@ -36,7 +37,7 @@ export function firstWrongWalk(mazes: number): string | undefined {
 
 function wrongWalk(maze: Maze, random: Random): string | undefined {
   const { map, closed, anywhere } = maze;
-  const grounds = { mapAt: () => ({ tiles: map, closed }) };
+  const grounds = { mapAt: () => ({ ground: new TileGround({ tiles: map, closed }) }) };
   const goal = anywhere();
   const speed = SPEEDS[random.integer(0, SPEEDS.length - 1)] ?? 1;
   const tileMs = Math.ceil((map.plot.unitsPerTile * 11) / speed);

@@ -1,0 +1,146 @@
+// Finds the boxes that the rows with `t.flag.blocks` close on a level.
+//
+// `laid-map.ts` has one for each level. A row closes an object's box if it stands at that object, and either has the
+// object's ID in its key, or the object's type is `door`. Any other row closes a crate's box around its own place.
+// Invariant: each answer of `near` comes from the rows, so it stays right through writes and rollbacks.
+import type { LatLon } from '../../base/earth.ts';
+import { hasHeight } from '../../base/height.ts';
+import { BoxIndex, overlap, spanAround, spanOf } from '../../base/levels/box-index.ts';
+import type { Barriers } from '../../base/levels/boxes.ts';
+import { LevelFrame } from '../../base/levels/level-frame.ts';
+import type { At, Box } from '../../base/levels/level.ts';
+import { type BlueprintObject, OBJECT_IDS } from './atlas.ts';
+import type { Door, PlacedRows } from './placed-rows.ts';
+import type { MapOnPlot } from './plot-grid.ts';
+
+// Logs are replayed to what they came to, so these figures stay as they are.
+/** A row without an object closes one square metre, as high as a doorway. */
+const CRATE = { across: [50, 0], along: [0, 50], height: 200 } as const;
+/** A row may stand this far above or below its object, such as on the ground under it. */
+const OFF_CM_MAX = 50;
+const CM_PER_SIDE = 2 ** 20;
+const NONE: readonly Box[] = [];
+
+interface Opening {
+  readonly id: number;
+  readonly isDoor: boolean;
+  readonly box: Box;
+  /** Where a row at the object's place stands. */
+  readonly at: At;
+}
+
+/** The objects of a level that a row can close. All instances share it. */
+export class Openings {
+  readonly all: Barriers;
+  /** The objects of the type `door`. */
+  readonly doorways: BoxIndex;
+  readonly #byBox: ReadonlyMap<Box, Opening>;
+  readonly #bySpot: ReadonlyMap<number, readonly Opening[]>;
+
+  constructor(objects: readonly BlueprintObject[]) {
+    const frame = new LevelFrame({ lat: 0, lon: 0 });
+    const openings = objects.flatMap(({ id, type, x, y, z = 0, box }): Opening[] => {
+      const at = frame.atOf(frame.placeOf({ x, y, z }));
+      const isDoor = type === 'door';
+      return box === undefined && !isDoor ? [] : [{ id, isDoor, at, box: box ?? crateAt(at) }];
+    });
+    this.all = new BoxIndex(openings.map(({ box }) => box));
+    this.doorways = new BoxIndex(openings.filter(({ isDoor }) => isDoor).map(({ box }) => box));
+    this.#byBox = new Map(openings.map((opening) => [opening.box, opening]));
+    this.#bySpot = Map.groupBy(openings, ({ at }) => spotOf(at));
+  }
+
+  /** Returns where the row of this box stands. */
+  rowAt(box: Box): At {
+    return this.#byBox.get(box)?.at ?? box.foot;
+  }
+
+  /** If several objects have the row's place, the one in its key counts. */
+  boxAt(at: At, isInKey: (id: number) => boolean): Box | undefined {
+    const here = this.#bySpot.get(spotOf(at))?.filter((each) => Math.abs(each.at.y - at.y) <= OFF_CM_MAX);
+    return (here?.find(({ id }) => isInKey(id)) ?? here?.find(({ isDoor }) => isDoor))?.box;
+  }
+}
+
+export class LevelDoors implements Barriers {
+  /** Counts the work of all queries so far. A rule pays steps for it. */
+  visits = 0;
+  readonly #map: MapOnPlot;
+  readonly #frame: LevelFrame;
+  readonly #openings: Openings;
+  readonly #rows: PlacedRows;
+  #all = new BoxIndex([]);
+  #allNames: ReadonlySet<unknown> = new Set();
+  #doorCommits = -1;
+
+  constructor(map: MapOnPlot, frame: LevelFrame, openings: Openings, rows: PlacedRows) {
+    this.#map = map;
+    this.#frame = frame;
+    this.#openings = openings;
+    this.#rows = rows;
+  }
+
+  /** Returns the closed boxes: those of objects in the order of the file, and then the others. */
+  near(from: At, to: At, marginCm: number): readonly Box[] {
+    if (!this.#rows.hasDoors) return NONE;
+    const ofObjects = this.#openings.all.near(from, to, marginCm).filter((box) => {
+      const at = this.#openings.rowAt(box);
+      return this.#closedWithin(at, at).some((door) => this.#objectBoxOf(door) === box);
+    });
+    const span = spanAround(from, to, marginCm);
+    const [reach, y] = [CRATE.across[0] + 1, 0];
+    const corners = [
+      { x: span.west - reach, y, z: span.north - reach },
+      { x: span.east + reach, y, z: span.south + reach },
+    ] as const;
+    const crates = this.#closedWithin(...corners)
+      .filter((door) => this.#objectBoxOf(door) === undefined)
+      .map(({ place }) => crateAt(this.#frame.atOf(place)))
+      .filter((box) => overlap(spanOf(box), span));
+    return crates.length === 0 ? ofObjects : [...ofObjects, ...crates];
+  }
+
+  /** Has the doors, open or closed. Read it between entries. It stays the same object until a door comes, goes or moves. */
+  get all(): Barriers {
+    const commits = this.#rows.doorCommits;
+    if (commits === this.#doorCommits) return this.#all;
+    this.#doorCommits = commits;
+    const boxes = new Map<unknown, Box>();
+    for (const door of this.rows()) {
+      const [box, at] = [this.#objectBoxOf(door), this.#frame.atOf(door.place)];
+      boxes.set(box ?? `${at.x} ${at.y} ${at.z}`, box ?? crateAt(at));
+    }
+    if (boxes.size === this.#allNames.size && this.#allNames.isSubsetOf(boxes)) return this.#all;
+    this.#allNames = new Set(boxes.keys());
+    this.#all = new BoxIndex([...boxes.values()]);
+    return this.#all;
+  }
+
+  /** Lists the rows that can close a box, as they are now. */
+  rows(): readonly Door[] {
+    return this.#rows.doorsOn(this.#map.plot).filter(({ place }) => hasHeight(place));
+  }
+
+  boxOf(door: Door): Box {
+    return this.#objectBoxOf(door) ?? crateAt(this.#frame.atOf(door.place));
+  }
+
+  #objectBoxOf({ place, keys }: Door): Box | undefined {
+    return this.#openings.boxAt(this.#frame.atOf(place), (id) => keys.includes(this.#map.id * OBJECT_IDS + id));
+  }
+
+  #closedWithin(northWest: At, southEast: At): readonly Door[] {
+    const corners: readonly [LatLon, LatLon] = [this.#frame.placeAt(northWest), this.#frame.placeAt(southEast)];
+    const doors = this.#rows.closedOnLevel(this.#map.plot, ...corners);
+    this.visits += 1 + doors.length;
+    return doors;
+  }
+}
+
+function crateAt(foot: At): Box {
+  return { foot, ...CRATE };
+}
+
+function spotOf({ x, z }: At): number {
+  return z * CM_PER_SIDE + x;
+}
