@@ -7,7 +7,7 @@ export const inWalks: readonly PlantedFault[] = [
   {
     name: 'walks-ignore-rounding',
     what: 'a creature takes a leg whose straight line is free, though its rounded velocity leads into a wall',
-    changes: [{ file: 'world/maps/walks.ts', from: `  if (!way) return walk;`, to: `  return walk;` }],
+    changes: [{ file: 'world/maps/tile-walks.ts', from: `  if (!way) return walk;`, to: `  return walk;` }],
   },
   {
     name: 'paths-cut-corners',

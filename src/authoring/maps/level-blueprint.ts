@@ -98,9 +98,10 @@ function spawnOf(level: Level, objects: readonly BlueprintObject[], use: MapUse)
 }
 
 function dropped({ footing }: Level, point: Point3, subject: string, advice: string = ''): Point3 {
-  const ground = isWithinLevel(point) ? footing.groundUnder(FRAME.atOf(FRAME.placeOf(point))) : undefined;
-  if (ground !== undefined && footing.fits(ground)) return FRAME.pointOf(FRAME.placeAt(ground));
-  const fault = ground === undefined ? 'no ground lies below it' : 'a player has no room on the ground below it';
+  const at = isWithinLevel(point) ? FRAME.atOf(FRAME.placeOf(point)) : undefined;
+  const ground = at && footing.room.landing(at);
+  if (ground !== undefined) return FRAME.pointOf(FRAME.placeAt(ground));
+  const fault = at && !footing.room.fits(at) ? 'it lies in a wall or a floor' : 'no ground for a player lies below it';
   throw new InvalidInputError(
     `${subject}: ${fault}, at x ${point.x}, y ${point.y}, z ${point.z}. Move it above free ground.${advice}`,
   );
@@ -112,7 +113,7 @@ function anyGround({ known, footing }: Level): Point3 {
   for (let first = 0; first < Math.min(corners.length, 3 * TRIES_MAX); first += 3) {
     const middle = (axis: number): number =>
       corners.subarray(first, first + 3).reduce((sum, corner) => sum + (points[3 * corner + axis] ?? 0), 0) / 300;
-    const ground = footing.landingAt(FRAME.atOf(FRAME.placeOf({ x: middle(0), y: middle(1), z: middle(2) })));
+    const ground = footing.room.landing(FRAME.atOf(FRAME.placeOf({ x: middle(0), y: middle(1), z: middle(2) })));
     if (ground !== undefined) return FRAME.pointOf(FRAME.placeAt(ground));
   }
   return { x: 0, y: 0, z: 0 };

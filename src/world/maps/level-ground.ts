@@ -3,9 +3,10 @@
 // `laid-map.ts` makes one for each plot with a level. Replays depend on its results, so they must never change.
 import type { LatLon } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
-import { hasHeight, isSamePlace } from '../../base/height.ts';
-import { type Barriers, boxShare } from '../../base/levels/boxes.ts';
-import { type Footing, raised } from '../../base/levels/footing.ts';
+import { hasHeight } from '../../base/height.ts';
+import { BodyRoom, flatCm, isWithinLevel } from '../../base/levels/body-room.ts';
+import type { Barriers } from '../../base/levels/boxes.ts';
+import { DROP_CM_MAX, type Footing, raised } from '../../base/levels/footing.ts';
 import { LEVEL_UNITS_PER_METRE, LevelFrame } from '../../base/levels/level-frame.ts';
 import { type At, type Body, LEVEL_CM_MAX, type Point3 } from '../../base/levels/level.ts';
 import type { Solids } from '../../base/levels/solids.ts';
@@ -17,7 +18,7 @@ import { LevelDoors } from '../terrain/level-doors.ts';
 import type { OpenLevel } from '../terrain/open-level.ts';
 import type { PlacedRows } from '../terrain/placed-rows.ts';
 import { type MapOnPlot, originOf } from '../terrain/plot-grid.ts';
-import { LevelLines, lengthBetween } from './level-lines.ts';
+import { type FreeLine, LevelLines, lengthBetween } from './level-lines.ts';
 
 /** A level's origin lies in the middle of its plot's room for maps. So no edit moves it. */
 const ORIGIN_UNITS: number = (LEVEL_CM_MAX / 100) * LEVEL_UNITS_PER_METRE;
@@ -33,6 +34,8 @@ export class LevelGround implements Ground, OpenLevel {
   /** The objects of the type `door`, whether or not they have a row. */
   readonly doorways: Barriers;
   readonly #footing: Footing;
+  /** It knows the closed doors. */
+  readonly #room: BodyRoom;
   readonly #lines: LevelLines;
 
   constructor(map: MapOnPlot, { known, body, footing, water, openings }: LevelBlueprint, rows: PlacedRows) {
@@ -45,6 +48,7 @@ export class LevelGround implements Ground, OpenLevel {
     this.water = water;
     this.doorways = openings.doorways;
     this.#footing = footing;
+    this.#room = new BodyRoom(known.solids, body, this.closed);
     this.#lines = new LevelLines(footing, this.closed);
   }
 
@@ -82,9 +86,7 @@ export class LevelGround implements Ground, OpenLevel {
   }
 
   isFree(place: LatLon): boolean {
-    const landing = this.#ask(place, (at) => this.#footing.landingAt(at));
-    const stands = (at: At): boolean => this.#footing.isCarried(at, this.#footing.knee) && !this.#isIn(this.closed, at);
-    return landing !== undefined && this.#paid(() => stands(landing));
+    return this.#ask(place, (at) => this.#room.landing(at, DROP_CM_MAX)) !== undefined && this.hasRoom(place);
   }
 
   groundAt(place: LatLon): LatLon | undefined {
@@ -93,14 +95,19 @@ export class LevelGround implements Ground, OpenLevel {
   }
 
   landingAt(place: LatLon): LatLon | undefined {
-    const landing = this.#ask(place, (at) => this.#footing.landingAt(at));
+    const { room } = this.#footing;
+    const landing = this.#ask(place, (at) => {
+      const end = room.landing(at);
+      // Another zone may have the row of a trapdoor on the way down. The game's physics then decides.
+      return end && (at.y - end.y > DROP_CM_MAX || room.meets(this.doorways, at, end) ? at : end);
+    });
     return landing && this.frame.placeAt(landing);
   }
 
   whyNoLanding(place: LatLon, mapName: string): string {
     if (!hasHeight(place)) return `on the level "${mapName}" without a height: ${KEEP_UP}`;
     const at = this.frame.atOf(place);
-    const fault = this.holds(place) && !this.#footing.fits(at) ? 'in a wall or a floor' : 'where no ground lies below';
+    const fault = this.holds(place) && !this.#footing.room.fits(at) ? 'in a wall or a floor' : 'where no ground lies below';
     const point = `x ${at.x / 100}, y ${at.y / 100}, z ${at.z / 100}`;
     return `at ${point} of "${mapName}", ${fault}: check maps.isFree(place) first`;
   }
@@ -117,36 +124,41 @@ export class LevelGround implements Ground, OpenLevel {
     return this.#ask(from, (at) => this.#lines.canSee(at, this.frame.atOf(to))) === true;
   }
 
-  ray(start: LatLon, { direction, metres, stops, startHeight }: RayPlan): GroundRay {
-    const [lines, feet, unit] = [this.#lines, this.frame.atOf(start), unitOf(direction)];
-    const cm = unit === ZERO ? 0 : 100 * metres;
-    const eyes = (): At => lines.eyesOf(feet, startHeight === undefined ? undefined : Math.round(100 * startHeight));
-    const line = this.#paid(() => (stops === 'steps' ? lines.slide(feet, unit, cm) : lines.shoot(eyes(), unit, cm)));
-    const end = this.frame.placeAt(line.end);
-    // A moving body meets others with its waist, on the straight line between its ends.
-    const waist = raised(feet, Math.round(this.#footing.height / 2));
-    const course = { x: line.end.x - feet.x, y: line.end.y - feet.y, z: line.end.z - feet.z };
-    const swept = stops === 'steps' ? { ...line, start: waist, unit: unitOf(course) } : line;
-    return {
-      end,
-      metres: isSamePlace(start, end) && line.isBlocked ? 0 : line.cm === 100 * metres ? metres : line.cm / 100,
-      isBlocked: line.isBlocked,
-      hits: (place, radius, height = this.body.height) => {
-        const hitCm = this.#ask(place, (at) => lines.hit(swept, { feet: at, radius: 100 * radius, height: 100 * height }));
-        return hitCm === undefined ? undefined : hitCm / 100;
-      },
+  ray(start: LatLon, plan: RayPlan): GroundRay {
+    const feet = this.frame.atOf(start);
+    const line = this.#paid(() => (plan.stops === 'steps' ? this.#shove(feet, plan) : this.#shoot(feet, plan)));
+    const hits: GroundRay['hits'] = (place, radius, height = this.body.height) => {
+      const size = { radius: 100 * radius, height: 100 * height };
+      const cm = this.#ask(place, (at) => this.#lines.hit(line, { feet: at, ...size }));
+      return cm === undefined ? undefined : Math.min(metres, cm / 100);
     };
+    const metres = line.isBlocked || line.cm === 0 ? Math.min(plan.metres, line.cm / 100) : plan.metres;
+    return { end: this.frame.placeAt(line.end), metres, isBlocked: line.isBlocked, hits };
   }
 
   walk(_start: LatLon, _end: LatLon, _pace: Pace): Spot | undefined {
     return undefined;
   }
 
+  #shoot(feet: At, { direction, metres, startHeight }: RayPlan): FreeLine {
+    const unit = unitOf(checkedPoint(direction, 'a direction on a level'));
+    const eyes = this.#lines.eyesOf(feet, startHeight === undefined ? undefined : Math.round(100 * startHeight));
+    return this.#lines.shoot(eyes, unit, unit === ZERO ? 0 : 100 * metres);
+  }
+
+  /** The body follows the ground, so the direction's `y` doesn't count. Its waist meets others on a straight line. */
+  #shove(feet: At, { direction, metres, isAloft }: RayPlan): FreeLine {
+    const { x, z } = unitOf({ ...checkedPoint(direction, 'a direction on a level'), y: 0 });
+    const wanted = { x: feet.x + Math.round(100 * metres * x), y: feet.y, z: feet.z + Math.round(100 * metres * z) };
+    const end = this.#room.shoved(feet, wanted, isAloft);
+    const isBlocked = end.x !== wanted.x || end.z !== wanted.z;
+    const unit = unitOf({ x: end.x - feet.x, y: end.y - feet.y, z: end.z - feet.z });
+    const cm = flatCm(feet, end) === 0 ? 0 : lengthBetween(feet, end);
+    return { start: raised(feet, Math.round(this.#footing.height / 2)), unit, end, cm, isBlocked };
+  }
+
   #isIn(boxes: Barriers, at: At): boolean {
-    const { knee, height, radius } = this.#footing;
-    const margin = Math.floor(radius / 2);
-    const [from, to] = [raised(at, knee), raised(at, height - knee)];
-    return boxes.near(at, at, margin).some((box) => boxShare(box, from, to, margin) !== Infinity);
+    return this.#room.meets(boxes, at, at);
   }
 
   /** Returns `undefined` for a place that the level doesn't hold. */
@@ -163,11 +175,10 @@ export class LevelGround implements Ground, OpenLevel {
     return result;
   }
 
-  /** A player may jump or fly above the highest triangle. */
   #atOf(place: LatLon): At | undefined {
     if (!hasHeight(place)) return undefined;
     const at = this.frame.atOf(place);
-    return Math.max(Math.abs(at.x), Math.abs(at.z), Math.abs(at.y) / 2) <= LEVEL_CM_MAX ? at : undefined;
+    return isWithinLevel(at) ? at : undefined;
   }
 }
 
@@ -180,8 +191,7 @@ function checkedPoint(given: MapPoint, what: string): Point3 {
   throw new InvalidInputError(`${what} needs three numbers, and got ${x}, ${y} and ${z}: pass { x, y, z }, with y up`);
 }
 
-function unitOf(direction: MapPoint): Point3 {
-  const { x, y, z } = checkedPoint(direction, 'a direction on a level');
+function unitOf({ x, y, z }: Point3): Point3 {
   const longest = Math.max(Math.abs(x), Math.abs(y), Math.abs(z));
   if (longest === 0) return ZERO;
   const length = lengthBetween(ZERO, { x: x / longest, y: y / longest, z: z / longest });

@@ -1,7 +1,8 @@
-// Follows lines over a level for rules: sight, shots, and the way of a shoved body.
+// Follows lines over a level for rules: sight and shots.
 //
 // `level-ground.ts` calls it. Places are feet, so sight begins at the eyes and aims at a body.
 // Replays depend on its results, so it uses only exactly rounded arithmetic, and they must never change.
+import { LINE_CM_MAX } from '../../base/levels/body-room.ts';
 import { type Barriers, boxHolds, boxShare } from '../../base/levels/boxes.ts';
 import { type Footing, raised } from '../../base/levels/footing.ts';
 import type { At, Box, Point3 } from '../../base/levels/level.ts';
@@ -10,11 +11,8 @@ import type { At, Box, Point3 } from '../../base/levels/level.ts';
 const EYES = 0.9;
 /** Eyes and the end of a ray keep this distance from a solid, so that rounding never puts them behind it. */
 const CLEARANCE_CM = 3;
-/** A long line is followed in pieces. That keeps products small, and the area in which doors are looked for. */
-const SOLID_PIECE_CM = 40_000;
+/** Doors are looked for in the rectangle around each such piece of a line. */
 const DOOR_PIECE_CM = 800;
-/** A shoved body looks for the ground this often. */
-const STRIDE_CM = 25;
 
 /** A line whose `unit` has the length 1. It's free for `cm`. */
 export interface FreeLine {
@@ -69,19 +67,6 @@ export class LevelLines {
     }
   }
 
-  /** Moves a body. It follows slopes and stairs, flies off ledges, and stops before obstacles and bottomless gaps. */
-  slide(start: At, unit: Point3, cm: number): FreeLine {
-    let [end, free] = [start, 0];
-    while (free < cm) {
-      const next = Math.min(cm, free + STRIDE_CM);
-      const [from, to] = [along(start, unit, free), along(start, unit, next)];
-      const reached = this.#stride(end, { x: to.x, y: end.y + to.y - from.y, z: to.z }, unit);
-      if (reached === undefined) return { start, unit, end, cm: free, isBlocked: true };
-      [end, free] = [reached, next];
-    }
-    return { start, unit, end, cm, isBlocked: false };
-  }
-
   /** Returns after how many centimetres a line passes through a body. Nothing may lie between the line and its middle. */
   hit({ start, unit, cm }: FreeLine, { feet, radius, height }: Target): number | undefined {
     const [east, south] = [feet.x - start.x, feet.z - start.z];
@@ -103,34 +88,10 @@ export class LevelLines {
     return isReached ? passes : undefined;
   }
 
-  /** Returns the feet after one stride, or `undefined` if the body can't make it. */
-  #stride(feet: At, wanted: At, unit: Point3): At | undefined {
-    const footing = this.#footing;
-    const { knee, height, radius } = footing;
-    const ground = footing.groundUnder(wanted, knee);
-    const next = ground !== undefined && (unit.y <= 0 || ground.y > wanted.y) ? ground : wanted;
-    if (ground !== undefined && unit.x === 0 && unit.z === 0 && next.y === feet.y && unit.y < 0) return undefined;
-    if (ground === undefined && !footing.isCarried(next)) return undefined;
-    const flat = Math.sqrt(unit.x * unit.x + unit.z * unit.z) || 1;
-    const [x, z] = [Math.round((radius * unit.x) / flat), Math.round((radius * unit.z) / flat)];
-    const [head, waist] = [raised(next, height - radius), raised(next, Math.round(height / 2))];
-    const [sideX, sideZ] = [Math.round(z / 2), -Math.round(x / 2)];
-    const lines: readonly (readonly [At, At])[] = [
-      [raised(feet, knee), raised(next, knee)],
-      [raised(next, knee), raised(next, height - CLEARANCE_CM)],
-      // This one rises, so that stairs don't stop the body.
-      [raised(next, knee), { x: next.x + x, y: next.y + knee + radius, z: next.z + z }],
-      [head, { x: head.x + x, y: head.y, z: head.z + z }],
-      [waist, { x: waist.x + sideX, y: waist.y, z: waist.z + sideZ }],
-      [waist, { x: waist.x - sideX, y: waist.y, z: waist.z - sideZ }],
-    ];
-    return lines.every(([from, to]) => this.#share(from, to) === Infinity) ? next : undefined;
-  }
-
   /** Returns the share of a line before the first solid or closed door, or `Infinity`. A door around its start is open. */
   #share(from: At, to: At, isOpen?: (box: Box) => boolean): number {
     const { solids } = this.#footing;
-    const solid = firstInPieces(from, to, SOLID_PIECE_CM, (start, end, before, part) => {
+    const solid = firstInPieces(from, to, LINE_CM_MAX, (start, end, before, part) => {
       return before + part * solids.firstHit(start, end);
     });
     const door = firstInPieces(from, to, DOOR_PIECE_CM, (start, end, before, part) => {

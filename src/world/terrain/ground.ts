@@ -24,6 +24,8 @@ export interface RayPlan {
   readonly stops: 'sight' | 'steps';
   /** On a level, a ray of sight begins this many metres above its place. The default is the height of the eyes. */
   readonly startHeight?: number | undefined;
+  /** On a level, a body that flies keeps its height. */
+  readonly isAloft?: boolean;
 }
 
 /** The free part of a line. Invariant: nothing lies between its start and its end. */

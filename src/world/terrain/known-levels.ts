@@ -24,6 +24,8 @@ export function knownLevel(packed: string, digestOf: (packed: string) => string)
   if (found !== undefined) return found;
   const { solids, floor } = unpackLevel(packed);
   const level = { solids: new Solids(solids), floor, size: sizeOf(solids), digest: digestOf(packed) };
+  // This builds the index, which no rule should wait for.
+  void level.solids.lowest;
   known.set(packed, new WeakRef(level));
   return level;
 }
