@@ -9,7 +9,7 @@ import { STORE } from '../wire/calls/levels.ts';
 import { MOVED_PUSH } from '../world/hooks/shown-rows.ts';
 import { FOUND_PUSH, NEAR_PUSH } from '../wire/space/nearby.ts';
 import { lookMetresOf, looksBack } from '../world/space-rules.ts';
-import { hasMaps, needsLayers } from '../world/maps/plots.ts';
+import { hasMaps, needsLayers, needsLevels } from '../world/maps/plots.ts';
 import { regionAt } from '../world/space/region-map.ts';
 import { worldRankOf } from './backup/backup-id.ts';
 import { isClosed } from './backup/timeline.ts';
@@ -290,6 +290,7 @@ function openSpaces(
     notify: (notices) => notifyPlayers(notices, sender, regionNodesOf(setting.topology)),
     hasMaps: () => hasMaps(featuresNow(setting)),
     needsLayers: () => needsLayers(featuresNow(setting)),
+    needsLevels: () => needsLevels(featuresNow(setting)),
     mapLog: (region) => copies.mapLogs.get(region),
     workTimes: ports.machine.workTimes,
     zoneFault: ({ features }) => zonedFeatures(featuresNow(setting), features).faults[0],

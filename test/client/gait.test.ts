@@ -13,6 +13,7 @@ import { MotionLane } from '../../src/client/motion.ts';
 import type { KnownMap } from '../../src/client/player-map.ts';
 import { CLIENT_STRAY_MM, decodeUpdate, type MotionUpdate } from '../../src/wire/space/motion.ts';
 import type { SeenThing } from '../../src/wire/space/things.ts';
+import { TileGround } from '../../src/world/maps/tile-ground.ts';
 import type { OpenMap, Terrain } from '../../src/world/terrain/terrain.ts';
 import { MapRegion } from '../../src/world/space/walking/map-region.ts';
 import { untilNight } from '../support/nightly.ts';
@@ -43,7 +44,8 @@ class Walk {
     const unitsPerTile = Math.round((metresPerTile * 1_000) / MM_PER_UNIT);
     const tiles = new TileMap(gridOf(rows), { origin: { lat: 5_000, lon: 70_000 }, unitsPerTile });
     const named = { id: 1, name: 'maze', isInstance: false, hash: 'h', metresPerTile };
-    const map: OpenMap = { ...named, tiles, closed: NO_DOORS, doors: new Set() };
+    const ground = new TileGround({ tiles, closed: NO_DOORS }, metresPerTile);
+    const map: OpenMap = { ...named, ground, tiles, closed: NO_DOORS, doors: new Set() };
     const stay = { map, place: tiles.placeOf(START), speed, moves: 0 };
     const doorColumns = [{ of: 'keep.doors', column: 'isClosed' }];
     const terrain: Terrain = { stayOf: () => stay, mapAt: () => map, all: () => [map], doorColumns };

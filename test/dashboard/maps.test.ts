@@ -12,6 +12,7 @@ import { MapFeed, type MapPage } from '../../src/host/page/map-feed.ts';
 import { mapViewsOf } from '../../src/services/space/map-views.ts';
 import { PlacedThings } from '../../src/services/space/placed-things.ts';
 import { encodeMapViews, parseMapsQuery, SCENE_THINGS_MAX } from '../../src/wire/page/map-views.ts';
+import { TileGround } from '../../src/world/maps/tile-ground.ts';
 import { originOf, plotAt } from '../../src/world/terrain/plot-grid.ts';
 import type { OpenMap, Terrain } from '../../src/world/terrain/terrain.ts';
 import { Things } from '../../src/world/space/things.ts';
@@ -44,7 +45,8 @@ class Watched {
   lay(id: number, grid: TileGrid): void {
     const tiles = new TileMap(grid, { origin: originOf(id), unitsPerTile: 180 });
     const named = { name: id === 0 ? 'town' : 'vault', isInstance: id > 0, hash: `${grid.width}` };
-    this.maps.set(id, { id, ...named, metresPerTile: 2, tiles, closed: new Set(), doors: new Set() });
+    const ground = new TileGround({ tiles, closed: new Set() }, 2);
+    this.maps.set(id, { id, ...named, ground, metresPerTile: 2, tiles, closed: new Set(), doors: new Set() });
   }
 
   placeOn(id: number, point: Point) {

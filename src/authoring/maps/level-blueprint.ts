@@ -13,10 +13,11 @@ import {
   type LevelObjectData,
   type Point3,
 } from '../../base/levels/level.ts';
+import { Openings } from '../../base/levels/openings.ts';
 import { objectLabel } from '../../base/tile-grid.ts';
 import { type Blueprint, type BlueprintObject, OBJECT_IDS } from '../../world/terrain/atlas.ts';
-import { knownLevel } from '../../world/terrain/known-levels.ts';
-import { Openings } from '../../world/terrain/level-doors.ts';
+import { knownLevels } from '../../world/terrain/known-grids.ts';
+import { prepareLevel } from '../../world/terrain/known-level.ts';
 import { digestOf, editionOf, type MapUse } from './blueprint.ts';
 
 const NO_TILES = { width: 0, height: 0, tiles: new Uint8Array(0) };
@@ -32,7 +33,11 @@ export function levelBlueprintOf({ file, packed, objects: listed }: LevelData, u
   const { name, isInstanced } = use;
   if (typeof packed !== 'string' || !Array.isArray(listed))
     throw new InvalidInputError(`The level "${name}" lacks its triangles or objects. Pass the import of its file.`);
-  const known = knownLevel(packed, digestOf);
+  const known = knownLevels.of(
+    name,
+    [packed],
+    () => knownLevels.find(packed) ?? prepareLevel(packed, digestOf(packed)),
+  );
   const objects = checkedObjects(listed, file);
   const water = new BoxIndex(objects.flatMap(({ type, box }) => (type === 'water' && box ? [box] : [])));
   const level = { file, known, body, water, footing: new Footing(known.solids, body), openings: new Openings(objects) };
@@ -44,7 +49,7 @@ export function levelBlueprintOf({ file, packed, objects: listed }: LevelData, u
 }
 
 /** All instances of a level share its objects, so a rule must not change one. */
-function checkedObjects(listed: readonly LevelObjectData[], file: string): readonly BlueprintObject[] {
+function checkedObjects(listed: readonly LevelObjectData[], file: string): readonly (BlueprintObject & Point3)[] {
   const ids = new Set<number>();
   return listed.map((object) => {
     const { id, name, type, x, y, z, box, properties } = object;
@@ -80,14 +85,14 @@ function isWithinLevel({ x, y, z }: Point3): boolean {
 
 type Level = Pick<Required<Blueprint>['level'], 'file' | 'known' | 'footing'>;
 
-function spawnOf(level: Level, objects: readonly BlueprintObject[], use: MapUse): Point3 {
+function spawnOf(level: Level, objects: readonly LevelObjectData[], use: MapUse): Point3 {
   const { file } = level;
   const given = use.spawns?.get(use.name);
   if (given !== undefined) return dropped(level, { ...given, z: given.z ?? 0 }, `${file}, its point under spawns`);
   const advice = " If it isn't for players, set spawns in the options of tilemaps().";
   const [drawn] = objects
     .filter(({ type }) => type === 'spawn' && use.spawns === undefined)
-    .map((object) => dropped(level, { ...object, z: object.z ?? 0 }, `${file}, ${objectLabel(object)}`, advice));
+    .map((object) => dropped(level, object, `${file}, ${objectLabel(object)}`, advice));
   if (drawn !== undefined) return drawn;
   if (!use.isStart && !use.isInstanced) return anyGround(level);
   const role = use.isStart ? 'the start map' : 'instanced';

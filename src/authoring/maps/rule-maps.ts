@@ -132,7 +132,9 @@ function actionMethods(
     const start = placeAt(spot.parse(from, 'the start of maps.ray()'), call.nowMs);
     needDoors(start, start);
     const under = plots.mapAt(start)?.ground;
-    return under?.holds(start) === true ? castRay({ ground: under, nowMs: call.nowMs }, start, direction, options) : undefined;
+    return under?.holds(start) === true
+      ? castRay({ ground: under, nowMs: call.nowMs }, start, direction, options)
+      : undefined;
   };
   const begin = (method: string, player: number): void => {
     beginChange(plots, call, method);

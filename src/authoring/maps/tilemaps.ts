@@ -155,7 +155,12 @@ function checkedRealms(given: unknown = false): boolean {
 function prepared(
   given: unknown,
   use: MapUse,
-  o: { readonly blocks: Blocks | undefined; readonly edges: unknown; readonly reports: ReadReport[]; readonly body: Body },
+  o: {
+    readonly blocks: Blocks | undefined;
+    readonly edges: unknown;
+    readonly reports: ReadReport[];
+    readonly body: Body;
+  },
 ): Blueprint {
   if (isLevel(given)) return levelBlueprintOf(given, use, o.body);
   if (isBlankMap(given)) {
@@ -189,7 +194,9 @@ function edgesByMap(names: readonly string[], edges: unknown): ReadonlyMap<strin
 function checkedOptions(
   names: readonly string[],
   options: TilemapsOptions,
-): Required<Omit<TilemapsOptions, 'blocks' | 'body' | 'edges' | 'spawns' | 'together' | 'dashes' | 'channels' | 'realms'>> {
+): Required<
+  Omit<TilemapsOptions, 'blocks' | 'body' | 'edges' | 'spawns' | 'together' | 'dashes' | 'channels' | 'realms'>
+> {
   const {
     start,
     instanced = [],

@@ -2,13 +2,12 @@
 //
 // `map-edits.ts` writes the rows in the entry that changes the rules, because only that entry has both versions of a map.
 // `authoring/maps/opened-again.ts` reads them. Without a row, `.opened` runs for all objects.
-import type { MapObjectData } from '../../base/tile-grid.ts';
 import { boolean, integer, list, text } from '../../wire/schema.ts';
 import { createTable } from '../tables/of-tables.ts';
 import type { RowOf } from '../tables/plan.ts';
 import type { Table } from '../tables/table.ts';
 import type { UndoLog } from '../tables/undo-log.ts';
-import { type Blueprint, OBJECT_IDS } from '../terrain/atlas.ts';
+import { type Blueprint, type BlueprintObject, OBJECT_IDS } from '../terrain/atlas.ts';
 import { PLOTS } from '../terrain/terrain.ts';
 import type { LaidMap } from './laid-map.ts';
 import { FEATURES_MAX, type PlotRegister, type PlotRow } from './plot-register.ts';
@@ -72,10 +71,10 @@ function versionOf({ objects }: Blueprint): string {
 }
 
 function textsOf({ objects, shift }: Blueprint): ReadonlyMap<number, string> {
-  const textOf = ({ name, type, x, y, width, height, properties }: MapObjectData): string => {
+  const textOf = ({ name, type, x, y, width, height, properties, z, box }: BlueprintObject): string => {
     const outline = [x - shift.x, y - shift.y, width, height].map((tiles) => Math.round(tiles * PARTS_PER_TILE));
     const names = Object.keys(properties).sort();
-    return JSON.stringify([name, type, outline, names.map((each) => [each, properties[each]])]);
+    return JSON.stringify([name, type, outline, z, box, names.map((each) => [each, properties[each]])]);
   };
   return new Map(objects.map((object) => [object.id, textOf(object)]));
 }

@@ -107,7 +107,8 @@ export class LevelGround implements Ground, OpenLevel {
   whyNoLanding(place: LatLon, mapName: string): string {
     if (!hasHeight(place)) return `on the level "${mapName}" without a height: ${KEEP_UP}`;
     const at = this.frame.atOf(place);
-    const fault = this.holds(place) && !this.#footing.room.fits(at) ? 'in a wall or a floor' : 'where no ground lies below';
+    const fault =
+      this.holds(place) && !this.#footing.room.fits(at) ? 'in a wall or a floor' : 'where no ground lies below';
     const point = `x ${at.x / 100}, y ${at.y / 100}, z ${at.z / 100}`;
     return `at ${point} of "${mapName}", ${fault}: check maps.isFree(place) first`;
   }

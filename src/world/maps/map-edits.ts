@@ -61,6 +61,7 @@ function editName(...versions: readonly Blueprint[]): string {
 }
 
 function drawingFault(was: Blueprint, is: Blueprint): string | undefined {
+  if (is.level !== undefined) return undefined;
   const [edit, { name }] = [editKindOf(was, is), is];
   if (edit.kind === 'shifted') {
     const key = /^[a-z_]\w*$/i.test(name) ? name : JSON.stringify(name);

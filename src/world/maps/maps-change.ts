@@ -41,7 +41,8 @@ export function mustKeepMaps(former: Feature, state: unknown): void {
     if (!isClosing) stored.set(name, isInstance && !isChannel(name));
   const kept = [...stored].filter(([name]) => !after.removed.includes(name));
   const faults = kept.flatMap(([name, isInstanced]) => mapFault(name, isInstanced, before, after) ?? []);
-  if (kept.length > 0 && before.metresPerTile !== after.metresPerTile) {
+  const hasTiles = kept.some(([name]) => blueprintFor(before, name)?.level === undefined);
+  if (hasTiles && before.metresPerTile !== after.metresPerTile) {
     faults.push(
       `metresPerTile can't change to ${after.metresPerTile}, because every stored place would shift to another tile: ` +
         `write metresPerTile: ${before.metresPerTile} in tilemaps()`,
@@ -64,6 +65,12 @@ function mapFault(name: string, isInstanced: boolean, before: Atlas, after: Atla
     return (
       `the map "${name}" can't ${isInstanced ? 'stop being' : 'become'} instanced, because its rows would be deleted. ` +
       `To delete them, give the map a new name, and add removed: ['${name}'] to the options of tilemaps()`
+    );
+  }
+  if ((heir.level === undefined) !== ((blueprintFor(before, name) ?? heir).level === undefined)) {
+    return (
+      `the map "${name}" can't become ${heir.level ? 'a level' : 'a map of tiles'}, because its stored places would be lost. ` +
+      `Give the new map another name, and add removed: ['${name}'] to the options of tilemaps()`
     );
   }
   if ((heir.isLarge === true) !== ((blueprintFor(before, name) ?? heir).isLarge === true)) {

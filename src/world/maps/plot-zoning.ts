@@ -17,7 +17,12 @@ import { type StayRow, STAYS, staysPlan } from './stays.ts';
 import { WAITING_MOVES, waitingMovesPlan } from './waiting-moves.ts';
 
 /** A log saves these tables only once it has their mark. */
-const MARK_OF = { [BOOSTS]: 'boosts', [DEPARTURES]: 'departures', [WAITING_MOVES]: 'waitingMoves', [LEVEL_STAYS]: 'levelStays' } as const;
+const MARK_OF = {
+  [BOOSTS]: 'boosts',
+  [DEPARTURES]: 'departures',
+  [WAITING_MOVES]: 'waitingMoves',
+  [LEVEL_STAYS]: 'levelStays',
+} as const;
 
 const copying: Copying<Plots> = {
   introduce({ copies, register, floors }, zone, link) {

@@ -2,10 +2,10 @@
 import type { Barriers } from '../../base/levels/boxes.ts';
 import type { Footing } from '../../base/levels/footing.ts';
 import type { Body, Box } from '../../base/levels/level.ts';
+import type { Openings } from '../../base/levels/openings.ts';
 import type { MapObjectData, Point, TileGrid } from '../../base/tile-grid.ts';
 import type { MapPoint } from './ground.ts';
-import type { KnownLevel } from './known-levels.ts';
-import type { Openings } from './level-doors.ts';
+import type { KnownLevel } from './known-level.ts';
 
 export const MAPS_MAX = 256;
 /** No region has this many players, so a map of this size keeps one channel. */

@@ -1,9 +1,9 @@
-// Remembers the last grid and edition of each map, so that new code prepares only the maps that have changed.
+// Remembers the last grid, level and edition of each map, so that new code prepares only the maps that have changed.
 //
 // `blueprint.ts` calls it. Each result depends only on the given texts, and nothing writes to a grid.
 import type { TileGrid } from '../../base/tile-grid.ts';
 import { MAPS_MAX } from './atlas.ts';
-import { forgetLevels } from './known-levels.ts';
+import type { KnownLevel } from './known-level.ts';
 
 export interface KnownGrid {
   readonly grid: TileGrid;
@@ -28,17 +28,23 @@ class LastResults<Result> {
     return found.result;
   }
 
+  /** Returns the result for the same text under any name. */
+  find(text: string): Result | undefined {
+    return this.#known.values().find(({ texts }) => texts.length === 1 && texts[0] === text)?.result;
+  }
+
   clear(): void {
     this.#known.clear();
   }
 }
 
 export const knownGrids: LastResults<KnownGrid> = new LastResults();
+export const knownLevels: LastResults<KnownLevel> = new LastResults();
 export const knownEditions: LastResults<string> = new LastResults();
 
 /** Call it before you measure what a load costs another process. */
 export function forgetGrids(): void {
   knownGrids.clear();
   knownEditions.clear();
-  forgetLevels();
+  knownLevels.clear();
 }

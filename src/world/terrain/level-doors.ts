@@ -7,60 +7,14 @@ import type { LatLon } from '../../base/earth.ts';
 import { hasHeight } from '../../base/height.ts';
 import { BoxIndex, overlap, spanAround, spanOf } from '../../base/levels/box-index.ts';
 import type { Barriers } from '../../base/levels/boxes.ts';
-import { LevelFrame } from '../../base/levels/level-frame.ts';
+import type { LevelFrame } from '../../base/levels/level-frame.ts';
 import type { At, Box } from '../../base/levels/level.ts';
-import { type BlueprintObject, OBJECT_IDS } from './atlas.ts';
+import { CRATE, crateAt, type Openings } from '../../base/levels/openings.ts';
+import { OBJECT_IDS } from './atlas.ts';
 import type { Door, PlacedRows } from './placed-rows.ts';
 import type { MapOnPlot } from './plot-grid.ts';
 
-// Logs are replayed to what they came to, so these figures stay as they are.
-/** A row without an object closes one square metre, as high as a doorway. */
-const CRATE = { across: [50, 0], along: [0, 50], height: 200 } as const;
-/** A row may stand this far above or below its object, such as on the ground under it. */
-const OFF_CM_MAX = 50;
-const CM_PER_SIDE = 2 ** 20;
 const NONE: readonly Box[] = [];
-
-interface Opening {
-  readonly id: number;
-  readonly isDoor: boolean;
-  readonly box: Box;
-  /** Where a row at the object's place stands. */
-  readonly at: At;
-}
-
-/** The objects of a level that a row can close. All instances share it. */
-export class Openings {
-  readonly all: Barriers;
-  /** The objects of the type `door`. */
-  readonly doorways: BoxIndex;
-  readonly #byBox: ReadonlyMap<Box, Opening>;
-  readonly #bySpot: ReadonlyMap<number, readonly Opening[]>;
-
-  constructor(objects: readonly BlueprintObject[]) {
-    const frame = new LevelFrame({ lat: 0, lon: 0 });
-    const openings = objects.flatMap(({ id, type, x, y, z = 0, box }): Opening[] => {
-      const at = frame.atOf(frame.placeOf({ x, y, z }));
-      const isDoor = type === 'door';
-      return box === undefined && !isDoor ? [] : [{ id, isDoor, at, box: box ?? crateAt(at) }];
-    });
-    this.all = new BoxIndex(openings.map(({ box }) => box));
-    this.doorways = new BoxIndex(openings.filter(({ isDoor }) => isDoor).map(({ box }) => box));
-    this.#byBox = new Map(openings.map((opening) => [opening.box, opening]));
-    this.#bySpot = Map.groupBy(openings, ({ at }) => spotOf(at));
-  }
-
-  /** Returns where the row of this box stands. */
-  rowAt(box: Box): At {
-    return this.#byBox.get(box)?.at ?? box.foot;
-  }
-
-  /** If several objects have the row's place, the one in its key counts. */
-  boxAt(at: At, isInKey: (id: number) => boolean): Box | undefined {
-    const here = this.#bySpot.get(spotOf(at))?.filter((each) => Math.abs(each.at.y - at.y) <= OFF_CM_MAX);
-    return (here?.find(({ id }) => isInKey(id)) ?? here?.find(({ isDoor }) => isDoor))?.box;
-  }
-}
 
 export class LevelDoors implements Barriers {
   /** Counts the work of all queries so far. A rule pays steps for it. */
@@ -135,12 +89,4 @@ export class LevelDoors implements Barriers {
     this.visits += 1 + doors.length;
     return doors;
   }
-}
-
-function crateAt(foot: At): Box {
-  return { foot, ...CRATE };
-}
-
-function spotOf({ x, z }: At): number {
-  return z * CM_PER_SIDE + x;
 }

@@ -56,7 +56,8 @@ test('paths, creatures and a new primary reach exactly the tiles that open edges
     const map = { tiles, closed: NO_DOORS, doors: NO_DOORS } as OpenMap;
     let place = from;
     for (let turn = 0; turn < 40; turn++) {
-      const walk: Spot = walkOn({ mapAt: () => ({ ground: new TileGround(map) }) }, place, to, { speed: 3, nowMs: 0 }) ?? place;
+      const walk: Spot =
+        walkOn({ mapAt: () => ({ ground: new TileGround(map) }) }, place, to, { speed: 3, nowMs: 0 }) ?? place;
       for (let ms = 1; ms <= Math.min(300, walk.way?.until ?? 0); ms++) {
         const { lat, lon } = placeAt(walk, ms);
         const corner = tiles.tileAt({ lat, lon: place.lon });
