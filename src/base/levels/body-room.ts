@@ -26,7 +26,7 @@ const AROUND = [0, 1, 2, 3, 4, 5, 6, 7].map((turn) => [cosineOf(45 * turn), cosi
 export interface Support {
   /** The height of feet that rest on it. */
   readonly y: number;
-  /** A body stays on `firm` ground in any engine. It can jump from an `edge` too, but not from a `steep` face. */
+  /** A body stays on `firm` ground. It may slip off an `edge`, and a door counts as one. It can't jump from `steep`. */
   readonly kind: 'firm' | 'edge' | 'steep';
 }
 
@@ -38,6 +38,7 @@ export class BodyRoom {
   /** After `share` has hit something, this direction leads away from it. It's all 0 for a door. */
   readonly away = { x: 0, y: 0, z: 0 };
   readonly #closed: Barriers;
+  #hasHitDoor = false;
   /** It's narrower than the core, so seams and small bumps of a wall are out of its reach. */
   readonly #foot: Shape;
   readonly #rimCm: number;
@@ -122,11 +123,15 @@ export class BodyRoom {
     const { solids, away } = this;
     this.sweeps += 1;
     let first = solids.sweep(from, to, shape);
-    if (first !== Infinity) Object.assign(away, solids.away);
+    this.#hasHitDoor = false;
+    away.x = solids.away.x;
+    away.y = solids.away.y;
+    away.z = solids.away.z;
     for (const box of this.#closed.near(from, to, 2 * shape.half)) {
       const share = shareOf(box, from, to, shape);
       if (share === 0 || share >= first) continue;
       first = share;
+      this.#hasHitDoor = true;
       away.x = away.z = 0;
       away.y = from.x === to.x && from.z === to.z ? 1 : 0;
     }
@@ -151,7 +156,7 @@ export class BodyRoom {
     const y = this.#footAt(at, depthCm);
     const level = this.away.y;
     if (y === undefined || level < this.#steep) return undefined;
-    return { y, kind: level >= this.#firm ? 'firm' : level >= this.#gentle ? 'edge' : 'steep' };
+    return { y, kind: level >= this.#firm && !this.#hasHitDoor ? 'firm' : level >= this.#gentle ? 'edge' : 'steep' };
   }
 
   /** Returns the best support under the body's rim. The core must be able to get there, so nothing in a wall counts. */

@@ -3,8 +3,9 @@
 // Regions keep trails only if rules ask for them: `services/space/close-meetings.ts`. A client that walks straight
 // reports only once a second. So a trail also follows the prediction, but late enough to have heard of a stop.
 // Invariant: the legs join all accepted places, whatever velocity and time a client claims.
-import { latAt, lonAt, type Track } from '../../base/dead-reckoning.ts';
-import { cosine, distanceMm, normalLon } from '../../base/earth.ts';
+import { placeOnTrack, type Track } from '../../base/dead-reckoning.ts';
+import { cosine, MM_PER_UNIT, normalLon } from '../../base/earth.ts';
+import { climbMm, hasHeight, isSamePlace, straightMm } from '../../base/height.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { CLIENT_STRAY_MM, HEARTBEAT_MS } from '../../wire/space/motion.ts';
 
@@ -30,10 +31,12 @@ export interface WalkedWay {
 
 /** Returns `to` itself if the line is free, and otherwise the place in front of the obstacle. */
 type Reach = (from: Place, to: Place) => Place;
+/** Does the same for a prediction that gets to `to` by `atMs`. */
+type PredictedReach = (from: Place, to: Place, atMs: number) => Place;
 
 export class Trail {
   readonly #reach: Reach;
-  readonly #predictedReach: Reach;
+  readonly #predictedReach: PredictedReach;
   #track: Track;
   /** The legs end here, on the track's line. */
   #end: Place;
@@ -41,7 +44,12 @@ export class Trail {
   #takenAtMs: number | undefined;
 
   /** `start` is where the log has the player. A prediction may have to end earlier than a step. */
-  constructor(track: Track, start: Place = track, reach: Reach = (_, to) => to, predictedReach: Reach = reach) {
+  constructor(
+    track: Track,
+    start: Place = track,
+    reach: Reach = (_, to) => to,
+    predictedReach: PredictedReach = reach,
+  ) {
     this.#predictedReach = predictedReach;
     this.#reach = reach;
     this.#track = track;
@@ -52,9 +60,9 @@ export class Trail {
   /** The player has walked to the start of this track, around these bends. */
   turns(track: Track, bends: readonly Place[] = NO_BENDS): void {
     const before = this.#track;
-    const isSamePlace = before.lat === track.lat && before.lon === track.lon;
+    const isSameWay = before.north === track.north && before.east === track.east && before.rise === track.rise;
     // Another zone repeats a player's last track.
-    if (isSamePlace && before.north === track.north && before.east === track.east) return;
+    if (isSameWay && isSamePlace(before, track)) return;
     this.#track = track;
     const predicted = { from: before, to: this.#end };
     // After a stall, a step may only confirm a stretch that the legs have already.
@@ -67,9 +75,18 @@ export class Trail {
     for (const to of [...bends, track]) this.#extend(to);
   }
 
+  /** The player was put at the start of this track, and has passed nothing on the way. */
+  leaps(track: Track): void {
+    this.#track = track;
+    this.#end = track;
+    if (this.#legs.length >= LEGS_MAX) this.#legs.pop();
+    this.#extend(track);
+  }
+
   /** Returns the legs since the last call. They follow the prediction up to `untilMs`. */
   take(untilMs: number): readonly Leg[] {
-    this.#extend(this.#predictedReach(this.#end, predict(this.#track, untilMs)));
+    const atMs = predictedMs(this.#track, untilMs);
+    this.#extend(this.#predictedReach(this.#end, placeOnTrack(this.#track, atMs), atMs));
     const legs = untilMs - (this.#takenAtMs ?? untilMs) > UNREAD_MS ? [legAt(this.#end)] : this.#legs;
     this.#legs = [];
     this.#takenAtMs = untilMs;
@@ -94,32 +111,32 @@ export function closestShare(one: Leg, other: Leg): number {
   const east = normalLon(one.from.lon - other.from.lon) * narrow;
   const northward = one.to.lat - other.to.lat - north;
   const eastward = normalLon(one.to.lon - other.to.lon) * narrow - east;
-  const squared = northward * northward + eastward * eastward;
-  return squared === 0 ? 0 : Math.max(0, Math.min(1, -(north * northward + east * eastward) / squared));
+  const up = climbMm(other.from, one.from) / MM_PER_UNIT;
+  const upward = climbMm(other.to, one.to) / MM_PER_UNIT - up;
+  const squared = northward * northward + eastward * eastward + upward * upward;
+  return squared === 0 ? 0 : Math.max(0, Math.min(1, -(north * northward + east * eastward + up * upward) / squared));
 }
 
 export function placeAlong({ from, to }: Leg, share: number): Place {
-  return {
-    lat: from.lat + Math.round((to.lat - from.lat) * share),
-    lon: normalLon(from.lon + Math.round(normalLon(to.lon - from.lon) * share)),
-  };
+  const lat = from.lat + Math.round((to.lat - from.lat) * share);
+  const lon = normalLon(from.lon + Math.round(normalLon(to.lon - from.lon) * share));
+  return hasHeight(from) ? { lat, lon, up: from.up + Math.round((climbMm(from, to) / 10) * share) } : { lat, lon };
 }
 
 /** A walker's next step is due after a heartbeat, so the prediction ends there. */
-function predict(track: Track, untilMs: number): Place {
-  const atMs = Math.max(track.atMs, Math.min(untilMs, track.atMs + HEARTBEAT_MS));
-  return { lat: latAt(track, atMs), lon: lonAt(track, atMs) };
+function predictedMs(track: Track, untilMs: number): number {
+  return Math.max(track.atMs, Math.min(untilMs, track.atMs + HEARTBEAT_MS));
 }
 
 /** The step must lead towards the stretch's end. Otherwise many small steps could creep past a row. */
 function confirms(track: Track, stretch: Leg): boolean {
-  const gainMm = distanceMm(stretch.from, stretch.to) - distanceMm(track, stretch.to);
-  const ahead = { from: track, to: predict(track, Infinity) };
+  const gainMm = straightMm(stretch.from, stretch.to) - straightMm(track, stretch.to);
+  const ahead = { from: track, to: placeOnTrack(track, predictedMs(track, Infinity)) };
   return gainMm > CLIENT_STRAY_MM && isOn(stretch, track) && isOn(ahead, stretch.to);
 }
 
 function isOn(leg: Leg, place: Place): boolean {
-  return distanceMm(nearestOn(leg, place), place) <= CLIENT_STRAY_MM;
+  return straightMm(nearestOn(leg, place), place) <= CLIENT_STRAY_MM;
 }
 
 function nearestOn(leg: Leg, place: Place): Place {

@@ -20,7 +20,7 @@ const LEDGE = ROWS.map((_, y): MapEdge => ({ x: 6, y, side: 'left', kind: 'no-ex
 function walkerAt(start: Place, edges: readonly MapEdge[]) {
   const tiles = new TileMap(withEdges(gridOf(ROWS), edges), { origin: { lat: 0, lon: 0 }, unitsPerTile: UNITS });
   const map = { tiles, closed: NO_DOORS, doors: NO_DOORS, metresPerTile: 1 } as OpenMap;
-  return { tiles, walker: new Walker(map, start, new Pace(8, 0), 0) };
+  return { tiles, walker: new Walker({ map, place: start }, start, new Pace(8, 0), 0) };
 }
 
 const inColumn = (x: number): Place => ({ lat: -UNITS / 2, lon: (x + 0.5) * UNITS });

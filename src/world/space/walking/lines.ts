@@ -1,7 +1,9 @@
 // Measures straight lines on a map, and finds where a wall ends them.
 //
-// The other files of this folder share it. A map is flat, so distances here ignore the Earth's curve.
-import { latAt, lonAt, type Track } from '../../../base/dead-reckoning.ts';
+// The other files of this folder share it. Distances here ignore the Earth's curve.
+import type { Track } from '../../../base/dead-reckoning.ts';
+import { climbMm, hasHeight } from '../../../base/height.ts';
+import { LEVEL_UNITS_PER_METRE } from '../../../base/levels/level-frame.ts';
 import type { Place } from '../../../wire/calls/calls.ts';
 import type { OpenMap } from '../../terrain/terrain.ts';
 
@@ -12,18 +14,40 @@ export function mmPerUnit(map: OpenMap): number {
   return (map.metresPerTile * 1_000) / map.tiles.plot.unitsPerTile;
 }
 
+/** It ignores heights. */
 export function unitsBetween(from: Place, to: Place): number {
   const north = to.lat - from.lat;
   const east = to.lon - from.lon;
   return Math.sqrt(north * north + east * east);
 }
 
+/** On a level, it counts the height too. */
+export function unitsApart(from: Place, to: Place): number {
+  const flat = unitsBetween(from, to);
+  const climb = unitsUp(from, to);
+  return climb === 0 ? flat : Math.sqrt(flat * flat + climb * climb);
+}
+
+/** Returns how far a player must walk or climb for a line. A fall takes no effort. */
+export function unitsOnFoot(from: Place, to: Place): number {
+  return Math.max(unitsBetween(from, to), unitsUp(from, to));
+}
+
+export function unitsAlong(from: Place, bends: readonly Place[], to: Place): number {
+  let last = from;
+  let units = 0;
+  for (const bend of bends) {
+    units += unitsBetween(last, bend);
+    last = bend;
+  }
+  return units + unitsBetween(last, to);
+}
+
 /** Returns the place at a share of the line, from 0 to 1. */
 export function along(from: Place, to: Place, share: number): Place {
-  return {
-    lat: from.lat + Math.trunc((to.lat - from.lat) * share),
-    lon: from.lon + Math.trunc((to.lon - from.lon) * share),
-  };
+  const lat = from.lat + Math.trunc((to.lat - from.lat) * share);
+  const lon = from.lon + Math.trunc((to.lon - from.lon) * share);
+  return hasHeight(from) ? { lat, lon, up: from.up + Math.trunc((climbMm(from, to) / 10) * share) } : { lat, lon };
 }
 
 /** Returns a far place of the line that `accepts` takes, or else `from`. */
@@ -56,11 +80,12 @@ export function untilLedge(map: OpenMap, from: Place, to: Place): Place {
   return farthest({ lat: from.lat, lon: from.lon }, end, isOpen);
 }
 
-/** Predicts a track as if there were no walls. */
-export function placeOn(track: Track, atMs: number): Place {
-  return { lat: latAt(track, atMs), lon: lonAt(track, atMs) };
+export function standing(place: Place, atMs: number): Track {
+  const { lat, lon } = place;
+  if (hasHeight(place)) return { lat, lon, up: place.up, north: 0, east: 0, rise: 0, atMs };
+  return { lat, lon, north: 0, east: 0, atMs };
 }
 
-export function standing({ lat, lon }: Place, atMs: number): Track {
-  return { lat, lon, north: 0, east: 0, atMs };
+function unitsUp(from: Place, to: Place): number {
+  return (climbMm(from, to) * LEVEL_UNITS_PER_METRE) / 1_000;
 }

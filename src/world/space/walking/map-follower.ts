@@ -3,13 +3,12 @@
 // `walker.ts` has one for each player. Like `follower.ts` on the Earth, it keeps a burst of steps from becoming a leap.
 // Invariant: the place lies on the accepted way, or on a free line from its end.
 import type { Track } from '../../../base/dead-reckoning.ts';
-import { drawnAt, GROUND } from '../../../base/tile-grid.ts';
-import { NO_DOORS } from '../../../base/tile-map.ts';
+import { placeFrom } from '../../../base/height.ts';
 import type { Place } from '../../../wire/calls/calls.ts';
 import { SILENT_MS } from '../../../wire/space/motion.ts';
-import type { OpenMap } from '../../terrain/terrain.ts';
 import { SPARE_MM } from '../follower.ts';
-import { along, farthest, mmPerUnit, placeOn, unitsBetween, untilLedge } from './lines.ts';
+import type { Course, OnCourse } from './course.ts';
+import { along, farthest, mmPerUnit, unitsApart, unitsOnFoot } from './lines.ts';
 
 /** Players walk at their top speed all the time, so a follower must be faster to catch up after a stall. */
 export const CATCH_UP = 1.5;
@@ -21,12 +20,10 @@ const TRAIL_MAX = 256;
 const STRIDE_UNITS_MIN = 8;
 
 /** The follower's view of its player. */
-export interface Followed {
-  readonly map: OpenMap;
+export interface Followed extends OnCourse {
+  readonly course: Course;
   /** Begins at the last accepted place. */
   readonly track: Track;
-  /** In metres per second. */
-  readonly speed: number;
 }
 
 export class MapFollower {
@@ -47,9 +44,8 @@ export class MapFollower {
   /** Call it before the player's track changes to one that begins at `to`. */
   turns(bends: readonly Place[], to: Place, nowMs: number): void {
     this.#advance(nowMs);
-    const { map } = this.#player;
     const trail = this.#trail;
-    const isDirect = trail.length === 0 && map.tiles.canStep(this.#place, to, map.closed);
+    const isDirect = trail.length === 0 && this.#player.course.canStep(this.#place, to);
     if (trail.length === 0 && !isDirect) trail.push(...this.#crossing(bends[0] ?? to));
     if (!isDirect) trail.push(...bends);
     trail.push(to);
@@ -68,13 +64,13 @@ export class MapFollower {
     let from = this.#place;
     let behindUnits = 0;
     for (const next of this.#trail) {
-      behindUnits += unitsBetween(from, next);
+      behindUnits += unitsOnFoot(from, next);
       from = next;
     }
-    behindUnits += unitsBetween(from, predicted);
+    behindUnits += unitsOnFoot(from, predicted);
     const scale = mmPerUnit(this.#player.map);
     if (behindUnits * scale > SPARE_MM) return this.#place;
-    return step !== undefined && unitsBetween(step, predicted) * scale <= SPARE_MM ? step : predicted;
+    return step !== undefined && unitsApart(step, predicted) * scale <= SPARE_MM ? step : predicted;
   }
 
   /**
@@ -82,11 +78,11 @@ export class MapFollower {
    * follower can cross over. Going back to the start of both ways would leave it metres behind.
    */
   #crossing(next: Place): readonly Place[] {
-    const { map, track } = this.#player;
-    const start = { lat: track.lat, lon: track.lon };
-    const isFree = (from: Place, to: Place): boolean => map.tiles.canStep(from, to, map.closed);
+    const { course, track } = this.#player;
+    const start = placeFrom(track);
+    const isFree = (from: Place, to: Place): boolean => course.canStep(from, to);
     const beside = (place: Place): Place =>
-      along(start, next, Math.min(1, unitsBetween(start, place) / (unitsBetween(start, next) || 1)));
+      along(start, next, Math.min(1, unitsApart(start, place) / (unitsApart(start, next) || 1)));
     const canCross = (place: Place): boolean =>
       isFree(this.#place, place) && isFree(place, beside(place)) && isFree(beside(place), next);
     const from = farthest(start, this.#place, canCross);
@@ -95,19 +91,19 @@ export class MapFollower {
 
   /** Returns the predicted place. */
   #advance(nowMs: number): Place {
-    const { map, track, speed } = this.#player;
+    const { map, course, track, speed } = this.#player;
     const predictedMs = Math.max(track.atMs, Math.min(nowMs, track.atMs + SILENT_MS));
-    const predicted = untilLedge(map, track, placeOn(track, predictedMs));
+    const predicted = course.predictedAt(predictedMs);
     let reachUnits = (Math.max(0, nowMs - this.#atMs) * Math.max(speed, SPEED_MIN) * CATCH_UP) / mmPerUnit(map);
     reachUnits += this.#extraUnits;
     if (reachUnits < STRIDE_UNITS_MIN) return predicted;
     for (;;) {
       const next = this.#trail[0] ?? predicted;
-      const units = unitsBetween(this.#place, next);
+      const units = unitsOnFoot(this.#place, next);
       if (units > reachUnits) {
         const place = along(this.#place, next, reachUnits / units);
         // Rounding can put a place of a free line into a wall's corner. Then the next stride is longer, and passes it.
-        if (isOnWay(map, this.#place, place)) this.#goTo(place, nowMs);
+        if (course.isOnWay(this.#place, place)) this.#goTo(place, nowMs);
         return predicted;
       }
       this.#goTo(next, nowMs);
@@ -121,10 +117,4 @@ export class MapFollower {
     this.#extraUnits = 0;
     this.#atMs = Math.max(this.#atMs, nowMs);
   }
-}
-
-/** The corner of a thin wall has ground behind it. */
-function isOnWay({ tiles }: OpenMap, from: Place, place: Place): boolean {
-  if (tiles.grid.edges !== undefined && !tiles.canStep(from, place, NO_DOORS)) return false;
-  return drawnAt(tiles.grid, tiles.tileAt(place)) === GROUND;
 }

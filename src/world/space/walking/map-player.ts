@@ -3,13 +3,14 @@
 // `map-region.ts` has one for each player who stands in the region, also while they have no connection.
 // Invariant: once the log has moved a player, no step that was made before counts.
 import { RemoteClock } from '../../../base/dead-reckoning.ts';
-import { drawnAt, GROUND } from '../../../base/tile-grid.ts';
+import { hasHeight, isSamePlace } from '../../../base/height.ts';
 import type { Place } from '../../../wire/calls/calls.ts';
 import { type CorrectionReason, type MotionUpdate, SILENT_MS } from '../../../wire/space/motion.ts';
-import type { Stay } from '../../terrain/terrain.ts';
+import type { OpenMap, Stay } from '../../terrain/terrain.ts';
 import { isNewer } from '../region.ts';
-import { unitsBetween } from './lines.ts';
+import { unitsApart } from './lines.ts';
 import { Pace } from './pace.ts';
+import { footingOf } from './rooms.ts';
 import { Strides } from './strides.ts';
 import { type StepVerdict, Walker } from './walker.ts';
 
@@ -52,20 +53,20 @@ export class MapPlayer {
   #clock = new RemoteClock();
   #sequence: number | undefined;
   /** The map had these doors when the unsaved walk began. */
-  #doors: ReadonlySet<number> | undefined;
+  #doors: object | undefined;
   /** The place before the last move, until the client steps from the new one. */
   #oldPlace: Place | undefined;
   #quietUntilMs = 0;
 
   constructor(stay: Stay, place: Place, nowMs: number) {
     this.#pace = new Pace(stay.speed, nowMs);
-    this.walker = new Walker(stay.map, place, this.#pace, nowMs);
+    this.walker = new Walker(stay, place, this.#pace, nowMs);
     this.stay = stay;
     this.#moves = stay.moves;
     this.#speed = stay.speed;
     this.#mapId = stay.map.id;
     this.#hash = stay.map.hash;
-    this.#doors = stay.map.doors;
+    this.#doors = doorsOf(stay.map);
   }
 
   /** The stay's `moves`, as of the last `follow`. */
@@ -75,7 +76,7 @@ export class MapPlayer {
 
   /** A new door may part the player from their saved place, as a new wall does. */
   get hasNewDoors(): boolean {
-    return this.isUnsaved && this.#doors !== this.walker.map.doors;
+    return this.isUnsaved && this.#doors !== doorsOf(this.walker.map);
   }
 
   /** A connection takes the player over. `goesOn` says that its client knows where the player is. */
@@ -96,12 +97,12 @@ export class MapPlayer {
   }
 
   /** Whether the log has put the player somewhere since the last `follow`. */
-  isMovedBy({ map, moves }: Stay): boolean {
+  isMovedBy(stay: Stay): boolean {
+    const { map, moves } = stay;
     if (moves !== this.#moves || map.id !== this.#mapId) return true;
     if (map.hash === this.#hash) return false;
-    // A publish has changed the tiles. It may have built a wall here, or laid the map on another plot.
-    const { tiles } = map;
-    return drawnAt(tiles.grid, tiles.tileAt(this.walker.place)) !== GROUND;
+    // A publish has changed the map. It may have built a wall here, or laid the map on another plot.
+    return footingOf(stay, this.walker.place) === undefined;
   }
 
   /** Takes over what the log says now. Returns what has changed. */
@@ -109,10 +110,12 @@ export class MapPlayer {
     const { map, speed } = stay;
     const isMoved = this.isMovedBy(stay);
     const isSameMap = map.hash === this.#hash && (map.layers === undefined) === (this.stay.map.layers === undefined);
+    const isSameMovement = stay.movement === this.stay.movement;
     this.walker.map = map;
+    if (!isSameMovement && !isMoved) this.walker.course.permit(stay.movement, nowMs);
     this.stay = stay;
     this.strides?.follow(stay.dashes);
-    if (!isMoved && speed === this.#speed && isSameMap) return undefined;
+    if (!isMoved && speed === this.#speed && isSameMap && isSameMovement) return undefined;
     if (speed !== this.#speed) this.#pace.change(speed, nowMs);
     this.#moves = stay.moves;
     this.#speed = speed;
@@ -121,7 +124,7 @@ export class MapPlayer {
     this.serial += 1;
     if (!isMoved) return 'news';
     this.#oldPlace = this.walker.place;
-    this.walker = new Walker(map, stay.place, this.#pace, nowMs);
+    this.walker = new Walker(stay, stay.place, this.#pace, nowMs);
     this.strides?.restart(false, nowMs);
     this.waiting = undefined;
     this.placedIn = this.serial;
@@ -143,28 +146,36 @@ export class MapPlayer {
     this.#sequence = motion.sequence;
     if (this.heard < this.placedIn) return 'stale';
     const old = this.#oldPlace;
-    const isOld = old !== undefined && unitsBetween(old, motion) < unitsBetween(this.walker.place, motion);
+    const isOld = old !== undefined && unitsApart(old, motion) < unitsApart(this.walker.place, motion);
     if (isOld && nowMs < this.#quietUntilMs) return 'stale';
-    const { lat, lon, north, east } = motion;
+    const { lat, lon, north, east, rise = 0 } = motion;
     const before = this.walker.place;
     const sinceMs = waiting?.sinceMs ?? nowMs;
     if (!isAgain) strides?.heard(motion.timeMs, nowMs);
     const strict = strides && { strides, mayWait: isAgain || nowMs - sinceMs < DASH_WAIT_MS };
     const atMs = this.#clock.localMs(motion.timeMs, nowMs);
-    const verdict = this.walker.step({ lat, lon, north, east, atMs }, nowMs, strict);
+    const track = hasHeight(motion)
+      ? { lat, lon, up: motion.up, north, east, rise, atMs }
+      : { lat, lon, north, east, atMs };
+    const verdict = this.walker.step(track, nowMs, strict);
     this.waiting = verdict === 'too-fast' && strict?.mayWait === true ? { step: motion, sinceMs } : undefined;
     if (this.waiting !== undefined) return 'stale';
     if (verdict === 'too-fast' || verdict === 'blocked') {
       strides?.refused();
+      this.isUnsaved ||= this.walker.place !== before;
       return isOld ? 'moved' : verdict;
     }
     this.#oldPlace = undefined;
-    const isElsewhere = lat !== before.lat || lon !== before.lon;
-    const restsAtMs = nowMs + (north === 0 && east === 0 ? REST_MS : SILENT_MS);
+    const isElsewhere = !isSamePlace(this.walker.place, before);
+    const restsAtMs = nowMs + (north === 0 && east === 0 && rise === 0 ? REST_MS : SILENT_MS);
     this.restsAtMs = isElsewhere ? restsAtMs : Math.min(this.restsAtMs, restsAtMs);
     this.unsavedTiles = (this.isUnsaved ? this.unsavedTiles : 0) + this.walker.stepTiles;
-    if (!this.isUnsaved) this.#doors = this.walker.map.doors;
+    if (!this.isUnsaved) this.#doors = doorsOf(this.walker.map);
     this.isUnsaved ||= isElsewhere;
     return verdict;
   }
+}
+
+function doorsOf({ level, doors }: OpenMap): object {
+  return level?.doors ?? doors;
 }

@@ -4,6 +4,7 @@
 // on, because only the primary knows the doors. It follows steps within the top speed, and a new primary gets that place.
 import { PREDICTED_METRES_PER_SECOND_MAX } from '../../../base/dead-reckoning.ts';
 import { distanceMm } from '../../../base/earth.ts';
+import { placeFrom } from '../../../base/height.ts';
 import type { Place } from '../../../wire/calls/calls.ts';
 import type { Placement } from '../../../wire/space/space.ts';
 import { isNewer } from '../region.ts';
@@ -63,7 +64,7 @@ export class MapPresence {
     this.#place = to;
   }
 
-  corrected({ lat, lon }: Place): void {
-    this.#place = { lat, lon };
+  corrected(place: Place): void {
+    this.#place = placeFrom(place);
   }
 }

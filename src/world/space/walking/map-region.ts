@@ -4,13 +4,12 @@
 // news for gateways and the places to save. A map lies in one log whole, so it has no edges and no ghosts.
 // Invariants: (1) a player stands here once, whatever their connections; (2) only a step, the log or a failover changes
 // a player's place; (3) a player who has left stands until `LINGER_MS` is over and the log has their place.
-import type { Track } from '../../../base/dead-reckoning.ts';
+import { isMoving, type Track } from '../../../base/dead-reckoning.ts';
 import { type Decision, done, InvalidInputError, rejected } from '../../../base/errors.ts';
+import { isSamePlace, placeFrom } from '../../../base/height.ts';
 import { type PlayerId, playerId } from '../../../base/id.ts';
-import { drawnAt, GROUND, isBlank } from '../../../base/tile-grid.ts';
 import type { Place } from '../../../wire/calls/calls.ts';
 import { isInBounds } from '../../../wire/space/chunks.ts';
-import { EDGES_ENDING, type MapNews } from '../../../wire/space/map-calls.ts';
 import { MOTION_PLAYER_MAX, type MotionUpdate } from '../../../wire/space/motion.ts';
 import type { Entered } from '../../../wire/space/position-calls.ts';
 import type { Placement } from '../../../wire/space/space.ts';
@@ -20,8 +19,10 @@ import type { ZoneLink } from '../../partitions/zoning.ts';
 import { type Audiences, Interest, PHASES, type Screens, type TickFrame } from '../interest.ts';
 import { enteredOf, type MoveVerdict, REGION_PLAYERS_MAX, type RegionOptions, type SeenPerson } from '../region.ts';
 import { REPORT_TICKS, type WalkedWay } from '../trail.ts';
+import { standing } from './lines.ts';
+import { newsOf } from './map-news.ts';
 import { DASH_WAIT_MS, MapPlayer, REST_MS } from './map-player.ts';
-import { hasFixedRooms, Rooms, UNSAVED_TILES_MAX } from './rooms.ts';
+import { canWalk, footingOf, hasFixedRooms, isOnMap, Rooms, UNSAVED_TILES_MAX } from './rooms.ts';
 
 /** A player who leaves stands in the fight for so long. */
 export const LINGER_MS = 10_000;
@@ -124,7 +125,7 @@ export class MapRegion {
     const here = this.#players.get(player);
     if (here === undefined) return undefined;
     const stay = this.#stayOf(player, here);
-    return here.isMovedBy(stay) ? { lat: stay.place.lat, lon: stay.place.lon } : here.walker.seenAt(nowMs, step);
+    return here.isMovedBy(stay) ? placeFrom(stay.place) : here.walker.seenAt(nowMs, step);
   }
 
   /** Returns the player's map and accepted place. It's `undefined` unless this log serves that map now. */
@@ -145,7 +146,7 @@ export class MapRegion {
     for (const [player, { walker, isUnsaved, unsavedTiles }] of this.#players) {
       const tiles = walls(walker.map.id);
       if (tiles === undefined) continue;
-      walker.lookAgain();
+      walker.course.lookAgain();
       if (!isUnsaved || !isInBounds(walker.map.tiles.pointOf(walker.place), tiles, unsavedTiles + 1)) continue;
       this.#toSave.add(player);
       isCut = true;
@@ -203,9 +204,10 @@ export class MapRegion {
     const known = this.#players.get(player);
     if (known === undefined && this.#players.size >= REGION_PLAYERS_MAX) return rejected('region-full');
     const isUnmoved = known === undefined && moves === stay.moves;
-    const accepted = isUnmoved && from !== undefined && isOnGround(stay, from) ? from : undefined;
-    const isBelieved = isUnmoved && (accepted ? this.#hasWalked(stay, accepted, at) : this.#believes(stay, at, nowMs));
-    const here = known ?? new MapPlayer(stay, isBelieved ? at : (accepted ?? stay.place), nowMs);
+    const accepted = isUnmoved && from !== undefined ? footingOf(stay, from) : undefined;
+    const believed = isUnmoved ? this.#believed(stay, accepted, at, nowMs) : undefined;
+    const isBelieved = believed !== undefined;
+    const here = known ?? new MapPlayer(stay, believed ?? accepted ?? stay.place, nowMs);
     if (isBelieved && !hasFixedRooms(stay.map)) this.#toSave.add(player);
     if (accepted !== undefined) this.#toSave.add(player);
     else if (from !== undefined && moves !== undefined && stay.map.isInstance)
@@ -238,7 +240,7 @@ export class MapRegion {
 
   move(player: PlayerId, motion: MotionUpdate, nowMs: number): MoveVerdict {
     const here = this.#players.get(player);
-    if (here === undefined) return { reason: 'not-in-the-world', back: { lat: motion.lat, lon: motion.lon } };
+    if (here === undefined) return { reason: 'not-in-the-world', back: placeFrom(motion) };
     const stay = this.#stayOf(player, here);
     // The doors may have left with the plot. The next log judges where the player has walked meanwhile.
     if (this.#leaving.has(player)) return undefined;
@@ -286,9 +288,9 @@ export class MapRegion {
   /** Drops a player at once who goes to another log. Those who saw them go through a portal get the new place. */
   release(player: PlayerId, nowMs: number): void {
     const [here, to] = [this.#players.get(player), this.#leaving.get(player)];
-    if (here !== undefined && to !== undefined && here.walker.map.tiles.tileAt(to) < 0) {
+    if (here !== undefined && to !== undefined && !isOnMap(here.walker.map, to)) {
       this.#interest.depart(player);
-      this.#interest.place(player, { lat: to.lat, lon: to.lon, north: 0, east: 0, atMs: nowMs }, nowMs);
+      this.#interest.place(player, standing(to, nowMs), nowMs);
     }
     this.#interest.remove(player);
     for (const each of [this.#players, this.#leaving, this.#unheard, this.#toSave, this.#rested]) each.delete(player);
@@ -339,7 +341,7 @@ export class MapRegion {
       if (here?.isUnsaved !== true) continue;
       here.isUnsaved = false;
       this.#saving.add(player);
-      stays.push({ player, moves: here.moves, ...here.walker.place });
+      stays.push({ player, moves: here.moves, ...here.walker.placeToSave });
     }
     return stays;
   }
@@ -377,15 +379,14 @@ export class MapRegion {
     return this.#leaving.has(player) ? here.stay : stay;
   }
 
-  /** Whether a player can have walked on while they changed logs. */
-  #hasWalked({ map, speed }: Stay, from: Place, at: Place): boolean {
-    if (speed === 0) return from.lat === at.lat && from.lon === at.lon;
-    return map.tiles.canStep(from, at, map.closed) || this.#rooms.areJoined(map, from, at);
-  }
-
-  #believes(stay: Stay, at: Place, nowMs: number): boolean {
-    const isNew = nowMs < (this.#believesUntilMs ?? Infinity);
-    return isNew && stay.speed > 0 && this.#rooms.areJoined(stay.map, stay.place, at);
+  /** Returns where a player goes on who can have walked to `at`: since a failover, or since another log `accepted` a place. */
+  #believed(stay: Stay, accepted: Place | undefined, at: Place, nowMs: number): Place | undefined {
+    if (accepted === undefined && nowMs >= (this.#believesUntilMs ?? Infinity)) return undefined;
+    const place = stay.map.level === undefined ? at : footingOf(stay, at);
+    if (place === undefined) return undefined;
+    if (stay.speed === 0) return accepted !== undefined && isSamePlace(accepted, place) ? place : undefined;
+    const isAhead = accepted !== undefined && canWalk(stay, accepted, place);
+    return isAhead || this.#rooms.canReach(stay, accepted ?? stay.place, place) ? place : undefined;
   }
 
   #tick(nowMs: number): void {
@@ -401,7 +402,8 @@ export class MapRegion {
       if (hasOtherCheck) here.checkStrides(terrain.hasDashes === true, this.described.tickMs, nowMs);
       this.#follow(player, here, this.#stayOf(player, here), nowMs);
       if (here.waiting !== undefined) this.#stepAgain(player, here, nowMs);
-      const redirected = here.walker.redirected(nowMs, this.#aheadMs);
+      if (nowMs >= here.walker.course.dropsAtMs) this.#stop(player, here, nowMs);
+      const redirected = here.walker.course.redirected(nowMs, this.#aheadMs);
       if (redirected !== undefined) this.#interest.redirect(player, redirected);
       if ((savesAll && here.isUnsaved) || here.hasNewDoors) this.#toSave.add(player);
       else if (here.isUnsaved && nowMs >= here.restsAtMs) this.#rested.add(player);
@@ -428,7 +430,7 @@ export class MapRegion {
     if (here.walker.map.id !== stay.map.id) this.#interest.depart(player);
     const hasNewTiles = stay.map.hash !== here.walker.map.hash && stay.map.id === here.walker.map.id;
     if (stay.map.isInstance && !here.walker.map.isInstance)
-      this.#waysBack.set(player, { player, moves: here.moves, ...here.walker.place });
+      this.#waysBack.set(player, { player, moves: here.moves, ...here.walker.placeToSave });
     const change = here.follow(stay, nowMs);
     if (hasNewTiles) this.#stop(player, here, nowMs);
     // Otherwise a later publish that removes the wall would bring the old place back.
@@ -443,7 +445,9 @@ export class MapRegion {
   }
 
   #stop(player: PlayerId, here: MapPlayer, nowMs: number): void {
+    const before = here.walker.place;
     here.walker.stop(nowMs);
+    here.isUnsaved ||= here.walker.place !== before;
     this.#show(player, here, nowMs);
   }
 
@@ -451,27 +455,7 @@ export class MapRegion {
   #show(player: PlayerId, { walker }: MapPlayer, nowMs: number): void {
     const { track } = walker;
     this.#interest.place(player, track, nowMs);
-    const exact = track.north === 0 && track.east === 0 ? track : walker.redirected(nowMs, this.#aheadMs);
+    const exact = walker.course.redirected(nowMs, this.#aheadMs) ?? (isMoving(track) ? undefined : track);
     if (exact !== undefined) this.#interest.redirect(player, exact);
   }
-}
-
-function isOnGround({ map: { tiles } }: Stay, place: Place): boolean {
-  return drawnAt(tiles.grid, tiles.tileAt(place)) === GROUND;
-}
-
-function newsOf(stay: Stay, { doorColumns: doors, hasDashes }: Terrain): Omit<MapNews, 'place'> {
-  const { map, speed, baseSpeed, glideMs } = stay;
-  const { id, name, isInstance, hash, metresPerTile } = map;
-  const { width, height } = map.tiles.grid;
-  const { origin, unitsPerTile } = map.tiles.plot;
-  const traits = {
-    ...(isBlank(map.tiles.grid) && { isBlank: true }),
-    ...(hasDashes === true && { hasDashes }),
-    ...(baseSpeed !== undefined && { baseSpeed }),
-    ...(glideMs !== undefined && { glideMs }),
-    ...(map.layers && { hasLayers: true }),
-    ...(map.tiles.grid.edges && { edgesHash: hash + EDGES_ENDING }),
-  };
-  return { id, name, isInstance, hash, width, height, origin, unitsPerTile, metresPerTile, doors, speed, ...traits };
 }

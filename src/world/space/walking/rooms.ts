@@ -2,11 +2,14 @@
 //
 // A new primary asks it for each player whom a gateway brings back. It explores each room once, and only on demand.
 // Layers change rooms at any time, edges may join them in one direction, and a blank map is too large to explore.
-// There it searches a short way instead.
-import { GROUND, isBlank } from '../../../base/tile-grid.ts';
+// There it searches a short way instead. `level-rooms.ts` answers for levels.
+import { hasHeight } from '../../../base/height.ts';
+import { isWithinLevel } from '../../../base/levels/body-room.ts';
+import { drawnAt, GROUND, isBlank } from '../../../base/tile-grid.ts';
 import { findPath } from '../../../base/tile-path.ts';
 import type { Place } from '../../../wire/calls/calls.ts';
 import type { OpenMap } from '../../terrain/terrain.ts';
+import { areJoinedOn, footingOn, isOneStep, type Mover } from './level-rooms.ts';
 import { unitsBetween } from './lines.ts';
 
 /** Beyond so many tiles, all rooms are forgotten and explored again. A tile takes four bytes. */
@@ -20,14 +23,38 @@ const CLAIM_VISITS_MAX = 4_096;
 /** Exploring a larger map would stall the primary, so the search comes first there. */
 const QUICKLY_EXPLORED_TILES_MAX: number = 2 ** 16;
 
-export function hasFixedRooms({ tiles }: OpenMap): boolean {
-  return tiles.cover === undefined && tiles.grid.edges === undefined && !isBlank(tiles.grid);
+export function hasFixedRooms({ tiles, level }: OpenMap): boolean {
+  return level === undefined && tiles.cover === undefined && tiles.grid.edges === undefined && !isBlank(tiles.grid);
+}
+
+/** Returns where a player goes on who was at this place, or `undefined` if nobody can be there. From the air, they land. */
+export function footingOf({ map, movement }: Mover, place: Place): Place | undefined {
+  if (map.level !== undefined) return footingOn(map.level, place, movement);
+  return drawnAt(map.tiles.grid, map.tiles.tileAt(place)) === GROUND ? place : undefined;
+}
+
+export function isOnMap({ level, tiles }: OpenMap, place: Place): boolean {
+  return level === undefined ? tiles.tileAt(place) >= 0 : hasHeight(place) && isWithinLevel(level.frame.atOf(place));
+}
+
+/** Returns whether one straight step joins two places. It may pass open doors. */
+export function canWalk(mover: Mover, from: Place, to: Place): boolean {
+  const { level, tiles, closed } = mover.map;
+  return level === undefined ? tiles.canStep(from, to, closed) : isOneStep(level, mover, [from, to], level.closed);
 }
 
 export class Rooms {
   /** Each tile's room, or 0 if it's unexplored. Instances with the same tiles and doors share an entry. */
   readonly #byLayout = new Map<string, Int32Array>();
   #keptTiles = 0;
+
+  /** Returns whether a player can have got from one place to the other, without passing a door. */
+  canReach(mover: Mover, saved: Place, claimed: Place): boolean {
+    const { map } = mover;
+    return map.level === undefined
+      ? this.areJoined(map, saved, claimed)
+      : areJoinedOn(map.level, mover, saved, claimed);
+  }
 
   /** An open doorway belongs to the rooms beside it. A closed one belongs to none. */
   areJoined(map: OpenMap, saved: Place, claimed: Place): boolean {

@@ -88,9 +88,14 @@ export class Strides {
     return this.#walkMm + this.#dashMm;
   }
 
-  /** Accepts the step that `allowedMm` has just measured. Returns the part of it that was a dash. */
+  /** Returns the part that is a dash, of the step that `allowedMm` has just measured. */
+  dashedMm(mm: number): number {
+    return Math.max(0, mm - this.#walkMm);
+  }
+
+  /** Accepts that step. Returns the part of it that was a dash. */
   charge(mm: number, announced: number, nowMs: number): number {
-    const dashedMm = Math.max(0, mm - this.#walkMm);
+    const dashedMm = this.dashedMm(mm);
     const spareMm = Math.min(this.#walkMm + dashedMm - mm, this.#speed * SPARE_MS);
     // The first step after entering has no former stamp. It pays for what it puts aside too, since a client may enter at will.
     const takenMm = Math.max(0, mm - dashedMm + spareMm - this.#spareMm);

@@ -1,23 +1,24 @@
-// One player on a map, as the primary has them: it judges their steps, and predicts them up to the first wall.
+// One player on a map, as the primary has them: it judges their steps, and says where rules see them.
 //
 // `map-region.ts` has one for each player, and makes a new one whenever the log moves the player.
 // Invariant: accepted places are joined by a way that was free at the time, and `pace.ts` has allowed its length.
 import { believed, type Track, type Velocity } from '../../../base/dead-reckoning.ts';
+import { hasHeight, isSamePlace, placeFrom } from '../../../base/height.ts';
 import type { Place } from '../../../wire/calls/calls.ts';
-import { HEARTBEAT_MS, SILENT_MS } from '../../../wire/space/motion.ts';
-import type { OpenMap } from '../../terrain/terrain.ts';
+import type { OpenMap, Stay } from '../../terrain/terrain.ts';
 import { Trail } from '../trail.ts';
-import { Detours } from './detours.ts';
-import { mmPerUnit, placeOn, standing, unitsBetween, untilLedge, untilWall } from './lines.ts';
+import { type Course, NO_BENDS } from './course.ts';
+import { LevelCourse } from './level-course.ts';
+import { mmPerUnit, standing, unitsBetween } from './lines.ts';
 import { type Followed, MapFollower } from './map-follower.ts';
 import { type Pace, TOLERANCE } from './pace.ts';
 import type { Strides } from './strides.ts';
+import { TileCourse } from './tile-course.ts';
 
-const NO_BENDS: readonly Place[] = [];
 /** This many steps may overtake a command that waits for rows of another zone. */
 const RECENT_MAX = 8;
 
-/** `other-room` is an accepted step that may have passed a doorway or a one-way edge. */
+/** `other-room` is an accepted step that may have passed a doorway, a one-way edge or a deep drop. */
 export type StepVerdict = 'same-room' | 'other-room' | 'too-fast' | 'blocked';
 
 /** Checks a step on a map with dashes. With `mayWait`, a step that is too long leaves the player as they were. */
@@ -29,27 +30,30 @@ export interface StrictStep {
 export class Walker implements Followed {
   /** The region replaces it when the log is restored. */
   map: OpenMap;
+  readonly course: Course;
   /** The length of the last accepted step, with its detour. */
   stepTiles = 0;
   readonly #pace: Pace;
-  readonly #follower: MapFollower;
+  #follower: MapFollower;
   /** A ring of the last accepted places. A refused step empties it. */
   readonly #recent: Place[] = [];
   #steps = 0;
-  #detours: Detours | undefined;
   #trail: Trail | undefined;
   #place: Place;
   #track: Track;
-  /** Until then, viewers can predict the track without meeting a wall or a door. */
-  #clearUntilMs = Infinity;
-  /** Viewers see the player stand in front of an obstacle. */
-  #isStopped = false;
 
-  constructor(map: OpenMap, place: Place, pace: Pace, nowMs: number) {
+  /** The player may have walked on from their stay's place to `place`. */
+  constructor(stay: Pick<Stay, 'map' | 'place' | 'movement'>, place: Place, pace: Pace, nowMs: number) {
+    const { map } = stay;
     this.map = map;
     this.#pace = pace;
-    this.#place = { lat: place.lat, lon: place.lon };
-    this.#track = standing(place, nowMs);
+    this.#place = placeFrom(place);
+    this.course =
+      map.level === undefined
+        ? new TileCourse(this, place, nowMs)
+        : new LevelCourse(this, map.level, { place: this.#place, saved: placeFrom(stay.place) }, nowMs);
+    this.course.permit(stay.movement, nowMs);
+    this.#track = this.course.predict(standing(place, nowMs), nowMs);
     this.#follower = new MapFollower(this, this.#place, nowMs);
   }
 
@@ -66,10 +70,15 @@ export class Walker implements Followed {
     return this.#pace.speed;
   }
 
+  /** The last accepted place, or the ground below it. */
+  get placeToSave(): Place {
+    return this.course.toSave(this.#place);
+  }
+
   /** Returns where rules see the player. A caller's `step` counts only if it was accepted. */
   seenAt(nowMs: number, step?: Place): Place {
-    const accepted = step && this.#recent.find((place) => place?.lat === step.lat && place.lon === step.lon);
-    return this.#follower.at(nowMs, accepted);
+    const accepted = step && this.#recent.find((place) => place !== undefined && isSamePlace(place, step));
+    return this.course.seen(this.#follower.at(nowMs, accepted));
   }
 
   /** Records the player's way from the first call on. `start` is where the log has them. */
@@ -77,73 +86,47 @@ export class Walker implements Followed {
     return (this.#trail ??= new Trail(
       this.#track,
       start,
-      (from, to) => untilWall(this.map, from, to),
-      (from, to) => untilLedge(this.map, from, to),
+      (from, to) => this.course.untilWall(from, to),
+      (from, to, atMs) => this.course.trailTo(from, to, atMs),
     ));
   }
 
-  /** After a refused step, the player stands at the last accepted place. */
+  /** After a refused step, the player stands at the last accepted place, or on the ground below it. */
   step(reported: Track, nowMs: number, strict?: StrictStep): StepVerdict {
-    const { tiles, doors, closed } = this.map;
-    const from = this.#place;
-    const to = { lat: reported.lat, lon: reported.lon };
+    const { course } = this;
     const scale = mmPerUnit(this.map);
     const pacedMm = this.#pace.allowedMm(nowMs);
     const allowedMm = strict?.strides.allowedMm(pacedMm, this.speed, nowMs) ?? pacedMm;
-    if (unitsBetween(from, to) * scale > allowedMm) return this.#refuse('too-fast', nowMs, strict);
-    const isPlain = tiles.canStep(from, to, doors);
-    const isStraight = isPlain || tiles.canStep(from, to, closed);
-    const bends = isStraight ? NO_BENDS : (this.#detours ??= new Detours()).find(this.map, from, to, nowMs);
-    if (bends === undefined) return this.#refuse('blocked', nowMs);
-    const mm = unitsAlong(from, bends, to) * scale;
+    if (unitsBetween(this.#place, reported) * scale > allowedMm) return this.#refuse('too-fast', nowMs, strict);
+    const way = course.wayTo(this.#place, reported, nowMs);
+    if (way === undefined) return this.#refuse('blocked', nowMs);
+    const { to, bends, mm } = way;
     if (mm > allowedMm) return this.#refuse(strict?.mayWait === true ? 'too-fast' : 'blocked', nowMs, strict);
+    const dashedMm = strict?.strides.dashedMm(mm) ?? 0;
+    if (!course.take(way, dashedMm, nowMs)) return this.#refuse('blocked', nowMs);
     const { north, east } = this.#withinSpeed(believed(reported, to.lat), scale);
-    const dashedMm = strict?.strides.charge(mm, (Math.sqrt(north * north + east * east) * scale) / 1_000, nowMs) ?? 0;
+    strict?.strides.charge(mm, (Math.sqrt(north * north + east * east) * scale) / 1_000, nowMs);
     this.#pace.charge(mm - dashedMm);
     this.#recent[this.#steps++ % RECENT_MAX] = to;
-    this.stepTiles = mm / scale / tiles.plot.unitsPerTile;
-    this.#turn(bends, to, { lat: to.lat, lon: to.lon, north, east, atMs: reported.atMs }, nowMs);
+    this.stepTiles = mm / scale / this.map.tiles.plot.unitsPerTile;
+    const { lat, lon } = to;
+    const { rise = 0, atMs } = reported;
+    const track = hasHeight(to) ? { lat, lon, up: to.up, north, east, rise, atMs } : { lat, lon, north, east, atMs };
+    this.#turn(bends, to, track, nowMs);
     // A dash that grazes a corner can send the follower back to its last bend, so it gets more than the dash.
     if (dashedMm > 0) this.#follower.hurry((2 * dashedMm) / scale, nowMs);
-    const staysInRoom = isPlain ? tiles.canReturn(from, to, doors) : isWithinRoom(this.map, from, [...bends, to]);
-    return staysInRoom && !doors.has(tiles.tileAt(from)) ? 'same-room' : 'other-room';
+    return way.isInRoom ? 'same-room' : 'other-room';
   }
 
-  /** A rule may have built an obstacle on the predicted way. */
-  lookAgain(): void {
-    if (this.#clearUntilMs < Infinity) this.#clearUntilMs = -Infinity;
-  }
-
-  /** The player stands at the last accepted place. */
+  /** The player stands at the last accepted place. From the air, they land. */
   stop(nowMs: number): void {
-    this.#turn(NO_BENDS, this.#place, standing(this.#place, nowMs), nowMs);
-  }
-
-  /**
-   * Returns what viewers must predict from now on, or `undefined` if they can go on. Call it each tick. A player who
-   * would reach an obstacle within `aheadMs` stands in front of it.
-   */
-  redirected(nowMs: number, aheadMs: number): Track | undefined {
-    if (nowMs < this.#clearUntilMs) return undefined;
-    const { map } = this;
-    const track = this.#track;
-    const silentAtMs = track.atMs + SILENT_MS;
-    if (nowMs >= silentAtMs) {
-      this.#clearUntilMs = Infinity;
-      return standing(untilWall(map, track, placeOn(track, silentAtMs)), nowMs);
-    }
-    if (!this.#isStopped) {
-      // Any door may close meanwhile, so this look ends at open doors too.
-      const farMs = Math.min(nowMs + HEARTBEAT_MS, silentAtMs) + aheadMs;
-      const share = map.tiles.freeShare(track, placeOn(track, farMs), map.doors);
-      this.#clearUntilMs = track.atMs + Math.floor(share * (farMs - track.atMs)) - aheadMs;
-      if (nowMs < this.#clearUntilMs) return undefined;
-    }
-    const wanted = placeOn(track, nowMs + aheadMs);
-    const isStopped = !map.tiles.canStep(track, wanted, map.closed);
-    if (isStopped === this.#isStopped) return undefined;
-    this.#isStopped = isStopped;
-    return isStopped ? standing(untilWall(map, track, wanted), nowMs) : track;
+    const { place, isOnFoot } = this.course.rest(this.#place, nowMs);
+    if (place !== this.#place) this.#recent.length = 0;
+    if (isOnFoot) return this.#turn(NO_BENDS, place, standing(place, nowMs), nowMs);
+    this.#place = place;
+    this.#track = this.course.predict(standing(place, nowMs), nowMs);
+    this.#follower = new MapFollower(this, place, nowMs);
+    this.#trail?.leaps(this.#track);
   }
 
   #refuse(verdict: 'too-fast' | 'blocked', nowMs: number, strict?: StrictStep): StepVerdict {
@@ -154,11 +137,9 @@ export class Walker implements Followed {
 
   #turn(bends: readonly Place[], place: Place, track: Track, nowMs: number): void {
     this.#follower.turns(bends, place, nowMs);
-    this.#trail?.turns(track, bends);
     this.#place = place;
-    this.#track = track;
-    this.#isStopped = false;
-    this.#clearUntilMs = track.north === 0 && track.east === 0 ? Infinity : nowMs;
+    this.#track = this.course.predict(track, nowMs);
+    this.#trail?.turns(this.#track, bends);
   }
 
   #withinSpeed(velocity: Velocity, scale: number): Velocity {
@@ -168,21 +149,4 @@ export class Walker implements Followed {
     if (speed <= speedMax) return velocity;
     return { north: Math.trunc((north * speedMax) / speed) + 0, east: Math.trunc((east * speedMax) / speed) + 0 };
   }
-}
-
-function isWithinRoom({ tiles, doors }: OpenMap, from: Place, ends: readonly Place[]): boolean {
-  return ends.every((end, leg) => {
-    const start = ends[leg - 1] ?? from;
-    return tiles.canStep(start, end, doors) && tiles.canReturn(start, end, doors);
-  });
-}
-
-function unitsAlong(from: Place, bends: readonly Place[], to: Place): number {
-  let last = from;
-  let units = 0;
-  for (const bend of bends) {
-    units += unitsBetween(last, bend);
-    last = bend;
-  }
-  return units + unitsBetween(last, to);
 }

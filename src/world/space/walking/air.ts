@@ -1,0 +1,154 @@
+// Says how high a player may be: no higher than a jump from their last ground, less the fall since then.
+//
+// `level-course.ts` leads it along each way. It looks for ground all along the way, because a player may have landed and
+// jumped again between two updates. It reads no stamp: a fall is timed by the way's length and by the primary's clock.
+// Invariant: only ground that the player can have reached raises their limit.
+import { better, between, type BodyRoom, flatCm, SOLE_CM, type Support } from '../../../base/levels/body-room.ts';
+import { type Barriers, boxShare } from '../../../base/levels/boxes.ts';
+import type { At, Body } from '../../../base/levels/level.ts';
+
+/** Updates from the air may come this late. So a cheat can hang there for as long, but gains no distance by it. */
+export const AIR_LATE_MS = 1_200;
+/** Games limit the speed of a fall, so the check demands no more than this. In centimetres per millisecond. */
+const FALL_SPEED = 1.5;
+/** Where a way leaves the ground, the check looks for ground this often. */
+const LOOK_CM = 100;
+/** The true takeoff and landing lie between those looks. Many games also allow a jump just beyond an edge. */
+const SPARE_CM = 150;
+/** Engines overshoot a jump, and lift a body onto a ledge. This is the least that the check adds for both. */
+const LIFT_CM_MIN = 25;
+
+/** What the check knows of one player's surroundings, and of their step. */
+export interface Surroundings {
+  readonly room: BodyRoom;
+  readonly jump: Jump;
+  /** It's `undefined` unless the player may swim. */
+  readonly water: Barriers | undefined;
+}
+
+export interface Stride extends Surroundings {
+  /** The player needs at least this long for each centimetre of the way. */
+  readonly msPerCm: number;
+  readonly nowMs: number;
+}
+
+/** A body's measures, in centimetres and milliseconds. */
+export interface Jump {
+  /** How far above their ground a player may be. */
+  readonly reachCm: number;
+  readonly liftCm: number;
+  readonly riseMs: number;
+  readonly gravity: number;
+}
+
+/** A place from which the player may have jumped. */
+interface Takeoff {
+  readonly top: number;
+  /** A player who has begun to fall stays below this height. */
+  readonly cap: number;
+  /** The way since then takes this long at the top speed. */
+  readonly flownMs: number;
+  readonly atMs: number;
+}
+
+/** A player's state at one point of their way. */
+export interface Air {
+  readonly at: At;
+  /** What lies within a jump below. */
+  readonly support: Support | undefined;
+  readonly last: Takeoff;
+  /** A jump from higher ground may still carry the player over the last one. */
+  readonly former: Takeoff | undefined;
+  /** No jump from a steep face leads above this height. So a player can leave a crevice, but can't climb a cliff. */
+  readonly steepTop: number;
+}
+
+export function jumpOf({ jump, step, gravity }: Body): Jump {
+  const liftCm = Math.max(LIFT_CM_MIN, Math.round(100 * step));
+  const riseMs = 1_000 * Math.sqrt((2 * jump) / gravity);
+  return { reachCm: Math.round(100 * jump) + liftCm, liftCm, riseMs, gravity: gravity / 10_000 };
+}
+
+/** The player was put here, or has flown here. They may jump once. */
+export function airAt(at: At, support: Support | undefined, jump: Jump, nowMs: number): Air {
+  const top = (support?.y ?? at.y) + jump.reachCm;
+  return { at, support, last: { top, cap: Infinity, flownMs: 0, atMs: nowMs }, former: undefined, steepTop: top };
+}
+
+/** Returns the ground or water within a jump below. A narrow look is enough for a player in the middle of a floor. */
+export function supportOf(
+  { room, jump, water }: Surroundings,
+  at: At,
+  middle: Support | undefined,
+): Support | undefined {
+  if (middle?.kind === 'firm' && middle.y >= at.y - jump.liftCm) return middle;
+  const ground = better(middle, room.beside(at, jump.reachCm));
+  if (water === undefined) return ground;
+  const low = { x: at.x, y: at.y - jump.reachCm, z: at.z };
+  const share = Math.min(...water.near(at, low, 0).map((box) => boxShare(box, at, low)));
+  return share > 1 ? ground : better(ground, { y: at.y - Math.round(share * jump.reachCm), kind: 'edge' });
+}
+
+/** Returns the player's state at the end of a way, or `undefined` if they would have to fly. */
+export function after(start: Air, ends: readonly At[], under: Support | undefined, stride: Stride): Air | undefined {
+  const { jump, nowMs } = stride;
+  // A player over ground can jump at any time, so their fall begins no earlier than this step.
+  let air: Air | undefined = start.support === undefined ? start : { ...start, last: { ...start.last, atMs: nowMs } };
+  for (const [leg, end] of ends.entries())
+    air &&= along(air, end, leg === ends.length - 1 ? under : stride.room.under(end, jump.reachCm), stride);
+  if (air === undefined) return undefined;
+  const { y } = air.at;
+  const isFalling = start.support === undefined && y < start.at.y;
+  const capped = (takeoff: Takeoff): Takeoff => {
+    const isOver = (isFalling && takeoff.atMs < nowMs) || y < takeoff.top - 2 * jump.reachCm;
+    return isOver ? { ...takeoff, cap: Math.min(takeoff.cap, y + jump.liftCm) } : takeoff;
+  };
+  return { ...air, last: capped(air.last), former: air.former && capped(air.former) };
+}
+
+/** Returns the greatest height that the player may have now. */
+export function ceilingOf({ last, former }: Pick<Air, 'last' | 'former'>, jump: Jump, nowMs: number): number {
+  return Math.max(heightOf(last, jump, nowMs), former === undefined ? -Infinity : heightOf(former, jump, nowMs));
+}
+
+/** Halves a line until each part is one jump from ground to ground, or is short. `under` lies under the line's end. */
+function along(air: Air, to: At, under: Support | undefined, stride: Stride): Air | undefined {
+  const { room, jump } = stride;
+  const isShort = flatCm(air.at, to) <= LOOK_CM && to.y - air.at.y <= jump.reachCm / 2;
+  const isPlain = under?.kind === 'firm';
+  const next = isPlain ? hop(air, to, under, stride) : undefined;
+  // Ground at the rim matters only if it's higher, and the player is about to leave the ground below.
+  if (next !== undefined && next.support !== undefined && to.y - next.support.y <= jump.reachCm / 2) return next;
+  if (isShort) return hop(air, to, supportOf(stride, to, under), stride) ?? next;
+  const middle = between(air.at, to, 0.5);
+  const half = along(air, middle, room.under(middle, jump.reachCm), stride);
+  return half && along(half, to, under, stride);
+}
+
+function hop(air: Air, at: At, found: Support | undefined, { jump, msPerCm, nowMs }: Stride): Air | undefined {
+  const ms = flatCm(air.at, at) * msPerCm;
+  const last = flown(air.last, ms);
+  const former = air.former && flown(air.former, ms);
+  const ceiling = ceilingOf({ last, former }, jump, nowMs);
+  if (found === undefined || Math.min(found.y, at.y + SOLE_CM) > ceiling)
+    return at.y > ceiling ? undefined : { at, support: undefined, last, former, steepTop: air.steepTop };
+  const isSteep = found.kind === 'steep';
+  // Feet may hang below a ledge that they rest on. That ledge counts only as far as the player can have got.
+  const ownTop = Math.min(found.y, ceiling) + jump.reachCm;
+  const steepTop = isSteep ? Math.min(air.steepTop, at.y + jump.reachCm) : Math.max(ownTop, ceiling);
+  const top = isSteep ? Math.min(ownTop, steepTop) : ownTop;
+  if (at.y > Math.max(top, ceiling)) return undefined;
+  const best = heightOf(last, jump, nowMs) === ceiling ? last : former;
+  const takeoff = { top, cap: Infinity, flownMs: -SPARE_CM * msPerCm, atMs: nowMs };
+  return { at, support: found, last: takeoff, former: ceiling > top ? best : undefined, steepTop };
+}
+
+function flown({ top, cap, flownMs, atMs }: Takeoff, ms: number): Takeoff {
+  return { top, cap, flownMs: flownMs + ms, atMs };
+}
+
+function heightOf({ top, cap, flownMs, atMs }: Takeoff, { riseMs, gravity }: Jump, nowMs: number): number {
+  const ms = Math.max(0, Math.max(flownMs, nowMs - atMs - AIR_LATE_MS) - riseMs);
+  const speedingMs = Math.min(ms, FALL_SPEED / gravity);
+  return Math.min(cap, top - (gravity * speedingMs * speedingMs) / 2 - (ms - speedingMs) * FALL_SPEED);
+}

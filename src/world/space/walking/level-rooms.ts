@@ -1,0 +1,69 @@
+// Says whether a player can have got from one place of a level to another, without passing a door.
+//
+// `rooms.ts` asks it after a failover, and when a player changes logs. The creatures' floor answers for long walks. It
+// knows no jumps, so the check of steps adds one straight way, from either place or between them.
+import { LEVEL_UP } from '../../../base/height.ts';
+import { BodyRoom, flatCm } from '../../../base/levels/body-room.ts';
+import type { Barriers } from '../../../base/levels/boxes.ts';
+import type { At, Movement } from '../../../base/levels/level.ts';
+import type { Place } from '../../../wire/calls/calls.ts';
+import type { OpenLevel } from '../../terrain/open-level.ts';
+import type { Stay } from '../../terrain/terrain.ts';
+import { LevelCourse } from './level-course.ts';
+import { standing } from './lines.ts';
+
+/** The primary saves a player after 32 m, and they walk on during the failover. No longer line counts as one way. */
+const STRAIGHT_CM_MAX = 10_000;
+
+export type Mover = Pick<Stay, 'map' | 'speed' | 'movement'>;
+
+/** Returns where a new primary lets a player go on who was at this place, or `undefined` if no body can be there. */
+export function footingOn(level: OpenLevel, place: Place, movement: Movement | undefined): Place | undefined {
+  const room = new BodyRoom(level.solids, level.body, level.closed);
+  const at = level.frame.atOf(place);
+  const floats = movement === 'fly' || (movement === 'swim' && room.meets(level.water, at, at));
+  const end = floats && room.fits(at) ? at : room.landing(at);
+  return end && { lat: place.lat, lon: place.lon, up: LEVEL_UP + end.y };
+}
+
+/** Returns whether the check of steps would take this way as one step. Only the `closed` doors block it. */
+export function isOneStep(
+  level: OpenLevel,
+  mover: Mover,
+  [from, to]: readonly [Place, Place],
+  closed: Barriers,
+): boolean {
+  if (flatCm(level.frame.atOf(from), level.frame.atOf(to)) > STRAIGHT_CM_MAX) return false;
+  const shut = { ...levelFields(level), closed };
+  const course = new LevelCourse(
+    { map: { ...mover.map, level: shut }, speed: mover.speed },
+    shut,
+    { place: from, saved: from },
+    0,
+  );
+  course.permit(mover.movement, 0);
+  const way = course.wayTo(from, standing(to, 0), 0);
+  return way !== undefined && course.take(way, 0, 0);
+}
+
+/** An open doorway belongs to the rooms beside it. */
+export function areJoinedOn(level: OpenLevel, mover: Mover, saved: Place, claimed: Place): boolean {
+  const { frame } = level;
+  const room = new BodyRoom(level.solids, level.body, level.closed);
+  const [from, to] = [frame.atOf(saved), frame.atOf(claimed)];
+  const holds = (door: ReturnType<Barriers['near']>[number], at: At): boolean =>
+    room.meets({ near: () => [door] }, at, at);
+  const doors: Barriers = {
+    near: (one, other, marginCm) => [
+      ...level.closed.near(one, other, marginCm),
+      ...level.doors.near(one, other, marginCm).filter((door) => !holds(door, from) && !holds(door, to)),
+    ],
+  };
+  const steps = (start: Place, end: Place): boolean => isOneStep(level, mover, [start, end], doors);
+  return steps(saved, claimed);
+}
+
+/** A level may be an instance of a class, whose getters a spread would lose. */
+function levelFields({ frame, solids, floor, body, closed, doors, water }: OpenLevel): OpenLevel {
+  return { frame, solids, floor, body, closed, doors, water };
+}
