@@ -16,8 +16,8 @@ export const GENERATED_MARK = '// Written by `bluemarble feature types --csharp`
  * `Feature`. The list has the library's names, and the likeliest ones from .NET, Unity and Godot.
  */
 const TAKEN_ELSEWHERE: ReadonlySet<string> = new Set(
-  `World BlueMarble Account Ack Call Client Correction Entered Guarantee InSight JsonValue Metres Nothing OtherPlayer Outcome Place
-  Platform PlayerMap Position Proofs Thing Ticket TileKind TilePoint Whereabouts
+  `World BlueMarble Account Ack Call Client Correction Entered Guarantee InSight JsonValue LevelBody LevelMovement LevelPoint
+  Metres Nothing OtherPlayer Outcome Place Platform PlayerMap Position Proofs Thing Ticket TileKind TilePoint Whereabouts
   System Action Array Buffer Console Environment Exception File List Math Object Path Queue Random Range String Task Thread Timer Type
   Unity UnityEngine UnityEditor Animation Application Camera Collider Color Debug Event Grid Input Light Material Mesh Physics Ping
   Resources Screen Social Sprite Terrain Time Transform Tree

@@ -52,15 +52,23 @@ const said = object({
   up: nullable(integer(-FLAT_UP_MAX, FLAT_UP_MAX)),
   way: nullable(object({ north: speed, east: speed, since: time, until: time })),
 });
+const wayOnLevel = nullable(object({ north: speed, east: speed, since: time, until: time, rise: nullable(speed) }));
 const saidOnLevel = object({
   lat: latitude,
   lon: longitude,
   up: integer(LEVEL_UP - LEVEL_UP_SPAN, LEVEL_UP + LEVEL_UP_SPAN),
-  way: nullable(object({ north: speed, east: speed, since: time, until: time, rise: nullable(speed) })),
+  way: wayOnLevel,
+});
+/** Generated types need every field, so that a place on a level survives a round trip. */
+const saidAnywhere = object({
+  lat: latitude,
+  lon: longitude,
+  up: nullable(integer(-FLAT_UP_MAX, LEVEL_UP + LEVEL_UP_SPAN)),
+  way: wayOnLevel,
 });
 
 export const spot: Schema<Spot> = {
-  form: { kind: 'any', layout: 'place', looks: formOf(said) },
+  form: { kind: 'any', layout: 'place', looks: formOf(saidAnywhere) },
   parse(input, path) {
     const { lat, lon, up, way } = isSaidOnLevel(input) ? parseOnLevel(input, path) : said.parse(input, path);
     if (way === null) return { lat, lon, up: up ?? 0 };

@@ -24,6 +24,7 @@ const SECTIONS: Readonly<Record<string, string>> = {
   'Command ids and repeats': 'repeats',
   'What a client must do': 'client',
   'Predict, then send': 'sending',
+  'On a level': 'level',
   Sight: 'sight',
   Things: 'things',
 };
@@ -65,17 +66,18 @@ test('the server writes the motion frames of the vectors, byte for byte', () => 
   for (const { name, hex, json, is } of motionFrames) {
     // This release sends no flags or fields that it doesn't know, and leaves absent ones out.
     if (is === null || /^(?:unknown|null) /.test(name)) continue;
-    assert.equal(Buffer.from(encoded(is)).toString('hex'), hexOf(hex, json), name);
+    assert.equal(Buffer.from(encoded(is, hex.startsWith('08'))).toString('hex'), hexOf(hex, json), name);
   }
 });
 
-function encoded(frame: Fields): Uint8Array {
+function encoded(frame: Fields, isOnLevel: boolean): Uint8Array {
   if (frame['kind'] === 'correction') return encodeCorrection(frame as unknown as Correction);
   if (frame['kind'] === 'things') return encodedThings(frame as unknown as ThingsFields);
   const timeMs = Number(frame['timeMs']);
   const writer = new ByteWriter(64);
-  writeTickHead(writer, timeMs);
-  for (const avatar of frame['avatars'] as Avatar[]) writeAvatar(writer, { ...avatar, atMs: timeMs }, timeMs);
+  writeTickHead(writer, timeMs, isOnLevel);
+  for (const avatar of frame['avatars'] as Avatar[])
+    writeAvatar(writer, { ...avatar, atMs: timeMs }, timeMs, isOnLevel);
   return writer.finish();
 }
 
@@ -83,15 +85,15 @@ interface ThingsFields {
   readonly timeMs: number;
   readonly isAll: boolean;
   readonly isMore: boolean;
-  readonly things: readonly Record<'thing' | 'lat' | 'lon' | 'up' | 'north' | 'east' | 'lastsMs', number>[];
+  readonly things: readonly Record<'thing' | 'lat' | 'lon' | 'up' | 'north' | 'east' | 'rise' | 'lastsMs', number>[];
   readonly rows: readonly { thing: number; region: string; of: string; key: unknown; row: unknown }[];
   readonly gone: readonly number[];
 }
 
 function encodedThings({ timeMs, isAll, isMore, things, rows, gone }: ThingsFields): Uint8Array {
-  const put = things.map(({ thing: number, lat, lon, up, north, east, lastsMs }): NumberedThing => {
+  const put = things.map(({ thing: number, lat, lon, up, north, east, rise, lastsMs }): NumberedThing => {
     const { region = '', of = '', key, row } = rows.find(({ thing }) => thing === number) ?? {};
-    const place = { lat, lon, up, way: { north, east, since: timeMs, until: timeMs + lastsMs } };
+    const place = { lat, lon, up, way: { north, east, rise, since: timeMs, until: timeMs + lastsMs } };
     return {
       number,
       region,

@@ -22,16 +22,20 @@ const char* nextWord() { return std::strtok(nullptr, " \n"); }
 template <typename Number>
 Number next() { return static_cast<Number>(std::atoll(nextWord())); }
 
-Place nextPlace() { return {next<std::int32_t>(), next<std::int32_t>()}; }
+Place nextPlace() { return {next<std::int32_t>(), next<std::int32_t>(), next<std::int32_t>()}; }
 
-Velocity nextVelocity() { return {next<std::int16_t>(), next<std::int16_t>()}; }
+Velocity nextVelocity() { return {next<std::int16_t>(), next<std::int16_t>(), next<std::int16_t>()}; }
 
 const char* word(bool flag) { return flag ? "true" : "false"; }
 
-void print(Place place) { std::printf(R"("lat":%d,"lon":%d)", place.lat, place.lon); }
+void print(Place place) {
+    std::printf(R"("lat":%d,"lon":%d)", place.lat, place.lon);
+    if (hasHeight(place)) std::printf(R"(,"up":%d)", place.up);
+}
 
 void print(Place place, Velocity velocity) {
     print(place);
+    if (hasHeight(place)) std::printf(R"(,"rise":%d)", velocity.rise);
     std::printf(R"(,"north":%d,"east":%d})", velocity.north, velocity.east);
 }
 
@@ -52,15 +56,16 @@ void printFrame(const std::uint8_t* bytes, std::size_t size) {
         }
         std::printf("]}");
     } else if (const auto correction = decodeCorrection(bytes, size)) {
-        const CorrectionReason reason = correction->reason;
-        const char* name = reason == CorrectionReason::tooFast ? "too-fast" : reason == CorrectionReason::outsideRegion ? "outside-region" : "not-in-the-world";
+        const char* names[] = {"too-fast", "outside-region", "not-in-the-world", "moved", "blocked"};
+        const char* name = names[static_cast<int>(correction->reason) - 1];
         std::printf(R"({"kind":"correction","sequence":%u,"reason":"%s",)", correction->sequence, name);
         print(correction->place);
         std::printf("}");
     } else if (const auto frame = decodeThings(bytes, size)) {
         std::printf(R"({"kind":"things","timeMs":%u,"isAll":%s,"isMore":%s,"things":[)", frame->timeMs, word(frame->isAll), word(frame->isMore));
         for (const Thing thing : frame->things) {
-            std::printf(R"(%s{"thing":%u,"up":%d,"lastsMs":%u,)", count++ > 0 ? "," : "", thing.number, thing.upCentimetres, thing.lastsMs);
+            std::printf(R"(%s{"thing":%u,"lastsMs":%u,)", count++ > 0 ? "," : "", thing.number, thing.lastsMs);
+            if (!hasHeight(thing.place)) std::printf(R"("up":%d,)", thing.upCentimetres);
             print(thing.place, thing.velocity);
         }
         std::printf(R"(],"jsonHex":)");
@@ -86,7 +91,9 @@ void carryOut(std::string_view command) {
     if (command == "decode") {
         decode(nextWord());
     } else if (command == "update") {
-        printHex(encodeUpdate({next<std::uint32_t>(), next<std::int64_t>(), nextPlace(), nextVelocity()}));
+        const Update update{next<std::uint32_t>(), next<std::int64_t>(), nextPlace(), nextVelocity()};
+        if (hasHeight(update.place)) printHex(encodeLevelUpdate(update));
+        else printHex(encodeUpdate(update));
     } else if (command == "reckon") {
         const Place from = nextPlace();
         const Velocity velocity = nextVelocity();

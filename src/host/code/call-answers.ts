@@ -28,6 +28,8 @@ const ANSWERS = 'answers: ';
  *
  * For an optional field, the compiler would copy the declared type's name, such as a place's `Way`. `& PropertyKey`
  * prevents that, but loses the order of fields. So only objects with optional fields use it.
+ *
+ * A `Place` is described by `lat` and `lon` alone. Generators know it by these two, and their `Place` keeps an `up`.
  */
 const questionAbout = (file: string): string => `import type given from ${JSON.stringify(file.replaceAll('\\', '/'))};
 type World = typeof given extends { readonly default: infer Inner } ? Inner : typeof given;
@@ -36,6 +38,7 @@ type IsSame<One, Other> = (<T>() => T extends One ? 1 : 2) extends <T>() => T ex
 type IsWithin<Value, Outer extends unknown[]> = Outer extends [infer Nearest, ...infer Rest]
   ? IsSame<Value, Nearest> extends true ? true : IsWithin<Value, Rest>
   : false;
+type IsPlace<Value> = IsSame<keyof Value, 'lat' | 'lon' | 'up'> extends true ? ({ lat: number; lon: number } extends Value ? true : false) : false;
 type Plain<Value, Outer extends unknown[] = []> = Outer['length'] extends 16 ? unknown
   : unknown extends Value ? unknown
   : Value extends string ? (string extends Value ? string : \`\${Value}\`)
@@ -45,6 +48,7 @@ type Plain<Value, Outer extends unknown[] = []> = Outer['length'] extends 16 ? u
   : Value extends readonly (infer Item)[] ? Plain<Item, Outer>[]
   : Value extends Iterable<infer Item> ? Plain<Item, Outer>[]
   : IsWithin<Value, Outer> extends true ? unknown
+  : IsPlace<Value> extends true ? { lat: number; lon: number }
   : Value extends Required<Value>
   ? { [Name in keyof Value as Value[Name] extends (...given: never) => unknown ? never : Name]: Plain<Value[Name], [Value, ...Outer]> }
   : { [Name in keyof Value & PropertyKey as Value[Name] extends (...given: never) => unknown ? never : Name]: Plain<Value[Name], [Value, ...Outer]> };

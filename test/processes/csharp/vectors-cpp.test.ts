@@ -47,10 +47,17 @@ async function compiled(t: TestContext): Promise<string> {
   return program;
 }
 
+/** The driver reads three numbers for each place, and three for each velocity. */
+function wordsOf({ do: command, sequence, timeMs, afterMs, hex, ticks, ...track }: Fields): string {
+  const { lat, lon, up = 0, north, east, rise = 0 } = track;
+  const numbers = lat === undefined ? [] : [lat, lon, up, north, east, rise];
+  return [command, hex, ticks, sequence, timeMs, numbers, afterMs].flat(2).join(' ');
+}
+
 test('the C++ header passes the vectors of motion', { skip }, async (t) => {
   const child = spawn(await compiled(t), { env });
   t.after(() => child.kill('SIGKILL'));
-  const drive = lineDriver(child, (command) => Object.values(command).flat(2).join(' '));
+  const drive = lineDriver(child, wordsOf);
   await passes(t, 'motion frames', motionFrames, async ({ hex, json, is }) => {
     const read = (await drive({ do: 'decode', hex: hexOf(hex, json) })) as Fields | null;
     // The header leaves the JSON part to the game's own parser, and so also its faults.

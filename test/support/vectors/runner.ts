@@ -26,6 +26,7 @@ import {
   expanded,
   type Fields,
   hexOf,
+  levelPoints,
   motionFrames,
   patches,
   reckonings,
@@ -128,6 +129,9 @@ export async function runAllVectors(t: TestContext, drive: Driver): Promise<void
   await runMotionRules(t, drive);
   await passes(t, 'lines on tiles', tileLines, async ({ is, ...line }) =>
     assert.deepEqual(await drive({ do: 'line', ...line }), is),
+  );
+  await passes(t, 'points on levels', levelPoints, async ({ is, ...given }) =>
+    assert.deepEqual(await drive({ do: 'point', ...given }), is),
   );
   await passes(t, 'text frames', textFrames, async ({ frame, text = JSON.stringify(frame), is }) => {
     const read = (await drive({ do: 'parse', text })) as Fields | null;
@@ -325,7 +329,10 @@ class Judge {
         given.length === pattern.length &&
         pattern.every((each, at) => this.#matches(each, given[at]))
       );
-    if ('min' in pattern) return typeof given === 'number' && given >= Number(pattern.min);
+    if ('min' in pattern) {
+      const { min, max = Infinity } = pattern as Fields;
+      return typeof given === 'number' && given >= Number(min) && given <= Number(max);
+    }
     if (typeof given !== 'object' || Array.isArray(given)) return false;
     return Object.entries(pattern).every(([name, each]) => {
       const field = (given as Fields)[name];

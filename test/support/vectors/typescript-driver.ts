@@ -4,8 +4,11 @@
 // process of its own.
 import type { TestContext } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { latAt, lonAt, RemoteClock, type Track } from '../../../src/base/dead-reckoning.ts';
+import { placeOnTrack, RemoteClock, type Track } from '../../../src/base/dead-reckoning.ts';
 import { InvalidInputError, type Outcome } from '../../../src/base/errors.ts';
+import { hasHeight, placeFrom } from '../../../src/base/height.ts';
+import { LevelFrame } from '../../../src/base/levels/level-frame.ts';
+import type { Point3 } from '../../../src/base/levels/level.ts';
 import { TILE_LETTERS } from '../../../src/base/tile-grid.ts';
 import { Client } from '../../../src/client/client.ts';
 import type { Socket } from '../../../src/client/connection.ts';
@@ -15,13 +18,15 @@ import { Entrance } from '../../../src/client/entrance.ts';
 import { type CallError, connect, type PlayerMap, type StoredSession } from '../../../src/client/index.ts';
 import { rankCheck } from '../../../src/client/highest-rank.ts';
 import { HeardCalls } from '../../../src/client/known-calls.ts';
+import { KnownLevel } from '../../../src/client/player-level.ts';
 import { playerOf } from '../../../src/client/player.ts';
 import { byDevice, byPassword, byRegistering } from '../../../src/client/proofs.ts';
+import type { Place } from '../../../src/wire/calls/calls.ts';
 import { patched } from '../../../src/wire/clients/differences.ts';
 import { type Edit, edited } from '../../../src/wire/clients/edits.ts';
 import { decodeServerMotion, encodeUpdate, type MotionUpdate } from '../../../src/wire/space/motion.ts';
 import { parseServerFrame } from '../../../src/wire/clients/player.ts';
-import { decodeThings, THINGS } from '../../../src/wire/space/things.ts';
+import { decodeThings, isThingsFrame } from '../../../src/wire/space/things.ts';
 import type { Fields } from './files.ts';
 import type { Driver, Report } from './runner.ts';
 import { judgedLine, type TileLine } from './tile-lines.ts';
@@ -43,6 +48,9 @@ interface Command extends MotionUpdate {
   readonly ms: number;
   readonly x: number;
   readonly y: number;
+  readonly z?: number;
+  readonly origin: Place;
+  readonly point: Point3;
   readonly metres: number;
   readonly factor: number;
   readonly code: number;
@@ -98,8 +106,7 @@ export function typescriptDriver(t: TestContext): Driver {
     // A client with real timers would keep the process alive.
     if (hasEnded) throw new Error('the test has ended');
     const command = given as unknown as Command;
-    const { lat, lon, north, east, afterMs } = command;
-    const track: Track = { lat, lon, north, east, atMs: 0 };
+    const track: Track = { ...command, atMs: 0 };
     const clock = new RemoteClock();
     if (command.do === 'start') game = new Game(command.gateways);
     switch (command.do) {
@@ -108,7 +115,9 @@ export function typescriptDriver(t: TestContext): Driver {
       case 'update':
         return Buffer.from(encodeUpdate(command)).toString('hex');
       case 'reckon':
-        return { lat: latAt(track, afterMs), lon: lonAt(track, afterMs) };
+        return placeOnTrack(track, command.afterMs);
+      case 'point':
+        return converted(command);
       case 'clock':
         return command.ticks.map(([timeMs, arrivesMs]) => clock.localMs(timeMs, arrivesMs));
       case 'line':
@@ -135,7 +144,7 @@ function unlessRefused(read: () => Fields): Fields | null {
 }
 
 function decoded(bytes: Uint8Array): Fields {
-  if (bytes[0] !== THINGS) {
+  if (!isThingsFrame(bytes)) {
     const motion = decodeServerMotion(bytes);
     return motion.kind === 'tick' ? motion : { kind: motion.kind, ...motion.correction };
   }
@@ -145,9 +154,16 @@ function decoded(bytes: Uint8Array): Fields {
     ...place,
     north: way?.north ?? 0,
     east: way?.east ?? 0,
+    ...(hasHeight(place) && { rise: way?.rise ?? 0 }),
     lastsMs: way?.until ?? 0,
   }));
   return { kind: 'things', ...frame, things: places, rows: things.map(({ place: _, ...row }) => row) };
+}
+
+function converted({ origin, point }: Command): Fields {
+  const frame = new LevelFrame(origin);
+  const place = frame.placeOf(point);
+  return { place, point: frame.pointOf(place) };
 }
 
 function parsed(text: string): Fields {
@@ -164,12 +180,14 @@ function spoil(value: unknown): void {
 }
 
 function describedMap(map: PlayerMap): Fields {
+  const all = { map: map.name, id: map.id, isInstance: map.isInstance, speed: map.speed, areas: map.areas };
+  if (map instanceof KnownLevel) return { ...all, body: map.body, movement: map.movement };
   const letterAt = (x: number, y: number): string =>
     TILE_LETTERS.charAt(['ground', 'water', 'wall'].indexOf(map.tileAt({ x: x + 0.5, y: y + 0.5 })));
   const rows = Array.from({ length: Math.min(map.height, ROWS_SIDE_MAX) }, (_, y) =>
     Array.from({ length: Math.min(map.width, ROWS_SIDE_MAX) }, (_each, x) => letterAt(x, y)).join(''),
   );
-  return { map: map.name, id: map.id, isInstance: map.isInstance, speed: map.speed, rows, areas: map.areas };
+  return { ...all, rows };
 }
 
 function describedTile(client: Client, { name, x, y }: Command): Fields {
@@ -235,13 +253,24 @@ class Game {
     else this.#act(command);
     await nextTurn();
     const client = this.#client;
+    const level = client.map instanceof KnownLevel ? client.map : undefined;
     return {
       events: this.#events.splice(0),
       passedMs: this.nowMs - fromMs,
       state: client.state,
       point: client.point && { ...client.point },
-      others: Array.from(client.others, ([player, { lat, lon }]) => ({ player, lat, lon })),
-      things: this.#sees ? Array.from(client.things.values(), (thing) => ({ ...thing, ...thing.place })) : [],
+      others: Array.from(client.others, ([player, seen]) => ({
+        player,
+        ...placeFrom(seen),
+        ...level?.others.get(player),
+      })),
+      things: this.#sees
+        ? Array.from(client.things.values(), (thing) => ({
+            ...thing,
+            ...thing.place,
+            ...level?.things.get(thing.thing),
+          }))
+        : [],
       figures: this.#drawn === undefined ? [] : describedFigures(client, this.#drawn),
     };
   }
@@ -363,6 +392,8 @@ class Game {
         return settles(client.leave());
       case 'move':
         return client.moveTo(command);
+      case 'step':
+        return this.#step(command);
       case 'see':
         return (this.#sees = client.things.size >= 0);
       case 'draw':
@@ -373,6 +404,15 @@ class Game {
         return client.close();
       default:
         throw new Error(`there is no command ${command.do}`);
+    }
+  }
+
+  #step({ x, y, z }: Command): void {
+    try {
+      this.#client.moveTo(z === undefined ? { x, y } : { x, y, z });
+    } catch (cause) {
+      if (!(cause instanceof InvalidInputError)) throw cause;
+      this.#events.push({ refused: 'step' });
     }
   }
 

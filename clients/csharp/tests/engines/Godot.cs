@@ -4,6 +4,18 @@ using System.IO;
 
 namespace Godot
 {
+    public struct Vector3
+    {
+        public float X, Y, Z;
+
+        public Vector3(float x, float y, float z)
+        {
+            X = x;
+            Y = y;
+            Z = z;
+        }
+    }
+
     public class Node
     {
         public virtual void _Ready()

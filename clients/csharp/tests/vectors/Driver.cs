@@ -28,11 +28,15 @@ namespace BlueMarble.Vectors
                 .With("order", Json(outcome.Order)).With("epoch", Json(outcome.Epoch)).With("place", Json(outcome.PlaceInLine))
                 .With("retryAfterMs", Json(outcome.Kind == OutcomeKind.Unavailable ? outcome.RetryAfterMs : (long?)null));
 
-        public static Place PlaceIn(JsonValue command) => new Place(command["lat"].AsLong, command["lon"].AsLong);
+        public static Place PlaceIn(JsonValue command) => new Place(command["lat"].AsLong, command["lon"].AsLong, command["up"].AsLong);
+
+        public static LevelPoint PointIn(JsonValue fields) => LevelPoint.FromGltf(fields["x"].AsDouble, fields["y"].AsDouble, fields["z"].AsDouble);
+
+        public static JsonValue WithPoint(JsonValue fields, LevelPoint point) => fields.With("x", point.GltfX).With("y", point.Y).With("z", point.Z);
 
         private static JsonValue Json(long? number) => number == null ? JsonValue.Null : (JsonValue)number.Value;
 
-        private static JsonValue Json(Track track) => track.Place.ToJson().With("north", track.North).With("east", track.East);
+        private static JsonValue Json(Track track) => track.Place.ToJson().With("north", track.North).With("east", track.East).WithOptional("rise", track.Place.HasHeight ? (JsonValue)track.Rise : null);
 
         private static void Main(string[] words)
         {
@@ -70,9 +74,9 @@ namespace BlueMarble.Vectors
                 case "decode":
                     return Decoded(Bytes(command["hex"].AsString));
                 case "update":
-                    var frame = new byte[MotionFrames.UpdateBytes];
+                    var frame = new byte[MotionFrames.LevelUpdateBytes];
                     MotionFrames.WriteUpdate(frame, (uint)command["sequence"].AsLong, TrackIn(command));
-                    return Hex(frame, frame.Length);
+                    return Hex(frame, MotionFrames.LengthOfUpdate(frame));
                 case "reckon":
                     return TrackIn(command).At(command["afterMs"].AsLong).ToJson();
                 case "clock":
@@ -80,6 +84,8 @@ namespace BlueMarble.Vectors
                     return JsonValue.List(command["ticks"].Items, tick => clock.LocalMs((uint)tick[0].AsLong, tick[1].AsLong));
                 case "line":
                     return Judged(command);
+                case "point":
+                    return Converted(command);
                 case "parse":
                     return Parsed(command["text"].AsString);
                 case "patch":
@@ -94,7 +100,15 @@ namespace BlueMarble.Vectors
         }
 
         private static Track TrackIn(JsonValue command) =>
-            new Track { Place = PlaceIn(command), North = (short)command["north"].AsLong, East = (short)command["east"].AsLong, AtMs = command["timeMs"].AsLong };
+            new Track { Place = PlaceIn(command), North = (short)command["north"].AsLong, East = (short)command["east"].AsLong, Rise = (short)command["rise"].AsLong, AtMs = command["timeMs"].AsLong };
+
+        private static JsonValue Converted(JsonValue command)
+        {
+            var lines = new TileLines(null, PlaceIn(command["origin"]), PlayerMap.LevelUnitsPerMetre);
+            var level = new PlayerMap(JsonValue.Object().With("body", JsonValue.Object()), lines, null, null);
+            Place place = level.PlaceOf(PointIn(command["point"]));
+            return JsonValue.Object().With("place", place.ToJson()).With("point", WithPoint(JsonValue.Object(), level.LevelPointOf(place)));
+        }
 
         private static JsonValue Judged(JsonValue line)
         {

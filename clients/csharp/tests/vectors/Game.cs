@@ -44,10 +44,10 @@ namespace BlueMarble.Vectors
             JsonValue events = JsonValue.List(_events.ToArray());
             _events.Clear();
             return JsonValue.Object().With("events", events).With("passedMs", _nowMs - fromMs).With("state", Driver.Word(_client.State))
-                .With("others", JsonValue.List(_client.Position.Others, other => other.Place.ToJson().With("player", other.Player)))
+                .With("others", JsonValue.List(_client.Position.Others, other => WithMotion(other.Place.ToJson(), other.LevelPoint, other.LevelVelocity).With("player", other.Player)))
                 .With("things", _sees ? JsonValue.List(_client.Position.Things, Described) : JsonValue.List())
                 .With("figures", _drawn == null ? JsonValue.List() : JsonValue.List(_client.Position.Figures, Drawn))
-                .With("point", _client.Position.Point == null ? JsonValue.Null : WithPoint(JsonValue.Object(), _client.Position.Point.Value));
+                .With("point", _client.Position.Point == null ? JsonValue.Null : WithPoint(JsonValue.Object(), _client.Position.Point.Value, _client.Position.LevelPoint ?? default(LevelPoint)));
         }
 
         private static JsonValue WithPoint(JsonValue fields, TilePoint point) => fields.With("x", point.X).With("y", point.Y);
@@ -58,8 +58,8 @@ namespace BlueMarble.Vectors
         private static JsonValue Listed(IEnumerable<TileArea> areas) =>
             JsonValue.List(areas, area => JsonValue.Object().With("x", area.X).With("y", area.Y).With("width", area.Width).With("height", area.Height));
 
-        private static JsonValue Described(Thing thing) =>
-            thing.Place.ToJson().With("up", thing.UpCentimetres).With("region", thing.Region).With("of", thing.Of).With("key", thing.Key).With("row", thing.Row);
+        private JsonValue Described(Thing thing) =>
+            WithMotion(thing.Place.ToJson(), thing.LevelPoint, thing.LevelVelocity).With("up", thing.UpCentimetres).With("region", thing.Region).With("of", thing.Of).With("key", thing.Key).With("row", thing.Row);
 
         private static JsonValue Shown(ShownSanction sanction) => sanction == null ? JsonValue.Null : JsonValue.Object().With("reason", sanction.Reason)
             .With("untilMs", sanction.UntilMs ?? JsonValue.Null).With("canAppeal", sanction.CanAppeal).With("number", sanction.Number);
@@ -71,9 +71,38 @@ namespace BlueMarble.Vectors
             MsOld = command["msOld"].IsNull ? (int?)null : (int)command["msOld"].AsLong,
         };
 
-        private JsonValue Drawn(Figure figure) => WithPoint(figure.Place.ToJson(), figure.Point)
+        private bool IsOnLevel => _client.Position.Map?.IsLevel == true;
+
+        private JsonValue WithPoint(JsonValue fields, TilePoint tiles, LevelPoint level) => IsOnLevel ? Driver.WithPoint(fields, level) : WithPoint(fields, tiles);
+
+        private JsonValue WithMotion(JsonValue fields, LevelPoint point, LevelPoint velocity) =>
+            IsOnLevel ? Driver.WithPoint(fields, point).With("velocity", Driver.WithPoint(JsonValue.Object(), velocity)) : fields;
+
+        private void Heard(PlayerMap map)
+        {
+            JsonValue report = Report("map", map.Name).With("id", map.Id).With("isInstance", map.IsInstance).With("speed", map.Speed).With("areas", Listed(map.Areas));
+            LevelBody body = map.Body;
+            if (!map.IsLevel) report.With("rows", RowsOf(map));
+            else report.With("movement", Driver.Word(map.Movement)).With("body", JsonValue.Object().With("radius", body.Radius).With("height", body.Height)
+                .With("step", body.Step).With("slope", body.Slope).With("jump", body.Jump).With("gravity", body.Gravity));
+        }
+
+        private void Step(JsonValue command)
+        {
+            try
+            {
+                if (command["z"].IsNull) _client.Position.MoveTo(command["x"].AsDouble, command["y"].AsDouble);
+                else _client.Position.MoveTo(Driver.PointIn(command));
+            }
+            catch (InvalidOperationException)
+            {
+                Report("refused", "step");
+            }
+        }
+
+        private JsonValue Drawn(Figure figure) => WithPoint(figure.Place.ToJson(), figure.Point, figure.LevelPoint)
             .With("key", figure.Thing?.Key ?? figure.Player).With("of", figure.Thing?.Of ?? "players").With("isMe", figure.IsMe).With("isMoving", figure.IsMoving)
-            .With("facing", WithPoint(JsonValue.Object(), figure.Facing)).With("pose", _drawsTyped ? _typed.PoseOf(figure) : figure.Pose).With("row", (figure.Thing ?? figure.RowOf(_drawn))?.Row ?? JsonValue.Null);
+            .With("facing", WithPoint(JsonValue.Object(), figure.Facing, figure.LevelFacing)).With("pose", _drawsTyped ? _typed.PoseOf(figure) : figure.Pose).With("row", (figure.Thing ?? figure.RowOf(_drawn))?.Row ?? JsonValue.Null);
 
         private void Start()
         {
@@ -86,8 +115,8 @@ namespace BlueMarble.Vectors
                 .With("refusal", door.Refusal == DoorRefusal.None ? null : Driver.Word(door.Refusal)).With("ban", Shown(door.Ban)).With("mute", Shown(door.Mute));
             _client.RegionLost += lost => Report("lost", lost.Region).With("epoch", lost.Epoch).With("from", lost.From).With("to", lost.To);
             _client.Position.Entered += entered => Report("entered", entered.Region);
-            _client.Position.Corrected += correction => _events.Add(WithPoint(correction.Place.ToJson(), correction.Point).With("corrected", Driver.Word(correction.Reason)));
-            _client.Position.MapChanged += map => Report("map", map.Name).With("id", map.Id).With("isInstance", map.IsInstance).With("speed", map.Speed).With("rows", RowsOf(map)).With("areas", Listed(map.Areas));
+            _client.Position.Corrected += correction => _events.Add(WithPoint(correction.Place.ToJson(), correction.Point, correction.LevelPoint).With("corrected", Driver.Word(correction.Reason)));
+            _client.Position.MapChanged += Heard;
             _client.Position.TilesChanged += change => Report("tiles", true).With("loaded", Listed(change.Loaded)).With("forgotten", Listed(change.Forgotten))
                 .With("changed", JsonValue.List(change.Changed, point => WithPoint(JsonValue.Object(), point)));
             _client.Position.PoseRefused += mistake => Report("mistake", mistake);
@@ -144,6 +173,7 @@ namespace BlueMarble.Vectors
                 case "time": Report("time", true).With("seenAt", _client.Position.SeenAt).With("now", _client.Now).With("pingMs", _client.PingMs); break;
                 case "leave": Await(action, _client.Position.LeaveAsync()); break;
                 case "move": _client.Position.MoveTo(Driver.PlaceIn(command)); break;
+                case "step": Step(command); break;
                 case "see": _sees = _client.Position.Things != null; break;
                 case "draw": _drawn = command["name"].AsString ?? ""; _drawsTyped = isTyped; _sees = _client.Position.Figures != null; break;
                 case "close": _client.Dispose(); break;

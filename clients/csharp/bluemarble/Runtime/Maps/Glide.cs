@@ -20,7 +20,7 @@ namespace BlueMarble
         {
             if (IsOver(nowMs)) return To;
             double share = (nowMs - SinceMs) / OverMs;
-            return new Place(From.Lat + (long)(((long)To.Lat - From.Lat) * share), From.Lon + (long)(((long)To.Lon - From.Lon) * share));
+            return new Place(From.Lat + (long)(((long)To.Lat - From.Lat) * share), From.Lon + (long)(((long)To.Lon - From.Lon) * share), From.Up + (long)((To.Up - From.Up) * share));
         }
     }
 }

@@ -18,6 +18,8 @@ namespace BlueMarble
         private const int ChunksWaitMs = 15000;
         private const double Never = double.PositiveInfinity;
 
+        private static readonly FetchedGrid NoTiles = new FetchedGrid("", 1, 1, true);
+
         private readonly Session _session;
         private readonly MotionLane _lane;
         private readonly InSight<Thing> _things;
@@ -37,6 +39,9 @@ namespace BlueMarble
         private Glide? _glide;
         // The time of the last pump, so that the player has one place during a frame.
         private double _glidedAtMs;
+        // The game's last step on a level. Its physics starts from these numbers again, so they must not be rounded.
+        private LevelPoint _givenPoint;
+        private Place? _givenPlace;
 
         public MapStay(Session session, MotionLane lane, InSight<Thing> things, Action<PlayerMap> shown, Action<Correction> corrected)
         {
@@ -58,6 +63,23 @@ namespace BlueMarble
 
         /// <summary>Where the screen has the player. After a shove, the world has them at its end already.</summary>
         public Place? Shown => _glide?.IsDash == false ? _glide.Value.At(_glidedAtMs) : _lane.Place;
+
+        /// <summary>The same place on a level, or null.</summary>
+        public LevelPoint? ShownOnLevel =>
+            Map?.IsLevel != true || _lane.Place == null ? (LevelPoint?)null : Shown == _givenPlace ? _givenPoint : Map.PointOnLevel(Shown.Value);
+
+        /// <summary>
+        /// Returns whether it has taken the step. A player without a connection stands still, as on tiles. One who falls out of all
+        /// bounds stays there until the world puts them back.
+        /// </summary>
+        public bool StepOnLevel(LevelPoint point)
+        {
+            if (IsGliding || !_lane.IsInRegion || !point.IsOnLevel) return false;
+            _givenPlace = Map.PlaceOf(point);
+            _givenPoint = point;
+            _lane.MoveTo(_givenPlace.Value, null, _session.NowMs);
+            return true;
+        }
 
         /// <summary>Brings a glide up to this time.</summary>
         public void GlideOn(double nowMs)
@@ -89,11 +111,12 @@ namespace BlueMarble
         public void Heard(JsonValue news, bool isAppearing)
         {
             if (!IsValid(news)) return;
-            FetchedGrid grid = _kept.Of(news["hash"].AsString, (int)news["width"].AsLong, (int)news["height"].AsLong, news["isBlank"].AsBool, news["edgesHash"].AsString);
+            bool isLevel = PlayerMap.NamesLevel(news);
+            FetchedGrid grid = isLevel ? NoTiles : _kept.Of(news["hash"].AsString, (int)news["width"].AsLong, (int)news["height"].AsLong, news["isBlank"].AsBool, news["edgesHash"].AsString);
             Place origin = Place.FromJson(news["origin"]);
             bool isSameMap = Current?.Lines.Grid == grid && Current.Id == news["id"].AsLong && Current.Lines.Origin == origin &&
-                Current.HasLayers == news["hasLayers"].AsBool;
-            if (!isSameMap) Current = new PlayerMap(news, new TileLines(grid, origin, news["unitsPerTile"].AsLong), _things, _chunks);
+                (isLevel || Current.HasLayers == news["hasLayers"].AsBool);
+            if (!isSameMap) Current = new PlayerMap(news, new TileLines(grid, origin, isLevel ? PlayerMap.LevelUnitsPerMetre : news["unitsPerTile"].AsLong), _things, _chunks);
             bool isStopped = news["speed"].AsDouble == 0 && _glide?.IsDash == true;
             if (isStopped) GlideOn(_session.NowMs);
             if (isStopped) _glide = null;
@@ -181,8 +204,11 @@ namespace BlueMarble
         }
 
         private static bool IsValid(JsonValue news) =>
-            news["hash"].AsString != null && news["name"].AsString != null && IsSide(news, "width") && IsSide(news, "height") &&
-            news["unitsPerTile"].AsLong > 0 && news["metresPerTile"].AsDouble > 0 && news["speed"].AsDouble >= 0 && !news["origin"].IsNull;
+            news["name"].AsString != null && news["speed"].AsDouble >= 0 && !news["origin"].IsNull &&
+            (PlayerMap.NamesLevel(news) ? news["place"].IsNull || Place.FromJson(news["place"]).HasHeight : NamesTiles(news));
+
+        private static bool NamesTiles(JsonValue news) =>
+            news["hash"].AsString != null && IsSide(news, "width") && IsSide(news, "height") && news["unitsPerTile"].AsLong > 0 && news["metresPerTile"].AsDouble > 0;
 
         private static bool IsSide(JsonValue news, string side) =>
             news[side].AsLong >= 1 && news[side].AsLong <= (news["isBlank"].AsBool ? BlankSideTilesMax : SideTilesMax);
@@ -190,6 +216,7 @@ namespace BlueMarble
         private void Report(Correction correction)
         {
             correction.Point = Current.PointOf(correction.Place);
+            correction.LevelPoint = Current.PointOnLevel(correction.Place);
             _corrected(correction);
         }
 

@@ -10,7 +10,7 @@ namespace BlueMarble
     /// <summary>Water stops steps, and a wall stops sight too.</summary>
     public enum TileKind { Ground, Water, Wall }
 
-    /// <summary>A position in tiles from a map's top left corner, or a velocity in tiles per second. The first tile's middle is (0.5, 0.5).</summary>
+    /// <summary>A position in tiles from a map's top left corner, or a velocity in tiles per second. The first tile's middle is (0.5, 0.5). On a level, it's the file's X and Z, as for a map from above.</summary>
     public struct TilePoint
     {
         // No game has a reason to name a point farther from a map's corner.
@@ -42,7 +42,7 @@ namespace BlueMarble
     }
 
     /// <summary>The map or instance that the player is on. The same object stays until the player leaves it, or its tiles change.</summary>
-    public sealed class PlayerMap
+    public sealed partial class PlayerMap
     {
         internal readonly TileLines Lines;
 
@@ -65,9 +65,10 @@ namespace BlueMarble
             Id = news["id"].AsLong;
             Name = news["name"].AsString;
             IsInstance = news["isInstance"].AsBool;
+            IsLevel = NamesLevel(news);
             Lines = lines;
             _things = things;
-            if (!news["hasLayers"].AsBool) return;
+            if (IsLevel || !news["hasLayers"].AsBool) return;
             _chunks = chunks;
             lines.StopsAt = (x, y) => Chunks?.ValueAt(0, x, y) ?? (KnownChunks.StopsSteps | KnownChunks.StopsSight);
         }
@@ -90,7 +91,7 @@ namespace BlueMarble
         /// <summary>The length of a tile's side, in metres.</summary>
         public double MetresPerTile { get; private set; }
 
-        /// <summary>The player's top speed, in tiles per second.</summary>
+        /// <summary>The player's top speed, in tiles per second, or on a level in metres per second.</summary>
         public double Speed => MetresPerSecond / MetresPerTile;
 
         /// <summary>The client knows the layers in these areas around the player. All other tiles of a map with layers count as blocked.</summary>
@@ -146,12 +147,17 @@ namespace BlueMarble
         public TilePoint PointOf(Place place) => Lines.PointOf(place);
 
         /// <summary>Converts tiles to a place, such as for a call's arguments.</summary>
-        public Place PlaceOf(TilePoint point) => Lines.PlaceOf(point.Checked());
+        public Place PlaceOf(TilePoint point)
+        {
+            NeedTiles();
+            return Lines.PlaceOf(point.Checked());
+        }
 
         /// <summary>Takes what a later push may change.</summary>
         internal void Heard(JsonValue news)
         {
-            MetresPerTile = news["metresPerTile"].AsDouble;
+            if (IsLevel) HeardOfLevel(news);
+            MetresPerTile = IsLevel ? 1 : news["metresPerTile"].AsDouble;
             if (MetresPerSecond != news["speed"].AsDouble) _boostedUntilMs = double.NegativeInfinity;
             MetresPerSecond = news["speed"].AsDouble;
             _baseSpeed = news["baseSpeed"].Kind == JsonKind.Number ? news["baseSpeed"].AsDouble : MetresPerSecond;
@@ -162,6 +168,7 @@ namespace BlueMarble
 
         internal void Boost(double times, double nowMs)
         {
+            NeedTiles();
             _boostedSpeed = _baseSpeed == 0 ? 0 : Math.Min(Track.MetresPerSecondMax, Boosted(MetresPerSecond, times));
             _boostedUntilMs = nowMs + BoostWaitMs;
         }
@@ -183,7 +190,7 @@ namespace BlueMarble
         }
 
         /// <summary>Whether a place lies on this map, and not on another plot.</summary>
-        internal bool Holds(Place place) => Lines.TileAt(place) >= 0;
+        internal bool Holds(Place place) => IsLevel ? place.HasHeight && PointOnLevel(place).IsOnLevel : Lines.TileAt(place) >= 0;
 
         internal List<TileArea> AreasOf(IEnumerable<Chunk> chunks) => new List<Chunk>(chunks).ConvertAll(chunk =>
             new TileArea(chunk.Left, chunk.Top, Math.Min(Chunk.Side, Width - chunk.Left), Math.Min(Chunk.Side, Height - chunk.Top)));

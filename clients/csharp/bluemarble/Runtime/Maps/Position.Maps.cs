@@ -1,4 +1,4 @@
-// The part of `Position` for worlds with maps: entering without a place, and walking in tiles.
+// The part of `Position` for worlds with maps: entering without a place, and walking on tiles and levels.
 using System;
 using System.Threading;
 using System.Threading.Tasks;
@@ -32,6 +32,15 @@ namespace BlueMarble
         public TilePoint? Point
         {
             get { lock (_main.Gate) return _lane.Place == null ? null : _stay.Map?.PointOf(_stay.Shown.Value); }
+        }
+
+        /// <summary>
+        /// The player's feet on a level, and otherwise null. It has exactly the numbers of your last <c>MoveTo</c>, unless a correction,
+        /// a portal or a shove has changed it. So start your physics from it, and stop a fall if its Y differs.
+        /// </summary>
+        public LevelPoint? LevelPoint
+        {
+            get { lock (_main.Gate) return _stay.ShownOnLevel; }
         }
 
         /// <summary>Returns a layer by its feature and name, such as "building.land".</summary>
@@ -83,6 +92,23 @@ namespace BlueMarble
         }
 
         /// <summary>
+        /// Reports the player's feet on a level. Pass your engine's <c>Vector3</c> after each step of your physics. It does nothing
+        /// during a shove, and without a connection.
+        /// </summary>
+        public void MoveTo(LevelPoint feet)
+        {
+            feet.Checked(double.MaxValue);
+            lock (_main.Gate)
+            {
+                if (_lane.Place != null && _stay.Current == null) throw new InvalidOperationException("A LevelPoint needs a level: enter with EnterMapAsync, or pass a Place.");
+                _stay.Map?.NeedLevel();
+                if (_stay.Map == null || !_stay.StepOnLevel(feet)) return;
+                _figures.Step(_lane.Place.Value, feet);
+                SendUpdate(_session.NowMs);
+            }
+        }
+
+        /// <summary>
         /// Dashes in a straight line, up to the first obstacle. <see cref="Walk"/> waits meanwhile. If it returns true, make the call
         /// whose rule has <c>maps.allowDash</c>. It returns false during another dash or a shove, and without a connection.
         /// </summary>
@@ -93,6 +119,7 @@ namespace BlueMarble
             if (!(overMs >= 0 && overMs <= Glide.MsMax)) throw new ArgumentOutOfRangeException(nameof(overMs), "A dash takes 0 to " + Glide.MsMax + " ms.");
             lock (_main.Gate)
             {
+                _stay.Map?.NeedTiles();
                 if (_stay.Map?.HasDashes == false) throw new InvalidOperationException("This world has no dashes: write dashes: true in the options of tilemaps().");
                 if (MapToMoveOn() == null || !_lane.IsInRegion || _stay.Map.MetresPerSecond == 0 || direction.Length == 0) return false;
                 _stay.Dash(direction, metres, overMs);
@@ -115,21 +142,30 @@ namespace BlueMarble
         {
             if (_lane.Place == null) return null;
             if (_stay.Current == null) throw new InvalidOperationException("Tiles need a map: enter with EnterMapAsync, or pass a Place.");
+            _stay.Current.NeedTiles();
             return _stay.IsGliding ? null : _stay.Map;
         }
 
-        // The client names layers only if the world asks for that.
+        // The client names layers and levels only if the world asks for them, because older gateways refuse those fields.
         private Action CallToEnter(Place? place, long wish, Action<Outcome> settle)
         {
             if (place != null) return _session.Call(Enter.Name, CallFacts.Position, place.Value.ToJson(), null, settle);
-            Action giveUpSecond = null;
-            Action giveUpFirst = _session.Call(Appear.Name, CallFacts.Position, null, null, outcome =>
+            return CallToAppear(null, wish, settle);
+        }
+
+        private Action CallToAppear(JsonValue knows, long wish, Action<Outcome> settle)
+        {
+            Action giveUpNext = null;
+            Action giveUp = _session.Call(Appear.Name, CallFacts.Position, knows, null, outcome =>
             {
-                if (!outcome.IsRejectedFor("needs-layers")) settle(outcome);
-                else if (wish == _wishes) giveUpSecond = _session.Call(Appear.Name, CallFacts.Position, JsonValue.Object().With("layers", true), null, settle);
+                JsonValue needed =
+                    outcome.IsRejectedFor("needs-layers") && knows == null ? JsonValue.Object().With("layers", true) :
+                    outcome.IsRejectedFor("needs-levels") && knows?["levels"].AsBool != true ? JsonValue.Object().With("layers", true).With("levels", true) : null;
+                if (needed == null) settle(outcome);
+                else if (wish == _wishes) giveUpNext = CallToAppear(needed, wish, settle);
                 else settle(Outcome.Unavailable(0));
             });
-            return () => (giveUpSecond ?? giveUpFirst)?.Invoke();
+            return () => (giveUpNext ?? giveUp)?.Invoke();
         }
 
         private void HeardOfChunks(JsonValue news)

@@ -35,11 +35,17 @@ namespace BlueMarble
         /// <summary>Where to draw it, in tiles. On the Earth, it's metres east and south of the player's first place.</summary>
         public TilePoint Point { get; internal set; }
 
+        /// <summary>Where to draw its feet, on a level.</summary>
+        public LevelPoint LevelPoint { get; internal set; }
+
         /// <summary>The same position in latitude and longitude.</summary>
         public Place Place { get; internal set; }
 
         /// <summary>The direction in which it moves, or moved last. Its length is 1, and at first it points down.</summary>
         public TilePoint Facing => Heading.Facing;
+
+        /// <summary>The same direction on a level. Its Y is 0.</summary>
+        public LevelPoint LevelFacing => LevelPoint.FromGltf(Facing.X, 0, Facing.Y);
 
         /// <summary>Whether it's walking now.</summary>
         public bool IsMoving => Heading.IsMoving;
@@ -91,7 +97,7 @@ namespace BlueMarble
         public HashSet<string> PlayerTables { get; private set; }
 
         /// <summary>`own` is null while the player isn't in the world, and while a map loads. Rows of `playerTables` are no figures.</summary>
-        public void Update(long player, Place? own, PlayerMap map, HashSet<string> playerTables, double nowMs)
+        public void Update(long player, Place? own, LevelPoint? feet, PlayerMap map, HashSet<string> playerTables, double nowMs)
         {
             _round++;
             _me = null;
@@ -102,7 +108,7 @@ namespace BlueMarble
             {
                 if (map == null && !(_origin?.DistanceTo(own.Value) <= OriginMetresMax)) _origin = own;
                 _me = Seen(player, null, true);
-                Step(own.Value);
+                Step(own.Value, feet);
                 FollowAll();
             }
             for (int index = All.Count - 1; index >= 0; index--)
@@ -111,12 +117,13 @@ namespace BlueMarble
             }
         }
 
-        /// <summary>The player's own step shows in the same frame.</summary>
-        public void Step(Place own)
+        /// <summary>The player's own step shows in the same frame. On a level, `feet` has it without rounding.</summary>
+        public void Step(Place own, LevelPoint? feet)
         {
             if (_me == null) return;
             Put(_me, own);
-            _me.Heading.Step(_me.Point, All.NowMs);
+            _me.LevelPoint = feet ?? _me.LevelPoint;
+            _me.Heading.Step(feet == null ? _me.Point : new TilePoint(feet.Value.GltfX, feet.Value.Z), All.NowMs);
         }
 
         private static TilePoint Southward(Metres metres) => new TilePoint(metres.East, -metres.North);
@@ -128,7 +135,7 @@ namespace BlueMarble
             foreach (OtherPlayer other in _others)
             {
                 if (other.Player == _me.Player) continue;
-                Place shown = other.Past.At(All.NowMs, speed, All.Map) ?? other.Place;
+                Place shown = other.Past.At(All.NowMs, speed, All.Map?.Walls) ?? other.Place;
                 Follow(Seen(other.Player, null, false), shown, isOnMap ? other.TileVelocity : Southward(other.Velocity));
             }
             foreach (Thing thing in Things.All)
@@ -148,6 +155,7 @@ namespace BlueMarble
         private void Put(Figure figure, Place place)
         {
             figure.Place = place;
+            figure.LevelPoint = All.Map?.PointOnLevel(place) ?? default(LevelPoint);
             figure.Point = All.Map?.PointOf(place) ?? Southward(_origin.Value.MetresTo(place));
         }
 

@@ -7,6 +7,8 @@ namespace BlueMarble
     {
         // A game may pump more often than it moves its player.
         private const double StepMs = 80;
+        // Physics lets a standing body tremble. No step on tiles is this short.
+        private const double Tremor = 1e-4;
 
         private TilePoint? _point;
         private double _movedAtMs = double.NegativeInfinity;
@@ -16,21 +18,21 @@ namespace BlueMarble
         public bool IsMoving { get; private set; }
 
         /// <summary>Another figure faces where its prediction goes.</summary>
-        public void Follow(TilePoint velocity) => IsMoving = Face(velocity);
+        public void Follow(TilePoint velocity) => IsMoving = Face(velocity, 0);
 
         /// <summary>The player's own steps say where their figure faces.</summary>
         public void Step(TilePoint point, double nowMs)
         {
-            if (_point != null && Face(new TilePoint(point.X - _point.Value.X, point.Y - _point.Value.Y))) _movedAtMs = nowMs;
+            if (_point != null && Face(new TilePoint(point.X - _point.Value.X, point.Y - _point.Value.Y), Tremor)) _movedAtMs = nowMs;
             IsMoving = nowMs - _movedAtMs < StepMs;
             _point = point;
         }
 
-        private bool Face(TilePoint way)
+        private bool Face(TilePoint way, double shortest)
         {
             double length = way.Length;
-            if (length > 0) Facing = new TilePoint(way.X / length, way.Y / length);
-            return length > 0;
+            if (length > shortest) Facing = new TilePoint(way.X / length, way.Y / length);
+            return length > shortest;
         }
     }
 }

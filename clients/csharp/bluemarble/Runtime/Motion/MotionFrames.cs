@@ -31,6 +31,9 @@ namespace BlueMarble
         /// <summary>The same place in tiles, if the player is on a map.</summary>
         public TilePoint Point { get; internal set; }
 
+        /// <summary>The same place, if the player is on a level.</summary>
+        public LevelPoint LevelPoint { get; internal set; }
+
         /// <summary>Why.</summary>
         public CorrectionReason Reason { get; internal set; }
 
@@ -62,24 +65,28 @@ namespace BlueMarble
 
     internal static class MotionFrames
     {
-        public const int UpdateBytes = 21;
+        public const int LevelUpdateBytes = 27;
+
+        public static int LengthOfUpdate(byte[] frame) => frame[0] == 4 ? 21 : LevelUpdateBytes;
 
         public static void WriteUpdate(byte[] frame, uint sequence, Track track)
         {
-            frame[0] = 4;
+            frame[0] = (byte)(track.Place.HasHeight ? 7 : 4);
             LittleEndian.Write32(frame, 1, unchecked((int)sequence));
             LittleEndian.Write32(frame, 5, unchecked((int)(long)track.AtMs));
             LittleEndian.Write32(frame, 9, track.Place.Lat);
             LittleEndian.Write32(frame, 13, track.Place.Lon);
             LittleEndian.Write16(frame, 17, track.North);
             LittleEndian.Write16(frame, 19, track.East);
+            LittleEndian.Write32(frame, 21, track.Place.Up);
+            LittleEndian.Write16(frame, 25, track.Rise);
         }
 
         public static bool TryReadCorrection(byte[] bytes, int length, out Correction correction)
         {
-            bool isOne = length == 14 && bytes[0] == 3 && ArePlaces(bytes, 5, 1, 0) && bytes[13] >= 1 && bytes[13] <= 5;
+            bool isOne = (length == 14 ? bytes[0] == 3 : length == 18 && bytes[0] == 9) && ArePlaces(bytes, 5, 1, 0) && bytes[13] >= 1 && bytes[13] <= 5;
             correction = !isOne ? default(Correction) :
-                new Correction { Sequence = LittleEndian.ReadUnsigned32(bytes, 1), Place = PlaceAt(bytes, 5), Reason = (CorrectionReason)bytes[13] };
+                new Correction { Sequence = LittleEndian.ReadUnsigned32(bytes, 1), Place = PlaceAt(bytes, 5, length == 14 ? 0 : LittleEndian.Read32(bytes, 14)), Reason = (CorrectionReason)bytes[13] };
             return isOne;
         }
 
@@ -92,14 +99,15 @@ namespace BlueMarble
             return true;
         }
 
-        public static Place PlaceAt(byte[] bytes, int at) => new Place(LittleEndian.Read32(bytes, at), LittleEndian.Read32(bytes, at + 4));
+        public static Place PlaceAt(byte[] bytes, int at, int up) => new Place(LittleEndian.Read32(bytes, at), LittleEndian.Read32(bytes, at + 4), up);
     }
 
     /// <summary>The players in sight, as of one time of the region's clock.</summary>
     internal struct TickFrame
     {
         private const int HeadBytes = 5;
-        private const int PlayerBytes = 16;
+        private const int FlatKind = 5;
+        private const int LevelKind = 8;
 
         private byte[] _bytes;
 
@@ -107,10 +115,14 @@ namespace BlueMarble
 
         public uint TimeMs => LittleEndian.ReadUnsigned32(_bytes, 1);
 
+        private int PlayerBytes => _bytes[0] == LevelKind ? 22 : 16;
+
         public static bool TryRead(byte[] bytes, int length, out TickFrame frame)
         {
-            frame = new TickFrame { _bytes = bytes, Count = (length - HeadBytes) / PlayerBytes };
-            return length >= HeadBytes && bytes[0] == 5 && (length - HeadBytes) % PlayerBytes == 0 && MotionFrames.ArePlaces(bytes, HeadBytes + 4, frame.Count, PlayerBytes);
+            frame = new TickFrame { _bytes = bytes };
+            if (length < HeadBytes || bytes[0] != FlatKind && bytes[0] != LevelKind) return false;
+            frame.Count = (length - HeadBytes) / frame.PlayerBytes;
+            return (length - HeadBytes) % frame.PlayerBytes == 0 && MotionFrames.ArePlaces(bytes, HeadBytes + 4, frame.Count, frame.PlayerBytes);
         }
 
         public long PlayerAt(int index) => LittleEndian.ReadUnsigned32(_bytes, HeadBytes + index * PlayerBytes);
@@ -125,7 +137,9 @@ namespace BlueMarble
         public Track TrackAt(int index, double atMs)
         {
             int at = HeadBytes + index * PlayerBytes;
-            return new Track { Place = MotionFrames.PlaceAt(_bytes, at + 4), North = LittleEndian.Read16(_bytes, at + 12), East = LittleEndian.Read16(_bytes, at + 14), AtMs = atMs };
+            Place place = MotionFrames.PlaceAt(_bytes, at + 4, _bytes[0] == LevelKind ? LittleEndian.Read32(_bytes, at + 16) : 0);
+            short rise = place.HasHeight ? LittleEndian.Read16(_bytes, at + 20) : (short)0;
+            return new Track { Place = place, North = LittleEndian.Read16(_bytes, at + 12), East = LittleEndian.Read16(_bytes, at + 14), Rise = rise, AtMs = atMs };
         }
     }
 
@@ -147,7 +161,8 @@ namespace BlueMarble
     internal struct ThingsFrame
     {
         private const int HeadBytes = 8;
-        private const int ThingBytes = 22;
+        private const int FlatKind = 6;
+        private const int RisingKind = 10;
 
         private byte[] _bytes;
 
@@ -163,13 +178,15 @@ namespace BlueMarble
 
         public bool IsMore => (_bytes[5] & 2) != 0;
 
+        private int ThingBytes => _bytes[0] == RisingKind ? 24 : 22;
+
         public static bool TryRead(byte[] bytes, int length, out ThingsFrame frame)
         {
             frame = new ThingsFrame { _bytes = bytes, Described = JsonValue.Null };
-            if (length < HeadBytes || bytes[0] != 6) return false;
+            if (length < HeadBytes || bytes[0] != FlatKind && bytes[0] != RisingKind) return false;
             frame.Count = LittleEndian.ReadUnsigned16(bytes, 6);
-            int end = HeadBytes + frame.Count * ThingBytes;
-            if (length < end || !MotionFrames.ArePlaces(bytes, HeadBytes + 4, frame.Count, ThingBytes)) return false;
+            int end = HeadBytes + frame.Count * frame.ThingBytes;
+            if (length < end || !MotionFrames.ArePlaces(bytes, HeadBytes + 4, frame.Count, frame.ThingBytes)) return false;
             if (length == end) return true;
             frame.Described = JsonText.ParseOrNull(Encoding.UTF8.GetString(bytes, end, length - end));
             return frame.Described.Kind == JsonKind.Object && frame.HasPlacesForAllRows();
@@ -181,13 +198,15 @@ namespace BlueMarble
         {
             int at = HeadBytes + index * ThingBytes;
             int lastsMs = LittleEndian.ReadUnsigned16(_bytes, at + 20) * 10;
-            Track track = Track.Standing(MotionFrames.PlaceAt(_bytes, at + 4), nowMs);
+            int up = LittleEndian.Read32(_bytes, at + 12);
+            Track track = Track.Standing(MotionFrames.PlaceAt(_bytes, at + 4, up), nowMs);
             if (lastsMs > 0)
             {
                 track.North = LittleEndian.Read16(_bytes, at + 16);
                 track.East = LittleEndian.Read16(_bytes, at + 18);
+                if (_bytes[0] == RisingKind && track.Place.HasHeight) track.Rise = LittleEndian.Read16(_bytes, at + 22);
             }
-            return new Way { Track = track, UpCentimetres = LittleEndian.Read32(_bytes, at + 12), LastsMs = lastsMs };
+            return new Way { Track = track, UpCentimetres = up, LastsMs = lastsMs };
         }
 
         private bool HasPlacesForAllRows()

@@ -24,7 +24,7 @@ namespace BlueMarble
         public long Player { get; }
 
         /// <summary>Where the player is in this frame, as far as can be predicted. On a map, the prediction stops at the first obstacle.</summary>
-        public Place Place => _all.Map?.Reach(Track.Place, Track.At(_all.NowMs)) ?? Track.At(_all.NowMs);
+        public Place Place => _all.Map?.Walls?.Reach(Track.Place, Track.At(_all.NowMs)) ?? Track.At(_all.NowMs);
 
         /// <summary>In metres a second.</summary>
         public Metres Velocity => IsStopped ? default(Metres) : Track.Velocity;
@@ -35,10 +35,16 @@ namespace BlueMarble
         /// <summary>In tiles per second, while there is a <see cref="Position.Map"/>.</summary>
         public TilePoint TileVelocity => _all.Map == null || IsStopped ? default(TilePoint) : _all.Map.VelocityOf(Track);
 
+        /// <summary>The player's feet, on a level.</summary>
+        public LevelPoint LevelPoint => _all.Map?.PointOnLevel(Place) ?? default(LevelPoint);
+
+        /// <summary>In metres per second, on a level.</summary>
+        public LevelPoint LevelVelocity => _all.Map?.VelocityOnLevel(Track) ?? default(LevelPoint);
+
         /// <summary>Yours, for the player's object in the scene.</summary>
         public object Tag { get; set; }
 
-        private bool IsStopped => _all.Map != null && !_all.Map.CanStepBetween(Track.Place, Track.At(_all.NowMs));
+        private bool IsStopped => _all.Map?.Walls != null && !_all.Map.CanStepBetween(Track.Place, Track.At(_all.NowMs));
     }
 
     internal sealed class OtherPlayers

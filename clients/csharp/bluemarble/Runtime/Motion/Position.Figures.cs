@@ -63,7 +63,7 @@ namespace BlueMarble
         {
             if (!_wantsFigures) return;
             bool isShown = _lane.Place != null && _stay.Current == _stay.Map;
-            _figures.Update(_player, isShown ? _stay.Shown : null, _stay.Map, _session.Calls.PlayerTables, nowMs);
+            _figures.Update(_player, isShown ? _stay.Shown : null, _stay.ShownOnLevel, _stay.Map, _session.Calls.PlayerTables, nowMs);
         }
     }
 }

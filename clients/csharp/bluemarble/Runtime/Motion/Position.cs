@@ -70,7 +70,7 @@ namespace BlueMarble
         private readonly MotionLane _lane = new MotionLane();
         private readonly OtherPlayers _others;
         private readonly ThingsInSight _things;
-        private readonly byte[] _update = new byte[MotionFrames.UpdateBytes];
+        private readonly byte[] _update = new byte[MotionFrames.LevelUpdateBytes];
         private Action<Thing> _thingCame, _thingChanged, _thingWent;
         // Entries and exits are numbered, so that a late answer can't undo a newer one.
         private long _wishes;
@@ -183,6 +183,7 @@ namespace BlueMarble
         /// <summary>Appears there. From then on the client crosses between regions by itself.</summary>
         public Task<Outcome<Entered, PositionRefusal>> EnterAsync(Place place, CancellationToken cancel = default(CancellationToken))
         {
+            place = new Place(place.Lat, place.Lon);
             Action<Entered> taken = entered =>
             {
                 _stay.Forget();
@@ -213,9 +214,15 @@ namespace BlueMarble
         {
             lock (_main.Gate)
             {
-                if (_stay.IsGliding) return;
+                if (_stay.Map?.IsLevel == true)
+                {
+                    MoveTo(_stay.Map.LevelPointOf(place));
+                    return;
+                }
+                // A place of the level that the player has left is no step here.
+                if (_stay.IsGliding || place.HasHeight) return;
                 _lane.MoveTo(place, _stay.Map, _session.NowMs);
-                _figures.Step(place);
+                _figures.Step(place, null);
                 SendUpdate(_session.NowMs);
             }
         }
@@ -267,14 +274,14 @@ namespace BlueMarble
 
         private void SendUpdate(double nowMs)
         {
-            if (CanSend && _lane.TryTake(nowMs, _update)) _session.SendMotion(_update);
+            if (CanSend && _lane.TryTake(nowMs, _update)) _session.SendMotion(_update, MotionFrames.LengthOfUpdate(_update));
         }
 
         // A rule must see its caller where the game has them now.
         private uint? FlushSteps()
         {
             if (!CanSend) return null;
-            if (_lane.TryFlush(_session.NowMs, _update)) _session.SendMotion(_update);
+            if (_lane.TryFlush(_session.NowMs, _update)) _session.SendMotion(_update, MotionFrames.LengthOfUpdate(_update));
             return _lane.StepAt(_session.NowMs);
         }
 

@@ -41,7 +41,7 @@ namespace BlueMarble
         {
             if (_changes == null) return null;
             Way shown = _changes[0].Way;
-            double north = 0, east = 0;
+            double north = 0, east = 0, above = 0;
             for (int index = 1; index < _changes.Count && _changes[index].AtMs <= nowMs; index++)
             {
                 Way way = _changes[index].Way;
@@ -51,10 +51,11 @@ namespace BlueMarble
                 double left = LeftAfter(nowMs - atMs);
                 north = isJump ? 0 : north + ((long)before.Lat - after.Lat) * left;
                 east = isJump ? 0 : east + Place.NormalLon((long)before.Lon - after.Lon) * left;
+                above = isJump ? 0 : above + (before.Up - after.Up) * left;
                 shown = way;
             }
             Place place = Predicted(shown, nowMs, walls);
-            return Place.Wrapped(place.Lat + Place.Round(north), place.Lon + Place.Round(east));
+            return Place.Wrapped(place.Lat + Place.Round(north), place.Lon + Place.Round(east), place.HasHeight ? place.Up + Place.Round(above) : 0);
         }
 
         private static Place Predicted(Way way, double atMs, PlayerMap walls) => walls?.Reach(way.Track.Place, way.At(atMs)) ?? way.At(atMs);

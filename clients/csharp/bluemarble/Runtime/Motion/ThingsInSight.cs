@@ -43,8 +43,8 @@ namespace BlueMarble
         /// <summary>Where the thing is in this frame.</summary>
         public Place Place => Way.At(_all.NowMs);
 
-        /// <summary>Its height above the sea.</summary>
-        public int UpCentimetres => Way.UpCentimetres;
+        /// <summary>Its height above the sea. On a level, use <see cref="LevelPoint"/>.</summary>
+        public int UpCentimetres => Way.Track.Place.HasHeight ? Place.Up : Way.UpCentimetres;
 
         /// <summary>In metres a second.</summary>
         public Metres Velocity => IsOnItsWay ? Way.Track.Velocity : default(Metres);
@@ -54,6 +54,12 @@ namespace BlueMarble
 
         /// <summary>In tiles per second, if the player is on a map.</summary>
         public TilePoint TileVelocity => _all.Map != null && IsOnItsWay ? _all.Map.VelocityOf(Way.Track) : default(TilePoint);
+
+        /// <summary>Its position, on a level.</summary>
+        public LevelPoint LevelPoint => _all.Map?.PointOnLevel(Place) ?? default(LevelPoint);
+
+        /// <summary>In metres per second, on a level.</summary>
+        public LevelPoint LevelVelocity => _all.Map != null && IsOnItsWay ? _all.Map.VelocityOnLevel(Way.Track) : default(LevelPoint);
 
         /// <summary>Yours, for the thing's object in the scene.</summary>
         public object Tag { get; set; }

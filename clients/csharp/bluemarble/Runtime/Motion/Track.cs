@@ -14,9 +14,11 @@ namespace BlueMarble
         public Place Place;
         public short North;
         public short East;
+        // In centimetres a second. It's 0 unless the place is on a level.
+        public short Rise;
         public double AtMs;
 
-        public bool IsMoving => North != 0 || East != 0;
+        public bool IsMoving => North != 0 || East != 0 || Rise != 0;
 
         public Metres Velocity => new Metres(East * Place.MetresPerUnit * Place.Cosine(Place.Lat), North * Place.MetresPerUnit);
 
@@ -26,13 +28,14 @@ namespace BlueMarble
             get
             {
                 double onGround = East * Place.Cosine(Place.Lat);
-                return Math.Sqrt((double)North * North + onGround * onGround) * Place.MetresPerUnit;
+                double flat = Math.Sqrt((double)North * North + onGround * onGround) * Place.MetresPerUnit;
+                return Rise == 0 ? flat : Math.Sqrt(flat * flat + Rise * (double)Rise / 10000);
             }
         }
 
         public static Track Standing(Place place, double atMs) => new Track { Place = place, AtMs = atMs };
 
-        /// <summary>At `to`, with the velocity that led there from `from`, if a region believes it.</summary>
+        /// <summary>At `to`, with the velocity on the ground that led there from `from`, if a region believes it.</summary>
         public static Track Between(Track from, Track to)
         {
             double ms = to.AtMs - from.AtMs;
@@ -49,10 +52,11 @@ namespace BlueMarble
         {
             if (!IsMoving) return Place;
             Place there = Place.Wrapped(Place.Lat + (long)Math.Floor(North * ms / 1000), Place.Lon + (long)Math.Floor(East * ms / 1000));
-            return East == 0 ? new Place(there.Lat, Place.Lon) : there;
+            if (East == 0) there = new Place(there.Lat, Place.Lon);
+            return Place.HasHeight ? there.WithUp(Place.Up + (long)Math.Floor(Rise * ms / 1000)) : there;
         }
 
-        private static short PerSecond(long units, double ms) => (short)Place.Round(Math.Max(-short.MaxValue, Math.Min(short.MaxValue, units * 1000 / ms)));
+        public static short PerSecond(double units, double ms) => (short)Place.Round(Math.Max(-short.MaxValue, Math.Min(short.MaxValue, units * 1000 / ms)));
     }
 
     /// <summary>

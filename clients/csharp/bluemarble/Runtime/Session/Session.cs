@@ -135,10 +135,10 @@ namespace BlueMarble
         }
 
         /// <summary>Text frames that wait leave first, so that text and motion keep their order.</summary>
-        public void SendMotion(byte[] update)
+        public void SendMotion(byte[] update, int length)
         {
             Flush();
-            _link.Socket.Send(SocketMessageKind.Binary, update, update.Length);
+            _link.Socket.Send(SocketMessageKind.Binary, update, length);
         }
 
         /// <summary>Holds back the calls for the player's region until `ReleaseRegional`.</summary>
