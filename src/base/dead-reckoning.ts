@@ -51,7 +51,7 @@ export function lonAt(track: Track, nowMs: number): number {
 }
 
 /** Height at that time, for a track on a level. A long fall ends at the level's lowest `up`. */
-export function upAt({ up = 0, rise = 0, atMs }: Track, nowMs: number): number {
+export function upAt({ up = 0, rise = 0, atMs }: Pick<Track, 'up' | 'rise' | 'atMs'>, nowMs: number): number {
   return clampedUp(up + Math.floor((rise * (nowMs - atMs)) / 1_000));
 }
 

@@ -17,13 +17,26 @@ export interface HighPlace extends LatLon {
   readonly up: number;
 }
 
+let flatUpMax: number = FLAT_UP_MAX;
+
+/** Runs `work` as a release without levels does: no `up` counts for a distance, and schemas refuse those of levels. */
+export function withoutHeights<Result>(work: () => Result): Result {
+  const outer = flatUpMax;
+  flatUpMax = Infinity;
+  try {
+    return work();
+  } finally {
+    flatUpMax = outer;
+  }
+}
+
 export function hasHeight<Place extends LatLon>(place: Place): place is Place & HighPlace {
-  return place.up !== undefined && place.up > FLAT_UP_MAX;
+  return place.up !== undefined && place.up > flatUpMax;
 }
 
 /** Whether a place on a level can have this `up`. */
 export function isLevelUp(up: number): boolean {
-  return Math.abs(up - LEVEL_UP) <= LEVEL_UP_SPAN;
+  return up > flatUpMax && Math.abs(up - LEVEL_UP) <= LEVEL_UP_SPAN;
 }
 
 /** Returns the nearest `up` that a place on a level can have. */

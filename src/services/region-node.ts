@@ -414,7 +414,18 @@ function openLiveQueries(
   const isBetweenRegions = (player: PlayerId): boolean => presences.isBetweenRegions(player);
   const zoneFor: ZoneRouting['firstLog'] = (...words) => zones.firstLog(...words);
   const canTravel = (): boolean => regions.length > 1 && presences.mapsRegion === undefined;
-  const live = new LiveQueries({ clock, calls, canTravel, regionFor, zoneFor, zones, isBetweenRegions, survey });
+  const hasLevels = (): boolean => presences.needsLevels;
+  const live = new LiveQueries({
+    clock,
+    calls,
+    canTravel,
+    hasLevels,
+    regionFor,
+    zoneFor,
+    zones,
+    isBetweenRegions,
+    survey,
+  });
   // Copies of the store report no change when a node returns with other code.
   releases?.watch(() => live.codeChanged());
   const world = {

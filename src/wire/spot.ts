@@ -6,7 +6,7 @@ import type { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { latAt, lonAt, upAt, type Velocity, VELOCITY_MAX } from '../base/dead-reckoning.ts';
 import { cosine, LAT_MAX, LON_HALF_TURN, MM_PER_UNIT, normalLon } from '../base/earth.ts';
 import { InvalidInputError } from '../base/errors.ts';
-import { clampedUp, FLAT_UP_MAX, hasHeight, isLevelUp, LEVEL_UP, LEVEL_UP_SPAN } from '../base/height.ts';
+import { clampedUp, FLAT_UP_MAX, hasHeight, isLevelUp, LEVEL_UP, LEVEL_UP_SPAN, placeFrom } from '../base/height.ts';
 import type { Place } from './calls/calls.ts';
 import { formOf, integer, nullable, object, type Schema } from './schema.ts';
 
@@ -85,7 +85,7 @@ export const spot: Schema<Spot> = {
     return { lat, lon, up: up ?? 0, way };
   },
   encode(writer, { lat, lon, up = 0, way }) {
-    const climbs = up > FLAT_UP_MAX && way?.rise;
+    const climbs = way?.rise && isLevelUp(up) ? way.rise : 0;
     writer
       .u8(way ? (climbs ? CLIMBS : WALKS) : STANDS)
       .i32(lat)
@@ -148,12 +148,14 @@ export function groundSpeed({ north, east }: Velocity, lat: number): number {
 }
 
 /** Returns where a thing is at that time: on its way, or at its end. In a rule, pass a row's place and `now`. */
-export function placeAt({ lat, lon, up = 0, way }: Spot, nowMs: number): Place {
-  if (!way) return up > FLAT_UP_MAX ? { lat, lon, up } : { lat, lon };
+export function placeAt(spot: Spot, nowMs: number): Place {
+  const { lat, lon, way } = spot;
+  if (!way) return placeFrom(spot);
   const track = { lat, lon, north: way.north, east: way.east, atMs: way.since };
   const atMs = Math.max(way.since, Math.min(nowMs, way.until));
-  const place = { lat: latAt(track, atMs), lon: lonAt(track, atMs) };
-  return up > FLAT_UP_MAX ? { ...place, up: upAt({ ...track, up, rise: way.rise ?? 0 }, atMs) } : place;
+  if (!hasHeight(spot)) return { lat: latAt(track, atMs), lon: lonAt(track, atMs) };
+  const up = upAt({ up: spot.up, rise: way.rise ?? 0, atMs: way.since }, atMs);
+  return { lat: latAt(track, atMs), lon: lonAt(track, atMs), up };
 }
 
 /** The same place with as much of its way as is left, from another time on: clocks differ from node to node. */
@@ -162,7 +164,8 @@ export function spotFrom(spot: Spot, nowMs: number, atMs: number): Spot {
   const { lat, lon, up = spot.up ?? 0 } = placeAt(spot, nowMs);
   if (!way || way.until <= nowMs) return { lat, lon, up };
   const until = atMs + way.until - Math.max(nowMs, way.since);
-  return { lat, lon, up, way: withRise({ north: way.north, east: way.east, since: atMs, until }, way.rise) };
+  const rest = { north: way.north, east: way.east, since: atMs, until };
+  return { lat, lon, up, way: hasHeight(spot) ? withRise(rest, way.rise) : rest };
 }
 
 /**

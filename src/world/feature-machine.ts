@@ -68,6 +68,7 @@ import type { ZonesService } from './division/zone-guard.ts';
 import type { HomesService } from './division/home-hooks.ts';
 import type { SharesService } from './core/share-service.ts';
 import { withServices } from './core/engine-services.ts';
+import { needsLevels } from './maps/plots.ts';
 import { LogSettings } from './log-settings.ts';
 import { RulesChange } from './rules-change.ts';
 
@@ -156,6 +157,7 @@ export class FeatureMachine implements StateMachine {
       sanctions: () => this.#knownSanctions(),
       division: this.#division,
       editor: { holderOf, editRow },
+      hasLevels: () => needsLevels(this.#own ?? []) || needsLevels(this.features),
     });
     this.moves = this.#work.moves.last;
     const [parts, scopes] = [() => this.#parts, () => this.#scopes];
@@ -185,6 +187,10 @@ export class FeatureMachine implements StateMachine {
     this.#parts = foundedFeatures(this.#rules, here.number);
     this.#scopes = LogScopes.founded(this.#parts.all);
     this.#settle();
+    this.#watch(rules);
+  }
+
+  #watch(rules: HomeRegistry): void {
     let { wanted } = rules;
     rules.watchSkips?.(() => this.#skipped.learn(rules.skips?.() ?? []));
     rules.watch?.(() => {

@@ -2,6 +2,7 @@
 //
 // A schema from another library runs a studio's functions. A mistake in one must cost only that call.
 import { InvalidInputError, type Outcome, rejected } from '../../base/errors.ts';
+import { withoutHeights } from '../../base/height.ts';
 import { duringCall, SkippedRuleError } from '../../base/running-rule.ts';
 import { withinBudget } from '../../base/step-budget.ts';
 import type { Clock } from '../../runtime/ports.ts';
@@ -15,6 +16,8 @@ interface PlayersCall {
   readonly call: string;
   readonly player: number;
   readonly clock: Pick<Clock, 'monotonicMs'>;
+  /** Only a world with a level takes the heights of levels. */
+  readonly hasLevels?: boolean;
 }
 
 /** By a node's clock, because simulated nodes share a process. */
@@ -35,15 +38,12 @@ export function playerArgsRefusal(cause: InvalidInputError): Extract<Outcome<nev
 export function parsePlayersArgs<Args>(
   schema: Schema<Args>,
   given: unknown,
-  { call, player, clock }: PlayersCall,
+  { call, player, clock, hasLevels }: PlayersCall,
 ): Args {
   let limits = limitsOfNodes.get(clock);
   if (limits === undefined) limitsOfNodes.set(clock, (limits = new LocalLimits()));
-  return limits.during(
-    clock.monotonicMs(),
-    () => parseArgs(schema, given, call, player),
-    () => player,
-  );
+  const parse = (): Args => parseArgs(schema, given, call, player);
+  return limits.during(clock.monotonicMs(), hasLevels ? parse : () => withoutHeights(parse), () => player);
 }
 
 /** Throws only `InvalidInputError`. The watchdog names `call` and `player` if the schema hangs. */

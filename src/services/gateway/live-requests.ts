@@ -87,6 +87,8 @@ export interface LiveRequestsOptions {
   isBetweenRegions?(player: PlayerId): boolean;
   /** Whether `regionFor` may change for a player, while the topology and the code stay the same. By default it may. */
   canTravel?(): boolean;
+  /** Whether the world's code has a level. By default it has none. */
+  hasLevels?(): boolean;
   /** Puts the parcel into the arguments of a query about a place. */
   readonly survey: Survey;
 }
@@ -109,7 +111,8 @@ export class LiveRequests {
     let args: Uint8Array;
     try {
       const given = call.isSurveyed === true ? survey(said, call.args) : said;
-      args = encodeWith(call.args, parsePlayersArgs(call.args, given, { call: call.name, player, clock }));
+      const hasLevels = this.#o.hasLevels?.() === true;
+      args = encodeWith(call.args, parsePlayersArgs(call.args, given, { call: call.name, player, clock, hasLevels }));
     } catch (cause) {
       if (!(cause instanceof InvalidInputError)) throw cause;
       const outcome = playerArgsRefusal(cause);

@@ -750,9 +750,9 @@ export class PlayerSession implements Viewer, Visitor {
   ): { readonly value: Args } | undefined {
     try {
       const given = survey === undefined ? args : survey(args, schema);
-      return {
-        value: parsePlayersArgs(schema, given, { call, player: this.player, clock: this.#gateway.parts.clock }),
-      };
+      const { clock, presences } = this.#gateway.parts;
+      const hasLevels = presences.needsLevels;
+      return { value: parsePlayersArgs(schema, given, { call, player: this.player, clock, hasLevels }) };
     } catch (cause) {
       if (!(cause instanceof InvalidInputError)) throw cause;
       this.#answer(id, playerArgsRefusal(cause));

@@ -3,6 +3,7 @@
 // `spaces.ts` has one and carries its messages. Region copies hand in what their logs have changed (`ofLog`), player sessions
 // who wants to see things. `world/space/things.ts` and `scenes.ts` decide; here are the clock and the links.
 // Invariant: a thing is shown as a majority of its region's copies has it, so no promotion takes anything back.
+import { withoutHeights } from '../../base/height.ts';
 import { type NodeId, type PlayerId, playerId } from '../../base/id.ts';
 import { firstWithin } from '../../base/reached-limits.ts';
 import { nextTickMs } from '../../base/ticks.ts';
@@ -76,6 +77,8 @@ export interface SightsOptions {
   playersIn(region: number): Iterable<PlayerId>;
   /** Where a player of this gateway stands; `undefined` while in no region. */
   placeOf(player: PlayerId): Place | undefined;
+  /** Without a level, clients may not know ways that rise. So they get none, whatever a rule has stored. */
+  hasLevels?(): boolean;
 }
 
 /** The frames that a link had no room for. */
@@ -300,7 +303,9 @@ export class Sights {
 
   /** A primary that looks back must know when screens got its changes. So they wait for nothing here. */
   #heard(region: number, cells: readonly CellNews[]): void {
-    this.#scenes.received(region, cells, this.#nowMs);
+    const receive = (): void => this.#scenes.received(region, cells, this.#nowMs);
+    if (this.#o.hasLevels?.() === true) receive();
+    else withoutHeights(receive);
     if (this.keepsPast && cells.some(hasFigures)) this.#sendAll(this.#scenes.takeAtOnce(this.#nowMs));
   }
 

@@ -177,6 +177,7 @@ export class Spaces {
       timeIn: (log) => options.timeIn?.(log),
       playersIn: (region) => this.#spaces.get(region)?.placed() ?? [],
       placeOf: (player) => this.presences.placeOf(player),
+      hasLevels: () => this.presences.needsLevels,
     });
     this.poses = this.#newPoses();
     this.#residentPoses = new ResidentPoses({

@@ -6,6 +6,7 @@
 //    Both ways end in the same states.
 // A studio's rule gets its own rollback mark. Stock features rarely throw, so a scope with only those has one for the entry.
 import { type Decision, InvalidInputError, invariant, rejected } from '../../base/errors.ts';
+import { withoutHeights } from '../../base/height.ts';
 import { useStepLimits, withinBudget } from '../../base/step-budget.ts';
 import { encodeReply } from '../../wire/calls/command.ts';
 import { LATER } from '../../wire/economy/journeys.ts';
@@ -22,7 +23,7 @@ import type { Faults } from './faults.ts';
 import type { Command, CommandContext, EventTaker, Feature, Surroundings } from './feature.ts';
 import type { LocatedCall, RollbackScope, Step } from './rollback-scope.ts';
 import { argsOf, refusal, replyOf, sendable } from './replies.ts';
-import { isRevised } from './revision.ts';
+import { isRevised, revisionHas } from './revision.ts';
 import { OwnerRestrictions } from './owner-restrictions.ts';
 import type { RunningFeature } from './running-features.ts';
 import type { SanctionList } from './sanctions.ts';
@@ -79,6 +80,8 @@ export interface EntryWorkOptions {
   readonly sanctions: () => SanctionList | undefined;
   readonly division: { readonly current: Division };
   readonly editor: RowEditor;
+  /** Returns whether the deciding code has a level. No node of the previous release can run such code. */
+  readonly hasLevels: () => boolean;
 }
 
 /** Applies the edits of erasures and of staff's corrections. */
@@ -390,6 +393,11 @@ export class EntryWork {
 
   /** Runs the step once. It throws if work fails that has no rollback mark of its own. */
   #attempt(scope: RollbackScope, step: Step): Uint8Array {
+    if (revisionHas(step.revision, 'heights') || this.#o.hasLevels()) return this.#run(scope, step);
+    return withoutHeights(() => this.#run(scope, step));
+  }
+
+  #run(scope: RollbackScope, step: Step): Uint8Array {
     this.#begin(step);
     this.#division.enter(scope, step);
     if (scope.wakeMs <= step.timeMs || scope.changedCount > 0) this.#advanceAll(scope, step);

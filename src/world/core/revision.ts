@@ -81,6 +81,8 @@ export const FIRST_REVISIONS = {
   'named-timers': 3,
   /** A staff call that exceeds its author's daily limit counts against it only once it's confirmed. */
   'uncounted-waits': 3,
+  /** A place may have the height of a level, also in a world without one. */
+  heights: 3,
 } as const;
 
 export type RevisedBehaviour = keyof typeof FIRST_REVISIONS;

@@ -5,12 +5,14 @@ import assert from 'node:assert/strict';
 import { ByteWriter } from '../../../src/base/bytes.ts';
 import { crc32c } from '../../../src/base/crc32c.ts';
 import { CorruptionError } from '../../../src/base/errors.ts';
+import { LEVEL_UP } from '../../../src/base/height.ts';
 import { encodeMarker } from '../../../src/base/moment.ts';
 import type { Random } from '../../../src/base/random.ts';
 import type { Entry } from '../../../src/protocols/state-machine.ts';
 import { decodeWord, encodeWord, type ExternalLogMessage } from '../../../src/runtime/external-log-reader.ts';
 import { decodeBatch, encodeBatch } from '../../../src/runtime/external-log.ts';
 import { DEPART, LOCATE_PLAYERS, travellerSchema } from '../../../src/wire/accounts/travel.ts';
+import { decodeCommand, encodeCommand, OF_A_SERVICE } from '../../../src/wire/calls/command.ts';
 import { publishFrame, readPublishFrame } from '../../../src/wire/peers/frame-publish.ts';
 import { decodePeerMessage, encodePeerMessage } from '../../../src/wire/peers/peer.ts';
 import { realmCounts, seatReply, seatRequest } from '../../../src/wire/peers/seat-requests.ts';
@@ -18,12 +20,14 @@ import { decodeWith, encodeWith, type Schema } from '../../../src/wire/schema.ts
 import { foundPush, nearPushOf } from '../../../src/wire/space/nearby.ts';
 import { decodeSpaceMessage, encodeSpaceMessage } from '../../../src/wire/space/space.ts';
 import { otherPlayers, seenPast, turnsOf, wideTurn } from '../../../src/wire/space/turns.ts';
+import { spot } from '../../../src/wire/spot.ts';
 import { anyOf } from '../../support/odd-values.ts';
 import { ByteSample, damaged } from '../byte-sample.ts';
 import { type Draw, judge, type Verdict } from '../target.ts';
 
 const PLACE = { lat: 485_000_000, lon: 115_000_000 };
-const PEOPLE = [1, 2].map((player) => ({ player, ...PLACE }));
+const HIGH = { ...PLACE, up: LEVEL_UP + 350 };
+const PEOPLE = [PLACE, PLACE, HIGH].map((place, at) => ({ player: at + 1, ...place }));
 const NEAR = nearPushOf({ around: PLACE, metres: 30, by: [1], push: 'camp.shout', value: { text: 'hi' } });
 const ENTRIES = [encodeMarker(1_700_000_000), Uint8Array.of(1, 2, 3), new Uint8Array(), encodeMarker(7)].map(
   (data, at): Entry => ({ index: 8 + at, term: 2, timeMs: 1_000, kind: at === 1 ? 'command' : 'noop', data }),
@@ -59,6 +63,11 @@ const READERS = [
   readerWith(wideTurn.args, turnsOf([{ at: 'wolves.place', key: '1', near: PEOPLE, located: PEOPLE }])),
   readerWith(otherPlayers, { near: PEOPLE, located: PEOPLE }),
   readerWith(seenPast, { agoMs: 90, players: PEOPLE, things: [{ table: 'wolves', key: '1', ...PLACE }] }),
+  readerWith(seenPast, { agoMs: 90, players: [], things: [{ table: 'wolves', key: '1', ...HIGH }] }),
+  readerWith(spot, { ...HIGH, way: { north: 9, east: 0, since: 0, until: 900, rise: 40 } }),
+  readerOf({ ...OF_A_SERVICE, call: 'keep.open', args: Uint8Array.of(1), at: HIGH }, encodeCommand, decodeCommand),
+  readerOf({ kind: 'map-elsewhere', player: 1, epoch: 2, to: 9, back: HIGH }, encodeSpaceMessage, decodeSpaceMessage),
+  readerOf({ kind: 'walked-out', player: 1, epoch: 2, back: HIGH }, encodeSpaceMessage, decodeSpaceMessage),
 ];
 const fence = new ByteSample(publishFrame('need', 300, Uint8Array.of(1, 2)), readPublishFrame);
 const batch = new ByteSample(BATCH, decodeBatch);

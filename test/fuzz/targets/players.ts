@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict';
 import { pose, poseSchemaOf } from '../../../src/authoring/places/pose.ts';
 import { ByteWriter, joined } from '../../../src/base/bytes.ts';
+import { hasHeight, isLevelUp, LEVEL_UP } from '../../../src/base/height.ts';
 import type { Random } from '../../../src/base/random.ts';
 import { stockFeatures } from '../../../src/presets/registry.ts';
 import { t } from '../../../src/index.ts';
@@ -16,6 +17,7 @@ import { decodeWith, encodeWith, formOf, type Schema } from '../../../src/wire/s
 import * as motion from '../../../src/wire/space/motion.ts';
 import { positionCalls } from '../../../src/wire/space/position-calls.ts';
 import { decodeThings, encodeThings } from '../../../src/wire/space/things.ts';
+import { spot } from '../../../src/wire/spot.ts';
 import { isForClients, namedCalls } from '../../../src/world/core/named-calls.ts';
 import { anyOf, extremeOf } from '../../support/odd-values.ts';
 import { ByteSample } from '../byte-sample.ts';
@@ -35,6 +37,8 @@ const CALLS = [
 ];
 const PLACE = { lat: 485_000_000, lon: 115_000_000 };
 const STEP = { ...PLACE, sequence: 7, timeMs: 1_000, north: 100, east: -100 };
+const STEPS = [STEP, { ...STEP, up: LEVEL_UP + 350, rise: -40 }];
+const CLIMBING = { ...PLACE, up: LEVEL_UP, way: { north: 9, east: 0, since: 0, until: 900, rise: 40 } };
 const ANSWERS = [
   frames.formatOutcome(1, { kind: 'done', value: [1], order: 9, epoch: 2 }, { region: 'eu', epoch: 2, order: 9 }),
   frames.formatOutcome(2, { kind: 'rejected', reason: 'too-poor', detail: 'by 5', field: 'gold' }),
@@ -43,21 +47,32 @@ const ANSWERS = [
   frames.formatError('no frame'),
 ];
 
-const update = new ByteSample(motion.encodeUpdate(STEP), motion.decodeUpdate);
-const tick = new ByteWriter();
-motion.writeTickHead(tick, 1_000);
-motion.writeAvatar(tick, { ...STEP, player: 1, atMs: 1_000 }, 1_000);
-const serverMotion = [tick.finish(), motion.encodeCorrection({ ...STEP, reason: 'blocked' })].map(
-  (bytes) => new ByteSample(bytes, motion.decodeServerMotion),
-);
-const thing = { of: 'wilds.wolves', key: '1', place: PLACE, row: '{"health":5}' };
-const shown = joined(encodeThings({ isAll: true, put: [{ number: 1, region: 'eu', thing }], gone: [2] }, 0));
-const things = new ByteSample(shown, (bytes) => decodeThings(bytes, 0));
+const updates = STEPS.map((step) => new ByteSample(motion.encodeUpdate(step), motion.decodeUpdate));
+const serverMotion = STEPS.flatMap((step) => {
+  const tick = new ByteWriter();
+  motion.writeTickHead(tick, 1_000, hasHeight(step));
+  motion.writeAvatar(tick, { ...step, player: 1, atMs: 1_000 }, 1_000, hasHeight(step));
+  return [tick.finish(), motion.encodeCorrection({ ...step, reason: 'blocked' })];
+}).map((bytes) => new ByteSample(bytes, motion.decodeServerMotion));
+const scenes = [PLACE, CLIMBING].map((place) => {
+  const thing = { of: 'wilds.wolves', key: '1', place, row: '{"health":5}' };
+  const shown = joined(encodeThings({ isAll: true, put: [{ number: 1, region: 'eu', thing }], gone: [2] }, 0));
+  return { shown, things: new ByteSample(shown, (bytes) => decodeThings(bytes, 0)) };
+});
 
 export const draw: Draw = (random) => () =>
-  anyOf(random, [readCalls, readCalls, readArgs, readArgs, readArgs, readStep, readAnswers, readMotion, readThings])(
-    random,
-  );
+  anyOf(random, [
+    readCalls,
+    readCalls,
+    readArgs,
+    readArgs,
+    readArgs,
+    readPlace,
+    readStep,
+    readAnswers,
+    readMotion,
+    readThings,
+  ])(random);
 
 function readCalls(random: Random): Verdict {
   const bound = anyOf(random, [{ msOld: 100 }, { epoch: 1, order: 5 }]);
@@ -92,11 +107,23 @@ function readArgs(random: Random): Verdict {
   );
 }
 
+function readPlace(random: Random): Verdict {
+  const given: unknown = JSON.parse(mutatedJson(CLIMBING, random));
+  return judge(
+    () => spot.parse(given, 'args'),
+    (place) => assert.deepEqual(decodeWith(spot, encodeWith(spot, place)), place),
+  );
+}
+
+/** The decoder clamps a height, so only the bytes before it must come back. */
 function readStep(random: Random): Verdict {
-  const bytes = update.mutated(random);
+  const bytes = anyOf(random, updates).mutated(random);
   return judge(
     () => motion.decodeUpdate(bytes),
-    (step) => assert.deepEqual(motion.encodeUpdate(step), bytes),
+    (step) => {
+      assert.deepEqual(motion.encodeUpdate(step).subarray(0, 21), bytes.subarray(0, 21));
+      assert.ok(step.up === undefined || isLevelUp(step.up));
+    },
   );
 }
 
@@ -119,6 +146,7 @@ function readMotion(random: Random): Verdict {
 
 /** The frame ends in JSON. */
 function readThings(random: Random): Verdict {
+  const { shown, things } = anyOf(random, scenes);
   const at = Buffer.from(shown).indexOf('{"rows"');
   const json = Buffer.from(mutatedText(Buffer.from(shown).toString('utf8', at), random));
   const bytes = random.chance(1, 2) ? things.mutated(random) : joined([shown.subarray(0, at), json]);
