@@ -24,6 +24,16 @@ declare module '*.ldtk' {
   export default levels;
 }
 
+declare module '*.glb' {
+  const level: import('bluemarble').LevelData;
+  export default level;
+}
+
+declare module '*.gltf' {
+  const level: import('bluemarble').LevelData;
+  export default level;
+}
+
 // Some tools on Windows write endings in capitals.
 declare module '*.CSV' {
   export { default } from '*.csv';
@@ -39,6 +49,14 @@ declare module '*.TMX' {
 
 declare module '*.TMJ' {
   export { default } from '*.tmj';
+}
+
+declare module '*.GLB' {
+  export { default } from '*.glb';
+}
+
+declare module '*.GLTF' {
+  export { default } from '*.gltf';
 }
 
 declare module '*.LDTK' {

@@ -10,7 +10,14 @@ import { type ChunkingContext, type CodeSplittingGroup, type Plugin, rolldown } 
 
 const ROOT: string = join(import.meta.dirname, '..');
 const SOURCES: string = join(ROOT, 'src');
-const STARTED = ['cli/main', 'cli/probe-worker', 'cli/sim-worker', 'adapters/node/code/engine-thread', DECIDER];
+const STARTED = [
+  'cli/main',
+  'cli/probe-worker',
+  'cli/sim-worker',
+  'adapters/node/code/engine-thread',
+  'adapters/node/code/bake-process',
+  DECIDER,
+];
 const PARTS = 'parts';
 /**
  * Lists the modules that each kind of process loads. Modules share a part only if the same kinds need them, so no kind

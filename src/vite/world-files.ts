@@ -5,9 +5,9 @@
 import { readFileSync, statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-/** Maps, tile sets and sheets, as a glob. */
-export const DATA_FILES = '**/*.{csv,tsv,tmj,tmx,tsj,ldtk}';
-const DATA_FILE = /\.(?:[ct]sv|tm[jx]|ldtk)$/i;
+/** Maps, levels, tile sets and sheets, as a glob. */
+export const DATA_FILES = '**/*.{csv,tsv,tmj,tmx,tsj,ldtk,glb,gltf}';
+const DATA_FILE = /\.(?:[ct]sv|tm[jx]|ldtk|glb|gltf)$/i;
 const CODE_FILE = /\.m?[jt]s$/;
 const TEST_FILE = /[.-](?:test|spec)\.[cm]?[jt]s$/;
 const IMPORT = /^\s*(?:import|export)\b(?!\s+type\b)(?:[^'";=]*?\bfrom)?\s*['"]([^'"\n]+)['"]/gm;

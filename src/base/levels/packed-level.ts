@@ -11,7 +11,7 @@ import { InvalidInputError } from '../errors.ts';
 import { LEVEL_CM_MAX, type LevelMeshes, type Mesh } from './level.ts';
 
 /** Each node holds the unpacked triangles and their index in memory. The limit is for each of the two meshes. */
-export const LEVEL_TRIANGLES_MAX = 2_000_000;
+export const LEVEL_TRIANGLES_MAX = 2_500_000;
 
 const VERSION = 1;
 const CHECKSUM_BYTES = 4;

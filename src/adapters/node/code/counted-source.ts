@@ -41,7 +41,7 @@ const FUNCTION = /^(?:(?:Arrow)?Function(?:Expression|Declaration)|(?:Object|Cla
 const SIMPLE_STATEMENT = /^(?:Expression|Return|Throw)Statement$/;
 const CODE_FORMAT = /^(?:module|commonjs|typescript)/;
 /** `data-imports.ts` turns these files into modules without functions. */
-const DATA_FILE = /\.(?:[ct]sv|tm[jx]|json|node)(?:\?|$)/i;
+const DATA_FILE = /\.(?:[ct]sv|tm[jx]|glb|gltf|json|node)(?:\?|$)/i;
 const STACK_FRAME = /^( +at (?:.*? \(|async )?)(.+):(\d+):(\d+)(\)?)$/gm;
 
 /** A save in `dev` loads each module four times, and changes few. This holds about 25,000 lines. */

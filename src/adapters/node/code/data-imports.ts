@@ -19,7 +19,7 @@ import { type DataModule, jsonMapModule, mapModule } from './map-modules.ts';
 /** Machines send each other kept code in one message. The limit is for all data files of a world file together. */
 const DATA_BYTES_MAX: number = 16 * 1024 * 1024;
 /** The resolve hook gives these formats to the load hook. */
-const [CSV, JSON_FILE, TILED] = ['bluemarble-csv', 'bluemarble-json', 'bluemarble-tiled'];
+const [CSV, JSON_FILE, MAP] = ['bluemarble-csv', 'bluemarble-json', 'bluemarble-map'];
 /** A generated module calls the JSON parser under this global symbol, because a build has no path to import it by. */
 const PARSER = 'bluemarble.parse-json';
 
@@ -44,8 +44,8 @@ export class DataImports {
     if (!url.startsWith('file:') || ![...context.conditions].includes('import')) return resolved;
     const { type } = context.importAttributes ?? {};
     if (/\.[ct]sv$/i.test(url) && type === undefined) return { ...resolved, format: CSV };
-    if (/\.(?:tm[jx]|ldtk)$/i.test(url) && type === undefined) {
-      return { ...resolved, format: TILED };
+    if (/\.(?:tm[jx]|ldtk|glb|gltf)$/i.test(url) && type === undefined) {
+      return { ...resolved, format: MAP };
     }
     // JSON that is imported by its URL is never a map. Stored digests rely on that.
     const isStudios = !url.includes('/node_modules/') && !specifier.startsWith('file:');
@@ -56,10 +56,10 @@ export class DataImports {
 
   /** Returns `undefined` for a module that isn't marked. Throws `InvalidInputError` for a file that can't be read. */
   load(url: string, { format }: Pick<ResolveFnOutput, 'format'>): DataModule | undefined {
-    if (format !== CSV && format !== JSON_FILE && format !== TILED) return undefined;
+    if (format !== CSV && format !== JSON_FILE && format !== MAP) return undefined;
     const path = fileURLToPath(url);
     const file = relative(this.#folder, path).replaceAll(sep, '/');
-    if (format === TILED) return mapModule(this.#mapOptions(file));
+    if (format === MAP) return mapModule(this.#mapOptions(file));
     return format === CSV ? this.#csvModule(path, file) : this.#jsonModule(path, file);
   }
 
@@ -128,7 +128,8 @@ function reportToWatch(url: string): void {
 function tooLarge(file: string): string {
   return (
     `With ${file}, the world's maps, CSV and JSON data exceed ${DATA_BYTES_MAX / 1024 / 1024} MB. ` +
-    'A CSV file counts as its cells, which take several times its size. A map counts a byte for each tile. ' +
+    'A CSV file counts as its cells, which take several times its size. A map counts a byte for each tile, ' +
+    'and a level up to ten for each triangle. ' +
     'Remove columns that no rule reads, or shrink a map.'
   );
 }

@@ -1,7 +1,7 @@
 // Reads Tiled maps and LDtk projects from disk, and remembers each result until one of its files changes.
 //
 // `map-import.ts` calls it. So a save in `dev` parses only the changed maps, and all maps share a parsed tileset.
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { InvalidInputError } from '../../../base/errors.ts';
 import { isLoadingFormerCode } from '../../../base/former-code.ts';
@@ -11,13 +11,10 @@ import { openTiledMap, type TiledMap } from '../../tiled/tiled-map.ts';
 import { editorOf, type TiledPart } from '../../tiled/tiled-part.ts';
 import { sha256 } from './code-digest.ts';
 import { dataTextOf } from './data-text.ts';
+import { hashOfFile, remember } from './file-hashes.ts';
 
 /** A map's file is larger than what the world keeps of it, because it also has the layers that only clients draw. */
 const FILE_BYTES_MAX: number = 64 * 1024 * 1024;
-/** Some file systems round times this much. A younger file may change again and keep its time. */
-const SETTLED_MS = 2_000;
-/** A full memory starts again empty. It fits the largest world several times. */
-const REMEMBERED_MAX = 4_096;
 const MISSING = '';
 
 interface Result {
@@ -26,7 +23,6 @@ interface Result {
   readonly hashes: ReadonlyMap<string, string>;
 }
 
-const hashes = new Map<string, { readonly stamp: string; readonly hash: string }>();
 /** Parsed files are large, so they may go whenever memory is needed. */
 const parsed = new Map<string, WeakRef<TiledPart>>();
 const results = new Map<string, Result>();
@@ -63,7 +59,7 @@ function readFiles<Value>(
   const key = JSON.stringify([folder, file, level, purpose, isLoadingFormerCode()]);
   const watchedHash = (path: string): string => {
     found(path);
-    return hashOf(path);
+    return hashOfFile(path, FILE_BYTES_MAX) ?? MISSING;
   };
   const last = results.get(key);
   if (last?.hashes.entries().every(([path, hash]) => watchedHash(path) === hash) === true) return last.value as Value;
@@ -76,20 +72,6 @@ function readFiles<Value>(
   });
   remember(results, key, { value, hashes: used });
   return value;
-}
-
-function hashOf(path: string): string {
-  // `statSync` throws for a path that no file can have.
-  const stats = existsSync(path) ? statSync(path, { throwIfNoEntry: false }) : undefined;
-  if (stats?.isFile() !== true) return MISSING;
-  const stamp = `${stats.ino} ${stats.size} ${stats.mtimeMs} ${stats.ctimeMs}`;
-  if (stats.size > FILE_BYTES_MAX) return stamp;
-  const last = hashes.get(path);
-  if (last?.stamp === stamp) return last.hash;
-  const isSettled = Date.now() - Math.max(stats.mtimeMs, stats.ctimeMs) > SETTLED_MS;
-  const hash = sha256(readFileSync(path));
-  if (isSettled) remember(hashes, path, { stamp, hash });
-  return hash;
 }
 
 function parsedFile(path: string, file: string, hash: string): TiledPart {
@@ -109,9 +91,4 @@ function parsedFile(path: string, file: string, hash: string): TiledPart {
   const part = parseTiled(dataTextOf(bytes, file), file);
   remember(parsed, key, new WeakRef(part));
   return part;
-}
-
-function remember<Value>(memory: Map<string, Value>, key: string, value: Value): void {
-  if (memory.size >= REMEMBERED_MAX) memory.clear();
-  memory.set(key, value);
 }

@@ -109,7 +109,7 @@ function pickedText(map: MapData, picked: ReadonlyMap<string | undefined, Obstac
 }
 
 /** In a literal, only a computed `__proto__` makes a field. No text matches, because its quotes are escaped. */
-function literalOf(map: MapData): string {
+export function literalOf(map: object): string {
   return JSON.stringify(map).replaceAll(/(?<=[{,])"__proto__":/g, '["__proto__"]:');
 }
 

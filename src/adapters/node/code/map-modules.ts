@@ -1,4 +1,4 @@
-// Turns a Tiled map, an LDtk project or a `.json` file of Tiled into a module, and into the text that a world keeps.
+// Turns a Tiled map, an LDtk project or a level into a module, and into the text that a world keeps.
 //
 // `data-imports.ts` calls it. Each module asks this process for its maps. That keeps it short, and Node never frees a module.
 import { resolve } from 'node:path';
@@ -6,8 +6,9 @@ import { READ_MAP } from '../../../base/map-blocks.ts';
 import { isObject } from '../../../wire/json-checks.ts';
 import { LDTK_FILE } from '../../ldtk/ldtk-project.ts';
 import { plainText, sha256 } from './code-digest.ts';
+import { LEVEL_FILE, levelIn } from './level-files.ts';
 import { readLevelNames } from './map-files.ts';
-import { MapImport, type MapImportOptions } from './map-import.ts';
+import { literalOf, MapImport, type MapImportOptions } from './map-import.ts';
 import { withReader } from './routed-reads.ts';
 
 /** A generated module finds `imports` under this global symbol, because a build has no path to import it by. */
@@ -28,10 +29,21 @@ export interface DataModule {
 /** Throws `InvalidInputError` for a file that no option could make usable. */
 export function mapModule(options: MapImportOptions): DataModule {
   if (LDTK_FILE.test(options.file)) return projectModule(options);
+  if (LEVEL_FILE.test(options.file)) return levelModule(options);
   const map = new MapImport(options);
   // The hash gives an edited map another `data:` URL.
   const source = `export default ${registered(options, map)}(); // ${map.hash}\n`;
   return { source, kept: () => ({ text: map.text, format: 'module', standIn: source }) };
+}
+
+function levelModule(options: MapImportOptions): DataModule {
+  const { file, folder, found } = options;
+  const level = levelIn(resolve(folder, file), { file, found });
+  const text = Buffer.from(`export default ${literalOf(level)};\n`);
+  options.count(text.length);
+  const map = (): unknown => ({ ...level, objects: structuredClone(level.objects) });
+  const source = `export default ${registered(options, { map })}(); // ${sha256(text)}\n`;
+  return { source, kept: () => ({ text, format: 'module', standIn: source }) };
 }
 
 function projectModule(options: MapImportOptions): DataModule {

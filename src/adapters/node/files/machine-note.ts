@@ -33,12 +33,17 @@ export function keepMachineNote(folder: string, text: string | undefined): void 
   });
 }
 
+/** Returns the path of one of our folders in the user's cache. */
+export function cacheFolder(name: string): string {
+  return join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'bluemarble', name);
+}
+
 function fileOf(folder: string): string {
-  return join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'bluemarble', 'worlds', machineMark(folder));
+  return join(cacheFolder('worlds'), machineMark(folder));
 }
 
 /** Returns `undefined` if the system refuses. */
-function tried<Value>(work: () => Value): Value | undefined {
+export function tried<Value>(work: () => Value): Value | undefined {
   try {
     return work();
   } catch (cause) {
