@@ -28,6 +28,7 @@ export const STEPS_OF = {
   message: 50,
   draw: 50,
   path: 1_000,
+  floorVisit: 10,
   tileRead: 50,
   tileWrite: 1_000,
 } as const;

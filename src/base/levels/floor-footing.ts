@@ -3,6 +3,7 @@
 // Neither need stand on the floor: it keeps away from walls, and a player jumps. Near isn't enough, because the
 // nearest floor may lie behind a wall or under a ceiling. Replays depend on these results, so they must never change.
 import { boxShare } from './boxes.ts';
+import { isInsideSolid } from './floor-inside.ts';
 import { flatCm, nearestInside, wholeAt } from './floor-lines.ts';
 import type { FloorPatches, Patch } from './floor-patches.ts';
 import { type At, type Body, LEVEL_CM_MAX } from './level.ts';
@@ -11,6 +12,8 @@ import { type At, type Body, LEVEL_CM_MAX } from './level.ts';
 export const FOOTING_CM_MAX = 300;
 /** Most points are this near to their floor, so a small search comes first. */
 const USUAL_CM = 50;
+/** A creature leaves a block if there's floor within this distance. */
+const BURIED_CM_MAX = 1_600;
 const SIGHT_LINES_MAX = 24;
 
 /** A point on the floor. */
@@ -45,12 +48,14 @@ export function footingBeside(patches: FloorPatches, at: At, island: number): Fo
   return firstOf(beside, (footing) => isInSight(patches, at, footing.at, eyeCm));
 }
 
-/** Returns the nearest floor of a point that lies under the terrain or inside a solid, as after a publish. */
-export function footingOfBuried(patches: FloorPatches, at: At): Footing | undefined {
+/** Returns the nearest floor of one island, for a point under the terrain or inside a block, as after a publish. */
+export function footingOfBuried(patches: FloorPatches, at: At, island: number): Footing | undefined {
   const { solids, body } = patches.level;
   const hip = wholeAt(at, hipCm(body));
-  if (solids.below(hip, 2 * LEVEL_CM_MAX) !== undefined) return undefined;
-  return candidatesFor(patches, at, FOOTING_CM_MAX, Infinity)[0];
+  const isUnderTerrain = solids.below(hip, 2 * LEVEL_CM_MAX) === undefined;
+  if (!isUnderTerrain && !isInsideSolid(solids, hip)) return undefined;
+  const candidates = candidatesFor(patches, at, isUnderTerrain ? FOOTING_CM_MAX : BURIED_CM_MAX, Infinity);
+  return candidates.find(({ patch }) => patches.floor.islandOf(patch.triangle) === island);
 }
 
 /** Returns whether a line enters a door. It may leave one that has closed on its start. */
@@ -62,7 +67,12 @@ export function entersDoor({ doors }: FloorPatches, from: At, to: At): boolean {
 }
 
 /** Returns the nearest point of each patch in reach, the best first. */
-function candidatesFor(patches: FloorPatches, point: At, reachCm: number, riseCm: number = FOOTING_CM_MAX): Candidate[] {
+function candidatesFor(
+  patches: FloorPatches,
+  point: At,
+  reachCm: number,
+  riseCm: number = FOOTING_CM_MAX,
+): Candidate[] {
   const candidates: Candidate[] = [];
   for (const triangle of patches.floor.squares.near(point, point, reachCm)) {
     for (const patch of patches.of(triangle)) {

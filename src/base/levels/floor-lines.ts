@@ -32,7 +32,11 @@ export function straightCm(from: At, to: At): number {
 }
 
 export function between(from: At, to: At, share: number): At {
-  return { x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share, z: from.z + (to.z - from.z) * share };
+  return {
+    x: from.x + (to.x - from.x) * share,
+    y: from.y + (to.y - from.y) * share,
+    z: from.z + (to.z - from.z) * share,
+  };
 }
 
 /** Returns the nearest point in whole centimetres, `upCm` higher. The solids take only such points. */

@@ -58,7 +58,8 @@ function overlapsOf(mesh: Mesh, squares: FloorSquares, opposite: Int32Array, edg
       // Both sides must agree, or a link would lead only one way.
       const stretch = sharedStretch(own, theirs);
       if (stretch === undefined || sharedStretch(theirs, own) === undefined) continue;
-      const gapAt = (end: MeshPoint): number => Math.abs(nearestOnLine(...own, end).y - nearestOnLine(...theirs, end).y);
+      const gapAt = (end: MeshPoint): number =>
+        Math.abs(nearestOnLine(...own, end).y - nearestOnLine(...theirs, end).y);
       if (gapAt(stretch.left) + gapAt(stretch.right) > 2 * SEAM_HEIGHT_CM) continue;
       links.push(triangle, stretch.left.number, stretch.right.number);
     }

@@ -72,7 +72,11 @@ export class FloorPatches {
 
   #cut(triangle: number): readonly Patch[] {
     const { floor, body } = this.level;
-    const whole = [cornerOf(floor, 3 * triangle), cornerOf(floor, 3 * triangle + 1), cornerOf(floor, 3 * triangle + 2)] as const;
+    const whole = [
+      cornerOf(floor, 3 * triangle),
+      cornerOf(floor, 3 * triangle + 1),
+      cornerOf(floor, 3 * triangle + 2),
+    ] as const;
     const [a, b, c] = whole;
     const headCm = body.height * 100;
     const least = { x: Math.min(a.x, b.x, c.x), y: Math.min(a.y, b.y, c.y), z: Math.min(a.z, b.z, c.z) };
@@ -95,7 +99,8 @@ export class FloorPatches {
     const edges = edgesOf(patch.outline);
     this.visits += Math.ceil(others.length / PAIRS_PER_VISIT);
     for (const to of others) {
-      if (to === patch || liesApart(patch.outline, to.outline, 'x') || liesApart(patch.outline, to.outline, 'z')) continue;
+      if (to === patch || liesApart(patch.outline, to.outline, 'x') || liesApart(patch.outline, to.outline, 'z'))
+        continue;
       for (const theirs of edgesOf(to.outline)) {
         for (const own of edges) {
           const stretch = sharedStretch(own, theirs);
@@ -115,7 +120,8 @@ function outlinesAround(door: Box, outline: readonly At[], headCm: number): (rea
   for (const [x, z] of [across, along]) {
     const half = Math.sqrt(x * x + z * z);
     for (const sign of [1, -1]) {
-      const beyond = (at: At): number => (sign * ((at.x - foot.x) * x + (at.z - foot.z) * z)) / half - half - DOOR_MARGIN_CM;
+      const beyond = (at: At): number =>
+        (sign * ((at.x - foot.x) * x + (at.z - foot.z) * z)) / half - half - DOOR_MARGIN_CM;
       free.push(partWhere(covered, beyond));
       covered = partWhere(covered, (at) => -beyond(at));
       if (covered.length === 0) return [outline];

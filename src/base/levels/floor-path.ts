@@ -68,7 +68,11 @@ function bendsOf(start: Footing, exits: readonly Exit[], end: Footing): Footing[
 }
 
 /** Narrows the view through the openings, until one of them lies outside it. */
-function nextBend({ at: tip }: Footing, openings: readonly Exit[], first: number): (Footing & { index: number }) | undefined {
+function nextBend(
+  { at: tip }: Footing,
+  openings: readonly Exit[],
+  first: number,
+): (Footing & { index: number }) | undefined {
   let left: (Footing & { index: number }) | undefined;
   let right: typeof left;
   for (let index = first; index < openings.length; index++) {
@@ -78,8 +82,10 @@ function nextBend({ at: tip }: Footing, openings: readonly Exit[], first: number
     if (left === undefined && flatCm(nearestOnLine(opening.left, opening.right, tip), tip) <= SEAM_CM) continue;
     if (left !== undefined && sideOf(tip, left.at, opening.right) > 0) return left;
     if (right !== undefined && sideOf(tip, right.at, opening.left) < 0) return right;
-    if (left === undefined || sideOf(tip, left.at, opening.left) <= 0) left = { at: opening.left, patch: opening.to, index };
-    if (right === undefined || sideOf(tip, right.at, opening.right) >= 0) right = { at: opening.right, patch: opening.to, index };
+    if (left === undefined || sideOf(tip, left.at, opening.left) <= 0)
+      left = { at: opening.left, patch: opening.to, index };
+    if (right === undefined || sideOf(tip, right.at, opening.right) >= 0)
+      right = { at: opening.right, patch: opening.to, index };
   }
   return undefined;
 }

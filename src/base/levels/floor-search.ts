@@ -39,7 +39,14 @@ export function goalAt({ at, patch }: Footing): Goal {
 }
 
 export function searchFloor(patches: FloorPatches, start: Footing, goal: Goal, visitsMax: number): Searched {
-  const first: Arrival = { patch: start.patch, at: start.at, cm: 0, through: undefined, before: undefined, isVisited: false };
+  const first: Arrival = {
+    patch: start.patch,
+    at: start.at,
+    cm: 0,
+    through: undefined,
+    before: undefined,
+    isVisited: false,
+  };
   const best = new Map([[start.patch, first]]);
   const queue = new FloorQueue<Arrival>();
   let visits = 0;
@@ -75,7 +82,12 @@ export function footingAlong(patches: FloorPatches, from: Footing, to: At): Foot
 }
 
 /** Floods the patches that the line touches. Following one exit at a time would fail where the line meets a corner. */
-function patchAlong(patches: FloorPatches, from: Footing, to: At, isLast: (patch: Patch) => boolean): Patch | undefined {
+function patchAlong(
+  patches: FloorPatches,
+  from: Footing,
+  to: At,
+  isLast: (patch: Patch) => boolean,
+): Patch | undefined {
   const found = new Set([from.patch]);
   for (const patch of found) {
     if (isLast(patch)) return patch;

@@ -66,7 +66,8 @@ export function legOverGround(level: FlooredLevel, start: At, aim: At, wantedCm:
     last = next;
   }
   // No line fits a very high step. The creature then takes it in one short leg.
-  const end = close.end !== undefined && close.end.cm >= Math.min(wantedCm, lengthCm) ? close.end : (loose.end ?? first);
+  const end =
+    close.end !== undefined && close.end.cm >= Math.min(wantedCm, lengthCm) ? close.end : (loose.end ?? first);
   return end && { ...between(start, aim, end.cm / lengthCm), y: end.y };
 }
 

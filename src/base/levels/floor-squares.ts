@@ -39,8 +39,17 @@ export class FloorSquares {
     this.#bounds = new Int32Array(4 * count);
     let [east, south] = [0, 0];
     for (let triangle = 0; triangle < count; triangle++) {
-      const [a, b, c] = [cornerOf(mesh, 3 * triangle), cornerOf(mesh, 3 * triangle + 1), cornerOf(mesh, 3 * triangle + 2)];
-      const own = [Math.min(a.x, b.x, c.x), Math.min(a.z, b.z, c.z), Math.max(a.x, b.x, c.x), Math.max(a.z, b.z, c.z)] as const;
+      const [a, b, c] = [
+        cornerOf(mesh, 3 * triangle),
+        cornerOf(mesh, 3 * triangle + 1),
+        cornerOf(mesh, 3 * triangle + 2),
+      ];
+      const own = [
+        Math.min(a.x, b.x, c.x),
+        Math.min(a.z, b.z, c.z),
+        Math.max(a.x, b.x, c.x),
+        Math.max(a.z, b.z, c.z),
+      ] as const;
       this.#bounds.set(own, 4 * triangle);
       if (triangle === 0) [this.#west, this.#north, east, south] = own;
       [this.#west, this.#north] = [Math.min(this.#west, own[0]), Math.min(this.#north, own[1])];
@@ -51,7 +60,8 @@ export class FloorSquares {
     this.#rows = Math.floor((south - this.#north) / this.#sideCm) + 1;
     const starts = (this.#starts = new Int32Array(this.#columns * this.#rows + 1));
     this.#eachEntry((square) => void (starts[square] = (starts[square] ?? 0) + 1));
-    for (let square = 1; square < starts.length; square++) starts[square] = (starts[square] ?? 0) + (starts[square - 1] ?? 0);
+    for (let square = 1; square < starts.length; square++)
+      starts[square] = (starts[square] ?? 0) + (starts[square - 1] ?? 0);
     const triangles = (this.#triangles = new Int32Array(starts.at(-1) ?? 0));
     this.#eachEntry((square, triangle) => void (triangles[(starts[square] = (starts[square] ?? 0) - 1)] = triangle));
   }
@@ -69,7 +79,8 @@ export class FloorSquares {
           const triangle = this.#triangles[entry] ?? 0;
           const x = Math.max(west, bounds[4 * triangle] ?? 0);
           const z = Math.max(north, bounds[4 * triangle + 1] ?? 0);
-          if (x > Math.min(east, bounds[4 * triangle + 2] ?? 0) || z > Math.min(south, bounds[4 * triangle + 3] ?? 0)) continue;
+          if (x > Math.min(east, bounds[4 * triangle + 2] ?? 0) || z > Math.min(south, bounds[4 * triangle + 3] ?? 0))
+            continue;
           // Only the square with the overlap's first corner reports the triangle.
           if (this.#columnOf(x) === column && this.#rowOf(z) === row) found.push(triangle);
         }

@@ -18,6 +18,8 @@ export class Solids {
   visits = 0;
   /** After `sweep` has hit something, this direction leads away from it. Its length is 1. */
   readonly away = { x: 0, y: 0, z: 0 };
+  /** After a line has hit something, this is the triangle's number. */
+  hit = 0;
   readonly #probe: Probe;
   readonly #end = { x: 0, y: 0, z: 0 };
   /** The nodes that a query has yet to open, and the share at which its line enters each. */
@@ -129,7 +131,11 @@ export class Solids {
   /** Returns the earlier of `first` and the triangle's share. Of two contacts at once, the more level one counts. */
   #test(triangle: number, first: number): number {
     const probe = this.#probe;
-    if (probe.half === 0) return Math.min(first, probe.lineShare(triangle));
+    if (probe.half === 0) {
+      const ofLine = probe.lineShare(triangle);
+      if (ofLine < first) this.hit = triangle;
+      return Math.min(first, ofLine);
+    }
     const share = probe.boxShare(triangle);
     if (share === Infinity || share > first) return first;
     const { awayX, awayY, awayZ } = probe;
