@@ -127,9 +127,9 @@ export function boxOf({ x, y, z }: Extent): Box {
   };
 }
 
-export async function meshesOf({ solids, measures = USUAL_BODY }: LevelPlan): Promise<LevelMeshes> {
+export async function meshesOf({ solids, objects = [], measures = USUAL_BODY }: LevelPlan): Promise<LevelMeshes> {
   const mesh = meshOf(solids);
-  return { solids: mesh, floor: await bakeFloor(mesh, measures) };
+  return { solids: mesh, floor: await bakeFloor(mesh, measures, objects.map(objectOf)) };
 }
 
 /** Returns the level as an import of its file would. Objects get the ids 1, 2 and so on. */

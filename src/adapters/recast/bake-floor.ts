@@ -1,39 +1,86 @@
 // Bakes the walkable floor of a level from its solids.
 //
 // The import of a level calls it once, and keeps the integers. No replay runs Recast, so its results may change.
-import type { Mesh } from '../../base/levels/level.ts';
+import { islandAt } from '../../base/levels/floor-connection.ts';
+import { isInsideSolid } from '../../base/levels/floor-inside.ts';
+import { between, sideOf, wholeAt } from '../../base/levels/floor-lines.ts';
+import { cornerOf } from '../../base/levels/floor-squares.ts';
+import { floorOf } from '../../base/levels/floor.ts';
+import { type At, LEVEL_CM_MAX, type Mesh, type Point3, USUAL_BODY } from '../../base/levels/level.ts';
+import { Solids } from '../../base/levels/solids.ts';
 import { bakeTile } from './bake-tile.ts';
 import { type FloorMeasures, tilesOf } from './floor-tiles.ts';
 
 export type { FloorMeasures } from './floor-tiles.ts';
 
+/** Recast rounds heights up, by this much and by the slope across a cell. */
+const ROUNDING_CM = 20;
+
 /**
  * Returns the triangles on which creatures of these measures can stand. There are none if the level has no floor.
- * It loads the optional package `recast-navigation`.
+ * Floor inside a closed block is left out, unless one of the `objects` stands on it. It loads `recast-navigation`.
  */
-export async function bakeFloor(solids: Mesh, measures: FloorMeasures): Promise<Mesh> {
+export async function bakeFloor(mesh: Mesh, measures: FloorMeasures, objects: readonly Point3[] = []): Promise<Mesh> {
   const recast = await import('recast-navigation');
   await recast.init();
-  const numbers = new Map<string, number>();
-  const points: number[] = [];
-  const corners: number[] = [];
-  for (const tile of tilesOf(solids, measures)) {
-    const baked = bakeTile(recast, solids, tile, measures);
-    for (let first = 0; first < baked.length; first += 9) {
-      const triangle = baked.slice(first, first + 9);
-      if (!facesUp(triangle)) continue;
-      for (let at = 0; at < 9; at += 3) {
-        const point = triangle.slice(at, at + 3);
-        const key = point.join();
-        if (!numbers.has(key)) numbers.set(key, points.push(...point) / 3 - 1);
-        corners.push(numbers.get(key) ?? 0);
-      }
+  const solids = new Solids(mesh);
+  const floor = new GrowingMesh();
+  for (const tile of tilesOf(mesh, measures)) {
+    const onGround = (at: At): At => {
+      const y = solids.below({ ...at, y: at.y + ROUNDING_CM }, 2 * (ROUNDING_CM + Math.ceil(tile.cellCm)));
+      return { ...at, y: y ?? at.y };
+    };
+    for (const [a, b, c] of bakeTile(recast, mesh, tile, measures)) {
+      // Recast makes slivers along straight edges, and rounding may flatten or turn them.
+      if (sideOf(a, b, c) > 0) floor.add([a, b, c], onGround);
     }
   }
-  return { points: Int32Array.from(points), corners: Uint32Array.from(corners) };
+  return withoutInsides(floor.mesh, solids, measures, objects);
 }
 
-/** Recast makes slivers along straight edges, and rounding may flatten or turn them. */
-function facesUp([ax = 0, , az = 0, bx = 0, , bz = 0, cx = 0, , cz = 0]: readonly number[]): boolean {
-  return (bz - az) * (cx - ax) > (bx - ax) * (cz - az);
+/** Recast sees only surfaces, so it finds a floor inside each large block. */
+function withoutInsides(whole: Mesh, solids: Solids, measures: FloorMeasures, objects: readonly Point3[]): Mesh {
+  const level = { floor: whole, solids, body: { ...USUAL_BODY, ...measures } };
+  const index = floorOf(whole);
+  const kept = new Set(objects.map(({ x, y, z }) => islandAt(level, wholeAt({ x: x * 100, y: y * 100, z: z * 100 }))));
+  const cornersOf = (triangle: number): [At, At, At] => [
+    cornerOf(whole, 3 * triangle),
+    cornerOf(whole, 3 * triangle + 1),
+    cornerOf(whole, 3 * triangle + 2),
+  ];
+  const count = whole.corners.length / 3;
+  for (let triangle = 0; triangle < count; triangle++) {
+    if (kept.has(index.islandOf(triangle))) continue;
+    const [a, b, c] = cornersOf(triangle);
+    const middle = wholeAt(between(between(a, b, 1 / 2), c, 1 / 3), measures.height * 50);
+    if (!isInsideSolid(solids, middle, 2 * LEVEL_CM_MAX)) kept.add(index.islandOf(triangle));
+  }
+  const floor = new GrowingMesh();
+  for (let triangle = 0; triangle < count; triangle++) {
+    if (kept.has(index.islandOf(triangle))) floor.add(cornersOf(triangle));
+  }
+  return floor.mesh;
+}
+
+/** Triangles with equal corners share their points. */
+class GrowingMesh {
+  readonly #numbers = new Map<string, number>();
+  readonly #points: number[] = [];
+  readonly #corners: number[] = [];
+
+  get mesh(): Mesh {
+    return { points: Int32Array.from(this.#points), corners: Uint32Array.from(this.#corners) };
+  }
+
+  /** `moved` adjusts each new point. */
+  add(corners: readonly At[], moved: (at: At) => At = (at) => at): void {
+    for (const corner of corners) {
+      const key = `${corner.x} ${corner.y} ${corner.z}`;
+      if (!this.#numbers.has(key)) {
+        const { x, y, z } = moved(corner);
+        this.#numbers.set(key, this.#points.push(x, y, z) / 3 - 1);
+      }
+      this.#corners.push(this.#numbers.get(key) ?? 0);
+    }
+  }
 }

@@ -4,8 +4,17 @@
 // It leaves out Recast's filter of ledges: erosion keeps creatures from edges too, and the filter closes narrow stairs.
 import type * as Recast from 'recast-navigation';
 import { InvalidInputError } from '../../base/errors.ts';
-import type { Mesh } from '../../base/levels/level.ts';
-import { borderCells, type FloorMeasures, marginCells, type Tile, TILE_CM, uprightness } from './floor-tiles.ts';
+import type { At, Mesh } from '../../base/levels/level.ts';
+import {
+  borderCells,
+  type FloorMeasures,
+  isWall,
+  marginCells,
+  spanOf,
+  type Tile,
+  TILE_CM,
+  uprightness,
+} from './floor-tiles.ts';
 
 /** Recast counts a column's height in 13 bits. */
 const LAYERS_MAX = 8_000;
@@ -18,43 +27,52 @@ const HEIGHT_ERROR_METRES = 0.25;
 const CORNERS_MAX = 6;
 
 type Library = typeof Recast;
+type Triangle = readonly [At, At, At];
 
-/** Returns nine numbers for each triangle: its corners in whole centimetres. */
-export function bakeTile(recast: Library, solids: Mesh, tile: Tile, measures: FloorMeasures): number[] {
+interface Surfaces {
+  /** Nine numbers for each triangle. */
+  readonly metres: number[];
+  /** Whether each triangle is gentle enough to walk on. */
+  readonly kinds: boolean[];
+}
+
+export function bakeTile(recast: Library, solids: Mesh, tile: Tile, measures: FloorMeasures): Triangle[] {
   const context = new recast.RecastBuildContext(false);
   const [columns, field] = [recast.allocHeightfield(), recast.allocCompactHeightfield()];
   const [contours, polygons, detail] = [recast.allocContourSet(), recast.allocPolyMesh(), recast.allocPolyMeshDetail()];
   const { cellCm } = tile;
-  const layerCm = Math.max(LAYER_CM, Math.ceil((tile.top - tile.bottom) / LAYERS_MAX));
+  const layerCm = Math.max(LAYER_CM, Math.ceil((tile.top - tile.bottom + 1_000) / LAYERS_MAX));
   const [margin, border] = [marginCells(measures, cellCm), borderCells(measures, cellCm)];
   const side = TILE_CM / cellCm + 2 * border;
   const [near, far] = [(-border * cellCm) / 100, (TILE_CM + border * cellCm) / 100];
   const least: Recast.Vector3Tuple = [near, 0, near];
-  const most: Recast.Vector3Tuple = [far, (tile.top - tile.bottom) / 100 + 1, far];
+  const most: Recast.Vector3Tuple = [far, (tile.top - tile.bottom) / 100 + 10, far];
   const height = Math.max(3, Math.floor((measures.height * 100) / layerCm));
-  const climb = Math.min(climbLayers(tile, measures, layerCm), 2 * height);
+  const step = Math.round((measures.step * 100) / layerCm);
+  // From one wide cell to the next, a slope rises by more than a step.
+  const climb = Math.max(
+    step,
+    Math.ceil((Math.tan((Math.min(measures.slope, 70) * Math.PI) / 180) * cellCm) / layerCm),
+  );
+  const surfaces = surfacesOf(solids, tile, measures, cellCm > 20 ? (climb - step) * layerCm : 0);
   const cellsOf = (cm2: number): number => Math.ceil(cm2 / (cellCm * cellCm));
   try {
     must(recast.createHeightfield(context, columns, side, side, least, most, cellCm / 100, layerCm / 100), tile);
-    must(rasterize(recast, context, columns, { solids, tile, slope: measures.slope, climb }), tile);
-    recast.filterLowHangingWalkableObstacles(
-      context,
-      Math.min(climb, Math.round((measures.step * 100) / layerCm)),
-      columns,
-    );
+    must(rasterize(recast, context, columns, { ...surfaces, climb }), tile);
+    recast.filterLowHangingWalkableObstacles(context, step, columns);
     recast.filterWalkableLowHeightSpans(context, height, columns);
     must(
       recast.buildCompactHeightfield(context, height, climb, columns, field) &&
         recast.erodeWalkableArea(context, margin, field) &&
         recast.buildDistanceField(context, field) &&
         recast.buildRegions(context, field, border, cellsOf(PATCH_CM2_MIN), cellsOf(MERGED_CM2_MAX)) &&
-        // An outline may stray by this many cells. That must be less than its margin, or it would cut a wall's corner.
-        recast.buildContours(context, field, margin > 1 ? 1.1 : 0.8, 0, contours, 0) &&
+        // An outline strays by at most one cell. With more, it could cut a wall's corner.
+        recast.buildContours(context, field, 1, 0, contours, 0) &&
         recast.buildPolyMesh(context, contours, CORNERS_MAX, polygons) &&
         recast.buildPolyMeshDetail(context, polygons, field, Math.max(1, cellCm / 40), HEIGHT_ERROR_METRES, detail),
       tile,
     );
-    return cornersOf(detail, tile);
+    return trianglesOf(detail, tile);
   } finally {
     recast.freeHeightfield(columns);
     recast.freeCompactHeightfield(field);
@@ -65,57 +83,61 @@ export function bakeTile(recast: Library, solids: Mesh, tile: Tile, measures: Fl
   }
 }
 
-/** From one wide cell to the next, a slope rises by more than a step. Only a tile without walls may allow for that. */
-function climbLayers({ cellCm, walls }: Tile, { step, slope }: FloorMeasures, layerCm: number): number {
-  const slopeCm = Math.tan((Math.min(slope, 80) * Math.PI) / 180) * (walls === 0 ? cellCm : Math.min(cellCm, 20));
-  return Math.max(Math.round((step * 100) / layerCm), Math.ceil(slopeCm / layerCm) + 1);
-}
-
 function rasterize(
   recast: Library,
   context: Recast.RecastBuildContext,
   columns: Recast.RecastHeightfield,
-  { solids, tile, slope, climb }: { solids: Mesh; tile: Tile; slope: number; climb: number },
+  { metres, kinds, climb }: Surfaces & { readonly climb: number },
 ): boolean {
-  const count = tile.triangles.length;
-  const origin = [tile.x, tile.bottom, tile.z];
-  const metres = new Float32Array(9 * count);
-  // Rounding to centimetres makes a ramp of exactly the steepest slope a little steeper.
-  const uprightnessMin = Math.cos(((slope + 0.5) * Math.PI) / 180);
-  const kinds = Uint8Array.from(tile.triangles, (triangle, index) => {
-    for (let at = 0; at < 9; at++) {
-      const point = solids.corners[3 * triangle + Math.floor(at / 3)] ?? 0;
-      metres[9 * index + at] = ((solids.points[3 * point + (at % 3)] ?? 0) - (origin[at % 3] ?? 0)) / 100;
-    }
-    // Solids hold players from both sides, so a floor whose front faces down carries creatures too.
-    return uprightness(solids, triangle) >= uprightnessMin ? recast.Recast.RC_WALKABLE_AREA : 0;
-  });
   const [points, corners] = [new recast.VerticesArray(), new recast.TrianglesArray()];
   const areas = new recast.TriangleAreasArray();
   try {
     points.copy(metres);
-    corners.copy(Int32Array.from({ length: 3 * count }, (_, index) => index));
-    areas.copy(kinds);
-    return recast.rasterizeTriangles(context, points, 3 * count, corners, areas, count, columns, climb);
+    corners.copy(Array.from({ length: 3 * kinds.length }, (_, index) => index));
+    areas.copy(kinds.map((isWalkable) => (isWalkable ? recast.Recast.RC_WALKABLE_AREA : 0)));
+    return recast.rasterizeTriangles(context, points, 3 * kinds.length, corners, areas, kinds.length, columns, climb);
   } finally {
     for (const array of [points, corners, areas]) array.destroy();
   }
 }
 
-function cornersOf(detail: Recast.RecastPolyMeshDetail, { x, z, bottom }: Tile): number[] {
-  const numbers: number[] = [];
+/** `extraClimbCm` says how much more than a step Recast will climb. Walls grow by as much, so that they still stop it. */
+function surfacesOf(solids: Mesh, tile: Tile, { step, slope }: FloorMeasures, extraClimbCm: number): Surfaces {
+  const origin = [tile.x, tile.bottom, tile.z];
+  // Rounding to centimetres makes a ramp of exactly the steepest slope a little steeper.
+  const uprightnessMin = Math.cos(((slope + 0.5) * Math.PI) / 180);
+  const surfaces: Surfaces = { metres: [], kinds: [] };
+  const add = (triangle: number, isWalkable: boolean, upCm: number): void => {
+    for (let at = 0; at < 9; at++) {
+      const point = solids.corners[3 * triangle + Math.floor(at / 3)] ?? 0;
+      const cm = (solids.points[3 * point + (at % 3)] ?? 0) - (origin[at % 3] ?? 0);
+      surfaces.metres.push((at % 3 === 1 ? cm + upCm : cm) / 100);
+    }
+    surfaces.kinds.push(isWalkable);
+  };
+  for (const triangle of tile.triangles) {
+    // Solids hold players from both sides, so a floor whose front faces down carries creatures too.
+    add(triangle, uprightness(solids, triangle) >= uprightnessMin, 0);
+    if (extraClimbCm <= 0 || !isWall(solids, triangle)) continue;
+    const [bottom, top] = spanOf(solids, triangle, 1);
+    if (top - bottom > step * 100) add(triangle, false, 2 * extraClimbCm + step * 100);
+  }
+  return surfaces;
+}
+
+function trianglesOf(detail: Recast.RecastPolyMeshDetail, { x, z, bottom }: Tile): Triangle[] {
+  const triangles: Triangle[] = [];
   for (let polygon = 0; polygon < detail.nmeshes(); polygon++) {
     const [firstPoint, first] = [detail.meshes(4 * polygon), detail.meshes(4 * polygon + 2)];
     const end = first + detail.meshes(4 * polygon + 3);
-    for (let triangle = first; triangle < end; triangle++) {
-      for (let corner = 0; corner < 3; corner++) {
-        const at = 3 * (firstPoint + detail.tris(4 * triangle + corner));
-        const cmOf = (axis: number): number => Math.round(100 * detail.verts(at + axis));
-        numbers.push(x + cmOf(0), bottom + cmOf(1), z + cmOf(2));
-      }
-    }
+    const cornerAt = (index: number): At => {
+      const cmOf = (axis: number): number =>
+        Math.round(100 * detail.verts(3 * (firstPoint + detail.tris(index)) + axis));
+      return { x: x + cmOf(0), y: bottom + cmOf(1), z: z + cmOf(2) };
+    };
+    for (let at = 4 * first; at < 4 * end; at += 4) triangles.push([cornerAt(at), cornerAt(at + 1), cornerAt(at + 2)]);
   }
-  return numbers;
+  return triangles;
 }
 
 function must(hasWorked: boolean, { x, z }: Tile): void {

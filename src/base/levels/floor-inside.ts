@@ -6,7 +6,7 @@ import { cornerOf } from './floor-squares.ts';
 import type { At } from './level.ts';
 import type { Solids } from './solids.ts';
 
-/** A larger hull is rather a sky, or a hall that was modelled as one cube. */
+/** A higher hull is rather a sky. */
 const BLOCK_CM_MAX = 6_000;
 /** These lead up and to four sides. They are slanted, so that they seldom meet an edge. */
 const DIRECTIONS = [
@@ -18,10 +18,11 @@ const DIRECTIONS = [
 ] as const;
 
 /** `at` is in whole centimetres. Blocks often overlap, so one side may show the front of another block. */
-export function isInsideSolid(solids: Solids, at: At): boolean {
+export function isInsideSolid(solids: Solids, at: At, widthCmMax: number = BLOCK_CM_MAX): boolean {
   let fronts = 0;
   for (const direction of DIRECTIONS) {
-    const [x = 0, y = 0, z = 0] = direction.map((part) => Math.round(part * BLOCK_CM_MAX));
+    const reachCm = direction[1] > 0 ? BLOCK_CM_MAX : widthCmMax;
+    const [x = 0, y = 0, z = 0] = direction.map((part) => Math.round(part * reachCm));
     if (solids.isClear(at, { x: at.x + x, y: at.y + y, z: at.z + z })) return false;
     if (isInFront(solids, at) && (y > 0 || ++fronts > 1)) return false;
   }
