@@ -48,7 +48,7 @@ export async function readLevel(bytes: Buffer, read: ReadLinked): Promise<ReadLe
   if (bodies.length === 0) refuseMisshapen(solids, given);
   const objects = objectsOf(top, cubeHalf);
   const measures = measuresOf(bodies);
-  const floor = await bakeFloor(solids, measures);
+  const floor = await bakeFloor(solids, measures, objects);
   if (floor.corners.length === 0) throw noFloor(solids, measures, collider);
   return { solids, floor, objects, warnings: [...warnings, ...doubtsAbout(top, objects)], packages };
 }
