@@ -130,6 +130,7 @@ type Reader =
   | 'object'
   | 'distance'
   | 'speedOf'
+  | 'movementOf'
   | 'boostsOf';
 type Read<P> =
   P extends Table<infer Row, infer Key, unknown, infer Found, unknown>

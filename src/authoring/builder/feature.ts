@@ -21,7 +21,7 @@ import type { RowLooks } from '../places/look-types.ts';
 import type { PoseIn } from '../places/pose.ts';
 import { dueLooks } from '../places/looks.ts';
 import { allWithSteps } from '../core/declared-steps.ts';
-import type { GameMap } from '../maps/maps-api.ts';
+import type { OpenedMap } from '../maps/levels-api.ts';
 import type { PlayerGroups, SightContext, ThingsIn } from './audience-types.ts';
 import { economyCopiesIn, mirroredIn } from '../mirrors/mirror-source.ts';
 import type {
@@ -270,7 +270,7 @@ export interface Feature<
    */
   opened(
     run: K extends 'regional'
-      ? (context: DueContext<K, P>, map: GameMap) => Answer
+      ? (context: DueContext<K, P>, map: OpenedMap<P>) => Answer
       : 'maps lie in a region: make the feature regional',
     options?: PerZone,
   ): Feature<K, P, C, Q, O>;

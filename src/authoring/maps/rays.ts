@@ -10,7 +10,7 @@ const START_HEIGHT_MAX = 100;
 
 /** Throws `InvalidInputError` with a sentence for the author. */
 export function castRay(
-  { ground, nowMs }: { readonly ground: Ground; readonly nowMs: number },
+  { ground, nowMs, isAloft }: { readonly ground: Ground; readonly nowMs: number; readonly isAloft: boolean },
   start: Place,
   direction: MapPoint,
   options: RayOptions,
@@ -22,7 +22,7 @@ export function castRay(
     throw new InvalidInputError(`a ray got ${String(stops)} for stops: pass 'sight' or 'steps'`);
   if (startHeight !== undefined && !isUpTo(startHeight, START_HEIGHT_MAX))
     throw new InvalidInputError(`a ray got ${startHeight} for startHeight: pass 0 to ${START_HEIGHT_MAX} metres`);
-  const ray = ground.ray(start, { direction, metres, stops, startHeight });
+  const ray = ground.ray(start, { direction, metres, stops, startHeight, isAloft });
   return Object.freeze({
     ...ray,
     end: Object.freeze(ray.end),

@@ -1,7 +1,8 @@
-// Implements `maps.setSpeed`, `boost`, `allowDash` and `shove`. Wrong use throws a sentence for the author.
+// Implements `maps.setSpeed`, `setMovement`, `boost`, `allowDash` and `shove`. Wrong use throws a sentence for the author.
 //
 // `rule-maps.ts` adds them to `maps`. A shove is a `move` that the client shows as a glide, so no client can ignore it.
 import { InvalidInputError } from '../../base/errors.ts';
+import { MOVEMENTS } from '../../base/levels/level.ts';
 import { addSteps, STEPS_OF } from '../../base/step-budget.ts';
 import { BOOST_NAME_MAX, BOOSTS_MAX } from '../../wire/space/boosts.ts';
 import { DASH_METRES_MAX, GLIDE_MS_MAX } from '../../wire/space/map-calls.ts';
@@ -13,6 +14,7 @@ import type { Plots } from '../../world/maps/plots.ts';
 import { PLAYER_SPEED_MAX } from '../../world/terrain/atlas.ts';
 import type { Call } from '../core/entry.ts';
 import { placeIn } from '../core/sight.ts';
+import type { LevelMaps } from './levels-api.ts';
 import type { Maps } from './maps-api.ts';
 import { noteStun } from './rule-stuns.ts';
 
@@ -21,18 +23,18 @@ const BOOST_TIMES_MAX = 100;
 const SHOVE_MS = 200;
 
 /** The parts of `maps` on which impulses build. */
-interface MapMethods extends Pick<Maps, 'ray'> {
+export interface MapMethods {
+  /** A body that is aloft keeps its height. */
+  ray(...given: [...Parameters<Maps['ray']>, isAloft: boolean]): ReturnType<Maps['ray']>;
   /** Returns `false` if the move waits for the end of a stun. */
   move(player: number, to: Spot, isShove: boolean): boolean;
   /** Throws unless this rule may change the player's stay. */
   begin(method: string, player: number): void;
 }
 
-export function impulseMethods(
-  plots: Plots,
-  call: Call,
-  { begin, ray, move }: MapMethods,
-): Pick<Maps, 'setSpeed' | 'boost' | 'allowDash' | 'shove'> {
+export type ImpulseMethods = Pick<Maps, 'setSpeed' | 'boost' | 'allowDash' | 'shove'> & Pick<LevelMaps, 'setMovement'>;
+
+export function impulseMethods(plots: Plots, call: Call, { begin, ray, move }: MapMethods): ImpulseMethods {
   const { impulses, stays, departures, waitingMoves } = plots;
   const stacks = (): boolean => isRevised(call.here, 'stacked-boosts');
   const passOn = (player: number): void => {
@@ -46,6 +48,13 @@ export function impulseMethods(
       stays.setSpeed(player, metresPerSecond);
       if (metresPerSecond === 0 && stacks()) impulses.endDash(player);
       passOn(player);
+    },
+    setMovement(player, movement) {
+      begin('maps.setMovement', player);
+      if (!MOVEMENTS.includes(movement))
+        throw new InvalidInputError(`${String(movement)} is no movement: pass one of ${MOVEMENTS.join(', ')}`);
+      addSteps(STEPS_OF.write);
+      if (!departures.setMovement(player, movement, call.entry)) call.isOutboxFull = true;
     },
     boost(player, options) {
       begin('maps.boost', player);
@@ -77,7 +86,7 @@ export function impulseMethods(
       const seen = placeIn(call.entry, player, 'all');
       // This rule may have moved the player already.
       const from = seen && (movesOf(call)?.placeOf(player, seen) ?? seen);
-      const way = ray(from, direction, { metres, stops: 'steps' });
+      const way = ray(from, direction, { metres, stops: 'steps' }, isAloft(plots, player, from));
       const map = way && plots.mapAt(way.end);
       // A player in a closing door may not get out of it.
       if (!way?.metres || map?.ground.hasRoom(way.end) !== true) return way;
@@ -86,6 +95,11 @@ export function impulseMethods(
       return way;
     },
   };
+}
+
+function isAloft(plots: Plots, player: number, place: Spot | undefined): boolean {
+  const movement = plots.hasLevels ? plots.stays.onLevels.movementOf(player) : 'walk';
+  return movement === 'fly' || (movement === 'swim' && !!place && plots.mapAt(place)?.level?.isInWater(place) === true);
 }
 
 function nameOf(name: unknown = ''): string {

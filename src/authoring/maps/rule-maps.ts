@@ -18,10 +18,11 @@ import type { Call, Entry } from '../core/entry.ts';
 import { mustBeUncovered, needCover } from '../layers/rule-layers.ts';
 import { ground } from '../zones/rule-ground.ts';
 import { gameMapOf, objectsOf } from './game-map.ts';
+import type { LevelMaps } from './levels-api.ts';
 import type { Maps } from './maps-api.ts';
 import { mustBeOnChannel } from './original-places.ts';
 import { castRay } from './rays.ts';
-import { impulseMethods } from './rule-impulses.ts';
+import { type ImpulseMethods, impulseMethods, type MapMethods } from './rule-impulses.ts';
 import { isDoorInWay } from './rule-doors.ts';
 import { closingTime, waitsForStun } from './rule-stuns.ts';
 import { plotsJoinedWith } from '../../world/maps/joined-maps.ts';
@@ -29,7 +30,8 @@ import { plotsJoinedWith } from '../../world/maps/joined-maps.ts';
 /** About thirty years. */
 const LASTS_MS_MAX = 1_000_000_000_000;
 
-type ReadMaps = Pick<Maps, 'get' | 'at' | 'of' | 'object' | 'distance' | 'speedOf' | 'boostsOf'>;
+type ReadMaps = Pick<Maps, 'get' | 'at' | 'of' | 'object' | 'distance' | 'speedOf' | 'boostsOf'> &
+  Pick<LevelMaps, 'movementOf'>;
 
 /** Returns the methods that only read. `placeNow` says where a thing is that may be walking. */
 export function readMaps(plots: Plots, placeNow: (place: Spot) => Place = standing): ReadMaps {
@@ -52,6 +54,7 @@ export function readMaps(plots: Plots, placeNow: (place: Spot) => Place = standi
     },
     of: (player) => gameMapOf(plots.stayOf(playerOf(plots, player, 'maps.of')).map),
     speedOf: (player) => plots.stayOf(playerOf(plots, player, 'maps.speedOf')).speed,
+    movementOf: (player) => plots.stays.onLevels.movementOf(playerOf(plots, player, 'maps.movementOf')),
     boostsOf: (player) =>
       plots.impulses
         .boostsOf(playerOf(plots, player, 'maps.boostsOf'))
@@ -126,21 +129,24 @@ function actionMethods(
   plots: Plots,
   call: Call,
   needDoors: (from: Spot, to: Spot) => void,
-): Pick<Maps, 'ray' | 'setSpeed' | 'boost' | 'allowDash' | 'shove'> {
-  const ray: Maps['ray'] = (from, direction, options) => {
+): Pick<Maps, 'ray'> & ImpulseMethods {
+  const ray: MapMethods['ray'] = (from, direction, options, isAloft) => {
     if (!from || isOutdated(plots.register, from)) return undefined;
     const start = placeAt(spot.parse(from, 'the start of maps.ray()'), call.nowMs);
     needDoors(start, start);
     const under = plots.mapAt(start)?.ground;
     return under?.holds(start) === true
-      ? castRay({ ground: under, nowMs: call.nowMs }, start, direction, options)
+      ? castRay({ ground: under, nowMs: call.nowMs, isAloft }, start, direction, options)
       : undefined;
   };
   const begin = (method: string, player: number): void => {
     beginChange(plots, call, method);
     playerOf(plots, player, method);
   };
-  return { ray, ...impulseMethods(plots, call, { begin, ray, move: tryMove(plots, call) }) };
+  return {
+    ray: (from, direction, options) => ray(from, direction, options, false),
+    ...impulseMethods(plots, call, { begin, ray, move: tryMove(plots, call) }),
+  };
 }
 
 function openInstance(

@@ -6,6 +6,7 @@ import type { Body, LevelData } from '../../base/levels/level.ts';
 import type { Blocks, ReadReport } from '../../base/map-blocks.ts';
 import type { MapEdge } from '../../base/tile-edges.ts';
 import { type MapData, type Point, SIDE_TILES_MAX } from '../../base/tile-grid.ts';
+import type { Mapped } from '../../wire/calls/offer.ts';
 import { type Atlas, type Blueprint, MAPS_MAX, PLAYER_SPEED_MAX } from '../../world/terrain/atlas.ts';
 import type { MapPoint } from '../../world/terrain/ground.ts';
 import { LARGE_MAPS_MAX, MAP_METRES_MAX } from '../../world/terrain/plot-grid.ts';
@@ -19,6 +20,7 @@ import { checkedBody } from './body-option.ts';
 import { checkedChannels } from './channels-option.ts';
 import { isLevel, levelBlueprintOf } from './level-blueprint.ts';
 import { checkedEdges, mapDataOf, type PlainGrid, type TiledJson } from './map-data.ts';
+import type { LevelMaps, LevelNames } from './levels-api.ts';
 import type { Maps } from './maps-api.ts';
 import { mapsApi, readMaps } from './rule-maps.ts';
 import { checkedTogether } from './together-option.ts';
@@ -93,20 +95,43 @@ export interface Tilemaps<Name extends string = string, Instanced extends string
   readonly '~atlas': Atlas;
 }
 
+/** The part that `tilemaps` returns if some of its maps are levels. `Level` has their names. */
+export interface TilemapsWithLevels<Name extends string = string, Instanced extends string = string, Level = Name>
+  extends Capability<LevelMaps<Name, Instanced, Level>, 'regional'>, Mapped<Name extends Level ? 'level' : 'tiles'> {
+  /** Describes the maps to BlueMarble. Your rules don't use it. */
+  readonly '~atlas': Atlas;
+}
+
+type TileSource = MapData | TiledJson | PlainGrid | BlankMap;
+
+/**
+ * Makes a world take place on maps instead of the Earth. Pass levels, map files or plain grids by name. Call it once,
+ * and list the result among the parts of each regional feature that uses maps.
+ */
+export function tilemaps<Name extends string, Given, const Instanced extends NoInfer<Name> = never>(
+  maps: Given &
+    Readonly<Record<Name, TileSource | LevelData>> &
+    ([LevelNames<Given>] extends [never] ? never : unknown),
+  options: TilemapsOptions<NoInfer<Name>, Instanced>,
+): TilemapsWithLevels<Name, Instanced, LevelNames<Given>>;
 /**
  * Makes a world take place on maps instead of the Earth. Pass map files or plain grids by name. Call it once, and list
  * the result among the parts of each regional feature that uses maps.
  */
 export function tilemaps<Name extends string, const Instanced extends NoInfer<Name> = never>(
-  maps: Readonly<Record<Name, MapData | TiledJson | PlainGrid | BlankMap | LevelData>>,
+  maps: Readonly<Record<Name, TileSource>>,
   options: TilemapsOptions<NoInfer<Name>, Instanced>,
-): Tilemaps<Name, Instanced> {
+): Tilemaps<Name, Instanced>;
+export function tilemaps(
+  maps: Readonly<Record<string, unknown>>,
+  options: TilemapsOptions,
+): Tilemaps | TilemapsWithLevels {
   const names = Object.keys(Object(maps) as object).sort();
   const { start, instanced, metresPerTile, speed, formerly, removed, shifted, acceptedEdits } = checkedOptions(
     names,
     options,
   );
-  const levels = names.filter((name) => isLevel(maps[name as Name]));
+  const levels = names.filter((name) => isLevel(maps[name]));
   const body = checkedBody(options.body, levels.length > 0);
   mustFitLevels(names, levels, options);
   const shifts = checkedShifts(names, shifted, metresPerTile);
@@ -118,7 +143,7 @@ export function tilemaps<Name extends string, const Instanced extends NoInfer<Na
   const blueprints = names.map((name) => {
     const shift = shifts.get(name) ?? { x: 0, y: 0 };
     const use = { name, isStart: name === start, isInstanced: instanced.includes(name), metresPerTile, shift, spawns };
-    return [name, prepared(maps[name as Name], use, { blocks, reports, body, edges: edges.get(name) })] as const;
+    return [name, prepared(maps[name], use, { blocks, reports, body, edges: edges.get(name) })] as const;
   });
   mustFitSomeMap(reports);
   mustStayApart([...new Map(blueprints).values()], metresPerTile);
@@ -142,8 +167,8 @@ export function tilemaps<Name extends string, const Instanced extends NoInfer<Na
       ...(checkedRealms(options.realms) && { hasRealms: true }),
       doubt: reports.find(({ doubt }) => doubt !== undefined)?.doubt,
     },
-    open: (state, call) => mapsApi(state as Plots, call as Call) as Maps<Name, Instanced>,
-    look: (state) => readMaps(state as Plots) as Partial<Maps<Name, Instanced>>,
+    open: (state: unknown, call: unknown) => mapsApi(state as Plots, call as Call),
+    look: (state: unknown) => readMaps(state as Plots),
   };
 }
 

@@ -20,7 +20,11 @@ type Made = Pick<HeldCall, 'part' | 'method'> & { readonly args: readonly unknow
 
 const OF_CONTEXT = ['send', 'trySend', 'tell', 'tellRegion', 'tellNear', 'move'];
 /** The methods of parts, by the kind of part. */
-const OF_PARTS = [['start', 'tryStart'], ['setSpeed', 'boost', 'allowDash', 'shove', 'close'], ['award']];
+const OF_PARTS = [
+  ['start', 'tryStart'],
+  ['setSpeed', 'setMovement', 'boost', 'allowDash', 'shove', 'close'],
+  ['award'],
+];
 /** Nobody could hear that a later try has failed. A shove's way is known only now. */
 const LATER: Readonly<Record<string, string>> = { trySend: 'send', tryStart: 'start', shove: 'move' };
 

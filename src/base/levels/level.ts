@@ -91,3 +91,4 @@ export const USUAL_BODY: Body = { radius: 0.4, height: 1.8, step: 0.4, slope: 45
 
 /** How a player may move on a level. A swimmer floats only inside objects of the type `water`. */
 export type Movement = 'walk' | 'swim' | 'fly';
+export const MOVEMENTS: readonly Movement[] = ['walk', 'swim', 'fly'];

@@ -1,10 +1,11 @@
-// Lets a player's speed and boosts follow them into another realm.
+// Lets a player's speed, boosts and movement follow them into another realm.
 //
 // `homes/realm-moves.ts` tells the regions of both realms about each move. The former region then notes the player here.
 // Invariant: a region passes on whatever its rules later set for a player who has left. So a timer that ends a root
 // still reaches a traveller.
+import type { Movement } from '../../base/levels/level.ts';
 import { integer } from '../../wire/schema.ts';
-import { RELOCATED, SPEED_CARRIED } from '../../wire/space/boosts.ts';
+import { MOVEMENT_CARRIED, RELOCATED, SPEED_CARRIED } from '../../wire/space/boosts.ts';
 import { type EntryContext, type EventTaker, taker } from '../core/feature.ts';
 import { zoneGuardOf } from '../division/zone-guard.ts';
 import { createTable } from '../tables/of-tables.ts';
@@ -51,6 +52,16 @@ export class Departures {
     this.#parts.register.mark('departures');
     this.rows.put({ player, region });
     this.passOn(player, context);
+    const movement = this.#parts.stays.onLevels.movementOf(player);
+    if (movement !== 'walk') this.setMovement(player, movement, context);
+  }
+
+  /** Sets it here, or in the region to which the player has gone. Returns `false` if the outbox has no room. */
+  setMovement(player: number, movement: Movement, { emit }: Pick<EntryContext, 'emit'>): boolean {
+    const to = this.rows.get(player)?.region;
+    if (to !== undefined && !emit(MOVEMENT_CARRIED, { player, movement }, { to, keep: 'always' })) return false;
+    this.#parts.stays.onLevels.set(player, { movement: to === undefined ? movement : 'walk' });
+    return true;
   }
 
   /** Moves the speed and boosts of a player who has left. Returns `false` if the outbox has no room. */
@@ -81,5 +92,9 @@ export const departureTakers: readonly EventTaker<State>[] = [
     for (const boost of boosts) if (boost.untilMs > context.nowMs) impulses.boost(player, boost);
     // The player may have travelled on.
     departures.passOn(player, context);
+  }),
+  taker(MOVEMENT_CARRIED, ({ departures }: State, { player, movement }, context) => {
+    zoneGuardOf(context)?.touches(player);
+    departures.setMovement(player, movement, context);
   }),
 ];

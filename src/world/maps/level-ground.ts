@@ -121,6 +121,10 @@ export class LevelGround implements Ground, OpenLevel {
     return this.#ask(place, (at) => this.#isIn(this.doorways, at)) === true;
   }
 
+  isInWater(place: LatLon): boolean {
+    return this.#ask(place, (at) => this.#isIn(this.water, at)) === true;
+  }
+
   canSee(from: LatLon, to: LatLon): boolean {
     return this.#ask(from, (at) => this.#lines.canSee(at, this.frame.atOf(to))) === true;
   }

@@ -4,7 +4,7 @@
 // Invariant: a player has no row while all its values are empty. So a world without levels saves no such table.
 import type { LatLon } from '../../base/earth.ts';
 import { hasHeight, LEVEL_UP, LEVEL_UP_SPAN } from '../../base/height.ts';
-import type { Movement } from '../../base/levels/level.ts';
+import { type Movement, MOVEMENTS } from '../../base/levels/level.ts';
 import { integer, oneOf } from '../../wire/schema.ts';
 import { createTable } from '../tables/of-tables.ts';
 import type { Plan, RowOf } from '../tables/plan.ts';
@@ -14,7 +14,6 @@ import { PLOTS } from '../terrain/terrain.ts';
 import type { PlotRegister } from './plot-register.ts';
 
 export const LEVEL_STAYS: string = `${PLOTS}.levelStays`;
-export const MOVEMENTS: readonly Movement[] = ['walk', 'swim', 'fly'];
 
 /** It's 0 for a flat place. */
 const height = integer(0, LEVEL_UP + LEVEL_UP_SPAN);
