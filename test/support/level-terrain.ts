@@ -9,6 +9,7 @@ import { Solids } from '../../src/base/levels/solids.ts';
 import { gridOf } from '../../src/base/tile-grid.ts';
 import { NO_DOORS, TileMap } from '../../src/base/tile-map.ts';
 import type { DoorColumn } from '../../src/wire/space/map-calls.ts';
+import { TileGround } from '../../src/world/maps/tile-ground.ts';
 import type { OpenLevel } from '../../src/world/terrain/open-level.ts';
 import type { OpenMap, SavedStay, Stay, Terrain } from '../../src/world/terrain/terrain.ts';
 
@@ -100,6 +101,8 @@ export class LevelTerrain implements Terrain {
       isInstance: false,
       hash,
       metresPerTile: 1,
+      // The primary asks only `level`.
+      ground: new TileGround({ tiles, closed: NO_DOORS }),
       tiles,
       closed: NO_DOORS,
       doors: new Set(),

@@ -34,7 +34,8 @@ export interface MapMethods {
 
 export type ImpulseMethods = Pick<Maps, 'setSpeed' | 'boost' | 'allowDash' | 'shove'> & Pick<LevelMaps, 'setMovement'>;
 
-export function impulseMethods(plots: Plots, call: Call, { begin, ray, move }: MapMethods): ImpulseMethods {
+export function impulseMethods(plots: Plots, call: Call, methods: MapMethods): ImpulseMethods {
+  const { begin } = methods;
   const { impulses, stays, departures, waitingMoves } = plots;
   const stacks = (): boolean => isRevised(call.here, 'stacked-boosts');
   const passOn = (player: number): void => {
@@ -79,21 +80,26 @@ export function impulseMethods(plots: Plots, call: Call, { begin, ray, move }: M
       const metres = within(options?.metres, DASH_METRES_MAX, 'metres of maps.allowDash()');
       if (plots.stayOf(player).speed > 0 || !stacks()) impulses.allowDash(player, metres, call.nowMs);
     },
-    shove(player, direction, options) {
-      begin('maps.shove', player);
-      const metres = within(options?.metres, DASH_METRES_MAX, 'metres of maps.shove()');
-      const overMs = within(options.overMs ?? SHOVE_MS, GLIDE_MS_MAX, 'overMs of maps.shove()');
-      const seen = placeIn(call.entry, player, 'all');
-      // This rule may have moved the player already.
-      const from = seen && (movesOf(call)?.placeOf(player, seen) ?? seen);
-      const way = ray(from, direction, { metres, stops: 'steps' }, isAloft(plots, player, from));
-      const map = way && plots.mapAt(way.end);
-      // A player in a closing door may not get out of it.
-      if (!way?.metres || map?.ground.hasRoom(way.end) !== true) return way;
-      addSteps(STEPS_OF.write);
-      if (move(player, way.end, true)) impulses.shoved(player, stays.of(player), Math.ceil(overMs), call.nowMs);
-      return way;
-    },
+    shove: shoveMethod(plots, call, methods),
+  };
+}
+
+function shoveMethod(plots: Plots, call: Call, { begin, ray, move }: MapMethods): Maps['shove'] {
+  const { impulses, stays } = plots;
+  return (player, direction, options) => {
+    begin('maps.shove', player);
+    const metres = within(options?.metres, DASH_METRES_MAX, 'metres of maps.shove()');
+    const overMs = within(options.overMs ?? SHOVE_MS, GLIDE_MS_MAX, 'overMs of maps.shove()');
+    const seen = placeIn(call.entry, player, 'all');
+    // This rule may have moved the player already.
+    const from = seen && (movesOf(call)?.placeOf(player, seen) ?? seen);
+    const way = ray(from, direction, { metres, stops: 'steps' }, isAloft(plots, player, from));
+    const map = way && plots.mapAt(way.end);
+    // A player in a closing door may not get out of it.
+    if (!way?.metres || map?.ground.hasRoom(way.end) !== true) return way;
+    addSteps(STEPS_OF.write);
+    if (move(player, way.end, true)) impulses.shoved(player, stays.of(player), Math.ceil(overMs), call.nowMs);
+    return way;
   };
 }
 

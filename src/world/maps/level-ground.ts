@@ -19,6 +19,7 @@ import type { OpenLevel } from '../terrain/open-level.ts';
 import type { PlacedRows } from '../terrain/placed-rows.ts';
 import { type MapOnPlot, originOf } from '../terrain/plot-grid.ts';
 import { type FreeLine, LevelLines, lengthBetween } from './level-lines.ts';
+import { walkOnLevel } from './level-walks.ts';
 
 /** A level's origin lies in the middle of its plot's room for maps. So no edit moves it. */
 const ORIGIN_UNITS: number = (LEVEL_CM_MAX / 100) * LEVEL_UNITS_PER_METRE;
@@ -141,8 +142,8 @@ export class LevelGround implements Ground, OpenLevel {
     return { end: this.frame.placeAt(line.end), metres, isBlocked: line.isBlocked, hits };
   }
 
-  walk(_start: LatLon, _end: LatLon, _pace: Pace): Spot | undefined {
-    return undefined;
+  walk(start: LatLon, end: LatLon, pace: Pace): Spot | undefined {
+    return hasHeight(start) && hasHeight(end) ? this.#paid(() => walkOnLevel(this, start, end, pace)) : undefined;
   }
 
   #shoot(feet: At, { direction, metres, startHeight }: RayPlan): FreeLine {

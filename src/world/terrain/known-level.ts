@@ -1,6 +1,7 @@
 // Unpacks and indexes a level. `known-grids.ts` keeps the result for other maps and later versions of the code.
 //
 // `level-blueprint.ts` calls it while code loads, so no rule pays for it. The result depends only on the packed text.
+import { floorOf } from '../../base/levels/floor.ts';
 import type { At, Mesh } from '../../base/levels/level.ts';
 import { unpackLevel } from '../../base/levels/packed-level.ts';
 import { Solids } from '../../base/levels/solids.ts';
@@ -18,8 +19,9 @@ export interface KnownLevel {
 export function prepareLevel(packed: string, digest: string): KnownLevel {
   const meshes = unpackLevel(packed);
   const solids = new Solids(meshes.solids);
-  // This builds the index, which no rule should wait for.
+  // These build the indexes, which no rule should wait for.
   void solids.lowest;
+  floorOf(meshes.floor);
   return { solids, floor: meshes.floor, size: sizeOf(meshes.solids), digest };
 }
 
