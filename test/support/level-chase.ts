@@ -9,14 +9,8 @@ import { placeAt, type Spot } from '../../src/wire/spot.ts';
 import { walkOnLevel } from '../../src/world/maps/level-walks.ts';
 import type { OpenLevel } from '../../src/world/terrain/open-level.ts';
 
-/** Ground within this distance to the side carries a creature: its feet are no point. */
-const FEET = [
-  [0, 0],
-  [5, 0],
-  [-5, 0],
-  [0, 5],
-  [0, -5],
-] as const;
+/** At a step's edge or over a crack, the nearest ground lies to the side. */
+const AROUND = [0, 3, -3, 8, -8, 15, -15].flatMap((x, _, all) => all.map((z) => [x, z] as const));
 
 export interface ChaseOptions {
   readonly speed?: number;
@@ -32,7 +26,7 @@ export interface Chase {
   readonly metres: number;
   /** The share of the time in which the creature moved, without its last turn. */
   readonly busy: number;
-  /** The largest height above or below the ground. */
+  /** The largest distance from the ground, above or below it. */
   readonly offGroundCm: number;
   /** The largest distance between the end of a turn and the start of the next leg. */
   readonly jumpCm: number;
@@ -85,9 +79,10 @@ function offGroundCm({ frame, solids }: OpenLevel, leg: Spot, everyMs: number): 
   for (let ms = since; ms < until + everyMs; ms += everyMs) {
     const { x, y, z } = frame.atOf(placeAt(leg, Math.floor(ms)));
     let gap = Infinity;
-    for (const [east, south] of FEET) {
-      if (gap > worst)
-        gap = Math.min(gap, Math.abs((solids.below({ x: x + east, y: y + 90, z: z + south }, 500) ?? Infinity) - y));
+    for (const [east, south] of AROUND) {
+      if (gap <= worst) break;
+      const ground = solids.below({ x: x + east, y: y + 90, z: z + south }, 500) ?? Infinity;
+      gap = Math.min(gap, Math.hypot(east, ground - y, south));
     }
     worst = Math.max(worst, gap);
   }

@@ -1,7 +1,6 @@
 // Runs Recast on one square of a level, and returns the floor in it.
 //
 // `bake-floor.ts` calls it for each tile. Recast sees metres from the tile's corner, because it counts in 32-bit floats.
-// It leaves out Recast's filter of ledges: erosion keeps creatures from edges too, and the filter closes narrow stairs.
 import type * as Recast from 'recast-navigation';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { At, Mesh } from '../../base/levels/level.ts';
@@ -49,17 +48,18 @@ export function bakeTile(recast: Library, solids: Mesh, tile: Tile, measures: Fl
   const most: Recast.Vector3Tuple = [far, (tile.top - tile.bottom) / 100 + 10, far];
   const height = Math.max(3, Math.floor((measures.height * 100) / layerCm));
   const step = Math.round((measures.step * 100) / layerCm);
+  const slope = Math.ceil((Math.tan((Math.min(measures.slope, 70) * Math.PI) / 180) * cellCm) / layerCm);
   // From one wide cell to the next, a slope rises by more than a step.
-  const climb = Math.max(
-    step,
-    Math.ceil((Math.tan((Math.min(measures.slope, 70) * Math.PI) / 180) * cellCm) / layerCm),
-  );
-  const surfaces = surfacesOf(solids, tile, measures, cellCm > 20 ? (climb - step) * layerCm : 0);
+  const climb = Math.max(step, slope);
+  const isCoarse = cellCm > 20;
+  const surfaces = surfacesOf(solids, tile, measures, isCoarse ? (climb - step) * layerCm : 0);
   const cellsOf = (cm2: number): number => Math.ceil(cm2 / (cellCm * cellCm));
   try {
     must(recast.createHeightfield(context, columns, side, side, least, most, cellCm / 100, layerCm / 100), tile);
     must(rasterize(recast, context, columns, { ...surfaces, climb }), tile);
     recast.filterLowHangingWalkableObstacles(context, step, columns);
+    // This stops a climb by two steps at once. Among wide cells, it would mistake a slope for that.
+    if (!isCoarse) recast.filterLedgeSpans(context, height, Math.max(step, 2 * slope), columns);
     recast.filterWalkableLowHeightSpans(context, height, columns);
     must(
       recast.buildCompactHeightfield(context, height, climb, columns, field) &&

@@ -74,12 +74,14 @@ function candidatesFor(
   riseCm: number = FOOTING_CM_MAX,
 ): Candidate[] {
   const candidates: Candidate[] = [];
+  const hip = hipCm(patches.level.body);
   for (const triangle of patches.floor.squares.near(point, point, reachCm)) {
     for (const patch of patches.of(triangle)) {
       const at = nearestInside(patch.outline, point);
       const [asideCm, upCm] = [flatCm(point, at), at.y - point.y];
-      // A player is often above their floor, and seldom below it.
-      const cost = asideCm + (upCm > 0 ? upCm : -upCm / 2);
+      // Near a step, the floor's height says little. Beyond that, a player is often above it, and seldom below.
+      const beyondCm = Math.max(0, Math.abs(upCm) - hip);
+      const cost = asideCm + Math.abs(upCm) / 16 + (upCm > 0 ? 2 * beyondCm : beyondCm / 2);
       if (asideCm <= reachCm && upCm <= riseCm) candidates.push({ at, patch, cost });
     }
   }

@@ -9,7 +9,8 @@ import type { FlooredLevel } from './floor.ts';
 import type { At } from './level.ts';
 
 /** A leg strays at most this far from the probed ground. Rounding adds a few centimetres. */
-export const STRAY_CM_MAX = 26;
+const STRAY_CM_MAX = 25;
+const HOVER_CM_MAX = 29;
 /** A leg keeps this close, unless that makes it too short. Otherwise a creature would hover long before a ramp. */
 const CLOSE_CM = 10;
 const PROBE_CM = 20;
@@ -31,7 +32,7 @@ interface Probe {
 }
 
 /** Returns the height of the ground at a creature's feet, within a step or so. */
-export function groundAtFeet({ solids, body }: FlooredLevel, feet: At): number | undefined {
+function groundAtFeet({ solids, body }: FlooredLevel, feet: At): number | undefined {
   const hip = hipCm(body);
   const from = wholeAt(feet, hip);
   const y = solids.below(from, 2 * hip);
@@ -39,6 +40,18 @@ export function groundAtFeet({ solids, body }: FlooredLevel, feet: At): number |
   const rims = RIMS.map(([x, z]) => solids.below({ x: from.x + x, y: from.y, z: from.z + z }, 2 * hip) ?? -Infinity);
   const highest = Math.max(y ?? -Infinity, ...rims);
   return highest === -Infinity ? undefined : highest;
+}
+
+/** Returns the point itself if ground lies under or right beside it, and otherwise the ground at its feet. */
+export function onGround(level: FlooredLevel, feet: At): At | undefined {
+  const y = groundAtFeet(level, feet);
+  if (y !== undefined && Math.abs(y - feet.y) <= STRAY_CM_MAX) return feet;
+  const from = wholeAt(feet, HOVER_CM_MAX);
+  const isCarried = [[0, 0], ...RIMS].some(
+    ([x = 0, z = 0]) => level.solids.below({ x: from.x + x, y: from.y, z: from.z + z }, 2 * HOVER_CM_MAX) !== undefined,
+  );
+  if (isCarried) return feet;
+  return y === undefined ? undefined : { ...feet, y };
 }
 
 /**

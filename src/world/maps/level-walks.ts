@@ -16,7 +16,7 @@ import { between, flatCm, wholeAt } from '../../base/levels/floor-lines.ts';
 import { FloorPatches } from '../../base/levels/floor-patches.ts';
 import { pathBetween } from '../../base/levels/floor-path.ts';
 import { footingAlong, isStraight, SLACK_CM } from '../../base/levels/floor-search.ts';
-import { groundAtFeet, legOverGround, STRAY_CM_MAX } from '../../base/levels/floor-slope.ts';
+import { legOverGround, onGround } from '../../base/levels/floor-slope.ts';
 import type { At } from '../../base/levels/level.ts';
 import { noteLimit } from '../../base/reached-limits.ts';
 import { addReadSteps, STEPS_OF } from '../../base/step-budget.ts';
@@ -66,13 +66,13 @@ function firstLeg(patches: FloorPatches, from: At, to: At, cmPerSecond: number):
   const path = pathBetween(patches, footing, target);
   if (path.kind === 'gave-up') noteLimit('path-search');
   if (path.kind !== 'found') return undefined;
-  const start = ends.isBuried ? undefined : onGround(patches, from);
+  const start = ends.isBuried ? undefined : onGround(patches.level, from);
   if (start !== undefined && flatCm(start, footing.at) > OFF_FLOOR_CM) {
     const end = legTowards(patches, start, footing.at, cmPerSecond);
     if (end !== undefined) return { start, end };
   }
   const aims = aimsOf(patches, footing, path.bends, cmPerSecond * TURN_SECONDS);
-  const onFloor = onGround(patches, footing.at) ?? footing.at;
+  const onFloor = onGround(patches.level, footing.at) ?? footing.at;
   // If a creature can't walk from where it is, as on a post, it's put on its floor.
   for (const each of start !== undefined && flatCm(start, footing.at) <= OFF_FLOOR_CM ? [start, onFloor] : [onFloor]) {
     for (const aim of aims) {
@@ -101,13 +101,6 @@ function footingsOf(
         ? theirs
         : footingBeside(patches, to, island);
   return target && { footing, target, isBuried: own === undefined };
-}
-
-/** Returns the point itself if it's near the ground, and otherwise the ground under it. */
-function onGround({ level }: FloorPatches, at: At): At | undefined {
-  const y = groundAtFeet(level, at);
-  if (y === undefined) return undefined;
-  return Math.abs(y - at.y) <= STRAY_CM_MAX + SLACK_CM ? at : { ...at, y };
 }
 
 /** Returns points to walk straight to, the best first. */
