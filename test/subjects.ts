@@ -115,6 +115,7 @@ export const SUBJECTS: Readonly<Record<string, readonly string[]>> = {
     'earth/',
     '/tiled/',
     '/ldtk/',
+    '/gltf/',
     '/action/',
     'system/spawns',
     'system/looks',

@@ -26,7 +26,10 @@ interface VitestContext {
   readonly vitest: { readonly config: { readonly forceRerunTriggers: string[] } };
   readonly project: {
     readonly config: { readonly root: string; readonly pool: string };
-    readonly vite: { readonly pluginContainer: { readonly resolveId: Resolver } };
+    readonly vite: {
+      readonly pluginContainer: { readonly resolveId: Resolver };
+      readonly config: { assetsInclude(file: string): boolean };
+    };
   };
 }
 
@@ -50,6 +53,7 @@ export function testPlugin(world: string): { readonly name: string } {
       const triggers = vitest.config.forceRerunTriggers;
       triggers.push(DATA_FILES);
       files.found = (file) => triggers.push(asGlob(file));
+      files.isAsset = (file) => vite.config.assetsInclude(file);
       await files.follow(resolve(config.root, world), (...asked) => vite.pluginContainer.resolveId(...asked));
     },
   };

@@ -7,7 +7,8 @@ import { fileURLToPath } from 'node:url';
 
 /** Maps, levels, tile sets and sheets, as a glob. */
 export const DATA_FILES = '**/*.{csv,tsv,tmj,tmx,tsj,ldtk,glb,gltf}';
-const DATA_FILE = /\.(?:[ct]sv|tm[jx]|ldtk|glb|gltf)$/i;
+const DATA_FILE = /\.(?:[ct]sv|tm[jx]|ldtk)$/i;
+const MODEL_FILE = /\.gl(?:b|tf)$/i;
 const CODE_FILE = /\.m?[jt]s$/;
 const TEST_FILE = /[.-](?:test|spec)\.[cm]?[jt]s$/;
 const IMPORT = /^\s*(?:import|export)\b(?!\s+type\b)(?:[^'";=]*?\bfrom)?\s*['"]([^'"\n]+)['"]/gm;
@@ -21,6 +22,8 @@ export type Resolver = (specifier: string, importer?: string) => Promise<{ reado
 export class WorldFiles extends RegExp {
   /** Gets each file of the studio's world once. */
   found: (file: string) => void = () => {};
+  /** Whether the studio's config makes a file an asset. A page's model then stays a URL. */
+  isAsset: (file: string) => boolean = () => false;
   readonly #files = new Set<string>();
   #resolve: Resolver = () => Promise.resolve(null);
 
@@ -29,6 +32,7 @@ export class WorldFiles extends RegExp {
   }
 
   override test(file: string): boolean {
+    if (MODEL_FILE.test(file)) return !this.isAsset(file);
     if (DATA_FILE.test(file) || file.startsWith(OURS)) return true;
     // A test may build a world of its own from a feature that the world file doesn't import.
     if (!TEST_FILE.test(file) && importsOf(file).some((each) => FOR_FEATURES.includes(each))) void this.#add(file);

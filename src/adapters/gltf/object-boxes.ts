@@ -12,6 +12,10 @@ const SURFACE_CM_MAX = 50;
 const DEPTH_UNDER_SURFACE_CM = 500;
 /** The node's own axes give the box, unless another turn needs less than this share of the area. */
 const TIGHTER = 0.75;
+/** The search for that turn looks at this many points of each mesh. */
+const SAMPLED_MAX = 1_000;
+/** A side may point this far off its direction, for each unit of its length. */
+const SIDE_ERROR_MAX = 0.01;
 /** An empty of these types fills its cube. For others, such as a monster, a scale only makes it easier to see. */
 const SIZED_TYPES = ['door', 'portal', 'water'];
 
@@ -31,17 +35,19 @@ export function extentOf(node: LevelNode, cubeHalf: number): readonly Float64Arr
 
 export function boxAround(node: LevelNode, extent: readonly Float64Array[]): Box {
   const ofNode = turnedBounds(extent, turnOf(node.matrix));
+  const sample = extent.map((points) => sampleOf(points));
   // An exporter may have applied the rotation to the mesh.
-  const others = Array.from({ length: 180 }, (_, at) => turnedBounds(extent, (at * Math.PI) / 360));
-  const [best = ofNode] = others.toSorted((a, b) => a.area - b.area);
-  const { cos, sin, middle, halves, bottom, top } = best.area < TIGHTER * ofNode.area ? best : ofNode;
+  const others = Array.from({ length: 180 }, (_, at) => turnedBounds(sample, (at * Math.PI) / 360));
+  const best = turnedBounds(extent, others.reduce((one, other) => (other.area < one.area ? other : one)).angle);
+  const { angle, middle, halves, bottom, top } = best.area < TIGHTER * ofNode.area ? best : ofNode;
+  const [cos, sin] = [Math.cos(angle), Math.sin(angle)];
   const isSurface = typeOf(node) === 'water' && top - bottom < SURFACE_CM_MAX;
   const height = isSurface ? DEPTH_UNDER_SURFACE_CM : Math.max(top - bottom, THICKNESS_CM_MIN);
   const y = isSurface ? top - height : bottom;
   return {
     foot: { x: whole(middle[0] * cos - middle[1] * sin), y, z: whole(middle[0] * sin + middle[1] * cos) },
-    across: [whole(halves[0] * cos), whole(halves[0] * sin)],
-    along: [whole(-halves[1] * sin), whole(halves[1] * cos)],
+    across: sideOf(halves[0], cos, sin),
+    along: sideOf(halves[1], -sin, cos),
     height,
   };
 }
@@ -49,6 +55,24 @@ export function boxAround(node: LevelNode, extent: readonly Float64Array[]): Box
 /** Never returns a negative zero, which JSON would lose. */
 export function whole(value: number): number {
   return Math.round(value) + 0;
+}
+
+/** Rounding would turn a door's short side by degrees, and the whole door with it. A few centimetres more fit better. */
+function sideOf(half: number, x: number, z: number): readonly [x: number, z: number] {
+  const errorOf = (side: readonly [number, number]): number =>
+    Math.abs(side[0] * z - side[1] * x) / Math.hypot(...side);
+  const sides = Array.from(
+    { length: 20 },
+    (_, at) => [whole((half + at / 2) * x), whole((half + at / 2) * z)] as const,
+  );
+  return (
+    sides.find((side) => errorOf(side) < SIDE_ERROR_MAX) ?? sides.reduce((a, b) => (errorOf(b) < errorOf(a) ? b : a))
+  );
+}
+
+function sampleOf(points: Float64Array): Float64Array {
+  const step = Math.ceil(points.length / 3 / SAMPLED_MAX);
+  return points.filter((_, at) => Math.floor(at / 3) % step === 0);
 }
 
 /** Another object under this one has its own box. */
@@ -68,8 +92,7 @@ function turnOf(matrix: Matrix): number {
 }
 
 interface TurnedBounds {
-  readonly cos: number;
-  readonly sin: number;
+  readonly angle: number;
   /** Along the turned axes, in centimetres. */
   readonly middle: readonly [number, number];
   readonly halves: readonly [number, number];
@@ -85,5 +108,6 @@ function turnedBounds(extent: readonly Float64Array[], angle: number): TurnedBou
   const halfOf = (axis: 0 | 2): number => Math.max(high[axis] - low[axis], THICKNESS_CM_MIN) / 2;
   const middle = [(low[0] + high[0]) / 2, (low[2] + high[2]) / 2] as const;
   const halves = [halfOf(0), halfOf(2)] as const;
-  return { cos, sin, middle, halves, area: halves[0] * halves[1], bottom: whole(low[1]), top: whole(high[1]) };
+  const area = (high[0] - low[0] + 1) * (high[2] - low[2] + 1);
+  return { angle, middle, halves, area, bottom: whole(low[1]), top: whole(high[1]) };
 }

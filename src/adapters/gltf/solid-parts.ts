@@ -37,17 +37,17 @@ export function importedOf(nodes: readonly LevelNode[]): readonly LevelNode[] {
 export function solidPartsOf(top: readonly LevelNode[], terrainOf: TerrainOf): SolidParts {
   const candidates = [...candidatesIn(top, undefined)];
   // `Marble_col` may be a column. It's solid anyway, so it needn't make the other meshes art.
-  const collider = candidates.find(({ node }) => isCollider(node) && !/_col[\d\s._]*$/i.test(node.name))?.node;
+  const collider = candidates.find(({ node }) => isCollider(node) && !/_col[\d\s._]*$/i.test(nameOf(node)))?.node;
   const replaced = replacedNames([...allOf(top)]);
   const parts = candidates.flatMap(({ node, isForced }): SolidPart[] => {
     const terrain = terrainOf(node);
     if (terrain !== undefined) return [{ node, triangles: [terrain] }];
     if (node.isCollider) return [{ node, triangles: node.shape?.() ?? [] }];
     if (node.mesh === undefined) return [];
-    if (hintOf(node)?.startsWith('conv') || UNREAL_COLLIDER.test(node.name)) {
+    if (hintOf(node)?.startsWith('conv') || UNREAL_COLLIDER.test(nameOf(node))) {
       return [{ node, triangles: convexHull(node.mesh()) }];
     }
-    const isArt = collider !== undefined || node.isSkinned || node.shape !== undefined || replaced.has(node.name);
+    const isArt = collider !== undefined || node.isSkinned || node.shape !== undefined || replaced.has(nameOf(node));
     return isCollider(node) || isForced || !isArt ? [{ node, triangles: node.mesh() }] : [];
   });
   return { parts, collider };
@@ -68,8 +68,13 @@ function* candidatesIn(
   }
 }
 
-function hintOf({ name }: LevelNode): string | undefined {
-  const [, sign, hint] = GODOT_HINT.exec(name) ?? [];
+/** An optimizer such as gltfpack moves a node's mesh into a child without a name. */
+function nameOf({ name, path }: LevelNode): string {
+  return name === '' ? (path.at(-2) ?? '') : name;
+}
+
+function hintOf(node: LevelNode): string | undefined {
+  const [, sign, hint] = GODOT_HINT.exec(nameOf(node)) ?? [];
   // `Bridge_rigid` may be any mesh. A wall must not vanish by accident.
   return sign === '_' && hint?.toLowerCase() === 'rigid' ? undefined : hint?.toLowerCase();
 }

@@ -1,5 +1,6 @@
 // Lists the optional packages that a game's servers load.
 import { usesSmtp } from '../../adapters/mail/smtp.ts';
+import { packagesOfLevels } from '../../adapters/node/code/level-files.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { LogIns } from '../../wire/accounts/log-ins.ts';
 import type { Feature } from '../../world/core/feature.ts';
@@ -47,4 +48,9 @@ export function neededPackages(
     ...(usesSmtp(mailerOf(features)) ? [{ name: FOR_MAILS, purpose: 'the mails' }] : []),
     ...DRIVERS.filter(({ scheme }) => addresses.some((address) => address.startsWith(scheme))),
   ];
+}
+
+/** A server loads the world file when it starts the world, and bakes the levels among these modules. */
+export function levelPackages(sources: readonly { readonly url: string }[]): readonly NeededPackage[] {
+  return packagesOfLevels(sources.map(({ url }) => url)).map((name) => ({ name, purpose: 'the levels' }));
 }

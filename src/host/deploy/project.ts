@@ -12,7 +12,7 @@ import { BASE_PORT, findWorld } from '../core/world-folder.ts';
 import { mailerOf } from '../../world/core/world-setup.ts';
 import { webhookSecrets } from '../../world/core/named-calls.ts';
 import { hasEffects } from '../../world/sagas/effects.ts';
-import { neededPackages } from './packages.ts';
+import { levelPackages, neededPackages } from './packages.ts';
 
 /** The deployment files go into this folder of the project. */
 export const OUT = 'deploy';
@@ -96,9 +96,10 @@ export async function readProject({ folder, worldFile, data, topologyName }: Pro
     throw new StartError(`Put ${worldFile} inside the project, at a path of only letters, digits and . _ - /.`);
   }
   refuseOutsidePackages(dependencies);
-  const { features, logIns } = await readWorldFile(`${folder}/${worldFile}`);
+  const { features, logIns, code } = await readWorldFile(`${folder}/${worldFile}`);
   const world = data === undefined ? undefined : findWorld(data);
-  const missing = neededPackages(logIns, world && withKeptTopologies(world).topology, features).filter(
+  const needed = neededPackages(logIns, world && withKeptTopologies(world).topology, features);
+  const missing = [...needed, ...levelPackages(code?.sources ?? [])].filter(
     ({ name }) => !Object.hasOwn(dependencies, name),
   );
   if (missing.length > 0) {

@@ -61,7 +61,7 @@ function editName(...versions: readonly Blueprint[]): string {
 }
 
 function drawingFault(was: Blueprint, is: Blueprint): string | undefined {
-  if (is.level !== undefined) return undefined;
+  if (is.level !== undefined) return levelFault(was, is);
   const [edit, { name }] = [editKindOf(was, is), is];
   if (edit.kind === 'shifted') {
     const key = /^[a-z_]\w*$/i.test(name) ? name : JSON.stringify(name);
@@ -82,6 +82,20 @@ function drawingFault(was: Blueprint, is: Blueprint): string | undefined {
     `the map "${name}" is redrawn or has moved in parts, so players and rows could stand at other spots. ` +
     'If all of it has moved, say how far under shifted in the options of tilemaps()'
   );
+}
+
+/** A level's object gets its ID from its parents' names too. So a renamed group would refill each looted chest in it. */
+function levelFault(was: Blueprint, is: Blueprint): string | undefined {
+  const lookOf = ({ type, name, x, y, z }: Blueprint['objects'][number]): string =>
+    JSON.stringify([type, name, x, y, z]);
+  const [before, after] = [Map.groupBy(was.objects, lookOf), Map.groupBy(is.objects, lookOf)];
+  for (const [look, [object, twin]] of before) {
+    const now = after.get(look);
+    if (object === undefined || twin !== undefined || now === undefined || now.some(({ id }) => id === object.id))
+      continue;
+    return `on the level "${is.name}", ${objectLabel(object)} has another ID now, so it would lose its rows. Undo the change of its parents, or give it the property id: ${object.id}`;
+  }
+  return undefined;
 }
 
 /** Whether a version lacks tiles at an edge of the version before it. */

@@ -78,6 +78,7 @@ async function loadTraced(path: string, options: LoadOptions): Promise<LoadedMod
   const { formerLevel, found = () => {} } = options;
   // Nodes run kept code, so they never need the readers of CSV files and maps.
   const { DataImports } = await import('./data-imports.ts');
+  await (await import('./level-files.ts')).rebakeLevels();
   const [leaveLoad, forgetSources] = [enterLoad(formerLevel !== undefined), collectSources()];
   const trace = new ImportTrace(pathToFileURL(path).href, found, new DataImports(dirname(path), found));
   const recorder = new ReadRecorder(found);
