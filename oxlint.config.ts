@@ -28,6 +28,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   forms: ['base', 'wire'],
   dashboard: ['base', 'wire', 'client', 'forms'],
   console: ['base', 'wire', 'forms'],
+  viewer: ['base', 'wire'],
   verify: ['base'],
   crowd: PARTS,
   codegen: ['base', 'wire'],
@@ -248,7 +249,7 @@ function restrictImports(
     patterns.push({ group: ['**/runtime/*', '!**/ports.ts'], message: 'Adapters know the ports alone.' });
   }
   if (room !== 'adapters' && room !== 'cli' && room !== 'vite') {
-    const outside = ['dashboard', 'console', 'react'].includes(room) ? '^node:' : '^[^.]';
+    const outside = ['dashboard', 'console', 'viewer', 'react'].includes(room) ? '^node:' : '^[^.]';
     patterns.push({ regex: outside, message: 'Only adapters and cli reach outside: ask through a port.' });
   }
   return { files, rules: { 'eslint/no-restricted-imports': ['error', { patterns }] } };

@@ -2,5 +2,5 @@
 import test from 'node:test';
 import { checkTypes } from './support/run-tool.ts';
 
-for (const project of ['src/dashboard', 'src/console', 'examples/quest/page', 'examples/homestead/page'])
+for (const project of ['src/dashboard', 'src/console', 'src/viewer', 'examples/quest/page', 'examples/homestead/page'])
   test(`every file type-checks in ${project}`, () => checkTypes(project));

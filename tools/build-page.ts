@@ -1,4 +1,4 @@
-// Builds the dashboard and the console. Each has one script, one style sheet and an HTML frame.
+// Builds the dashboard, the console and the viewer of levels. Each has one script, one style sheet and an HTML frame.
 //
 // `launch.cjs` calls it in a clone when a source is newer than what was built, npm when it installs from git, and
 // `pack.ts` for the package. The servers in `src/adapters/node/http` serve the files.
@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import { rolldown } from 'rolldown';
 
 const ROOT: string = join(import.meta.dirname, '..');
-const PAGES: readonly string[] = ['dashboard', 'console'];
+const PAGES: readonly string[] = ['dashboard', 'console', 'viewer'];
 
 /** Puts each page into a folder of its name, inside this one. */
 export async function buildPages(folder: string): Promise<void> {
