@@ -71,6 +71,7 @@ export type { Body, LevelData, Movement, Point3 } from './base/levels/level.ts';
 export type { GameLevel, LevelMaps, LevelObject } from './authoring/maps/levels-api.ts';
 export type { GameMap, MapObject, Maps, Ray, RayOptions } from './authoring/maps/maps-api.ts';
 export { type Tilemaps, tilemaps, type TilemapsOptions, type TilemapsWithLevels } from './authoring/maps/tilemaps.ts';
+export { floorWalker, type WalkedPosition, type WalkTo } from './world/test-players/floor-walker.ts';
 export { type Mirror, mirror, type MirrorStatus } from './authoring/mirrors/mirror.ts';
 export type { Mirrorable } from './authoring/mirrors/mirror-source.ts';
 export type { MirroredGoods } from './authoring/goods/mirrored-goods.ts';

@@ -25,6 +25,8 @@ import type { StoreBook } from './store-book.ts';
 import type { ZoneBook } from './zone-book.ts';
 import { hasHomes } from '../services/topology/homes.ts';
 import { guardedFeatures } from '../world/homes/home-features.ts';
+import { atlasOf } from '../world/maps/maps-change.ts';
+import type { Atlas } from '../world/terrain/atlas.ts';
 
 /** Deeds that are drawn before a drill begins, to see whether they can be done at all. */
 const DEEDS_TRIED = 200;
@@ -50,6 +52,7 @@ export interface Played {
   readonly calls: ReadonlyMap<string, OwnCall>;
   /** The names of all calls that players may make in the world, with those of its stock features. */
   readonly offered: ReadonlySet<string>;
+  readonly atlas?: Atlas | undefined;
 }
 
 /** Returns what players can do in the world of this file. */
@@ -58,7 +61,7 @@ export function playedBy(
   { drawDeed, features }: { readonly drawDeed: DrawDeed; readonly features: readonly Feature[] },
 ): Played {
   const offered = new Set(Object.keys(playerCalls(worldFeatures(features))));
-  return { drawDeed, calls: ownCalls(topology, features), offered };
+  return { drawDeed, calls: ownCalls(topology, features), offered, atlas: atlasOf(features) };
 }
 
 /** The calls of a studio's features that players may ask, by name. */
@@ -97,7 +100,7 @@ export async function playOwn(
   const { call } = deed;
   const own = played.calls.get(call);
   if ((own === undefined && call === NOT_DONE) || unlike.has(call)) return false;
-  if (deed.at !== undefined) await walkNear(player.client, deed.at);
+  if (deed.at !== undefined) await walkNear(player.client, deed.at, played.atlas);
   const outcome = await player.ask({ call, args }, optionsOf(own, regions, random));
   // A studio's call can have the name of a stock call, and return something else.
   if (own === undefined && outcome.kind === 'done') learn(known, { player: player.number }, call, outcome.value);

@@ -32,7 +32,8 @@ export class Stroll {
   /** Returns `undefined` if the drawn tile is blocked. The next step draws again. */
   #drawGoal(): Point | undefined {
     const { map, point } = this.#client;
-    if (map === undefined || point === undefined) return undefined;
+    // These players don't know a level's floor, so they stand still there.
+    if (map === undefined || point === undefined || 'z' in point) return undefined;
     const near = (at: number): number => Math.floor(at) + this.#random.integer(0, 2 * REACH_TILES) - REACH_TILES + 0.5;
     const goal = { x: near(point.x), y: near(point.y) };
     return map.isFree(goal) ? goal : undefined;

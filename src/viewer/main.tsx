@@ -33,7 +33,9 @@ function Viewer({ levels }: { readonly levels: readonly LevelView[] }): JSX.Elem
     setShown({ ...shown, cutMetres: object.y + HEADROOM_METRES });
     stage?.lookAt(object);
   };
-  const [reached, unreached] = [true, false].map((is) => level.objects.filter(({ reach }) => (reach === 'reached') === is));
+  const [reached, unreached] = [true, false].map((is) =>
+    level.objects.filter(({ reach }) => (reach === 'reached') === is),
+  );
   return (
     <>
       <aside>
@@ -50,7 +52,13 @@ function Viewer({ levels }: { readonly levels: readonly LevelView[] }): JSX.Elem
         <Objects title="Objects" objects={reached ?? []} visit={visit} />
       </aside>
       <main>
-        <canvas key={level.name} ref={canvas} tabIndex={0} role="img" aria-label="The level. Arrow keys move the view." />
+        <canvas
+          key={level.name}
+          ref={canvas}
+          tabIndex={0}
+          role="img"
+          aria-label="The level. Arrow keys move the view."
+        />
       </main>
     </>
   );
@@ -60,7 +68,11 @@ function topOf({ bounds }: LevelStage): number {
   return Math.ceil(bounds.max.y + HEADROOM_METRES);
 }
 
-function Switches(props: { readonly stage: LevelStage; readonly shown: Shown; change(shown: Shown): void }): JSX.Element {
+function Switches(props: {
+  readonly stage: LevelStage;
+  readonly shown: Shown;
+  change(shown: Shown): void;
+}): JSX.Element {
   const { stage, shown, change } = props;
   return (
     <>

@@ -13,7 +13,7 @@ import { edgeStops, withEdges } from '../../base/tile-edges.ts';
 import { GROUND, gridOf, isBlank, type Point, TILE_LETTERS, type TileGrid, WALL, WATER } from '../../base/tile-grid.ts';
 import { plainText, printResult } from '../core/lines.ts';
 import { orRefuse } from '../core/refusals.ts';
-import { atlasOf } from './map-changes.ts';
+import { atlasOf } from '../../world/maps/maps-change.ts';
 
 export interface DrawOptions {
   /** An absolute path. */

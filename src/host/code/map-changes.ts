@@ -1,11 +1,10 @@
 // Tells the operator which maps a change adds, edits, renames or removes.
 //
 // `publish` prints it among the changes, and in its JSON.
-import { type Atlas, blueprintFor } from '../../world/terrain/atlas.ts';
+import { blueprintFor } from '../../world/terrain/atlas.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import { losesTiles } from '../../world/maps/map-edits.ts';
-import type { PlotsFeature } from '../../world/maps/maps-change.ts';
-import { PLOTS } from '../../world/terrain/terrain.ts';
+import { atlasOf } from '../../world/maps/maps-change.ts';
 
 export interface MapChanges {
   readonly added: readonly string[];
@@ -46,8 +45,4 @@ export function mapObstacles(before: readonly Feature[], after: readonly Feature
     const to = next && blueprintFor(next, from.name);
     return to !== undefined && losesTiles(to, from) ? [`a row stands on a new tile of the map "${to.name}"`] : [];
   });
-}
-
-export function atlasOf(features: readonly Feature[]): Atlas | undefined {
-  return (features.find(({ name }) => name === PLOTS) as PlotsFeature | undefined)?.atlas;
 }

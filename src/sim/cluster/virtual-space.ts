@@ -5,6 +5,7 @@
 import type { Whereabouts } from '../../services/zones/open-zones.ts';
 import type { Standing } from '../../world/visits/region-visits.ts';
 import { distanceMm } from '../../base/earth.ts';
+import { placeFrom, straightMm } from '../../base/height.ts';
 import type { PlayerId } from '../../base/id.ts';
 import type { Notice } from '../../protocols/state-machine.ts';
 import type { CopiedSpace } from '../../services/regions/region-copies.ts';
@@ -218,8 +219,8 @@ export class VirtualSpace implements CopiedSpace, Whereabouts {
       ([player, at]) => this.seenAt(region, player) !== undefined && this.#isNear(place, at, metres),
     );
     return near
-      .sort(([, a], [, b]) => distanceMm(place, a) - distanceMm(place, b))
-      .map(([player, { lat, lon }]) => ({ player, lat, lon }));
+      .sort(([, a], [, b]) => straightMm(place, a) - straightMm(place, b))
+      .map(([player, at]) => ({ player, ...placeFrom(at) }));
   }
 
   people(region: number): readonly Place[] {
@@ -250,7 +251,7 @@ export class VirtualSpace implements CopiedSpace, Whereabouts {
 
   thingsNear(region: number, place: Place): readonly Thing[] {
     const rows = [...(this.#rows.get(region)?.values() ?? [])].filter((row) =>
-      this.#isNear(place, this.#placeInRealm(region, row), SIGHT_METRES),
+      isWithinSight(place, this.#placeInRealm(region, row)),
     );
     return rows.map((row) => ({
       of: row.of,
@@ -283,10 +284,15 @@ export class VirtualSpace implements CopiedSpace, Whereabouts {
   }
 
   protected sightFrom(place: Place): (other: Place | undefined) => boolean {
-    return (other) => this.#isNear(place, other, SIGHT_METRES);
+    return (other) => isWithinSight(place, other);
   }
 
   #isNear(place: Place, other: Place | undefined, metres: number): boolean {
-    return other !== undefined && distanceMm(place, other) <= metres * 1_000;
+    return other !== undefined && straightMm(place, other) <= metres * 1_000;
   }
+}
+
+/** Sight ignores height, as real cells do. */
+function isWithinSight(place: Place, other: Place | undefined): boolean {
+  return other !== undefined && distanceMm(place, other) <= SIGHT_METRES * 1_000;
 }

@@ -1,8 +1,8 @@
 // Keeps the players of a simulated world with maps where the log has them, as a real primary does.
 //
 // `virtual-space.ts` has one. A player follows each `move`, and the primary saves each place that a test chooses.
+import { placeFrom } from '../../base/height.ts';
 import type { PlayerId } from '../../base/id.ts';
-import { drawnAt, GROUND } from '../../base/tile-grid.ts';
 import { zonesOf } from '../../services/topology/growth.ts';
 import { mapsRegionOf } from '../../services/topology/maps-region.ts';
 import type { Place } from '../../wire/calls/calls.ts';
@@ -65,14 +65,14 @@ export class VirtualStays {
     const logged = this.#entered.has(player) ? this.#loggedStay(player) : undefined;
     const chosen = this.#stays.get(player);
     if (logged === undefined || chosen?.moves !== logged.moves || chosen.map.id !== logged.map.id) return logged;
-    const { tiles } = logged.map;
-    return drawnAt(tiles.grid, tiles.tileAt(chosen.place)) === GROUND ? { ...logged, place: chosen.place } : logged;
+    return logged.map.ground.isGround(chosen.place) ? { ...logged, place: chosen.place } : logged;
   }
 
   /** `stay` is the player's current one, and the place must be ground of its map. */
-  walk(player: PlayerId, stay: Stay, { lat, lon }: Place): void {
-    this.#stays.set(player, { ...stay, place: { lat, lon } });
-    const command = serviceCommand(SAVE, [{ player, moves: stay.moves, lat, lon }]);
+  walk(player: PlayerId, stay: Stay, to: Place): void {
+    const place = placeFrom(to);
+    this.#stays.set(player, { ...stay, place });
+    const command = serviceCommand(SAVE, [{ player, moves: stay.moves, ...place }]);
     const log = this.#holderOf(player) ?? 0;
     const primary = this.#primaryOf(log);
     primary?.life?.take('order', () => primary.sets.get(log)?.propose(command, () => {}));

@@ -1,7 +1,7 @@
 // The space for a test that places its players.
 //
 // `game.ts` makes one. Sight, region edges and players who quit follow the code of a real space.
-import { distanceMm } from '../../base/earth.ts';
+import { placeFrom, straightMm } from '../../base/height.ts';
 import { type PlayerId, playerId } from '../../base/id.ts';
 import { findRegion, namedRegions } from '../../services/topology/growth.ts';
 import type { Place } from '../../wire/calls/calls.ts';
@@ -31,7 +31,7 @@ export class FaithfulSpace extends VirtualSpace {
     if (place === undefined) return;
     if (this.stays !== undefined) this.#lingersUntilMs = this.nowMs() + QUIT_MS;
     else if (this.cluster?.world.features.some(({ looking }) => looking?.seesQuitters) !== true) return;
-    this.#quitters.add({ player, lat: place.lat, lon: place.lon }, this.nowMs());
+    this.#quitters.add({ player, ...placeFrom(place) }, this.nowMs());
   }
 
   /** Returns the region for a player's calls, if their place decides that. */
@@ -67,7 +67,7 @@ export class FaithfulSpace extends VirtualSpace {
   override near(log: number, place: Place, metres: number): readonly NearPlayer[] {
     const near = super
       .near(log, place, metres)
-      .toSorted((a, b) => distanceMm(place, a) - distanceMm(place, b) || a.player - b.player);
+      .toSorted((a, b) => straightMm(place, a) - straightMm(place, b) || a.player - b.player);
     return this.#quitters
       .among(near, place, metres, this.nowMs())
       .filter(({ player }) => this.isInRealmOf(log, player));
@@ -86,6 +86,6 @@ export class FaithfulSpace extends VirtualSpace {
   #lingersAt(player: number): Place | undefined {
     const isGone = this.stays !== undefined && this.placeOf(playerId(player)) === undefined;
     const place = isGone ? this.#quitters.placeOf(player, this.nowMs()) : undefined;
-    return place && { lat: place.lat, lon: place.lon };
+    return place && placeFrom(place);
   }
 }

@@ -76,12 +76,12 @@ export interface PlayerSession extends Pick<
 }
 
 /** A player in a simulated world. It has the same calls and pushes as a player from `bluemarble/client`. */
-export type Player<World, Where = Position> = WorldCalls<World> & {
+export type Player<World, Where = Position<PointIn<World>>> = WorldCalls<World> & {
   readonly session: PlayerSession;
   readonly position: Where &
-    TypedThings<World, Where extends Position ? SeenThing : ThingInSight<PointIn<World>>> &
+    TypedThings<World, Where extends Position<infer At> ? SeenThing<At> : ThingInSight<PointIn<World>>> &
     TypedLayers<World> &
-    (Where extends Position ? unknown : TypedFigures<World>);
+    (Where extends Position<unknown> ? unknown : TypedFigures<World>);
   readonly account: { readonly characters: Characters<Player<World, Where>> };
 };
 
@@ -89,7 +89,7 @@ export type Player<World, Where = Position> = WorldCalls<World> & {
  * A simulated world that `simulate` returns. A test uses it to add players, cause faults and let time pass. Its nodes
  * are the real ones, so sanctions, rate limits and size limits apply.
  */
-export interface Game<World, Where = Position> extends Growth {
+export interface Game<World, Where = Position<PointIn<World>>> extends Growth {
   /**
    * Registers a player with holdings, and connects them to the gateway of a region or realm. The default is `eu`.
    * Until they enter, your regional features serve them in `eu`. For features

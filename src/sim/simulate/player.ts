@@ -32,6 +32,8 @@ import { type Door, DOOR_PUSH, isDoorRefusal } from '../../wire/clients/door.ts'
 import { SimulatedClient, type Waiting, wallMsOf } from './simulated-client.ts';
 import { describeOutcome, describeValue, type Story } from './story.ts';
 import type { VirtualTime } from './virtual-time.ts';
+import { atlasOf } from '../../world/maps/maps-change.ts';
+import { floorWalker } from '../../world/test-players/floor-walker.ts';
 import { WalkingClient } from './walking-client.ts';
 import type { WatchedRules } from './watched-rules.ts';
 import { travelling } from '../../client/realms.ts';
@@ -251,7 +253,15 @@ export class TestPlayer implements Carrier {
       on: (listener) => this.#listen((heard) => shipped.onMotion(heard), listener),
       onThing: (listener) => this.#listen((heard) => shipped.onThing(heard), listener),
     };
-    return Object.assign(positionOf(shipped, carrier), listening);
+    const position = positionOf(shipped, carrier);
+    const { cluster } = this.#o.judged;
+    const walkTo = floorWalker(position, {
+      // A publish may replace the maps.
+      get '~atlas'() {
+        return atlasOf(cluster.world.features);
+      },
+    });
+    return Object.assign(position, listening, { walkTo });
   }
 
   /** Keeps time running for a test that waits for its listener. */

@@ -20,6 +20,10 @@ export interface PlotsFeature<State = unknown> extends Feature<State> {
   readonly layers: readonly LayerDescription[];
 }
 
+export function atlasOf(features: readonly Feature[]): Atlas | undefined {
+  return (features.find(({ name }) => name === PLOTS) as PlotsFeature | undefined)?.atlas;
+}
+
 /** The check reads these parts of `Plots`. */
 interface NextPlots {
   readonly maps: { readonly atlas: Atlas };

@@ -4,8 +4,8 @@
 // actions for stock features.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Random } from '../../base/random.ts';
-import type { Point } from '../../base/tile-grid.ts';
 import type { ItemsView, Stacks } from '../../wire/economy/goods.ts';
+import type { MapPoint } from '../terrain/ground.ts';
 
 /** An action of a simulated player: a call and its arguments. */
 export interface Deed {
@@ -13,12 +13,12 @@ export interface Deed {
   readonly call: string;
   /** The call's arguments. */
   readonly args: unknown;
-  /** In a world with maps, the player first goes to this point of their map, in tiles. */
-  readonly at?: Point | undefined;
+  /** In a world with maps, the player first goes to this point of their map: in tiles, or `{ x, y, z }` on a level. */
+  readonly at?: MapPoint | undefined;
 }
 
-/** A row that a simulated player sees on their map. `x` and `y` are in tiles. */
-export interface KnownThing extends Point {
+/** A row that a simulated player sees on their map. `x` and `y` are in tiles. On a level, it also has `z`. */
+export interface KnownThing extends MapPoint {
   /** The row's table, as `feature.table`. */
   readonly of: string;
   /** The row's key. */

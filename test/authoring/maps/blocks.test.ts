@@ -9,7 +9,7 @@ import { systemEntropy as entropy } from '../../../src/adapters/node/keys/secret
 import type { Terminal } from '../../../src/adapters/node/terminal.ts';
 import { drawMaps } from '../../../src/host/code/draw-maps.ts';
 import { keepCode, keptFeatures } from '../../../src/host/core/kept-code.ts';
-import { atlasOf } from '../../../src/host/code/map-changes.ts';
+import { atlasOf } from '../../../src/world/maps/maps-change.ts';
 import { readWorldFile } from '../../../src/host/core/world-file.ts';
 import { planUp } from '../../../src/host/up.ts';
 import { openWorld, saveWorld } from '../../../src/host/core/world-folder.ts';
