@@ -8,7 +8,7 @@ import { Random } from '../base/random.ts';
 import type { AddNodes } from '../services/changes/added-nodes.ts';
 import type { TopologyChange } from '../services/changes/changes.ts';
 import { confirmedOf, type LogPlan } from '../services/changes/unfinished-changes.ts';
-import { atlasIn } from '../services/changes/zone-edits.ts';
+import { atlasOf } from '../world/maps/maps-change.ts';
 import { isZone } from '../services/topology/growth.ts';
 import { mapsRegionOf } from '../services/topology/maps-region.ts';
 import { shardsOf, withShardAdded, withShards } from '../services/topology/shards.ts';
@@ -158,7 +158,7 @@ function addShard(shards: readonly string[]): readonly NextStep[] {
 function splitAndMerge(region: RegionPlan, features: readonly Feature[]): readonly NextStep[] {
   const [from, on] = [region.name, 'new-zone'];
   const workers = [`primary:${from}`, on];
-  const map = atlasIn(features)?.start ?? null;
+  const map = atlasOf(features)?.start ?? null;
   const edge = homesIn(region).find(({ lon }) => lon === region.westLon) ?? placeInside(region);
   const split = (place: Place, nonce: number): GrowthStep => {
     const around = map === null ? { ...place, metres: ZONE_METRES } : null;

@@ -143,10 +143,10 @@ export class Player implements Eyes {
     return this.#client?.map?.name;
   }
 
-  /** It's `undefined` unless they stand on a map. */
+  /** It's `undefined` unless they stand on tiles. A level needs the game's own physics. */
   get onMap(): OwnPlayer | undefined {
     const { map, point } = this.#client ?? {};
-    if (map === undefined || point === undefined) return undefined;
+    if (map === undefined || point === undefined || 'z' in point) return undefined;
     return { player: this.player, map: map.id, point, walkTo: (goal) => (this.#mapGoal = goal) };
   }
 
@@ -378,7 +378,7 @@ export class Player implements Eyes {
 
   #stepOnMap(): void {
     const client = this.#client;
-    if (client?.map === undefined) return;
+    if (client?.map === undefined || this.onMap === undefined) return;
     if (this.#keys.size > 0) client.walk(directionOf(this.#keys), STEP_MS);
     else if (this.#mapGoal && client.walkTo(this.#mapGoal, STEP_MS) !== 'walking') this.#mapGoal = undefined;
     if (client.point !== undefined) this.#place = client.map.placeOf(client.point);

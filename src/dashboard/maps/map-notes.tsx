@@ -45,7 +45,9 @@ export function MapNotes(props: MapNotesProps): JSX.Element {
           </span>
         ) : (
           <span class="soft">
-            {map.width} × {map.height} tiles of {map.metresPerTile} m
+            {map.isLevel === true
+              ? `a level's floor from above, ${Math.round(map.width * map.metresPerTile)} × ${Math.round(map.height * map.metresPerTile)} m`
+              : `${map.width} × ${map.height} tiles of ${map.metresPerTile} m`}
             {map.layers && model.blocks.step > 1 && `; layers sampled every ${model.blocks.step} tiles`}
             {map.omitted > 0 && `; ${whole(map.omitted)} players and things aren't drawn`}
           </span>

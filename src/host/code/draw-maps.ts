@@ -1,19 +1,25 @@
-// Draws the walls and water of a world file's maps, or of one map file, as text.
+// Draws the walls and water of a world file's maps, or of one map file, as text. For a level, it says what can be reached.
 //
 // `bluemarble feature maps` calls it. It reads the files as `up` does, so it shows what servers would enforce.
 import { LDTK_FILE } from '../../adapters/ldtk/ldtk-project.ts';
+import { LEVEL_FILE, levelIn } from '../../adapters/node/code/level-files.ts';
 import { readLevelNames } from '../../adapters/node/code/map-files.ts';
 import { readObstacles } from '../../adapters/node/code/map-import.ts';
+import { writeLevelPage } from '../../adapters/node/files/level-page.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import { mustFitSomeMap } from '../../base/blocks-option.ts';
 import { InvalidInputError } from '../../base/errors.ts';
+import { USUAL_BODY } from '../../base/levels/level.ts';
 import type { Blocks } from '../../base/map-blocks.ts';
 import { edgeStops, withEdges } from '../../base/tile-edges.ts';
 import { GROUND, gridOf, isBlank, type Point, TILE_LETTERS, type TileGrid, WALL, WATER } from '../../base/tile-grid.ts';
+import type { Blueprint } from '../../world/terrain/atlas.ts';
+import { prepareLevel } from '../../world/terrain/known-level.ts';
 import { plainText, printResult } from '../core/lines.ts';
 import { orRefuse } from '../core/refusals.ts';
 import { atlasOf } from '../../world/maps/maps-change.ts';
+import { levelLines, reportOn, type SurveyedLevel, viewOf } from './level-reach.ts';
 
 export interface DrawOptions {
   /** An absolute path. */
@@ -21,6 +27,8 @@ export interface DrawOptions {
   readonly only: readonly string[] | undefined;
   readonly blocks: Blocks | undefined;
   readonly isJson: boolean;
+  /** The path of a page for the levels. */
+  readonly page?: string | undefined;
 }
 
 interface Drawing {
@@ -40,13 +48,46 @@ interface Drawing {
 
 /** Returns the exit code. Throws `StartError` for a file that can't be used. */
 export async function drawMaps(options: DrawOptions, terminal: Terminal): Promise<number> {
-  const maps = /\.(?:tm[jx]|json|ldtk)$/i.test(options.file)
-    ? orRefuse(() => fileDrawings(options), withHint)
-    : await worldDrawings(options);
-  printResult(terminal, options.isJson, { maps }, maps.flatMap(linesOf).slice(0, -1));
+  const { file, page, isJson } = options;
+  const found = await mapsIn(options);
+  const levels = found.filter((map) => 'solids' in map);
+  if (page !== undefined && levels.length === 0)
+    throw new StartError(`--page shows levels, and ${file} has none. Leave the option out to draw tiles.`);
+  if (page !== undefined) writeLevelPage(page, levels.map(viewOf));
+  const maps = found.map((map) => ('solids' in map ? reportOn(map) : map));
+  const lines = maps.flatMap((map) => ('kind' in map ? levelLines(map) : linesOf(map)));
+  const advice =
+    page === undefined ? 'To see the solids and the floor, add --page levels.html.' : `Open ${page} in a browser.`;
+  printResult(terminal, isJson, { maps, page }, levels.length === 0 ? lines.slice(0, -1) : [...lines, advice]);
   if (maps.length > 0) return 0;
-  terminal.note(`${options.file} has no maps. List the result of tilemaps() among the parts of a regional feature.\n`);
+  terminal.note(`${file} has no maps. List the result of tilemaps() among the parts of a regional feature.\n`);
   return 1;
+}
+
+async function mapsIn(options: DrawOptions): Promise<readonly (Drawing | SurveyedLevel)[]> {
+  if (LEVEL_FILE.test(options.file)) return [orRefuse(() => fileLevel(options))];
+  if (/\.(?:tm[jx]|json|ldtk)$/i.test(options.file)) return orRefuse(() => fileDrawings(options), withHint);
+  return await worldDrawings(options);
+}
+
+function fileLevel({ file, only, blocks }: DrawOptions): SurveyedLevel {
+  if (only !== undefined || blocks !== undefined)
+    throw new StartError('A level file takes neither --only nor --blocks. Leave them out.');
+  const { file: name, packed, objects } = levelIn(file);
+  const spawn = objects.find(({ type }) => type === 'spawn');
+  return {
+    ...prepareLevel(packed, ''),
+    name,
+    body: USUAL_BODY,
+    objects,
+    spawn: spawn && { x: spawn.x, y: spawn.y, z: spawn.z },
+  };
+}
+
+function worldMapOf({ name, grid, level, objects, spawn }: Blueprint): Drawing | SurveyedLevel {
+  if (level === undefined) return drawingOf(name, grid, spawn);
+  const marked = objects.map(({ width: _width, height: _height, depth: _depth, ...object }) => ({ z: 0, ...object }));
+  return { ...level.known, name, body: level.body, objects: marked, spawn: { z: 0, ...spawn } };
 }
 
 function withHint(why: string): string {
@@ -69,7 +110,7 @@ function fileDrawings({ file, only, blocks }: DrawOptions): readonly Drawing[] {
   });
 }
 
-async function worldDrawings({ file, only, blocks }: DrawOptions): Promise<readonly Drawing[]> {
+async function worldDrawings({ file, only, blocks }: DrawOptions): Promise<readonly (Drawing | SurveyedLevel)[]> {
   if (blocks !== undefined)
     throw new StartError('--blocks is for a map file. A world file has blocks in the options of tilemaps().');
   // A single map doesn't wait for the engine to load.
@@ -79,7 +120,7 @@ async function worldDrawings({ file, only, blocks }: DrawOptions): Promise<reado
   if (blueprints === undefined) return [];
   return (only ?? [...blueprints.keys()]).map((name) => {
     const map = blueprints.get(name);
-    if (map !== undefined) return drawingOf(name, map.grid, map.spawn);
+    if (map !== undefined) return worldMapOf(map);
     throw new StartError(`${file} has no map "${name}". Its maps are: ${[...blueprints.keys()].join(', ')}.`);
   });
 }

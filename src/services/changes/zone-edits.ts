@@ -5,10 +5,9 @@
 import type { NodeId } from '../../base/id.ts';
 import { isInside, tileName, type TileOwner, type ZoneTile } from '../../base/zone-tiles.ts';
 import type { Feature } from '../../world/core/feature.ts';
-import type { Atlas } from '../../world/terrain/atlas.ts';
 import { namesJoinedWith } from '../../world/maps/joined-maps.ts';
-import type { PlotsFeature } from '../../world/maps/maps-change.ts';
-import { MAPS_ORIGIN, PLOTS } from '../../world/terrain/terrain.ts';
+import { atlasOf } from '../../world/maps/maps-change.ts';
+import { MAPS_ORIGIN } from '../../world/terrain/terrain.ts';
 import { within } from '../../world/space/region-map.ts';
 import { DEFAULT_SIGHT_METRES } from '../../world/space/region.ts';
 import { zoneWithMap } from './zone-with-map.ts';
@@ -286,10 +285,6 @@ function withZone(now: Topology, number: number, changed: (zone: RegionPlan) => 
   return { ...now, regions: now.regions.map((plan) => (plan.number === number ? changed(plan) : plan)) };
 }
 
-export function atlasIn(features: readonly Feature[]): Atlas | undefined {
-  return (features.find(({ name }) => name === PLOTS) as PlotsFeature | undefined)?.atlas;
-}
-
 /** Returns a sentence if the change doesn't fit the world's maps, or names a map in a world without any. */
 function mapSplitFault(
   now: Topology,
@@ -297,7 +292,7 @@ function mapSplitFault(
   { around, map = null }: Omit<TakenArea, 'from'>,
   features: readonly Feature[],
 ): string | undefined {
-  const atlas = atlasIn(features);
+  const atlas = atlasOf(features);
   if (atlas === undefined) return map === null ? undefined : 'This world has no maps. Name a place with --at.';
   if (!within(source, MAPS_ORIGIN.lon))
     return `${source.name} has none of the world's maps. Split the region that has them.`;

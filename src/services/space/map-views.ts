@@ -31,6 +31,7 @@ import { INSTANCES_MAX } from '../../world/maps/instances.ts';
 import type { OpenMap, Terrain } from '../../world/terrain/terrain.ts';
 import { layersOf } from './layer-views.ts';
 import type { PlacedThings } from './placed-things.ts';
+import { topViewOf } from './top-view.ts';
 
 /** Positions are rounded to a hundredth of a tile. */
 const STEPS_PER_TILE = 100;
@@ -70,7 +71,8 @@ export function mapViewsOf(watched: WatchedMaps, { wantsList, requests }: MapsQu
     const map = request.map === null ? terrain.stayOf(request.player).map : open.find(({ id }) => id === request.map);
     const isSecret =
       request.map === null && request.player > 0 && watched.isHidden?.(playerId(request.player)) === true;
-    const scene = map === undefined || isSecret ? null : sceneOf(map, playersOn.get(map.id) ?? [], request, watched);
+    const scene =
+      map === undefined || isSecret ? null : sceneOf(topViewOf(map), playersOn.get(map.id) ?? [], request, watched);
     const isServed = map !== undefined && watched.serves?.(map.tiles.plot.origin) !== false;
     const layers = isServed && layersOf(map, (request === inTurn && request.blocks) || undefined);
     return { kind: 'scene', wish: request, map: scene && { ...scene, ...layers } } as const;
@@ -121,6 +123,7 @@ function sceneOf(map: OpenMap, players: readonly Standing[], request: SceneReque
   return {
     ...{ id, name, isInstance, hash, width, height, metresPerTile },
     ...(isBlank(tiles.grid) && { isBlank: true }),
+    ...(map.level && { isLevel: true }),
     ...pageOf(map, request.tilesFrom),
     doors: firstWithin([...map.doors], SCENE_DOORS_MAX, 'listed-rows', 'the dashboard').map((tile) => [
       tile,

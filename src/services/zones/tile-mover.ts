@@ -46,7 +46,6 @@ import { choosePlots, nextToMerge, strayPlot } from './plot-choice.ts';
 import { ReturningPlayers } from './returning-players.ts';
 import { allTiles, type Ground, halfOfPlayers, shareOf, tileOfCrowd, tilesAround } from '../changes/tile-choice.ts';
 import {
-  atlasIn,
   movingZones,
   withChosenTiles,
   withMergeStopped,
@@ -55,6 +54,7 @@ import {
   withSplitUndone,
   withZoneEmptied,
 } from '../changes/zone-edits.ts';
+import { atlasOf } from '../../world/maps/maps-change.ts';
 
 /** A refused seal has read all rows of its tile on every copy, so the log rests before it tries again. */
 const REFUSED_REST_MS = 5_000;
@@ -172,7 +172,7 @@ export class TileMover implements TaskSource {
     if (move === undefined) return this.#rejoin(turn);
     const { shift, x, y } = move;
     // News of maps passes through the region's own log, and a plot must not overtake it.
-    const to = plan.number !== region && atlasIn(featuresNow(this.#setting)) !== undefined ? region : move.to;
+    const to = plan.number !== region && atlasOf(featuresNow(this.#setting)) !== undefined ? region : move.to;
     const isWhole = shareOf(move, { owners, log: plan.number }) === 'all';
     const waiting = isWhole ? await this.#seal(turn, { shift, x, y }, to) : TOO_LARGE;
     if (waiting !== TOO_LARGE) return waiting;
@@ -212,14 +212,14 @@ export class TileMover implements TaskSource {
   /** A crowd that can't be divided still gains a core of its own. In a zone, it has one already. */
   #wholeCrowd(turn: Turn): readonly ZoneTile[] {
     const ground = this.#groundOf(turn);
-    const isOnEarth = atlasIn(featuresNow(this.#setting)) === undefined;
+    const isOnEarth = atlasOf(featuresNow(this.#setting)) === undefined;
     return ground !== undefined && isOnEarth && turn.plan.zoneOf === undefined
       ? tileOfCrowd(this.#movable(ground))
       : [];
   }
 
   #tilesFor(ground: Ground, takes: RegionPlan['takes']): readonly ZoneTile[] | undefined {
-    const atlas = atlasIn(featuresNow(this.#setting));
+    const atlas = atlasOf(featuresNow(this.#setting));
     if (atlas !== undefined) {
       const open = this.#o.mapsOf(ground.log)?.all();
       return open && choosePlots(ground, { atlas, open }, takes?.map ?? null);
@@ -291,7 +291,7 @@ export class TileMover implements TaskSource {
   }
 
   get #shiftMin(): number {
-    return atlasIn(featuresNow(this.#setting)) === undefined ? TILE_SHIFT_MIN : PLOT_SHIFT;
+    return atlasOf(featuresNow(this.#setting)) === undefined ? TILE_SHIFT_MIN : PLOT_SHIFT;
   }
 
   async #change(edit: TopologyEdit): Promise<Waiting> {

@@ -6,7 +6,8 @@
 import { nextTickMs } from '../../base/ticks.ts';
 import { findingsIn } from '../../world/findings/findings.ts';
 import { SPLIT_SERIALS, splitNonce } from '../changes/split-nonce.ts';
-import { atlasIn, movingZones, withZoneMerged, withZoneSplit } from '../changes/zone-edits.ts';
+import { atlasOf } from '../../world/maps/maps-change.ts';
+import { movingZones, withZoneMerged, withZoneSplit } from '../changes/zone-edits.ts';
 import type { NodeSetting } from '../core/node-role.ts';
 import { isOfRules } from '../core/open-rules.ts';
 import type { Task, TaskSource } from '../core/reconciler.ts';
@@ -95,7 +96,7 @@ class RegionBalance {
     const nodes = await this.#loads.of(nodesFor(topology, region, plans));
     const logs = nodes.flatMap((node) => node.logs).filter(({ log }) => plans.some(({ number }) => number === log));
     const look = { topology, region, nodes, logs };
-    const sharesLoad = atlasIn(featuresNow(this.#setting))?.channels !== undefined;
+    const sharesLoad = atlasOf(featuresNow(this.#setting))?.channels !== undefined;
     const { busy, calm } = this.#trend.sample({ region: region.number, logs, sharesLoad }, this.#nowMs);
     let waiting: string | undefined;
     for (const plan of busy.flatMap(({ log }) => findRegion(topology, log) ?? [])) {
@@ -121,7 +122,7 @@ class RegionBalance {
   /** Returns the log whose split relieves the busy one, or a clause that says why there is none. */
   #sourceFor(busy: RegionPlan, { region, logs }: Look): RegionPlan | string {
     if (!isZone(busy)) return busy;
-    const atlas = atlasIn(featuresNow(this.#setting));
+    const atlas = atlasOf(featuresNow(this.#setting));
     // An equal share doesn't help against one crowded map among calm logs.
     if (atlas?.channels !== undefined)
       return logs.reduce((sum, { load }) => sum + load, 0) >= CALM_LOAD * logs.length ? region : INDIVISIBLE;

@@ -4,7 +4,7 @@
 // one after a refusal. The steps of a plan don't wait for each other, so their changes overlap.
 import { Random } from '../../base/random.ts';
 import { awaitedBy, type TopologyChange } from '../../services/changes/changes.ts';
-import { atlasIn } from '../../services/changes/zone-edits.ts';
+import { atlasOf } from '../../world/maps/maps-change.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import { unsettledTopology } from '../checks/settled-topology.ts';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -90,7 +90,7 @@ export class Growth {
   async #take({ kind, atMs, undoAfterMs }: GrowthStep, number: number): Promise<void> {
     const { plan, features } = this.#cluster.world;
     const random = new Random(`${kind} at ${atMs} of ${plan.seed}`);
-    const map = random.pick([...(atlasIn(features)?.blueprints.keys() ?? [])]);
+    const map = random.pick([...(atlasOf(features)?.blueprints.keys() ?? [])]);
     const draw = (): Draw => ({ topology: this.#topology, random, number, motion: plan.motion, map });
     for (const first of drawPreparations(kind, draw())) await this.#request(first, random);
     if (kind === 'grow-to-three') return this.#spread(() => drawChange(kind, draw()), random);

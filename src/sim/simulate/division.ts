@@ -2,7 +2,7 @@
 //
 // `game.ts` makes the splits before any player enters.
 import { InvalidInputError } from '../../base/errors.ts';
-import { atlasIn } from '../../services/changes/zone-edits.ts';
+import { atlasOf } from '../../world/maps/maps-change.ts';
 import { namedRegions } from '../../services/topology/growth.ts';
 import { mapsRegionOf } from '../../services/topology/maps-region.ts';
 import type { Topology } from '../../services/topology/topology.ts';
@@ -55,7 +55,7 @@ export function withFewCopies(topology: Topology): Topology {
 }
 
 function areasOf({ features, topology }: Divided, zones: number | 'some', seed: number): readonly SplitOptions[] {
-  const maps = [...(atlasIn(features)?.blueprints.keys() ?? [])];
+  const maps = [...(atlasOf(features)?.blueprints.keys() ?? [])];
   const max = maps.length || ZONES_MAX;
   const { zoned, faults } = zonedFeatures(features, topology.regions[0]?.features ?? []);
   const some = studioFeatures(zoned).length === 0 || faults.length > 0 ? 0 : Math.min(TWIN_ZONES, maps.length || 1);

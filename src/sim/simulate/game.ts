@@ -31,6 +31,7 @@ import {
 import { parseMove } from '../../wire/space/moves.ts';
 import { VISITS } from '../../wire/accounts/visit-calls.ts';
 import { findOtherVersion, worldFeatures } from '../../presets/registry.ts';
+import { atlasOf } from '../../world/maps/maps-change.ts';
 import { refuseUnsound } from '../../presets/sound-features.ts';
 import { firstTopology, withAllFeatures } from '../../presets/world-topology.ts';
 import type { Fault } from '../../world/core/entry-work.ts';
@@ -407,6 +408,7 @@ export class SimulatedGame implements Growth {
       random: this.#random,
       walking: this.#isWalking,
       ping: this.#options.ping,
+      atlas: () => atlasOf(this.#published.features),
     };
     return new TestPlayer(surrounding, name, region, version);
   }

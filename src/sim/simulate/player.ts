@@ -32,7 +32,7 @@ import { type Door, DOOR_PUSH, isDoorRefusal } from '../../wire/clients/door.ts'
 import { SimulatedClient, type Waiting, wallMsOf } from './simulated-client.ts';
 import { describeOutcome, describeValue, type Story } from './story.ts';
 import type { VirtualTime } from './virtual-time.ts';
-import { atlasOf } from '../../world/maps/maps-change.ts';
+import type { Atlas } from '../../world/terrain/atlas.ts';
 import { floorWalker } from '../../world/test-players/floor-walker.ts';
 import { WalkingClient } from './walking-client.ts';
 import type { WatchedRules } from './watched-rules.ts';
@@ -54,6 +54,8 @@ export interface Surrounding {
   readonly random: Random;
   readonly walking: boolean;
   readonly ping: Ping | undefined;
+  /** Returns the maps of the last publish. */
+  atlas(): Atlas | undefined;
 }
 
 type Listener = (value: unknown) => void;
@@ -254,11 +256,10 @@ export class TestPlayer implements Carrier {
       onThing: (listener) => this.#listen((heard) => shipped.onThing(heard), listener),
     };
     const position = positionOf(shipped, carrier);
-    const { cluster } = this.#o.judged;
+    const { atlas } = this.#o;
     const walkTo = floorWalker(position, {
-      // A publish may replace the maps.
       get '~atlas'() {
-        return atlasOf(cluster.world.features);
+        return atlas();
       },
     });
     return Object.assign(position, listening, { walkTo });

@@ -1,6 +1,6 @@
 // Describes what the viewer shows of a level.
 //
-// `host/code/level-page.ts` writes these values into a page, and `src/viewer` draws them.
+// `adapters/node/files/level-page.ts` writes these values into a page, and `src/viewer` draws them.
 import type { LevelObjectData } from '../../base/levels/level.ts';
 
 /** Says whether a creature can walk from the players' spawn point to an object. */

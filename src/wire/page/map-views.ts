@@ -99,6 +99,8 @@ export interface SceneMap {
   readonly height: number;
   readonly metresPerTile: number;
   readonly isBlank?: boolean;
+  /** The tiles show a level's walkable floor from above. */
+  readonly isLevel?: boolean;
   /** Only the log that serves a map has its layers. */
   readonly layers?: readonly LayerDescription[];
   /** The row that the page has asked for, unless it's another page's turn. */
