@@ -9,7 +9,7 @@ import type { GltfMeshes, Triangles } from './gltf-meshes.ts';
 import { damaged, nodeFault } from './level-faults.ts';
 import { composed, IDENTITY, type Matrix, product } from './matrices.ts';
 import { type Properties, propertiesOf, typeInName, withoutProperties } from './node-properties.ts';
-import { type Physics, physicsOf } from './physics-shapes.ts';
+import { isTrigger, type Physics, physicsOf } from './physics-shapes.ts';
 
 /** Each step of the import walks the tree by recursion. */
 const DEPTH_MAX = 256;
@@ -36,6 +36,10 @@ export interface LevelNode extends Physics {
   readonly children: readonly LevelNode[];
 }
 
+interface Parent extends Pick<LevelNode, 'path' | 'matrix'> {
+  readonly isArea: boolean;
+}
+
 interface Source {
   readonly json: GLTF.IGLTF;
   readonly meshes: GltfMeshes;
@@ -53,7 +57,7 @@ export function nodesOf(json: GLTF.IGLTF, meshes: GltfMeshes, warnings: string[]
   const children = new Set(nodes.flatMap((node) => node.children ?? []));
   const top = scenes.length > 0 ? (scenes[scene]?.nodes ?? []) : [...nodes.keys()].filter((at) => !children.has(at));
   const source = { json, meshes, joints: new Set(skins.flatMap(({ joints }) => joints)), seen: new Set<number>() };
-  return top.map((at) => nodeAt(source, at, { path: [], matrix: IDENTITY }));
+  return top.map((at) => nodeAt(source, at, { path: [], matrix: IDENTITY, isArea: false }));
 }
 
 /** Lists each node before its children. */
@@ -68,7 +72,7 @@ export function typeOf({ properties: { type } }: LevelNode): string | undefined 
   return typeof type === 'string' && type !== '' ? type : undefined;
 }
 
-function nodeAt(source: Source, at: number, parent: Pick<LevelNode, 'path' | 'matrix'>): LevelNode {
+function nodeAt(source: Source, at: number, parent: Parent): LevelNode {
   const { json, meshes, joints, seen } = source;
   const node = json.nodes?.[at];
   if (node === undefined) throw damaged(`it has no node ${at}`);
@@ -89,12 +93,12 @@ function nodeAt(source: Source, at: number, parent: Pick<LevelNode, 'path' | 'ma
     properties: propertiesOf(written, [mesh === undefined ? undefined : json.meshes?.[mesh]?.extras, node.extras]),
     mesh: mesh === undefined ? undefined : () => meshes.trianglesOf(mesh, weights),
     isSkinned: node.skin !== undefined,
-    children: (node.children ?? []).map((child) => nodeAt(source, child, placed)),
+    children: (node.children ?? []).map((child) => nodeAt(source, child, { ...placed, isArea: isTrigger(node) })),
   };
   const instancing = node.extensions?.['EXT_mesh_gpu_instancing'];
   if (isObject(instancing)) return withInstances(own, instancing['attributes'], meshes);
   const isEquipment = joints.has(at) || node.camera !== undefined || 'KHR_lights_punctual' in (node.extensions ?? {});
-  return isEquipment ? own : withTypeOfName(own);
+  return isEquipment ? own : withTypeOfName(own, parent.isArea);
 }
 
 function ownMatrixOf(node: GLTF.INode, name: string): Matrix {
@@ -114,14 +118,16 @@ function isScaling(matrix: Matrix = IDENTITY): boolean {
 }
 
 /** Only the name of an empty node is a mark. `Door_Frame` is art, and so is a group of meshes named `Water`. */
-function withTypeOfName(node: LevelNode): LevelNode {
+function withTypeOfName(node: LevelNode, isInArea: boolean): LevelNode {
   const type = typeInName(node.name);
-  if (type === undefined || 'type' in node.properties || node.mesh !== undefined) return node;
-  const hasOnlyShapes = node.children.every((child) => child.shape !== undefined && child.mesh === undefined);
+  if (type === undefined || 'type' in node.properties || node.mesh !== undefined || node.isCollider) return node;
+  // Godot gives an area's shapes nodes of their own. They are parts of the area, whatever their names.
+  const hasOnlyTriggers = node.children.every(
+    ({ shape, isCollider, mesh }) => shape && !isCollider && mesh === undefined,
+  );
+  if (!hasOnlyTriggers || (node.shape !== undefined && isInArea)) return node;
   // An empty named `Door_Hinge` or `Water_Sound` has no size.
   const hasSize = node.isScaled || node.shape !== undefined || node.children.length > 0;
-  // Godot's shapes are named after their body, as in `DoorShape`, and the body has the mark.
-  if (!hasOnlyShapes || /(?:Shape|Collider)\d*$/.test(node.name)) return node;
   return hasSize || type === 'spawn' || type === 'portal'
     ? { ...node, properties: { ...node.properties, type } }
     : node;

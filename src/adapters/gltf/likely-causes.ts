@@ -31,7 +31,7 @@ interface Survey {
 export function refuseMisshapen(solids: Mesh, given: number): void {
   const { size, areas, walls } = surveyOf(solids, 45);
   if (Math.max(...size) < TINY_CM) throw tiny(size);
-  if (areas[2] > 2 * Math.max(areas[0], areas[1]) && size[1] > 2 * size[2]) {
+  if (areas[2] > Math.max(areas[0], areas[1]) && Math.min(size[0], size[1]) > 1.5 * size[2]) {
     throw new InvalidInputError(
       `It seems to lie on its side, with z as its up axis: it's ${metres(size)}. Export it with "+Y Up". ${OVERRULE}`,
     );

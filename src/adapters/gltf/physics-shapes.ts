@@ -43,6 +43,11 @@ export function physicsOf(node: GLTF.INode, json: GLTF.IGLTF, meshes: GltfMeshes
   };
 }
 
+/** Godot exports an `Area3D` as a trigger without a shape, and its shapes as children. */
+export function isTrigger({ extensions }: GLTF.INode): boolean {
+  return fieldsOf(fieldsOf(extensions, 'OMI_physics_body'), 'trigger') !== undefined;
+}
+
 /** Returns the eight corners of a box around the origin. */
 export function cornersOfBox(halves: readonly number[]): number[] {
   return Array.from({ length: 8 }, (_, at) => halves.map((half, axis) => ((at >> axis) & 1 ? half : -half))).flat();
