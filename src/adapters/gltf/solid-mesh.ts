@@ -48,9 +48,9 @@ export function refuseOutside(
   const cause =
     outside.length <= reaches.length / 10
       ? "If it's a backdrop, give it the property solid: false. Otherwise move it closer."
-      : size <= 2 * METRES_MAX
+      : size <= Math.min(outside[0].reach, 2 * METRES_MAX) / 2
         ? 'Move it closer, or the whole level.'
-        : `The level is ${grouped(Math.round(size))} m across. If its unit is the centimetre, scale it by 0.01. Otherwise split it.`;
+        : `The level is ${grouped(Math.round(size))} m across. If its unit is the centimetre, scale it by 0.01. Otherwise centre it, or split it.`;
   throw nodeFault(outside[0].node, `${where} ${cause}`);
 }
 

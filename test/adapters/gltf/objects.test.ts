@@ -95,7 +95,7 @@ test("a scaled empty fills its editor's cube, and a body of Godot fills its shap
   assert.deepEqual(await heightIn('UnityGLTF', empty), [200]);
   assert.deepEqual(await heightIn('Godot Engine', area), [500]);
   const collider = { name: 'door_frame', extensions: { OMI_physics_body: { collider: { shape: 0 } } } };
-  assert.deepEqual(await heightIn('Godot Engine', { name: 'Door', children: [collider] }), [], 'a collider is art');
+  assert.deepEqual(await heightIn('Godot Engine', { name: 'Door', scale: [4, 1, 9], children: [collider] }), [], 'a collider is art');
 });
 
 test('water that is only a surface reaches 5 m down', async () => {

@@ -20,7 +20,7 @@ import { feature, tilemaps, world } from 'bluemarble';
 import keep from './keep.gltf';
 
 const maps = tilemaps({ keep }, { start: 'keep' });
-const land = feature('linearizable', { maps }).commands({ height: ({ maps }) => maps.pointOf(maps.named('keep').spawn).y });
+const land = feature('regional', { maps }).commands({ height: ({ maps }) => maps.get('keep').pointOf(maps.get('keep').spawn).y });
 export default world({ land }, { stock: [] });
 `;
 const _saved = world({ land: feature('linearizable', {}).commands({ height: () => 0 }) });
