@@ -45,23 +45,22 @@ export function clampedUp(up: number): number {
 }
 
 /** Copies the coordinates of anything with a place. It keeps `up` only on a level. */
-export function placeFrom(place: LatLon): LatLon {
-  const { lat, lon } = place;
-  return hasHeight(place) ? { lat, lon, up: place.up } : { lat, lon };
+export function placeFrom({ lat, lon, up = 0 }: LatLon): LatLon {
+  return up > flatUpMax ? { lat, lon, up } : { lat, lon };
 }
 
 export function isSamePlace(one: LatLon, other: LatLon): boolean {
-  return one.lat === other.lat && one.lon === other.lon && climbMm(one, other) === 0;
+  return one.lat === other.lat && one.lon === other.lon && (one.up === other.up || climbMm(one, other) === 0);
 }
 
 /** Returns how much higher `to` lies. It's 0 unless one of the places is on a level. */
-export function climbMm(from: LatLon, to: LatLon): number {
-  return hasHeight(from) || hasHeight(to) ? 10 * ((to.up ?? 0) - (from.up ?? 0)) : 0;
+export function climbMm({ up: from = 0 }: LatLon, { up: to = 0 }: LatLon): number {
+  return from > flatUpMax || to > flatUpMax ? 10 * (to - from) : 0;
 }
 
 /** As `distanceMm`, but it counts the height on a level. */
 export function straightMm(from: LatLon, to: LatLon): number {
   const flat = distanceMm(from, to);
-  const climb = climbMm(from, to);
+  const climb = from.up === to.up ? 0 : climbMm(from, to);
   return climb === 0 ? flat : Math.round(Math.sqrt(flat * flat + climb * climb));
 }

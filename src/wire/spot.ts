@@ -6,7 +6,7 @@ import type { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { latAt, lonAt, upAt, type Velocity, VELOCITY_MAX } from '../base/dead-reckoning.ts';
 import { cosine, LAT_MAX, LON_HALF_TURN, MM_PER_UNIT, normalLon } from '../base/earth.ts';
 import { InvalidInputError } from '../base/errors.ts';
-import { clampedUp, FLAT_UP_MAX, hasHeight, isLevelUp, LEVEL_UP, LEVEL_UP_SPAN, placeFrom } from '../base/height.ts';
+import { clampedUp, FLAT_UP_MAX, hasHeight, isLevelUp, LEVEL_UP, LEVEL_UP_SPAN } from '../base/height.ts';
 import type { Place } from './calls/calls.ts';
 import { formOf, integer, nullable, object, type Schema } from './schema.ts';
 
@@ -149,13 +149,15 @@ export function groundSpeed({ north, east }: Velocity, lat: number): number {
 
 /** Returns where a thing is at that time: on its way, or at its end. In a rule, pass a row's place and `now`. */
 export function placeAt(spot: Spot, nowMs: number): Place {
-  const { lat, lon, way } = spot;
-  if (!way) return placeFrom(spot);
+  const { lat, lon, up = 0, way } = spot;
+  // Creatures' turns call this very often, so a flat place makes no further call.
+  const isFlat = up <= FLAT_UP_MAX || !hasHeight(spot);
+  if (!way) return isFlat ? { lat, lon } : { lat, lon, up };
   const track = { lat, lon, north: way.north, east: way.east, atMs: way.since };
   const atMs = Math.max(way.since, Math.min(nowMs, way.until));
-  if (!hasHeight(spot)) return { lat: latAt(track, atMs), lon: lonAt(track, atMs) };
-  const up = upAt({ up: spot.up, rise: way.rise ?? 0, atMs: way.since }, atMs);
-  return { lat: latAt(track, atMs), lon: lonAt(track, atMs), up };
+  if (isFlat) return { lat: latAt(track, atMs), lon: lonAt(track, atMs) };
+  const climb = { up, rise: way.rise ?? 0, atMs: way.since };
+  return { lat: latAt(track, atMs), lon: lonAt(track, atMs), up: upAt(climb, atMs) };
 }
 
 /** The same place with as much of its way as is left, from another time on: clocks differ from node to node. */

@@ -23,7 +23,7 @@ import type { Faults } from './faults.ts';
 import type { Command, CommandContext, EventTaker, Feature, Surroundings } from './feature.ts';
 import type { LocatedCall, RollbackScope, Step } from './rollback-scope.ts';
 import { argsOf, refusal, replyOf, sendable } from './replies.ts';
-import { isRevised, revisionHas } from './revision.ts';
+import { isRevised, REVISION, revisionHas } from './revision.ts';
 import { OwnerRestrictions } from './owner-restrictions.ts';
 import type { RunningFeature } from './running-features.ts';
 import type { SanctionList } from './sanctions.ts';
@@ -290,7 +290,7 @@ export class EntryWork {
       const printed = outputMark;
       const mark = this.#marks.mark();
       try {
-        return this.#attempt(scope, step);
+        return step.revision === REVISION ? this.#attempt(scope, step) : this.#attemptAtRevision(scope, step);
       } catch (cause) {
         this.#blame.leaveOut(step, cause);
         if (!this.#marks.undo(mark)) this.#reload(scope, mark);
@@ -306,7 +306,7 @@ export class EntryWork {
       this.moves.undo(0);
       this.repeatedRevision = before.revision;
       this.repeatedRewindMs = before.rewoundMs;
-      this.#attempt(scope, before);
+      this.#attemptAtRevision(scope, before);
       // Some features look at all moves of an entry, and would take these for moves of the next one.
       scope.dropReports();
     });
@@ -392,12 +392,13 @@ export class EntryWork {
   }
 
   /** Runs the step once. It throws if work fails that has no rollback mark of its own. */
-  #attempt(scope: RollbackScope, step: Step): Uint8Array {
-    if (revisionHas(step.revision, 'heights') || this.#o.hasLevels()) return this.#run(scope, step);
-    return withoutHeights(() => this.#run(scope, step));
+  /** Nodes of the previous release may decide this step too, and they know no heights. */
+  #attemptAtRevision(scope: RollbackScope, step: Step): Uint8Array {
+    if (revisionHas(step.revision, 'heights') || this.#o.hasLevels()) return this.#attempt(scope, step);
+    return withoutHeights(() => this.#attempt(scope, step));
   }
 
-  #run(scope: RollbackScope, step: Step): Uint8Array {
+  #attempt(scope: RollbackScope, step: Step): Uint8Array {
     this.#begin(step);
     this.#division.enter(scope, step);
     if (scope.wakeMs <= step.timeMs || scope.changedCount > 0) this.#advanceAll(scope, step);
