@@ -8,7 +8,7 @@ import { cosine, LAT_MAX, LON_HALF_TURN, MM_PER_UNIT, normalLon } from '../base/
 import { InvalidInputError } from '../base/errors.ts';
 import { clampedUp, FLAT_UP_MAX, hasHeight, isLevelUp, LEVEL_UP, LEVEL_UP_SPAN } from '../base/height.ts';
 import type { Place } from './calls/calls.ts';
-import { formOf, integer, nullable, object, type Schema } from './schema.ts';
+import { type Form, formOf, integer, nullable, object, type Schema } from './schema.ts';
 
 /**
  * A thing's movement in a straight line at constant speed. It lasts one minute and 500 metres at most, and then the
@@ -59,7 +59,6 @@ const saidOnLevel = object({
   up: integer(LEVEL_UP - LEVEL_UP_SPAN, LEVEL_UP + LEVEL_UP_SPAN),
   way: wayOnLevel,
 });
-/** Generated types need every field, so that a place on a level survives a round trip. */
 const saidAnywhere = object({
   lat: latitude,
   lon: longitude,
@@ -67,8 +66,11 @@ const saidAnywhere = object({
   way: wayOnLevel,
 });
 
+/** Only a world with a level describes its places by this form, so released worlds keep their descriptions. */
+export const LEVEL_SPOT_FORM: Form = formOf(saidAnywhere);
+
 export const spot: Schema<Spot> = {
-  form: { kind: 'any', layout: 'place', looks: formOf(saidAnywhere) },
+  form: { kind: 'any', layout: 'place', looks: formOf(said) },
   parse(input, path) {
     const { lat, lon, up, way } = isSaidOnLevel(input) ? parseOnLevel(input, path) : said.parse(input, path);
     if (way === null) return { lat, lon, up: up ?? 0 };
@@ -122,7 +124,7 @@ function isSaidOnLevel(input: unknown): boolean {
   return typeof up === 'number' && isLevelUp(up);
 }
 
-function parseOnLevel(input: unknown, path: string): Required<Spot> {
+function parseOnLevel(input: unknown, path: string): ReturnType<typeof said.parse> {
   const { way, ...place } = saidOnLevel.parse(input, path);
   if (way === null) return { ...place, way };
   const { rise, ...flat } = way;

@@ -21,10 +21,11 @@ import type {
   ShownTable,
   WorldDescription,
 } from '../../wire/calls/world-description.ts';
+import { LEVEL_SPOT_FORM, spot } from '../../wire/spot.ts';
 import { namedCalls } from '../../world/core/named-calls.ts';
 import { isOwnFeature } from '../../world/core/stock-mark.ts';
 import type { Caller, Feature } from '../../world/core/feature.ts';
-import { layersIn } from '../../world/maps/plots.ts';
+import { layersIn, needsLevels } from '../../world/maps/plots.ts';
 import type { Topology } from '../topology/topology.ts';
 import { groupCalls, refusedToPlayers } from './group-calls.ts';
 
@@ -55,7 +56,7 @@ export function describedWorld(world: DescribedWorld): string | undefined {
 }
 
 function textOf(features: WorldDescription['features'], all: readonly Feature[]): string | undefined {
-  const text = JSON.stringify(features);
+  const text = needsLevels(all) ? withLevelSpots(JSON.stringify(features)) : JSON.stringify(features);
   const bytes = new TextEncoder().encode(text);
   const version = crc32c(bytes).toString(16);
   const own = all.filter((each) => isOwnFeature(each) && Object.hasOwn(features, each.name)).map(({ name }) => name);
@@ -64,6 +65,11 @@ function textOf(features: WorldDescription['features'], all: readonly Feature[])
   const requestsField = requests.length === 0 ? '' : `,"requests":${JSON.stringify(requests)}`;
   const described = `{"format":${FORMAT},"version":"${version}","features":${text}${ownField}${requestsField}}`;
   return described.length - text.length + bytes.length > DESCRIPTION_BYTES_MAX ? undefined : described;
+}
+
+/** Staff's forms and generated clients would otherwise refuse a level's `up`, and drop a way's `rise`. */
+function withLevelSpots(text: string): string {
+  return text.replaceAll(JSON.stringify(shownForm(formOf(spot))), JSON.stringify(LEVEL_SPOT_FORM));
 }
 
 /** Without `answers`, only calls and pushes. */
