@@ -289,7 +289,7 @@ test(
     const map = ann.position.map ?? assert.fail();
     const bat = await ann.keep.hatch(AT.field).orThrow();
     await ann.keep.fly({ id: bat, to: map.placeOf(beside(AT.field, 0, 30)) }).orThrow();
-    await game.split({ map: 'keep' });
+    await game.split('eu', { map: 'keep' });
     assert.deepEqual(ann.position.point, AT.onBridge);
     await ann.keep.leave().orThrow();
     await game.pass('2 s');
