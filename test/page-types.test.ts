@@ -2,5 +2,12 @@
 import test from 'node:test';
 import { checkTypes } from './support/run-tool.ts';
 
-for (const project of ['src/dashboard', 'src/console', 'src/viewer', 'examples/quest/page', 'examples/homestead/page'])
+for (const project of [
+  'src/dashboard',
+  'src/console',
+  'src/viewer',
+  'examples/quest/page',
+  'examples/homestead/page',
+  'examples/three/page',
+])
   test(`every file type-checks in ${project}`, () => checkTypes(project));

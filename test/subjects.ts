@@ -153,7 +153,7 @@ export const SUBJECTS: Readonly<Record<string, readonly string[]>> = {
     '/findings/',
   ],
   stores: ['adapters/stores/', 'economy/stores', 'stock/purchases', 'webhook'],
-  templates: ['src/cli/new.ts', 'project-files', 'bin/new-game/', 'examples/phaser/', 'tools/pack', 'tools/published-'],
+  templates: ['src/cli/new.ts', 'project-files', 'bin/new-game/', 'examples/phaser/', 'examples/three/', 'tools/pack', 'tools/published-'],
   tools: ['tools/release'],
   undo: ['undo', '/taint/'],
   upgrade: [

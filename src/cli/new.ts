@@ -38,7 +38,7 @@ export function newCommand(program: Command): void {
     .addOption(
       new Option(
         '--template <name>',
-        'waves is one small feature, quest a role-playing game, homestead a sandbox, and phaser an action game',
+        'waves is one small feature, quest a role-playing game, homestead a sandbox, phaser an action game, and three a game in 3D',
       )
         .choices(TEMPLATES)
         .default('waves'),

@@ -5,7 +5,7 @@ import { cpSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-export const TEMPLATES = ['waves', 'quest', 'homestead', 'phaser'] as const;
+export const TEMPLATES = ['waves', 'quest', 'homestead', 'phaser', 'three'] as const;
 export type Template = (typeof TEMPLATES)[number];
 
 const ROOT: string = fileURLToPath(new URL('../../', import.meta.url));
@@ -18,8 +18,7 @@ interface Manifest {
   readonly devDependencies: Readonly<Record<string, string>>;
 }
 
-/** A `package.json` in `examples/phaser` would hide this package from that folder's imports. */
-const PHASER = {
+const VITE = {
   scripts: {
     start: 'vite',
     dev: 'vite',
@@ -27,13 +26,26 @@ const PHASER = {
     world: 'bluemarble up --world ./world.ts',
     test: 'tsc && vitest run',
   },
-  dependencies: { nodemailer: '^11.4.4', phaser: '^4.3.0', react: '^19.3.1', 'react-dom': '^19.3.1' },
-  devDependencies: {
-    '@types/react': '^19.3.5',
-    '@types/react-dom': '^19.3.0',
-    '@vitejs/plugin-react': '^6.4.0',
-    vite: '^8.4.6',
-    vitest: '^5.1.2',
+  devDependencies: { vite: '^8.4.6', vitest: '^5.1.2' },
+};
+
+/** A `package.json` in an example would hide this package from that folder's imports. */
+const WITH_VITE: Record<'phaser' | 'three', Partial<Record<keyof Manifest, Readonly<Record<string, string>>>>> = {
+  phaser: {
+    dependencies: { nodemailer: '^11.4.4', phaser: '^4.3.0', react: '^19.3.1', 'react-dom': '^19.3.1' },
+    devDependencies: { '@types/react': '^19.3.5', '@types/react-dom': '^19.3.0', '@vitejs/plugin-react': '^6.4.0' },
+  },
+  three: {
+    scripts: { level: 'node level/generate.ts' },
+    dependencies: {
+      '@dimforge/rapier3d-compat': '^0.21.0',
+      '@gltf-transform/core': '^4.5.1',
+      '@gltf-transform/extensions': '^4.5.1',
+      meshoptimizer: '^1.3.0',
+      'recast-navigation': '^0.44.0',
+      three: '^0.188.0',
+    },
+    devDependencies: { '@types/three': '^0.188.0' },
   },
 };
 
@@ -49,18 +61,19 @@ export function copyTemplate(template: Template, folder: string): Manifest {
   if (template === 'waves') return manifest;
   // The example runs on the standard topology, and a project starts small.
   insertBefore(join(folder, 'world.ts'), 'stock: [', "topology: 'small', ");
-  if (template === 'phaser') return withVite(manifest, folder);
+  if (template === 'phaser') insertBefore(join(folder, 'tsconfig.json'), '"strict"', '"jsx": "react-jsx",\n    ');
+  if (template === 'phaser' || template === 'three') return withVite(manifest, template, folder);
   return { ...manifest, scripts: { ...manifest.scripts, start: `${manifest.scripts.start} --bots ./bots/main.ts` } };
 }
 
-function withVite(manifest: Manifest, folder: string): Manifest {
-  insertBefore(join(folder, 'tsconfig.json'), '"strict"', '"jsx": "react-jsx",\n    ');
+function withVite(manifest: Manifest, template: keyof typeof WITH_VITE, folder: string): Manifest {
+  const { scripts, dependencies = {}, devDependencies } = WITH_VITE[template];
   insertBefore(join(folder, '.gitignore'), '.bluemarble/', 'dist/\n');
   return {
     ...manifest,
-    scripts: { ...manifest.scripts, ...PHASER.scripts },
-    dependencies: PHASER.dependencies,
-    devDependencies: { ...manifest.devDependencies, ...PHASER.devDependencies },
+    scripts: { ...manifest.scripts, ...VITE.scripts, ...scripts },
+    dependencies,
+    devDependencies: { ...manifest.devDependencies, ...devDependencies, ...VITE.devDependencies },
   };
 }
 

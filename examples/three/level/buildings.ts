@@ -3,7 +3,7 @@ import { type BufferGeometry, ConeGeometry, CylinderGeometry, ExtrudeGeometry, S
 import { RIDGE_Y } from './land.ts';
 import { block, paint } from './model.ts';
 
-const [STONE, TRIM, WOOD, ROOF] = ['#e2d6bf', '#b3a48c', '#b9834f', '#d1543f'];
+const [STONE, TRIM, WOOD, ROOF] = ['#f0e4cc', '#c2ab8a', '#b9834f', '#d1543f'];
 export const TOWER = { x: 24, side: 12, wall: 0.6, storey: 4, storeys: 3 };
 const STAIRS = { steps: 16, tread: 0.4, width: 2.4 };
 const INSIDE = TOWER.side - 2 * TOWER.wall;
@@ -33,6 +33,7 @@ export function bridge(): BufferGeometry[] {
 
 export function tower(): BufferGeometry[] {
   const shapes = [block([0, floorY(0) - 1, 0], [TOWER.side + 0.6, 1, TOWER.side + 0.6], TRIM)];
+  shapes.push(block([0, floorY(0), 0], [7, 0.02, 3], ROOF));
   for (let storey = 0; storey < TOWER.storeys; storey++) {
     // The stairs change sides from storey to storey.
     const parts = stairsAndCeiling().map((shape) => shape.rotateY(storey * Math.PI));
@@ -68,7 +69,7 @@ function stairsAndCeiling(): BufferGeometry[] {
     block(
       [(at + 0.5 - steps / 2) * tread, 0, z],
       [tread, ((at + 1) * TOWER.storey) / steps, width],
-      at % 2 ? TRIM : STONE,
+      at % 2 ? WOOD : '#cf9c62',
     );
   return [
     ...Array.from({ length: steps }, (_, at) => step(at)),

@@ -14,7 +14,7 @@ model.add('Tower', tower());
 
 // A node with a `type` is an object, which rules find with `map.objects(type)`.
 const outside = (x: number, z: number) => [x, heightAt(x, z), z] as const;
-model.mark('Start', outside(0, 20), { type: 'spawn' });
+model.mark('Start', outside(0, 26), { type: 'spawn' });
 model.mark('Tower door', DOOR.foot, { type: 'door' }, DOOR.shapes);
 model.mark('Way down', [TOWER.x - 3, floorY(3), 3], { type: 'portal' });
 model.mark('Road slime', outside(-2, -20), { type: 'monster', health: 3, loot: 'jelly' });

@@ -33,7 +33,7 @@ export function hills(): BufferGeometry {
     return new Color('#5fa845')
       .lerp(new Color('#9fca55'), 0.35 + 0.25 * Math.sin(x / 4) * Math.sin(z / 5) + 0.2 * seededRandom())
       .lerp(new Color('#e0c48c'), y < RIDGE_Y + 1 ? trodden : 0)
-      .lerp(new Color('#9a938c'), smoothstep(slope, 0.8, 1.4));
+      .lerp(new Color('#a39a94'), smoothstep(slope, 0.8, 1.4));
   });
 }
 

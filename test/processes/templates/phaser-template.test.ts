@@ -2,12 +2,9 @@
 //
 // SCREENSHOTS may name a folder for pictures of both screens.
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
-import { delimiter, dirname, join } from 'node:path';
+import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import type { Browser } from 'playwright-core';
 import type { Point } from '../../../src/base/tile-grid.ts';
@@ -18,10 +15,9 @@ import { freeBasePort } from '../../support/free-base-port.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { PROGRAM } from '../../support/program.ts';
 import { allUp, end, order, until, upBy } from '../../support/real-world.ts';
+import { delayGateway, PING_MS, PROXY, run, serve } from '../../support/vite-project.ts';
 import { PATIENCE_MS, waitUntil } from '../../support/wait-until.ts';
 
-const [GATEWAY, VITE, PROXY] = [6, 95, 96];
-const PING_MS = 150;
 const EMAIL = 'ann@example.com';
 /** Gives the test the page's player. It also turns WebGL off, because a canvas costs less without a graphics card. */
 const PROBE = `<script>WebGLRenderingContext = undefined</script><script type="module">
@@ -37,40 +33,6 @@ interface Fighter extends Point {
   readonly pose?: { readonly aim: number };
 }
 type Player = Awaited<ReturnType<typeof openPlayer>>;
-
-function start(t: TestContext, cwd: string, [program = '', ...words]: readonly string[], more: object = {}) {
-  const inherited = Object.entries(process.env).filter(([name]) => !/^(?:npm_|NODE_TEST_CONTEXT$)/i.test(name));
-  const PATH = dirname(process.execPath) + delimiter + process.env['PATH'];
-  const child = spawn(program, words, { cwd, env: { ...Object.fromEntries(inherited), PATH, NO_COLOR: '1', ...more } });
-  const self = { child, text: '', ended: once(child, 'close') };
-  for (const stream of [child.stdout, child.stderr]) stream.on('data', (part) => (self.text += part));
-  t.after(() => void child.kill());
-  return self;
-}
-
-async function run(...how: Parameters<typeof start>): Promise<string> {
-  const program = start(...how);
-  assert.equal((await program.ended)[0], 0, program.text);
-  return program.text;
-}
-
-async function serve(t: TestContext, game: string, port: number, ...words: string[]) {
-  const program = [process.execPath, 'node_modules/vite/bin/vite.js', ...words];
-  const vite = start(t, game, [...program, '--port', `${port + VITE}`, '--strictPort']);
-  const url = await waitUntil('Vite listens', () => /Local: +(\S+)/.exec(vite.text)?.[1]);
-  return Object.assign(vite, { url });
-}
-
-function delayingProxy(t: TestContext, port: number, target: number): void {
-  const server = createServer({ noDelay: true }, (page) => {
-    const gateway = connect({ port: target, host: '127.0.0.1', noDelay: true });
-    for (const [from, to] of [[page, gateway] as const, [gateway, page] as const]) {
-      from.on('data', (bytes) => setTimeout(() => to.write(bytes), PING_MS / 2));
-      from.on('error', () => from.destroy()).on('close', () => setTimeout(() => to.destroy(), PING_MS / 2));
-    }
-  }).listen(port, '127.0.0.1');
-  t.after(() => void server.close());
-}
 
 async function openPlayer(browser: Browser, url: string, hasTouch: boolean) {
   const viewport = hasTouch ? { width: 390, height: 700 } : { width: 1000, height: 600 };
@@ -283,7 +245,11 @@ test(
     await run(t, game, ['npm', 'run', 'build'], { BLUEMARBLE_URL: `ws://127.0.0.1:${port + PROXY}` });
     const { nodes, regions } = await until(world, (view) => allUp(view) && view.regions[0]?.isSought === false);
     const primary = regions[0]?.primary ?? '';
-    delayingProxy(t, port + PROXY, port + GATEWAY + nodes.findIndex(({ name }) => name !== primary));
+    delayGateway(
+      t,
+      port,
+      nodes.findIndex(({ name }) => name !== primary),
+    );
     await play((await serve(t, game, port, 'preview')).url, async (ann, bob) => {
       await order(world, { kind: 'kill', nodes: [primary] });
       await until(world, (view) => view.regions.some((each) => each.primary !== primary && !each.isSought));

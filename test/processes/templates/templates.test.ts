@@ -1,20 +1,22 @@
 // Each template, installed from the archive and from git, passes its tests and runs with its page and its bots.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { after, type TestContext } from 'node:test';
 import { pathToFileURL } from 'node:url';
+import { stripVTControlCharacters } from 'node:util';
 import { TEMPLATES } from '../../../src/cli/project-files.ts';
 import { packInto } from '../../../tools/pack.ts';
 import { freeBasePort } from '../../support/free-base-port.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { PROGRAM, runCommand } from '../../support/program.ts';
 import { allUp, end, until, upBy } from '../../support/real-world.ts';
+import { serve } from '../../support/vite-project.ts';
 
 const ROOT = join(import.meta.dirname, '../../..');
-const TESTS = { waves: 1, quest: 7, homestead: 7 };
+const TESTS = { waves: 1, quest: 7, homestead: 7, three: 5 };
 const user = mkdtempSync(join(tmpdir(), 'bm-new-'));
 after(() => rmSync(user, { recursive: true, force: true }));
 /** A user's shell lacks what npm and the test runner tell their children. */
@@ -32,6 +34,7 @@ function run(cwd: string, program: string, ...words: string[]): string {
 async function runProject(t: TestContext, template: keyof typeof TESTS, from: string): Promise<void> {
   const game = join(mkdtempSync(join(user, 'a')), 'game');
   run(user, process.execPath, ...PROGRAM, 'new', game, '--template', template, '--from', from);
+  if (template === 'three') return runWithVite(t, game, TESTS[template]);
   assert.match(run(game, 'npm', 'test'), new RegExp(`pass ${TESTS[template]}\\b`));
 
   const start: string = JSON.parse(readFileSync(join(game, 'package.json'), 'utf8')).scripts.start;
@@ -47,7 +50,20 @@ async function runProject(t: TestContext, template: keyof typeof TESTS, from: st
   assert.match(await world.out, /No problems found/);
 }
 
-// `phaser-template.test.ts` runs the template that needs Vite.
+/** `npm test` also checks the types of the page. `three-template.test.ts` plays it in browsers. */
+async function runWithVite(t: TestContext, game: string, tests: number): Promise<void> {
+  assert.match(stripVTControlCharacters(run(game, 'npm', 'test')), new RegExp(`Tests +${tests} passed`));
+  const [port, config] = [await freeBasePort(), join(game, 'vite.config.ts')];
+  writeFileSync(config, readFileSync(config, 'utf8').replace('ping:', `port: ${port}, ping:`));
+  const vite = await serve(t, game, port);
+  // Vite serves the page only once the world runs.
+  assert.match(await (await fetch(vite.url)).text(), /BLUEMARBLE_URL = "ws:/);
+  for (const path of ['page/main.ts', 'level/valley.glb']) assert.ok((await fetch(vite.url + path)).ok, path);
+  vite.child.kill();
+  await vite.ended;
+}
+
+// `phaser-template.test.ts` runs that template.
 for (const template of TEMPLATES.filter((each) => each !== 'phaser')) {
   test(`a project from the archive runs the template ${template}`, { skip: untilNight }, async (t) =>
     runProject(t, template, await (archive ??= packInto(user))),
