@@ -30,7 +30,7 @@ async function start() {
 
 test('the door opens for a hero beside it, and closes after they have left', async () => {
   const { game, hero } = await start();
-  const { me } = await hero('ann', beside('Tower door', { x: 2, y: 4 }));
+  const { me } = await hero('ann', beside('Tower door', { x: -5 }));
   const door = () => me.position.thingsOf('valley.doors')[0];
   const open = () => me.valley.open({ door: door()?.key ?? 0 });
   expect(await open()).toMatchObject({ reason: 'too-far' });
