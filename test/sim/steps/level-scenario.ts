@@ -25,8 +25,8 @@ const [ONE_WAY_MS, JITTER_MS, STALL_EVERY_MS, STALL_MS] = [75, 30, 20_000, [200,
 const FALLEN_CM = 500;
 
 export interface Tally {
+  /** These leave out what a player sends far below the level. `falls` counts the corrections for that. */
   updates: number;
-  /** Falls off the world don't count, but each further correction on the way back does. */
   readonly corrections: { readonly reason: string; readonly from: At; readonly to: At }[];
   falls: number;
   /** For each tick: how far from the true place viewers and rules see the player, in centimetres. */
@@ -79,6 +79,7 @@ export function playHonestly(terrain: LevelTerrain, body: RapierBody, random: Ra
         link.send('down', atMs, (laterMs) => {
           lane.corrected(back, laterMs);
           body.put(FRAME.pointOf(back));
+          hands.turnFrom(laterMs);
         });
       });
     }
@@ -110,11 +111,12 @@ class Primary {
     const from = FRAME.atOf(this.#region.placeOf(ANN) ?? update);
     const verdict = this.#region.move(ANN, update, nowMs);
     const to = FRAME.atOf(update);
-    this.#tally.updates += 1;
+    const hasFallen = to.y < this.#terrain.level.solids.lowest - FALLEN_CM;
+    if (!hasFallen) this.#tally.updates += 1;
     this.#run.updates.push(update);
     if (verdict === undefined || verdict.reason === 'stale') return undefined;
     this.#run.isWhole = false;
-    if (to.y < this.#terrain.level.solids.lowest - FALLEN_CM) this.#tally.falls += 1;
+    if (hasFallen) this.#tally.falls += 1;
     else this.#tally.corrections.push({ reason: verdict.reason, from, to });
     return verdict.back;
   }
@@ -128,12 +130,12 @@ class Primary {
     this.#terrain.save(this.#region.takeSaves());
     this.#region.saved(true);
     const [track] = this.#region.people() as Iterable<Track>;
-    const [shown, seen] = [track && placeOnTrack(track, nowMs + TICK_MS), this.#region.seenAt(ANN, nowMs)];
-    if (shown === undefined || seen === undefined) return true;
+    const seen = this.#region.seenAt(ANN, nowMs);
+    if (track === undefined || seen === undefined) return true;
     const isInSolid = (place: Place): boolean => !this.#room.isFree(FRAME.atOf(place), FRAME.atOf(place));
-    this.#tally.shownCm.push(straightMm(shown, FRAME.placeOf(feet)) / 10);
+    this.#tally.shownCm.push(straightMm(placeOnTrack(track, nowMs), FRAME.placeOf(feet)) / 10);
     this.#tally.seenCm.push(straightMm(seen, FRAME.placeOf(feet)) / 10);
-    if (isInSolid(shown)) this.#tally.shownInSolid += 1;
+    if (isInSolid(placeOnTrack(track, nowMs + TICK_MS))) this.#tally.shownInSolid += 1;
     if (isInSolid(seen)) this.#tally.seenInSolid += 1;
     return true;
   }
@@ -143,11 +145,18 @@ class Primary {
 class Hands {
   readonly #random: Random;
   #angle: number;
+  #turnedAtMs = -Infinity;
   #mood: 'runs' | 'stands' | 'hops' = 'runs';
 
   constructor(random: Random) {
     this.#random = random;
     this.#angle = random.integer(0, 628) / 100;
+  }
+
+  /** A player who was put back turns around, and doesn't run off the same edge again. */
+  turnFrom(nowMs: number): void {
+    if (nowMs > this.#turnedAtMs + 1_000) this.#angle += Math.PI;
+    this.#turnedAtMs = nowMs;
   }
 
   wish(frameMs: number): Wish {

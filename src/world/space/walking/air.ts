@@ -37,6 +37,8 @@ export interface Jump {
   /** How far above their ground a player may be. */
   readonly reachCm: number;
   readonly liftCm: number;
+  /** A body that jumps against a steep face slides this much higher. */
+  readonly slideCm: number;
   readonly riseMs: number;
   readonly gravity: number;
 }
@@ -66,13 +68,13 @@ export interface Air {
 export function jumpOf({ jump, step, gravity }: Body): Jump {
   const liftCm = Math.max(LIFT_CM_MIN, Math.round(100 * step));
   const riseMs = 1_000 * Math.sqrt((2 * jump) / gravity);
-  return { reachCm: Math.round(100 * jump) + liftCm, liftCm, riseMs, gravity: gravity / 10_000 };
+  return { reachCm: Math.round(100 * jump) + liftCm, liftCm, slideCm: Math.round(80 * jump), riseMs, gravity: gravity / 10_000 };
 }
 
 /** The player was put here, or has flown here. They may jump once. */
 export function airAt(at: At, support: Support | undefined, jump: Jump, nowMs: number): Air {
   const top = (support?.y ?? at.y) + jump.reachCm;
-  return { at, support, last: { top, cap: Infinity, flownMs: 0, atMs: nowMs }, former: undefined, steepTop: top };
+  return { at, support, last: { top, cap: Infinity, flownMs: 0, atMs: nowMs }, former: undefined, steepTop: top + jump.slideCm };
 }
 
 /** Returns the ground or water within a jump below. A narrow look is enough for a player in the middle of a floor. */
@@ -99,9 +101,10 @@ export function after(start: Air, ends: readonly At[], under: Support | undefine
   if (air === undefined) return undefined;
   const { y } = air.at;
   const isFalling = start.support === undefined && y < start.at.y;
+  // A round body that falls past a ledge can still step onto it, from well below.
   const capped = (takeoff: Takeoff): Takeoff => {
     const isOver = (isFalling && takeoff.atMs < nowMs) || y < takeoff.top - 2 * jump.reachCm;
-    return isOver ? { ...takeoff, cap: Math.min(takeoff.cap, y + jump.liftCm) } : takeoff;
+    return isOver ? { ...takeoff, cap: Math.min(takeoff.cap, y + 2 * jump.liftCm) } : takeoff;
   };
   return { ...air, last: capped(air.last), former: air.former && capped(air.former) };
 }
@@ -119,7 +122,11 @@ function along(air: Air, to: At, under: Support | undefined, stride: Stride): Ai
   const next = isPlain ? hop(air, to, under, stride) : undefined;
   // Ground at the rim matters only if it's higher, and the player is about to leave the ground below.
   if (next !== undefined && next.support !== undefined && to.y - next.support.y <= jump.reachCm / 2) return next;
-  if (isShort) return hop(air, to, supportOf(stride, to, under), stride) ?? next;
+  if (isShort) {
+    // The best support may be out of reach, while a lower one isn't.
+    const best = hop(air, to, supportOf(stride, to, under), stride);
+    return best?.support === undefined ? (hop(air, to, under, stride) ?? best) : best;
+  }
   const middle = between(air.at, to, 0.5);
   const half = along(air, middle, room.under(middle, jump.reachCm), stride);
   return half && along(half, to, under, stride);
@@ -130,12 +137,12 @@ function hop(air: Air, at: At, found: Support | undefined, { jump, msPerCm, nowM
   const last = flown(air.last, ms);
   const former = air.former && flown(air.former, ms);
   const ceiling = ceilingOf({ last, former }, jump, nowMs);
-  if (found === undefined || Math.min(found.y, at.y + SOLE_CM) > ceiling)
+  const isSteep = found?.kind === 'steep';
+  if (found === undefined || Math.min(found.y, at.y + SOLE_CM) > ceiling + (isSteep ? jump.slideCm : 0))
     return at.y > ceiling ? undefined : { at, support: undefined, last, former, steepTop: air.steepTop };
-  const isSteep = found.kind === 'steep';
   // Feet may hang below a ledge that they rest on. That ledge counts only as far as the player can have got.
   const ownTop = Math.min(found.y, ceiling) + jump.reachCm;
-  const steepTop = isSteep ? Math.min(air.steepTop, at.y + jump.reachCm) : Math.max(ownTop, ceiling);
+  const steepTop = isSteep ? Math.min(air.steepTop, at.y + jump.reachCm) : Math.max(ownTop + jump.slideCm, ceiling);
   const top = isSteep ? Math.min(ownTop, steepTop) : ownTop;
   if (at.y > Math.max(top, ceiling)) return undefined;
   const best = heightOf(last, jump, nowMs) === ceiling ? last : former;

@@ -129,7 +129,7 @@ export class LevelCourse implements Course {
     const isOverGap = end === undefined || (at.y >= back.y && end.y < back.y - this.#jump.reachCm);
     const air = this.#airAt(isOverGap ? back : end, nowMs);
     // Otherwise a cheat could climb a cliff by one correction after another.
-    const top = Math.min(steepTop, air.steepTop);
+    const top = Math.min(steepTop, air.last.top);
     const isHeld = isOverGap || (air.support !== undefined && air.support.kind !== 'steep');
     this.#air = isHeld ? air : { ...air, last: { ...air.last, top }, steepTop: top };
     if (isOverGap) return { place: this.#ground, isOnFoot: false };
