@@ -84,7 +84,8 @@ export class Forecast {
     if (doors !== this.#doors) return true;
     for (const doorway of this.#doorways) {
       const now = closed.near(doorway.from, doorway.to, NEAR_CM);
-      if (now.length !== doorway.closed.length || now.some((box, at) => box !== doorway.closed[at])) return true;
+      if (now.length !== doorway.closed.length || now.some((box, at) => !isSameBox(box, doorway.closed[at])))
+        return true;
     }
     return false;
   }
@@ -230,4 +231,8 @@ export class Forecast {
     if (doors.near(from, to, NEAR_CM).length > 0)
       this.#doorways.push({ from, to, closed: [...closed.near(from, to, NEAR_CM)] });
   }
+}
+
+function isSameBox({ foot, height }: Box, other: Box | undefined): boolean {
+  return height === other?.height && foot.x === other.foot.x && foot.y === other.foot.y && foot.z === other.foot.z;
 }

@@ -64,7 +64,7 @@ export class LevelCourse implements Course {
   constructor(player: OnCourse, level: OpenLevel, start: { place: Place; saved: Place }, nowMs: number) {
     this.#player = player;
     this.#level = level;
-    this.#room = new BodyRoom(level.solids, level.body, level.closed);
+    this.#room = roomOn(level);
     this.#jump = jumpOf(level.body);
     this.#ground = start.saved;
     this.#overGround = start.place;
@@ -226,15 +226,13 @@ export class LevelCourse implements Course {
     return floor === undefined ? place : { lat: place.lat, lon: place.lon, up: LEVEL_UP + floor };
   }
 
-  /** A publish or a restore may have replaced the level. */
+  /** A restore or a publish may have replaced the level's object. Other triangles get another course. */
   #roomNow(): BodyRoom {
     const { level = this.#level } = this.#player.map;
     if (level === this.#level) return this.#room;
-    const isSame = level.solids === this.#level.solids;
     this.#level = level;
-    this.#room = new BodyRoom(level.solids, level.body, level.closed);
+    this.#room = roomOn(level);
     this.#jump = jumpOf(level.body);
-    if (!isSame) this.#air = this.#airAt(this.#air.at, this.#forecastMs);
     return this.#room;
   }
 
@@ -295,4 +293,14 @@ export class LevelCourse implements Course {
     this.#sweepsAtMs = nowMs;
     return this.#sweeps > 0;
   }
+}
+
+/** Looking for closed doors reads rows, so it first asks whether any door is near. */
+function roomOn(level: OpenLevel): BodyRoom {
+  return new BodyRoom(level.solids, level.body, {
+    near: (from, to, marginCm) => {
+      const doors = level.doors.near(from, to, marginCm);
+      return doors.length === 0 ? doors : level.closed.near(from, to, marginCm);
+    },
+  });
 }

@@ -5,6 +5,7 @@
 import { LEVEL_UP } from '../../../base/height.ts';
 import { BodyRoom, flatCm } from '../../../base/levels/body-room.ts';
 import type { Barriers } from '../../../base/levels/boxes.ts';
+import { connectionOf } from '../../../base/levels/floor-connection.ts';
 import type { At, Movement } from '../../../base/levels/level.ts';
 import type { Place } from '../../../wire/calls/calls.ts';
 import type { OpenLevel } from '../../terrain/open-level.ts';
@@ -14,6 +15,14 @@ import { standing } from './lines.ts';
 
 /** The primary saves a player after 32 m, and they walk on during the failover. No longer line counts as one way. */
 const STRAIGHT_CM_MAX = 10_000;
+/** A player on a crate or a wall has come from the floor this far away. */
+const JUMP_CM = 200;
+const SIDES = [
+  [1, 0],
+  [-1, 0],
+  [0, 1],
+  [0, -1],
+] as const;
 
 export type Mover = Pick<Stay, 'map' | 'speed' | 'movement'>;
 
@@ -60,7 +69,19 @@ export function areJoinedOn(level: OpenLevel, mover: Mover, saved: Place, claime
     ],
   };
   const steps = (start: Place, end: Place): boolean => isOneStep(level, mover, [start, end], doors);
-  return steps(saved, claimed);
+  if (steps(saved, claimed)) return true;
+  const connection = connectionOf(level, from, room.landing(to) ?? to, doors);
+  if (connection === 'joined' || connection === 'unknown') return connection === 'joined';
+  const walks = (start: Place, end: Place): boolean =>
+    connectionOf(level, frame.atOf(start), frame.atOf(end), doors) === 'joined';
+  const beside = ({ x, y, z }: At): readonly Place[] =>
+    SIDES.map(([east, south]) => frame.placeAt({ x: x + east * JUMP_CM, y, z: z + south * JUMP_CM })).flatMap(
+      (place) => footingOn(level, place, undefined) ?? [],
+    );
+  return (
+    beside(to).some((place) => steps(place, claimed) && walks(saved, place)) ||
+    beside(from).some((place) => steps(saved, place) && walks(place, claimed))
+  );
 }
 
 /** A level may be an instance of a class, whose getters a spread would lose. */

@@ -22,7 +22,7 @@ import { REPORT_TICKS, type WalkedWay } from '../trail.ts';
 import { standing } from './lines.ts';
 import { newsOf } from './map-news.ts';
 import { DASH_WAIT_MS, MapPlayer, REST_MS } from './map-player.ts';
-import { canWalk, footingOf, hasFixedRooms, isOnMap, Rooms, UNSAVED_TILES_MAX } from './rooms.ts';
+import { canWalk, footingOf, hasFixedRooms, Rooms, UNSAVED_TILES_MAX } from './rooms.ts';
 
 /** A player who leaves stands in the fight for so long. */
 export const LINGER_MS = 10_000;
@@ -288,7 +288,7 @@ export class MapRegion {
   /** Drops a player at once who goes to another log. Those who saw them go through a portal get the new place. */
   release(player: PlayerId, nowMs: number): void {
     const [here, to] = [this.#players.get(player), this.#leaving.get(player)];
-    if (here !== undefined && to !== undefined && !isOnMap(here.walker.map, to)) {
+    if (here !== undefined && to !== undefined && !here.walker.map.ground.holds(to)) {
       this.#interest.depart(player);
       this.#interest.place(player, standing(to, nowMs), nowMs);
     }

@@ -3,8 +3,6 @@
 // A new primary asks it for each player whom a gateway brings back. It explores each room once, and only on demand.
 // Layers change rooms at any time, edges may join them in one direction, and a blank map is too large to explore.
 // There it searches a short way instead. `level-rooms.ts` answers for levels.
-import { hasHeight } from '../../../base/height.ts';
-import { isWithinLevel } from '../../../base/levels/body-room.ts';
 import { drawnAt, GROUND, isBlank } from '../../../base/tile-grid.ts';
 import { findPath } from '../../../base/tile-path.ts';
 import type { Place } from '../../../wire/calls/calls.ts';
@@ -31,10 +29,6 @@ export function hasFixedRooms({ tiles, level }: OpenMap): boolean {
 export function footingOf({ map, movement }: Mover, place: Place): Place | undefined {
   if (map.level !== undefined) return footingOn(map.level, place, movement);
   return drawnAt(map.tiles.grid, map.tiles.tileAt(place)) === GROUND ? place : undefined;
-}
-
-export function isOnMap({ level, tiles }: OpenMap, place: Place): boolean {
-  return level === undefined ? tiles.tileAt(place) >= 0 : hasHeight(place) && isWithinLevel(level.frame.atOf(place));
 }
 
 /** Returns whether one straight step joins two places. It may pass open doors. */
