@@ -30,7 +30,7 @@ test('a cheat finds the way through an open door, but none out of a closed room 
   }
 });
 
-test('a cheat finds no way in 20,000 tries', untilNight, async () => {
+test('a cheat finds no way in 20,000 tries', { skip: untilNight }, async () => {
   assert.deepEqual((await tryToEscape(new Random(2), 20_000)).successes, []);
   assert.deepEqual((await tryToClimb(new Random(2), 20_000)).successes, []);
 });

@@ -68,13 +68,25 @@ export interface Air {
 export function jumpOf({ jump, step, gravity }: Body): Jump {
   const liftCm = Math.max(LIFT_CM_MIN, Math.round(100 * step));
   const riseMs = 1_000 * Math.sqrt((2 * jump) / gravity);
-  return { reachCm: Math.round(100 * jump) + liftCm, liftCm, slideCm: Math.round(80 * jump), riseMs, gravity: gravity / 10_000 };
+  return {
+    reachCm: Math.round(100 * jump) + liftCm,
+    liftCm,
+    slideCm: Math.round(80 * jump),
+    riseMs,
+    gravity: gravity / 10_000,
+  };
 }
 
 /** The player was put here, or has flown here. They may jump once. */
 export function airAt(at: At, support: Support | undefined, jump: Jump, nowMs: number): Air {
   const top = (support?.y ?? at.y) + jump.reachCm;
-  return { at, support, last: { top, cap: Infinity, flownMs: 0, atMs: nowMs }, former: undefined, steepTop: top + jump.slideCm };
+  return {
+    at,
+    support,
+    last: { top, cap: Infinity, flownMs: 0, atMs: nowMs },
+    former: undefined,
+    steepTop: top + jump.slideCm,
+  };
 }
 
 /** Returns the ground or water within a jump below. A narrow look is enough for a player in the middle of a floor. */
@@ -85,10 +97,15 @@ export function supportOf(
 ): Support | undefined {
   if (middle?.kind === 'firm' && middle.y >= at.y - jump.liftCm) return middle;
   const ground = better(middle, room.beside(at, jump.reachCm));
-  if (water === undefined) return ground;
-  const low = { x: at.x, y: at.y - jump.reachCm, z: at.z };
+  const y = water && waterUnder(water, at, jump.reachCm);
+  return y === undefined ? ground : better(ground, { y, kind: 'edge' });
+}
+
+/** Returns the height at which feet that fall from here are first in water. */
+export function waterUnder(water: Barriers, at: At, depthCm: number): number | undefined {
+  const low = { x: at.x, y: at.y - depthCm, z: at.z };
   const share = Math.min(...water.near(at, low, 0).map((box) => boxShare(box, at, low)));
-  return share > 1 ? ground : better(ground, { y: at.y - Math.round(share * jump.reachCm), kind: 'edge' });
+  return share > 1 ? undefined : at.y - Math.round(share * depthCm);
 }
 
 /** Returns the player's state at the end of a way, or `undefined` if they would have to fly. */

@@ -142,10 +142,12 @@ export class Forecast {
       const to = { x: aim.x, y: ground.y, z: aim.z };
       if (speed * ms > GROUND_CM[0] / 2 && room.under(between(from, to, 0.5), NEAR_CM) === undefined) continue;
       this.#watchDoors(to);
-      if (!room.isFree(from, to)) continue;
-      this.#y = (to.y - from.y) / ms;
+      const isFree = room.isFree(from, to);
+      if (!isFree && !isShortest) continue;
       this.#hasWalked = true;
-      this.#add(to, ms);
+      if (isFree) this.#y = (to.y - from.y) / ms;
+      else this.#turnFromWall(0);
+      this.#add(isFree ? to : from, isFree ? ms : 1);
       return true;
     }
     return false;
@@ -161,15 +163,14 @@ export class Forecast {
     const { jump, ceiling, lowestSure } = this.#outset;
     const [from, fromMs] = [this.#at, this.#atMs];
     if (this.#legs.length === 0 && !this.#isOnGround) this.#y -= jump.gravity * MEASURED_MS;
-    // A player who walks against a wall or off a ledge doesn't jump.
+    // A player who walks off a ledge doesn't jump.
     if (this.#hasWalked) this.#y = Math.min(0, this.#y);
     const aim = this.#ahead(AIR_MS, this.#y - (jump.gravity * AIR_MS) / 2);
     const isCapped = aim.y > ceiling;
     this.#y = isCapped ? 0 : this.#y - jump.gravity * AIR_MS;
     this.#glide(isCapped ? { ...aim, y: Math.max(from.y, Math.floor(ceiling)) } : aim, AIR_MS);
-    const staysLevel = this.#isOnGround && this.#at.y >= from.y - NEAR_CM && this.#atMs - fromMs < AIR_MS;
     const isSure = !this.#hasWalked && fromMs < this.#startMs + SURE_AIR_MS && this.#at.y >= lowestSure;
-    if (!isSure && !(staysLevel && this.#hasWalked)) this.#sureUntilMs = Math.min(this.#sureUntilMs, fromMs);
+    if (!isSure) this.#sureUntilMs = Math.min(this.#sureUntilMs, fromMs);
   }
 
   /** Adds a straight leg, which ends where the core meets a wall or the feet meet the ground. */

@@ -11,7 +11,17 @@ import type { At, Movement } from '../../../base/levels/level.ts';
 import type { Place } from '../../../wire/calls/calls.ts';
 import { SILENT_MS } from '../../../wire/space/motion.ts';
 import type { OpenLevel } from '../../terrain/open-level.ts';
-import { after, type Air, airAt, ceilingOf, type Jump, jumpOf, supportOf, type Surroundings } from './air.ts';
+import {
+  after,
+  type Air,
+  airAt,
+  ceilingOf,
+  type Jump,
+  jumpOf,
+  supportOf,
+  type Surroundings,
+  waterUnder,
+} from './air.ts';
 import { type Course, NO_BENDS, type OnCourse, type Way } from './course.ts';
 import { Forecast, type Leg } from './forecast.ts';
 import { bendsBetween } from './level-detours.ts';
@@ -119,14 +129,17 @@ export class LevelCourse implements Course {
   }
 
   rest(place: Place, nowMs: number): ReturnType<Course['rest']> {
-    const room = this.#roomNow();
+    const { room, water } = this.#around(nowMs);
     const { frame } = this.#level;
-    const { at, steepTop } = this.#air;
+    const { at, support, steepTop } = this.#air;
     if (this.#standsAt(at, nowMs)) return { place, isOnFoot: true };
-    const end = room.fall(at);
+    const bottom = room.fall(at);
+    const surface = water && bottom && waterUnder(water, at, Math.max(0, at.y - bottom.y));
+    const end = surface === undefined ? bottom : { ...at, y: surface };
     const back = frame.atOf(this.toSave());
     // A jump across a gap must not end at its bottom, only because the connection has stalled.
-    const isOverGap = end === undefined || (at.y >= back.y && end.y < back.y - this.#jump.reachCm);
+    const isJumping = at.y >= back.y && (support === undefined || support.y < at.y - SOLE_CM);
+    const isOverGap = end === undefined || (isJumping && end.y < back.y - this.#jump.reachCm);
     const air = this.#airAt(isOverGap ? back : end, nowMs);
     // Otherwise a cheat could climb a cliff by one correction after another.
     const top = Math.min(steepTop, air.last.top);

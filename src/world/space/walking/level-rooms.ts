@@ -1,11 +1,13 @@
 // Says whether a player can have got from one place of a level to another, without passing a door.
 //
 // `rooms.ts` asks it after a failover, and when a player changes logs. The creatures' floor answers for long walks. It
-// knows no jumps, so the check of steps adds one straight way, from either place or between them.
+// knows no jumps, so the check of steps adds the way between each place and the floor.
 import { LEVEL_UP } from '../../../base/height.ts';
 import { BodyRoom, flatCm } from '../../../base/levels/body-room.ts';
 import type { Barriers } from '../../../base/levels/boxes.ts';
 import { connectionOf } from '../../../base/levels/floor-connection.ts';
+import { footingOf } from '../../../base/levels/floor-footing.ts';
+import { FloorPatches } from '../../../base/levels/floor-patches.ts';
 import type { At, Movement } from '../../../base/levels/level.ts';
 import type { Place } from '../../../wire/calls/calls.ts';
 import type { OpenLevel } from '../../terrain/open-level.ts';
@@ -18,6 +20,7 @@ const STRAIGHT_CM_MAX = 10_000;
 /** A player on a crate or a wall has come from the floor this far away. */
 const JUMP_CM = 200;
 const SIDES = [
+  [0, 0],
   [1, 0],
   [-1, 0],
   [0, 1],
@@ -70,18 +73,22 @@ export function areJoinedOn(level: OpenLevel, mover: Mover, saved: Place, claime
   };
   const steps = (start: Place, end: Place): boolean => isOneStep(level, mover, [start, end], doors);
   if (steps(saved, claimed)) return true;
-  const connection = connectionOf(level, from, room.landing(to) ?? to, doors);
-  if (connection === 'joined' || connection === 'unknown') return connection === 'joined';
-  const walks = (start: Place, end: Place): boolean =>
-    connectionOf(level, frame.atOf(start), frame.atOf(end), doors) === 'joined';
-  const beside = ({ x, y, z }: At): readonly Place[] =>
-    SIDES.map(([east, south]) => frame.placeAt({ x: x + east * JUMP_CM, y, z: z + south * JUMP_CM })).flatMap(
-      (place) => footingOn(level, place, undefined) ?? [],
-    );
-  return (
-    beside(to).some((place) => steps(place, claimed) && walks(saved, place)) ||
-    beside(from).some((place) => steps(saved, place) && walks(place, claimed))
-  );
+  const patches = new FloorPatches(level, doors);
+  // The floor takes a point beyond bars for its own, so the body itself must get from the floor to each place.
+  const floorsAround = ({ x, y, z }: At): readonly Place[] =>
+    SIDES.flatMap(([east, south]) => {
+      const floor = footingOf(patches, { x: x + east * JUMP_CM, y, z: z + south * JUMP_CM });
+      return (floor && footingOn(level, frame.placeAt(floor.at), undefined)) ?? [];
+    });
+  const starts = floorsAround(from).filter((place) => steps(saved, place));
+  const ends = floorsAround(room.landing(to) ?? to).filter((place) => steps(place, claimed));
+  const pairs = [...ends.map((end) => [starts[0], end]), ...starts.slice(1).map((start) => [start, ends[0]])];
+  for (const [start, end] of pairs) {
+    const connection = start && end && connectionOf(level, frame.atOf(start), frame.atOf(end), doors);
+    // Each further search would be as long.
+    if (connection === 'joined' || connection === 'unknown') return connection === 'joined';
+  }
+  return false;
 }
 
 /** A level may be an instance of a class, whose getters a spread would lose. */

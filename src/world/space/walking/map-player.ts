@@ -165,7 +165,7 @@ export class MapPlayer {
     if (this.waiting !== undefined) return 'stale';
     if (verdict === 'too-fast' || verdict === 'blocked') {
       strides?.refused();
-      this.isUnsaved ||= this.walker.place !== before;
+      if (this.walker.place !== before) this.#putDown(motion, nowMs);
       return isOld ? 'moved' : verdict;
     }
     this.#oldPlace = undefined;
@@ -176,6 +176,13 @@ export class MapPlayer {
     if (!this.isUnsaved) this.#doors = doorsOf(this.walker.map);
     this.isUnsaved ||= isElsewhere;
     return verdict;
+  }
+
+  /** The rest of the fall is still on its way. A correction for each of its steps would put the player back again. */
+  #putDown(refused: Place, nowMs: number): void {
+    this.#oldPlace = refused;
+    this.#quietUntilMs = nowMs + OLD_STEPS_MS;
+    this.isUnsaved = true;
   }
 }
 

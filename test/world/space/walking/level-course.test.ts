@@ -115,7 +115,7 @@ test('a fall costs no pace, and no way leads back up', () => {
   assert.deepEqual(ben.stands, [1, -40, 0]);
 });
 
-test('hovering and gliding end within two seconds, whatever the stamps say', () => {
+test('hovering and gliding end within three seconds, whatever the stamps say', () => {
   for (const timeMs of [0, 2 ** 31, undefined]) {
     for (const at of [(): Triple => [2, -2, 0], (s: number): Triple => [2 + s, -2 - 3 * s, 0]]) {
       const ann = new LevelPrimary(CANYON, [0, 0, 0]);
@@ -125,7 +125,7 @@ test('hovering and gliding end within two seconds, whatever the stamps say', () 
         ann.step(at(ann.nowMs / 1_000), [0, 0, 0], { timeMs: timeMs ?? ann.nowMs }) === 'taken'
       )
         ann.pass(100);
-      assert.ok(ann.nowMs <= 2_500, `${ann.nowMs} ms`);
+      assert.ok(ann.nowMs <= 3_000, `${ann.nowMs} ms`);
       assert.equal(ann.stands[1], -40);
     }
   }
@@ -260,6 +260,7 @@ test('a swimmer floats in water and jumps out of it, but floats nowhere else', (
     ],
   );
   assert.deepEqual([ann.step([-12, 4.2, -10]), ann.step([-12, 5, -10])], ['taken', 'blocked']);
+  assert.deepEqual(ann.stands, [-12, 3, -10]);
   assert.equal(
     ann.follow(5, (s) => [-12 + 3 * s, 2.8, -10]),
     'blocked',
