@@ -22,7 +22,7 @@ const LAYER_CM = 5;
 const PATCH_CM2_MIN = 2_500;
 const MERGED_CM2_MAX = 160_000;
 /** The floor only has to tell storeys apart. A creature's height comes from the solids. */
-const HEIGHT_ERROR_METRES = 0.25;
+const HEIGHT_ERROR_METRES = { fine: 0.25, coarse: 0.4 } as const;
 const CORNERS_MAX = 6;
 
 type Library = typeof Recast;
@@ -52,6 +52,7 @@ export function bakeTile(recast: Library, solids: Mesh, tile: Tile, measures: Fl
   // From one wide cell to the next, a slope rises by more than a step.
   const climb = Math.max(step, slope);
   const isCoarse = cellCm > 20;
+  const heightError = HEIGHT_ERROR_METRES[isCoarse ? 'coarse' : 'fine'];
   const surfaces = surfacesOf(solids, tile, measures, isCoarse ? (climb - step) * layerCm : 0);
   const cellsOf = (cm2: number): number => Math.ceil(cm2 / (cellCm * cellCm));
   try {
@@ -69,7 +70,7 @@ export function bakeTile(recast: Library, solids: Mesh, tile: Tile, measures: Fl
         // An outline strays by at most one cell. With more, it could cut a wall's corner.
         recast.buildContours(context, field, 1, 0, contours, 0) &&
         recast.buildPolyMesh(context, contours, CORNERS_MAX, polygons) &&
-        recast.buildPolyMeshDetail(context, polygons, field, Math.max(1, cellCm / 40), HEIGHT_ERROR_METRES, detail),
+        recast.buildPolyMeshDetail(context, polygons, field, Math.max(1, cellCm / 40), heightError, detail),
       tile,
     );
     return trianglesOf(detail, tile);

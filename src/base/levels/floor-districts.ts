@@ -12,6 +12,8 @@ import type { At, Mesh } from './level.ts';
 const DISTRICT_TRIANGLES_MAX = 48;
 /** It's enough for a floor of about a million triangles. */
 const ROUTE_VISITS_MAX = 32_768;
+/** A route from middle to middle is about this much longer than a straight line. A lower estimate floods the level. */
+const ZIGZAG = 1.125;
 
 /** Some triangles, between which a creature can walk without leaving them. */
 export interface District {
@@ -64,7 +66,7 @@ export function routeBetween(start: District, goal: District, work: { visits: nu
       const cm = (reached.get(at)?.cm ?? 0) + straightCm(at.middle, next.middle);
       if (visited.has(next) || cm >= (reached.get(next)?.cm ?? Infinity)) continue;
       reached.set(next, { cm, before: at });
-      queue.add(next, cm + straightCm(next.middle, goal.middle));
+      queue.add(next, cm + ZIGZAG * straightCm(next.middle, goal.middle));
     }
   }
   const route: District[] = [];

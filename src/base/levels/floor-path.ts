@@ -27,12 +27,12 @@ export type FloorPath =
 export function pathBetween(patches: FloorPatches, start: Footing, end: Footing): FloorPath {
   const { floor } = patches;
   if (floor.islandOf(start.patch.triangle) !== floor.islandOf(end.patch.triangle)) return { kind: 'none' };
-  if (isStraight(patches, start, end)) return { kind: 'found', bends: [end] };
   if (flatCm(start.at, end.at) <= NEAR_CM_MAX) {
+    if (isStraight(patches, start, end)) return { kind: 'found', bends: [end] };
     const path = pathTo(patches, start, goalAt(end));
     if (path.kind !== 'gave-up') return path;
+    if (searchFloor(patches, end, goalAt(start), ROOM_VISITS_MAX).kind === 'none') return { kind: 'none' };
   }
-  if (searchFloor(patches, end, goalAt(start), ROOM_VISITS_MAX).kind === 'none') return { kind: 'none' };
   return pathTo(patches, start, goalOnRoute(patches, start, end));
 }
 

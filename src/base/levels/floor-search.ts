@@ -77,8 +77,16 @@ export function isStraight(patches: FloorPatches, from: Footing, to: Footing): b
 
 /** Returns the footing at the end of a straight line, unless the line leaves the floor. */
 export function footingAlong(patches: FloorPatches, from: Footing, to: At): Footing | undefined {
-  const patch = patchAlong(patches, from, to, ({ outline }) => flatCm(nearestInside(outline, to), to) === 0);
+  const patch = patchAlong(patches, from, to, holding(to));
   return patch && { patch, at: nearestInside(patch.outline, to) };
+}
+
+/** Returns the points at which a straight line passes from patch to patch, in order. They have the floor's height. */
+export function crossingsAlong(patches: FloorPatches, from: Footing, to: At): At[] {
+  const crossings = [from.at];
+  const last = patchAlong(patches, from, to, holding(to), (exit) => crossings.push(crossingOf(exit, from.at, to)));
+  if (last !== undefined) crossings.push(nearestInside(last.outline, to));
+  return crossings.toSorted((one, other) => shareAlong(from.at, to, one) - shareAlong(from.at, to, other));
 }
 
 /** Floods the patches that the line touches. Following one exit at a time would fail where the line meets a corner. */
@@ -87,16 +95,23 @@ function patchAlong(
   from: Footing,
   to: At,
   isLast: (patch: Patch) => boolean,
+  passes?: (exit: Exit) => void,
 ): Patch | undefined {
   const found = new Set([from.patch]);
   for (const patch of found) {
     if (isLast(patch)) return patch;
     if (found.size > LINE_VISITS_MAX) break;
     for (const exit of patches.exitsOf(patch)) {
-      if (!found.has(exit.to) && touches(from.at, to, exit, SLACK_CM)) found.add(exit.to);
+      if (found.has(exit.to) || !touches(from.at, to, exit, SLACK_CM)) continue;
+      found.add(exit.to);
+      passes?.(exit);
     }
   }
   return undefined;
+}
+
+function holding(point: At): (patch: Patch) => boolean {
+  return ({ outline }) => flatCm(nearestInside(outline, point), point) === 0;
 }
 
 /** Returns the point of an exit through which the way between two points is shortest. */

@@ -4,26 +4,35 @@
 // along a leg, and ends the leg where a straight line would leave them. Its results must never change.
 // Source: the swinging door (Bristol, 1990): each probe narrows the range of slopes that still fit.
 import { hipCm } from './floor-footing.ts';
-import { between, flatCm, wholeAt } from './floor-lines.ts';
+import { between, flatCm, shareAlong, wholeAt } from './floor-lines.ts';
 import type { FlooredLevel } from './floor.ts';
 import type { At } from './level.ts';
 
 /** A leg strays at most this far from the probed ground. Rounding adds a few centimetres. */
 const STRAY_CM_MAX = 25;
-const HOVER_CM_MAX = 29;
+const HOVER_CM_MAX = 28;
 /** A leg keeps this close, unless that makes it too short. Otherwise a creature would hover long before a ramp. */
 const CLOSE_CM = 10;
 const PROBE_CM = 20;
 /** Where two probes differ by more, further probes find the edge between them. */
 const EDGE_CM = 8;
 const EDGE_WIDTH_CM = 3;
-/** The floor leads over cracks, such as those between planks. These probes find their rims. */
-const RIMS = [
-  [8, 8],
-  [-8, -8],
-  [8, -8],
-  [-8, 8],
+/** The floor leads over cracks, such as those between planks or treads. After a larger drop, probes look for rims. */
+const CRACK_CM = 22;
+/** Each of these leads to one rim, and its opposite to the other. */
+const ACROSS = [
+  [6, 6],
+  [6, -6],
+  [18, 0],
+  [0, 18],
 ] as const;
+
+export interface Line {
+  readonly start: At;
+  readonly aim: At;
+  /** Points of the floor along it, in order. Without them, a probe through a crack could lead under a ramp. */
+  readonly crossings: readonly At[];
+}
 
 interface Probe {
   /** The distance from the leg's start, as seen from above. */
@@ -31,26 +40,12 @@ interface Probe {
   readonly y: number;
 }
 
-/** Returns the height of the ground at a creature's feet, within a step or so. */
-function groundAtFeet({ solids, body }: FlooredLevel, feet: At): number | undefined {
-  const hip = hipCm(body);
-  const from = wholeAt(feet, hip);
-  const y = solids.below(from, 2 * hip);
-  if (y !== undefined && feet.y - y <= body.step * 100 + CLOSE_CM) return y;
-  const rims = RIMS.map(([x, z]) => solids.below({ x: from.x + x, y: from.y, z: from.z + z }, 2 * hip) ?? -Infinity);
-  const highest = Math.max(y ?? -Infinity, ...rims);
-  return highest === -Infinity ? undefined : highest;
-}
-
 /** Returns the point itself if ground lies under or right beside it, and otherwise the ground at its feet. */
 export function onGround(level: FlooredLevel, feet: At): At | undefined {
-  const y = groundAtFeet(level, feet);
-  if (y !== undefined && Math.abs(y - feet.y) <= STRAY_CM_MAX) return feet;
-  const from = wholeAt(feet, HOVER_CM_MAX);
-  const isCarried = [[0, 0], ...RIMS].some(
-    ([x = 0, z = 0]) => level.solids.below({ x: from.x + x, y: from.y, z: from.z + z }, 2 * HOVER_CM_MAX) !== undefined,
-  );
-  if (isCarried) return feet;
+  const y = groundAtFeet(level, feet, feet.y);
+  if (y !== undefined && Math.abs(y - feet.y) <= HOVER_CM_MAX) return feet;
+  const rims = rimsAround(level, wholeAt(feet, HOVER_CM_MAX), 2 * HOVER_CM_MAX);
+  if (rims.slice(0, 2).some((pair) => Math.max(...pair) > -Infinity)) return feet;
   return y === undefined ? undefined : { ...feet, y };
 }
 
@@ -58,14 +53,15 @@ export function onGround(level: FlooredLevel, feet: At): At | undefined {
  * Returns the end of the longest straight leg towards `aim` that follows the ground, or `undefined` if the ground ends
  * at once. A leg of `wantedCm` keeps the creature moving until it's asked again.
  */
-export function legOverGround(level: FlooredLevel, start: At, aim: At, wantedCm: number): At | undefined {
+export function legOverGround(level: FlooredLevel, { start, aim, crossings }: Line, wantedCm: number): At | undefined {
   const lengthCm = flatCm(start, aim);
-  const ground = groundAtFeet(level, start) ?? start.y;
+  const floor = crossings.map((at) => ({ cm: shareAlong(start, aim, at) * lengthCm, y: at.y }));
+  const ground = groundAtFeet(level, start, heightAmong(floor, 0)) ?? start.y;
   const close = new Slopes(start.y, Math.max(CLOSE_CM, Math.abs(ground - start.y)));
   const loose = new Slopes(start.y, STRAY_CM_MAX);
   const probeAt = (cm: number, { y }: Probe): Probe | undefined => {
     const { x, z } = between(start, aim, cm / lengthCm);
-    const found = groundAtFeet(level, { x, y, z });
+    const found = groundAtFeet(level, { x, y, z }, heightAmong(floor, cm));
     return found === undefined ? undefined : { cm, y: found };
   };
   let first: Probe | undefined;
@@ -82,6 +78,37 @@ export function legOverGround(level: FlooredLevel, start: At, aim: At, wantedCm:
   const end =
     close.end !== undefined && close.end.cm >= Math.min(wantedCm, lengthCm) ? close.end : (loose.end ?? first);
   return end && { ...between(start, aim, end.cm / lengthCm), y: end.y };
+}
+
+/** Interpolates between the nearest two. */
+function heightAmong(probes: readonly Probe[], cm: number): number {
+  const index = probes.findIndex((probe) => probe.cm > cm);
+  const [before, after] = index < 0 ? [probes.at(-1)] : [probes[index - 1], probes[index]];
+  if (before === undefined || after === undefined) return (before ?? after)?.y ?? -Infinity;
+  return before.y + ((after.y - before.y) * (cm - before.cm)) / (after.cm - before.cm);
+}
+
+/** Returns the height of the ground within a step or so of the feet, or of the floor if that lies higher. */
+function groundAtFeet(level: FlooredLevel, feet: At, floorY: number): number | undefined {
+  const hip = hipCm(level.body);
+  const topY = Math.max(feet.y, floorY);
+  const from = wholeAt({ x: feet.x, y: topY, z: feet.z }, hip);
+  const depthCm = from.y - Math.floor(feet.y) + hip;
+  const y = level.solids.below(from, depthCm) ?? -Infinity;
+  if (topY - y <= CRACK_CM) return y;
+  const rims = rimsAround(level, from, depthCm);
+  const bridged = Math.max(...rims.map((pair) => Math.min(...pair)));
+  if (bridged - y > CLOSE_CM) return bridged;
+  // The floor leads down no cliff, so the creature is at its edge.
+  const highest = feet.y - y <= level.body.step * 100 + CRACK_CM ? y : Math.max(y, ...rims.slice(0, 2).flat());
+  return highest === -Infinity ? undefined : highest;
+}
+
+/** Returns the ground's heights on opposite sides of a point, the nearest pairs first. */
+function rimsAround({ solids }: FlooredLevel, { x, y, z }: At, depthCm: number): number[][] {
+  return ACROSS.map(([east, south]) =>
+    [1, -1].map((sign) => solids.below({ x: x + sign * east, y, z: z + sign * south }, depthCm) ?? -Infinity),
+  );
 }
 
 /** Returns `to`, after any probes that close in on an edge before it. */

@@ -12,10 +12,10 @@ import {
   footingOfBuried,
   hipCm,
 } from '../../base/levels/floor-footing.ts';
-import { between, flatCm, wholeAt } from '../../base/levels/floor-lines.ts';
+import { between, flatCm, nearestInside, wholeAt } from '../../base/levels/floor-lines.ts';
 import { FloorPatches } from '../../base/levels/floor-patches.ts';
 import { pathBetween } from '../../base/levels/floor-path.ts';
-import { footingAlong, isStraight, SLACK_CM } from '../../base/levels/floor-search.ts';
+import { crossingsAlong, footingAlong, isStraight, SLACK_CM } from '../../base/levels/floor-search.ts';
 import { legOverGround, onGround } from '../../base/levels/floor-slope.ts';
 import type { At } from '../../base/levels/level.ts';
 import { noteLimit } from '../../base/reached-limits.ts';
@@ -68,7 +68,7 @@ function firstLeg(patches: FloorPatches, from: At, to: At, cmPerSecond: number):
   if (path.kind !== 'found') return undefined;
   const start = ends.isBuried ? undefined : onGround(patches.level, from);
   if (start !== undefined && flatCm(start, footing.at) > OFF_FLOOR_CM) {
-    const end = legTowards(patches, start, footing.at, cmPerSecond);
+    const end = legTowards(patches, { ...footing, at: start }, footing.at, cmPerSecond);
     if (end !== undefined) return { start, end };
   }
   const aims = aimsOf(patches, footing, path.bends, cmPerSecond * TURN_SECONDS);
@@ -76,7 +76,7 @@ function firstLeg(patches: FloorPatches, from: At, to: At, cmPerSecond: number):
   // If a creature can't walk from where it is, as on a post, it's put on its floor.
   for (const each of start !== undefined && flatCm(start, footing.at) <= OFF_FLOOR_CM ? [start, onFloor] : [onFloor]) {
     for (const aim of aims) {
-      const end = legTowards(patches, each, aim, cmPerSecond);
+      const end = legTowards(patches, { ...footing, at: each }, aim, cmPerSecond);
       if (end !== undefined) return { start: each, end };
     }
   }
@@ -127,19 +127,16 @@ function aimsOf(patches: FloorPatches, start: Footing, path: readonly Footing[],
 }
 
 /** Returns the end of a leg that follows the ground, unless a wall or a door is in its way. */
-function legTowards(patches: FloorPatches, start: At, aim: At, cmPerSecond: number): At | undefined {
+function legTowards(patches: FloorPatches, start: Footing, far: At, cmPerSecond: number): At | undefined {
   const { level } = patches;
-  const lengthCm = flatCm(start, aim);
-  if (lengthCm < SLACK_CM) return start;
+  const lengthCm = flatCm(start.at, far);
+  if (lengthCm < SLACK_CM) return start.at;
   const cmMax = Math.min(Math.max(LEG_CM, cmPerSecond * LEG_SECONDS), cmPerSecond * LEG_SECONDS_MAX);
-  const end = legOverGround(
-    level,
-    start,
-    between(start, aim, Math.min(1, cmMax / lengthCm)),
-    cmPerSecond * TURN_SECONDS,
-  );
+  const aim = lengthCm <= cmMax ? far : between(start.at, far, cmMax / lengthCm);
+  const crossings = crossingsAlong(patches, { ...start, at: nearestInside(start.patch.outline, start.at) }, aim);
+  const end = legOverGround(level, { start: start.at, aim, crossings }, cmPerSecond * TURN_SECONDS);
   if (end === undefined) return undefined;
   const hip = hipCm(level.body);
-  const [one, other] = [wholeAt(start, hip), wholeAt(end, hip)];
+  const [one, other] = [wholeAt(start.at, hip), wholeAt(end, hip)];
   return level.solids.isClear(one, other) && !entersDoor(patches, one, other) ? end : undefined;
 }
