@@ -10,10 +10,10 @@ import { boundsOf, minus, normalOf, pointAt, type Vector } from './matrices.ts';
 
 /** No room is smaller. */
 const TINY_CM = 200;
-/** If most walls are higher, they are likely a hundred times too high. */
-const GIANT_WALL_CM = 2_000;
-/** A single box as the ground has no more upright triangles, before its long edges are cut. */
-const WALLS_MIN = 8;
+/** If a quarter of the walls are higher, and hardly any is a detail such as a step, all are a hundred times too high. */
+const [GIANT_WALL_CM, DETAIL_CM] = [2_000, 200];
+/** Two boxes as the ground say nothing of the scale. Nor do a few high walls around a terrain. */
+const [BOXES_TRIANGLES, WALLS_SHARE_MIN] = [24, 0.08];
 const OVERRULE = 'If the level is meant so, add an empty node with the type body.';
 
 interface Survey {
@@ -36,10 +36,11 @@ export function refuseMisshapen(solids: Mesh, given: number): void {
       `It seems to lie on its side, with z as its up axis: it's ${metres(size)}. Export it with "+Y Up". ${OVERRULE}`,
     );
   }
-  const usual = walls[walls.length >> 2] ?? 0;
-  if (usual > GIANT_WALL_CM && given > 3 * WALLS_MIN && walls.length > solids.corners.length / 3 / 5) {
+  const wallAt = (share: number): number => walls[Math.floor(share * walls.length)] ?? 0;
+  const hasWalls = given > BOXES_TRIANGLES && walls.length > WALLS_SHARE_MIN * (solids.corners.length / 3);
+  if (hasWalls && wallAt(0.1) > DETAIL_CM && wallAt(0.75) > GIANT_WALL_CM) {
     throw new InvalidInputError(
-      `It seems to be in centimetres: it's ${metres(size)}, and most walls are over ${GIANT_WALL_CM / 100} m high. ` +
+      `It seems to be in centimetres: it's ${metres(size)}, and many walls are over ${GIANT_WALL_CM / 100} m high. ` +
         `Scale it by 0.01. ${OVERRULE}`,
     );
   }

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import test, { type TestContext } from 'node:test';
+import test from 'node:test';
 import { promisify } from 'node:util';
 import { levelIn } from '../../../src/adapters/node/code/level-files.ts';
 import { connect } from '../../../src/client/index.ts';
@@ -30,10 +30,8 @@ const HILLS = new TestGltf(cube('Hills [type=terrain heightmap=hills.raw]', [0, 
 });
 
 /** Each test has its own cache. A shade of the heightmap is 2 cm. */
-function saveHills(t: TestContext, folder: string) {
-  const before = { ...process.env };
+function saveHills(folder: string) {
   process.env['XDG_CACHE_HOME'] = join(folder, '.cache');
-  t.after(() => void (process.env = before));
   const save = (name: string, content: string | Uint8Array): void => writeFileSync(join(folder, name), content);
   save('world.ts', WORLD);
   save('keep.gltf', HILLS.text('keep.bin'));
@@ -44,7 +42,7 @@ function saveHills(t: TestContext, folder: string) {
 
 test('another process takes a level from the cache, unless its entry is damaged', async (t) => {
   const folder = studioFolder(t);
-  const save = saveHills(t, folder);
+  const save = saveHills(folder);
   save('show.ts', "import keep from './keep.gltf';\nconsole.log(JSON.stringify(keep));");
   const words = ['--conditions', 'bm-source', '--import', 'bluemarble/register', 'show.ts'];
   const shown = async (): Promise<unknown> =>
@@ -61,7 +59,7 @@ test('another process takes a level from the cache, unless its entry is damaged'
 
 test('a bake ends at its limits of time and memory', (t) => {
   const folder = studioFolder(t);
-  const save = saveHills(t, folder);
+  const save = saveHills(folder);
   for (const name of ['slow.glb', 'large.glb']) save(name, new TestGltf(GROUND).glb());
   assert.throws(() => levelIn(join(folder, 'slow.glb'), { limits: { msMax: 1 } }), /slow\.glb .* takes over 0\.001 s/);
   const limits = { bytesMax: 32 * 1024 * 1024 };
@@ -70,11 +68,12 @@ test('a bake ends at its limits of time and memory', (t) => {
 
 test('a world keeps only the baked level, and ship asks for the packages that bake it', async (t) => {
   const folder = studioFolder(t);
-  const save = saveHills(t, folder);
+  const save = saveHills(folder);
   const { code } = await readWorldFile(join(folder, 'world.ts'));
   assert.match(String(code?.sources.at(-1)?.text), /^export default \{"kind":"level","file":"keep\.gltf","packed":/);
   assert.deepEqual([code?.sources.length, code?.reads.reads], [2, []]);
   save('package-lock.json', '{}');
+  save('package.json', '{ "type": "module", "dependencies": { "bluemarble": "0.4.0" } }');
   await assert.rejects(
     readProject({ folder, worldFile: 'world.ts', data: undefined, topologyName: undefined }),
     /npm install --save-prod @gltf-transform\/core recast-navigation`/,
@@ -83,7 +82,7 @@ test('a world keeps only the baked level, and ship asks for the packages that ba
 
 test('dev reloads a saved level, its buffer and its heightmap, also after a half-written file', async (t) => {
   const { folder, run } = await devProject(t, WORLD);
-  const save = saveHills(t, folder);
+  const save = saveHills(folder);
   const dev = run();
   const entrance = connect<typeof _saved>((await dev.next('ready')).address);
   const me = await waitUntil('a player is in the world', () => entrance.enter().catch(() => undefined));

@@ -10,6 +10,7 @@ import { fetchPackages } from '../../../bench/fetch-packages.ts';
 import { openBrowser, openWindow, withoutBrowser } from '../../support/browser.ts';
 import { CAMPS_FILE } from '../../support/dev-realms-world.ts';
 import { freeBasePort } from '../../support/free-base-port.ts';
+import { GROUND, TestGltf } from '../../support/gltf.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 import { waitUntil } from '../../support/wait-until.ts';
@@ -50,10 +51,14 @@ import { simulate } from 'bluemarble/test';
 import { expect, test } from 'vitest';
 import { DRAWN } from './bonus';
 import items from './items.csv';
+import keep from './keep.glb';
+import keepUrl from './keep.glb?url';
+import hero from './hero.gltf';
 import town from './maps/town.tmj';
 import world from './world';
 
 test('loads', () => expect([items.kind, typeof town, import.meta.env.MODE]).toEqual(['csv', 'object', 'test']));
+test('loads a level, and leaves assets to Vite', () => expect([keep.kind, keepUrl, hero]).toEqual(['level', '/keep.glb', '/hero.gltf']));
 test('checks', async () => {
   const ann = await (await simulate(world)).player('ann');
   expect((await ann.waves.wave().orThrow()).count).toBe(41);
@@ -81,10 +86,10 @@ function project(t: TestContext) {
   write('bonus.ts', 'export const BONUS = 41;\nexport const DRAWN = Math.random();');
   write('index.html', '<!doctype html><link rel="icon" href="data:,"><script type="module" src="/page.js"></script>');
   write('page.js', PAGE);
-  const configure = (options: object): void =>
+  const configure = (options: object, more: string = ''): void =>
     write(
       'vite.config.js',
-      `import { bluemarble } from 'bluemarble/vite';\nexport default { plugins: [bluemarble(${JSON.stringify(options)})] };`,
+      `import { bluemarble } from 'bluemarble/vite';\nexport default { plugins: [bluemarble(${JSON.stringify(options)})], ${more} };`,
     );
   const run = (script: string, words: readonly string[]) => {
     const env = { PATH: process.env['PATH'], HOME: process.env['HOME'], NO_COLOR: '1' };
@@ -216,17 +221,19 @@ test(
 
 test('Vitest loads maps and sheets, and checks rules as `bluemarble test` does', { skip: untilNight }, async (t) => {
   const { folder, write, configure, run } = project(t);
-  configure({});
+  configure({}, "assetsInclude: ['**/*.gltf']");
+  writeFileSync(join(folder, 'keep.glb'), new TestGltf(GROUND).glb());
+  write('hero.gltf', ' '.repeat(5_000));
   cpSync(join(ROOT, 'examples/quest/maps'), join(folder, 'maps'), { recursive: true });
   write('items.csv', 'kind,price\nsword,5\n');
   write('game.spec.ts', TESTS);
   const vitest = run('vitest/vitest.mjs', ['--watch']);
   await vitest.says(/Duration/);
-  assert.match(vitest.text, /Tests +1 failed \| 2 passed/);
+  assert.match(vitest.text, /Tests +1 failed \| 3 passed/);
   assert.match(vitest.text, /on purpose[^]*bob +enters/);
   const [drawn = 'nothing'] = /drawn [\d.]+/.exec(vitest.text) ?? [];
   write('bonus.ts', 'export const BONUS = 42;\nexport const DRAWN = Math.random();');
-  await vitest.says(/2 failed \| 1 passed/);
+  await vitest.says(/2 failed \| 2 passed/);
   vitest.child.kill();
 
   write('draw.test.ts', NODE_TEST);
