@@ -4,6 +4,7 @@
 // player by dead reckoning, so one is sent only when that prediction strays by `CLIENT_STRAY_MM` from
 // where he is, and once a second while he walks. Nothing queues: an update holds the newest place. After
 // a break the player enters again at the last place, or ashore when he has waded into the sea.
+import { Climb } from './climb.ts';
 import {
   believed,
   isMoving,
@@ -57,6 +58,7 @@ export class MotionLane {
   #start: Place | undefined;
   /** The two steps before, each about a tick older: the way since is the velocity. */
   #anchors: readonly Step[] = [];
+  readonly #climb = new Climb();
   /** How far apart in time the game's last steps were. */
   #everyMs = 0;
   /** What the region predicts this player by; `undefined` when it must be told anew. */
@@ -153,6 +155,7 @@ export class MotionLane {
     const last = this.#step;
     if (last === undefined) return;
     this.#step = stepAt(place, nowMs);
+    if (hasHeight(place)) this.#climb.note(this.#step);
     this.#everyMs = nowMs - last.atMs;
     const newest = this.#anchors[0] ?? last;
     if (this.#everyMs > STEP_MS_MAX) this.#anchors = [];
@@ -234,6 +237,7 @@ export class MotionLane {
     this.#step = stepAt(place, atMs);
     this.#told = { ...placeFrom(place), ...STANDING, atMs };
     this.#anchors = [];
+    this.#climb.restart(this.#step);
     this.#repeats = 0;
   }
 
@@ -241,7 +245,8 @@ export class MotionLane {
     const from = this.#anchors.at(-1);
     if (from === undefined || nowMs >= this.#restsAtMs(step)) return STANDING;
     const velocity = velocityBetween(from, step, step.atMs - from.atMs);
-    return { ...velocity, ...believed(velocity, step.lat) };
+    const flat = believed(velocity, step.lat);
+    return hasHeight(step) ? { ...flat, rise: this.#climb.rise(velocity.rise ?? 0) } : flat;
   }
 
   /** From then on a player stands whom the game moves no more. */

@@ -24,7 +24,7 @@ const SECTIONS: Readonly<Record<string, string>> = {
   'Command ids and repeats': 'repeats',
   'What a client must do': 'client',
   'Predict, then send': 'sending',
-  'On a level': 'level',
+  'What a client does on a level': 'level',
   Sight: 'sight',
   Things: 'things',
 };

@@ -329,10 +329,7 @@ class Judge {
         given.length === pattern.length &&
         pattern.every((each, at) => this.#matches(each, given[at]))
       );
-    if ('min' in pattern) {
-      const { min, max = Infinity } = pattern as Fields;
-      return typeof given === 'number' && given >= Number(min) && given <= Number(max);
-    }
+    if ('min' in pattern) return typeof given === 'number' && given >= Number(pattern.min);
     if (typeof given !== 'object' || Array.isArray(given)) return false;
     return Object.entries(pattern).every(([name, each]) => {
       const field = (given as Fields)[name];

@@ -20,11 +20,13 @@ const LONG_MS = 1_200;
 const GROUND_CM = [750, 250, 50] as const;
 /** A client reports once it's 30 cm off its line. So ground within this distance of that line is the player's way. */
 const NEAR_CM = 35;
+/** A long leg may pass this far below the ground, as it does between two stairs. */
+const SUNK_CM = 25;
 const AIR_MS = 200;
 /** Rules follow a forecast through the air for this long. */
 const SURE_AIR_MS = 400;
-/** A client measures its velocity over the last ticks, so gravity has already acted for this long. */
-const MEASURED_MS = 100;
+/** A client measures its speed in the air over its last frames, so gravity has already acted for this long. */
+const MEASURED_MS = 20;
 /** A body slides along a wall that it meets at less than about 15 degrees. */
 const GRAZE = 0.25;
 /** After so many legs the player stands. It bounds the work for one step. */
@@ -143,7 +145,7 @@ export class Forecast {
       if (speed * ms > GROUND_CM[0] / 2 && room.under(between(from, to, 0.5), NEAR_CM) === undefined) continue;
       this.#watchDoors(to);
       const isFree = room.isFree(from, to);
-      if (!isFree && !isShortest) continue;
+      if (!isShortest && (!isFree || this.#cutsCrest(from, to))) continue;
       this.#hasWalked = true;
       if (isFree) this.#y = (to.y - from.y) / ms;
       else this.#turnFromWall(0);
@@ -151,6 +153,12 @@ export class Forecast {
       return true;
     }
     return false;
+  }
+
+  /** The core passes over the top of a ramp or of stairs, but viewers would see the legs sink into it. */
+  #cutsCrest(from: At, to: At): boolean {
+    if (from.y === to.y) return false;
+    return this.#outset.room.share({ ...from, y: from.y + SUNK_CM }, { ...to, y: to.y + SUNK_CM }, FEET) !== Infinity;
   }
 
   #float(speed: number): void {

@@ -23,6 +23,7 @@ namespace BlueMarble
         private Track? _step;
         private Track? _newerAnchor;
         private Track? _olderAnchor;
+        private Climb _climb;
         private double _everyMs;
         // Where the player entered last. After a break, that can be water.
         private Place? _lastEntry;
@@ -98,6 +99,7 @@ namespace BlueMarble
             Track last = _step.Value;
             Track newest = _newerAnchor ?? last;
             _step = Track.Standing(place, nowMs);
+            if (place.HasHeight) _climb.Note(_step.Value);
             _everyMs = nowMs - last.AtMs;
             if (_everyMs > StepMsMax)
             {
@@ -165,7 +167,9 @@ namespace BlueMarble
 
         private void Write(Track step, double nowMs, byte[] frame)
         {
-            Track track = _olderAnchor == null || nowMs >= RestsAtMs(step) ? step : Track.Between(_olderAnchor.Value, step);
+            bool isAtRest = _olderAnchor == null || nowMs >= RestsAtMs(step);
+            Track track = isAtRest ? step : Track.Between(_olderAnchor.Value, step);
+            if (!isAtRest && step.Place.HasHeight) track.Rise = _climb.Rise(_olderAnchor.Value, step);
             _repeatsStop = _sent == null || _sent.Value.IsMoving;
             // A player who stands has been there until now.
             track.AtMs = BlueMarble.Place.Round(track.IsMoving ? step.AtMs : nowMs);
@@ -186,6 +190,7 @@ namespace BlueMarble
         {
             _sent = _step = Track.Standing(place, atMs);
             _newerAnchor = _olderAnchor = null;
+            _climb = Climb.From(_step.Value);
             _repeatsStop = false;
         }
 

@@ -87,14 +87,14 @@ namespace BlueMarble
                 long player = frame.PlayerAt(index);
                 Track track = frame.TrackAt(index, atMs);
                 OtherPlayer other = All.Find(player);
-                if (frame.HasVanishedAt(index))
+                if (frame.HasVanishedAt(index) || map?.Holds(track.Place) == false)
                 {
                     if (other == null) continue;
                     All.Remove(player);
                     _went(other);
                     continue;
                 }
-                if (player == self || map?.Holds(track.Place) == false) continue;
+                if (player == self) continue;
                 if (other == null)
                 {
                     All.Add(player, other = new OtherPlayer(player, All));
