@@ -6,6 +6,7 @@ import { BoxIndex } from '../../base/levels/box-index.ts';
 import { Footing } from '../../base/levels/footing.ts';
 import { LevelFrame } from '../../base/levels/level-frame.ts';
 import {
+  type At,
   type Body,
   type Box,
   LEVEL_CM_MAX,
@@ -40,7 +41,10 @@ export function levelBlueprintOf({ file, packed, objects: listed }: LevelData, u
   );
   const objects = checkedObjects(listed, file);
   const water = new BoxIndex(objects.flatMap(({ type, box }) => (type === 'water' && box ? [box] : [])));
-  const level = { file, known, body, water, footing: new Footing(known.solids, body), openings: new Openings(objects) };
+  const given = use.spawns?.get(name);
+  const marks = [...objects, ...(given ? [{ ...given, z: given.z ?? 0 }] : [])].filter(isWithinLevel).map(atOf);
+  const footing = new Footing({ ...known, body }, marks);
+  const level = { file, known, body, water, footing, openings: new Openings(objects) };
   const spawn = spawnOf(level, objects, use);
   // The primary checks its players again when the hash changes, and tells them their body.
   const hash = digestOf([known.digest, body, water.boxes]);
@@ -83,6 +87,11 @@ function isWithinLevel({ x, y, z }: Point3): boolean {
   return [x, y, z].every((metres) => typeof metres === 'number' && Math.abs(metres) <= LEVEL_CM_MAX / 100);
 }
 
+/** Rounds as a place does. */
+function atOf(point: Point3): At {
+  return FRAME.atOf(FRAME.placeOf(point));
+}
+
 type Level = Pick<Required<Blueprint>['level'], 'file' | 'known' | 'footing'>;
 
 function spawnOf(level: Level, objects: readonly LevelObjectData[], use: MapUse): Point3 {
@@ -103,10 +112,10 @@ function spawnOf(level: Level, objects: readonly LevelObjectData[], use: MapUse)
 }
 
 function dropped({ footing }: Level, point: Point3, subject: string, advice: string = ''): Point3 {
-  const at = isWithinLevel(point) ? FRAME.atOf(FRAME.placeOf(point)) : undefined;
-  const ground = at && footing.room.landing(at);
+  const at = isWithinLevel(point) ? atOf(point) : undefined;
+  const ground = at && footing.landing(at);
   if (ground !== undefined) return FRAME.pointOf(FRAME.placeAt(ground));
-  const fault = at && !footing.room.fits(at) ? 'it lies in a wall or a floor' : 'no ground for a player lies below it';
+  const fault = at && (!footing.room.fits(at) || footing.isInBlock(at)) ? 'it lies in a wall or a floor' : 'no ground for a player lies below it';
   throw new InvalidInputError(
     `${subject}: ${fault}, at x ${point.x}, y ${point.y}, z ${point.z}. Move it above free ground.${advice}`,
   );
@@ -118,7 +127,7 @@ function anyGround({ known, footing }: Level): Point3 {
   for (let first = 0; first < Math.min(corners.length, 3 * TRIES_MAX); first += 3) {
     const middle = (axis: number): number =>
       corners.subarray(first, first + 3).reduce((sum, corner) => sum + (points[3 * corner + axis] ?? 0), 0) / 300;
-    const ground = footing.room.landing(FRAME.atOf(FRAME.placeOf({ x: middle(0), y: middle(1), z: middle(2) })));
+    const ground = footing.landing(atOf({ x: middle(0), y: middle(1), z: middle(2) }));
     if (ground !== undefined) return FRAME.pointOf(FRAME.placeAt(ground));
   }
   return { x: 0, y: 0, z: 0 };

@@ -1,8 +1,11 @@
 // Says where the log may keep a player on a level, and which ground lies under a place. Doors don't count.
 //
 // The log asks for each saved place, move and spawn point. Replays depend on the results, so they must never change.
+// A solid is only a skin of triangles, so a body has room inside a rock. This file knows that nobody belongs there.
 import { BodyRoom, LINE_CM_MAX } from './body-room.ts';
-import type { At, Body } from './level.ts';
+import { islandAt } from './floor-connection.ts';
+import type { FlooredLevel } from './floor.ts';
+import type { At, Mesh, Point3 } from './level.ts';
 import type { Solids } from './solids.ts';
 
 /** A move to a place up to this high above the ground ends on the ground. */
@@ -12,6 +15,14 @@ const SUNK_CM = 35;
 /** The primary asks about the saved place of each online player in each tick. */
 const REMEMBERED_MAX = 2 ** 16;
 const CM_PER_SIDE = 2 ** 20;
+/** Up comes first, because the sky ends most searches. A block may be open at its bottom. */
+const OUTWARDS: readonly Point3[] = [
+  { x: 0, y: 1, z: 0 },
+  { x: 1, y: 0, z: 0 },
+  { x: -1, y: 0, z: 0 },
+  { x: 0, y: 0, z: 1 },
+  { x: 0, y: 0, z: -1 },
+];
 
 export class Footing {
   readonly solids: Solids;
@@ -20,14 +31,19 @@ export class Footing {
   readonly height: number;
   /** A surface up to this high above a place is its ground. */
   readonly knee: number;
-  /** Has twice the last asked `y` of each spot, plus 1 if a body can be there. */
-  readonly #remembered = new Map<number, number>();
+  readonly #level: FlooredLevel;
+  readonly #usedIslands: ReadonlySet<number>;
+  /** Has the last answer of `keptHeight` for each spot. */
+  readonly #remembered = new Map<number, { readonly asked: number; readonly kept: number | undefined }>();
 
-  constructor(solids: Solids, body: Body) {
-    this.solids = solids;
-    this.room = new BodyRoom(solids, body);
-    this.height = Math.round(100 * body.height);
+  /** `marks` are the positions of the level's objects. */
+  constructor(level: FlooredLevel, marks: readonly At[]) {
+    this.solids = level.solids;
+    this.room = new BodyRoom(level.solids, level.body);
+    this.height = Math.round(100 * level.body.height);
     this.knee = Math.min(SUNK_CM, Math.round(this.height / 2));
+    this.#level = level;
+    this.#usedIslands = new Set(marks.flatMap((at) => islandAt(level, this.groundUnder(at) ?? at) ?? []));
   }
 
   /** Returns the surface under a point, whether or not a body has room there. */
@@ -36,23 +52,48 @@ export class Footing {
     return y === undefined ? undefined : { x: at.x, y, z: at.z };
   }
 
-  /** Whether a body fits here, and would land on ground. */
-  canBe(at: At): boolean {
-    return this.room.landing(at) !== undefined;
+  /** Returns where a body comes to stand that is let go here, or `undefined` if nobody can be here. */
+  landing(at: At): At | undefined {
+    const end = this.room.landing(at);
+    return end === undefined || this.isInBlock(end) ? undefined : end;
   }
 
-  /** As `canBe`. Its work differs from node to node, so no rule may pay for it. */
-  canBeRemembered(at: At): boolean {
+  /** Returns the same `y` unless the feet are in the ground. Its work differs between nodes, so no rule pays for it. */
+  keptHeight(at: At): number | undefined {
     const spot = at.z * CM_PER_SIDE + at.x;
     const known = this.#remembered.get(spot);
-    if (known === 2 * at.y || known === 2 * at.y + 1) return known !== 2 * at.y;
-    const canBe = this.canBe(at);
+    if (known?.asked === at.y) return known.kept;
+    const end = this.landing(at);
+    const kept = end && Math.max(at.y, end.y);
     if (this.#remembered.size >= REMEMBERED_MAX) this.#remembered.clear();
-    this.#remembered.set(spot, 2 * at.y + Number(canBe));
-    return canBe;
+    this.#remembered.set(spot, { asked: at.y, kept });
+    return kept;
+  }
+
+  /** Whether only the backs of triangles surround a place. A room may be built that way too, but then it's in use. */
+  isInBlock(at: At): boolean {
+    const { solids } = this;
+    const from = raised(at, this.knee);
+    const meetsBack = (way: Point3): boolean => {
+      const to = { x: from.x + way.x * LINE_CM_MAX, y: from.y + way.y * LINE_CM_MAX, z: from.z + way.z * LINE_CM_MAX };
+      return !solids.isClear(from, to) && facesAlong(solids.mesh, solids.hit, way);
+    };
+    return OUTWARDS.every(meetsBack) && !this.isInUse(at);
+  }
+
+  /** Whether a creature can walk from here to one of the level's objects. */
+  isInUse(at: At): boolean {
+    return this.#usedIslands.has(islandAt(this.#level, at) ?? -1);
   }
 }
 
 export function raised({ x, y, z }: At, cm: number): At {
   return { x, y: y + cm, z };
+}
+
+function facesAlong({ points, corners }: Mesh, triangle: number, way: Point3): boolean {
+  const of = (corner: number, axis: number): number => points[3 * (corners[3 * triangle + corner] ?? 0) + axis] ?? 0;
+  const edge = (corner: number, axis: number): number => of(corner, axis) - of(0, axis);
+  const normal = (one: number, other: number): number => edge(1, one) * edge(2, other) - edge(1, other) * edge(2, one);
+  return way.x * normal(1, 2) + way.y * normal(2, 0) + way.z * normal(0, 1) > 0;
 }

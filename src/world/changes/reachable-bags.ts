@@ -53,7 +53,7 @@ function mustStayOnMaps(bags: BagTable, { register }: Plots, next: Plots | undef
     const tiles = next && is && tilesOn(map.plot, is, next.maps.atlas);
     const cut = register.placed
       .standingOn(map, bags.table.name)
-      .filter(({ place }) => map.tiles.tileAt(place) >= 0 && (tiles?.tileAt(place) ?? -1) < 0)
+      .filter(({ place }) => map.ground.holds(place) && (tiles?.tileAt(place) ?? -1) < 0)
       // `.opened` puts such a row at its object's new place.
       .filter(({ object }) => is?.objects.some(({ id }) => id === object) !== true);
     mustBeEmpty(

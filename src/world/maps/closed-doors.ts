@@ -2,16 +2,24 @@
 //
 // `stays.ts` asks. Each channel has its own doors, so the player may never have opened these.
 import type { LatLon } from '../../base/earth.ts';
+import { isSamePlace } from '../../base/height.ts';
+import { BoxIndex } from '../../base/levels/box-index.ts';
+import type { Barriers } from '../../base/levels/boxes.ts';
+import { connectionOf } from '../../base/levels/floor-connection.ts';
+import { LEVEL_CM_MAX } from '../../base/levels/level.ts';
 import { edgeStops } from '../../base/tile-edges.ts';
 import { drawnAt, GROUND, type TileGrid } from '../../base/tile-grid.ts';
 import type { ClosedTiles } from '../../base/tile-map.ts';
 import { coveredTiles } from '../../wire/space/map-calls.ts';
 import type { LaidMap } from './laid-map.ts';
+import type { LevelGround } from './level-ground.ts';
 import type { PlotRegister } from './plot-register.ts';
 
 // Logs are replayed to what they came to, so this figure stays as it is.
 /** An area with more tiles is no closed room. That keeps a log-in's search below about 10 ms. */
 const ROOM_TILES_MAX: number = 2 ** 18;
+/** On a level, a perch that creatures can't reach may lie in a closed room if a closed door is this near. */
+const PERCH_CM = 5_000;
 
 const STEPS = [
   [1, 0],
@@ -23,6 +31,7 @@ const STEPS = [
 /** An area that only a portal reaches doesn't count, unless it has a closed door. */
 export function isBehindClosedDoors(register: PlotRegister, channel: LaidMap, place: LatLon): boolean {
   if (!register.placed.hasDoors || !channel.isGround(place)) return false;
+  if (channel.level !== undefined) return isShutInOnLevel(register, channel, channel.level, place);
   const closed = closedTilesOf(register, channel);
   if (closed === undefined) return false;
   const { tiles, spawn } = channel;
@@ -31,6 +40,22 @@ export function isBehindClosedDoors(register: PlotRegister, channel: LaidMap, pl
   // With one-way edges, the way in and the way out differ.
   const directions = tiles.grid.edges === undefined ? [false] : [false, true];
   return directions.some((isBackwards) => endsAtDoor(tiles.grid, closed, { start, goal, isBackwards }));
+}
+
+function isShutInOnLevel(register: PlotRegister, channel: LaidMap, level: LevelGround, place: LatLon): boolean {
+  const [start, goal] = [level.frame.atOf(place), level.frame.atOf(channel.spawn)];
+  const closed = level.closed.boxes().length > 0 ? level.closed : assumedDoors(register, channel, level);
+  if (isSamePlace(place, channel.spawn) || closed.near(start, goal, LEVEL_CM_MAX).length === 0) return false;
+  if (level.meets(closed, start)) return true;
+  const connection = connectionOf(level, start, goal, closed);
+  const isPerch = connection === 'apart' || connection === 'no-floor';
+  return connection === 'shut' || (isPerch && closed.near(start, start, PERCH_CM).length > 0);
+}
+
+/** As on tiles, all doors count as closed if this log lacks the channel's own. */
+function assumedDoors(register: PlotRegister, { name }: LaidMap, { doorways }: LevelGround): Barriers {
+  const known = register.channelsOf(name).values().map(({ level }) => level?.closed.boxes() ?? []);
+  return new BoxIndex([...new Set([...doorways.boxes, ...(known.find(({ length }) => length > 0) ?? [])])]);
 }
 
 /** This log lacks the doors of a new channel, and of another zone's. There, every door of the map counts as closed. */

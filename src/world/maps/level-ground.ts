@@ -5,6 +5,7 @@ import type { LatLon } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { hasHeight } from '../../base/height.ts';
 import { BodyRoom, flatCm, isWithinLevel } from '../../base/levels/body-room.ts';
+import type { BoxIndex } from '../../base/levels/box-index.ts';
 import type { Barriers } from '../../base/levels/boxes.ts';
 import { DROP_CM_MAX, type Footing, raised } from '../../base/levels/footing.ts';
 import { LEVEL_UNITS_PER_METRE, LevelFrame } from '../../base/levels/level-frame.ts';
@@ -33,7 +34,7 @@ export class LevelGround implements Ground, OpenLevel {
   readonly closed: LevelDoors;
   readonly water: Barriers;
   /** The objects of the type `door`, whether or not they have a row. */
-  readonly doorways: Barriers;
+  readonly doorways: BoxIndex;
   readonly #footing: Footing;
   /** It knows the closed doors. */
   readonly #room: BodyRoom;
@@ -78,12 +79,22 @@ export class LevelGround implements Ground, OpenLevel {
   }
 
   isGround(place: LatLon): boolean {
+    return this.keptAt(place) !== undefined;
+  }
+
+  keptAt(place: LatLon): LatLon | undefined {
     const at = this.#atOf(place);
-    return at !== undefined && this.#footing.canBeRemembered(at);
+    const y = at && this.#footing.keptHeight(at);
+    if (at === undefined || y === undefined) return undefined;
+    return y === at.y ? place : this.frame.placeAt({ ...at, y });
+  }
+
+  isInBlock(at: At): boolean {
+    return this.#footing.isInBlock(at);
   }
 
   hasRoom(place: LatLon): boolean {
-    return this.#ask(place, (at) => this.#footing.canBe(at) && !this.#isIn(this.closed, at)) === true;
+    return this.#ask(place, (at) => this.#footing.landing(at) !== undefined && !this.meets(this.closed, at)) === true;
   }
 
   isFree(place: LatLon): boolean {
@@ -91,16 +102,15 @@ export class LevelGround implements Ground, OpenLevel {
   }
 
   groundAt(place: LatLon): LatLon | undefined {
-    const ground = this.#ask(place, (at) => this.#footing.groundUnder(at));
+    const ground = this.#ask(place, (at) => (this.isInBlock(at) ? undefined : this.#footing.groundUnder(at)));
     return ground && this.frame.placeAt(ground);
   }
 
   landingAt(place: LatLon): LatLon | undefined {
-    const { room } = this.#footing;
     const landing = this.#ask(place, (at) => {
-      const end = room.landing(at);
+      const end = this.#footing.landing(at);
       // Another zone may have the row of a trapdoor on the way down. The game's physics then decides.
-      return end && (at.y - end.y > DROP_CM_MAX || room.meets(this.doorways, at, end) ? at : end);
+      return end && (at.y - end.y > DROP_CM_MAX || this.#room.meets(this.doorways, at, end) ? at : end);
     });
     return landing && this.frame.placeAt(landing);
   }
@@ -108,22 +118,22 @@ export class LevelGround implements Ground, OpenLevel {
   whyNoLanding(place: LatLon, mapName: string): string {
     if (!hasHeight(place)) return `on the level "${mapName}" without a height: ${KEEP_UP}`;
     const at = this.frame.atOf(place);
-    const fault =
-      this.holds(place) && !this.#footing.room.fits(at) ? 'in a wall or a floor' : 'where no ground lies below';
+    const isInside = this.holds(place) && (!this.#footing.room.fits(at) || this.isInBlock(at));
+    const fault = isInside ? 'in a wall or a floor' : 'where no ground lies below';
     const point = `x ${at.x / 100}, y ${at.y / 100}, z ${at.z / 100}`;
     return `at ${point} of "${mapName}", ${fault}: check maps.isFree(place) first`;
   }
 
   isInClosedDoor(place: LatLon): boolean {
-    return this.#ask(place, (at) => this.#isIn(this.closed, at)) === true;
+    return this.#ask(place, (at) => this.meets(this.closed, at)) === true;
   }
 
   isDoorway(place: LatLon): boolean {
-    return this.#ask(place, (at) => this.#isIn(this.doorways, at)) === true;
+    return this.#ask(place, (at) => this.meets(this.doorways, at)) === true;
   }
 
   isInWater(place: LatLon): boolean {
-    return this.#ask(place, (at) => this.#isIn(this.water, at)) === true;
+    return this.#ask(place, (at) => this.meets(this.water, at)) === true;
   }
 
   canSee(from: LatLon, to: LatLon): boolean {
@@ -163,7 +173,8 @@ export class LevelGround implements Ground, OpenLevel {
     return { start: raised(feet, Math.round(this.#footing.height / 2)), unit, end, cm, isBlocked };
   }
 
-  #isIn(boxes: Barriers, at: At): boolean {
+  /** Whether a body with its feet here touches one of the boxes. */
+  meets(boxes: Barriers, at: At): boolean {
     return this.#room.meets(boxes, at, at);
   }
 

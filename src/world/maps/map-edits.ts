@@ -9,6 +9,7 @@ import { type Atlas, type Blueprint, blueprintFor } from '../terrain/atlas.ts';
 import { editKindOf, renumberedObject } from '../terrain/edit-kinds.ts';
 import { differenceOf } from './edited-objects.ts';
 import { tilesOn } from './laid-map.ts';
+import { levelMove, regroundRows } from './level-edits.ts';
 import type { PlotsFeature } from './maps-change.ts';
 import type { Plots } from './plots.ts';
 import { PLOTS } from '../terrain/terrain.ts';
@@ -24,7 +25,7 @@ export function checkMapEdits(before: RunningFeatures, next: RunningFeatures, ru
   for (const was of former.blueprints.values()) {
     const is = blueprintFor(atlas, was.name);
     if (is === undefined || is.edition === was.edition || accepted.includes(editName(was, is))) continue;
-    const fault = drawingFault(was, is) ?? edgeFault(was, is, plots) ?? layerFault(was, is, plots);
+    const fault = is.level ? levelFault(was, is) : drawingFault(was, is) ?? edgeFault(was, is, plots) ?? layerFault(was, is, plots);
     if (fault !== undefined)
       throw new RulesRefused(`${fault}. To take the edit as it is, add acceptedEdits: ['${editName(was, is)}']`);
   }
@@ -41,7 +42,11 @@ export function noteMapEdits(before: RunningFeatures, next: RunningFeatures, rul
     const is = blueprintFor(maps.atlas, was.name);
     if (is === undefined || is.edition === was.edition) continue;
     const difference = differenceOf(was, is);
-    for (const row of rowsOf.get(is) ?? []) edits.add(row, difference);
+    for (const row of rowsOf.get(is) ?? []) {
+      edits.add(row, difference);
+      const map = is.level && register.open(row.id);
+      if (map !== undefined) regroundRows(register.placed, map, was);
+    }
   }
   undoLog.commit();
 }
@@ -60,8 +65,13 @@ function editName(...versions: readonly Blueprint[]): string {
   return editions.toSorted().join('-');
 }
 
+function levelFault(was: Blueprint, is: Blueprint): string | undefined {
+  const by = levelMove(was, is);
+  if (by === undefined) return nodeFault(was, is);
+  return `the whole level "${is.name}" has moved by x ${by.x / 100}, y ${by.y / 100}, z ${by.z / 100}, so players and rows would stand at other spots. Move it back`;
+}
+
 function drawingFault(was: Blueprint, is: Blueprint): string | undefined {
-  if (is.level !== undefined) return levelFault(was, is);
   const [edit, { name }] = [editKindOf(was, is), is];
   if (edit.kind === 'shifted') {
     const key = /^[a-z_]\w*$/i.test(name) ? name : JSON.stringify(name);
@@ -85,7 +95,7 @@ function drawingFault(was: Blueprint, is: Blueprint): string | undefined {
 }
 
 /** A level's object gets its ID from its parents' names too. So a renamed group would refill each looted chest in it. */
-function levelFault(was: Blueprint, is: Blueprint): string | undefined {
+function nodeFault(was: Blueprint, is: Blueprint): string | undefined {
   const lookOf = ({ type, name, x, y, z }: Blueprint['objects'][number]): string =>
     JSON.stringify([type, name, x, y, z]);
   const [before, after] = [Map.groupBy(was.objects, lookOf), Map.groupBy(is.objects, lookOf)];

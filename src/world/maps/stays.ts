@@ -231,6 +231,6 @@ export class Stays {
 }
 
 function stayOn(map: LaidMap, place: LatLon, speed: number, moves: number): LaidStay {
-  const isWalledUp = !map.isGround(place);
-  return { map, place: isWalledUp ? map.spawn : place, speed, moves, isWalledUp };
+  const kept = map.ground.keptAt(place);
+  return { map, place: kept ?? map.spawn, speed, moves, isWalledUp: kept === undefined };
 }

@@ -44,6 +44,10 @@ export class TileGround implements Ground, Walls {
     return drawnAt(this.tiles.grid, this.tiles.tileAt(place)) === GROUND;
   }
 
+  keptAt(place: LatLon): LatLon | undefined {
+    return this.isGround(place) ? place : undefined;
+  }
+
   hasRoom(place: LatLon): boolean {
     return this.isFree(place);
   }

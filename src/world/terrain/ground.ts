@@ -45,6 +45,8 @@ export interface Ground {
   metresBetween(from: LatLon, to: LatLon): number;
   /** Whether the log may keep a player here. Doors and layers don't count. On a level, the player may be in the air. */
   isGround(place: LatLon): boolean;
+  /** Returns the same object if it passes `isGround`. On a level, it lifts feet that an edit has left in the ground. */
+  keptAt(place: LatLon): LatLon | undefined;
   /** As `isGround`, but closed doors and layers count. */
   hasRoom(place: LatLon): boolean;
   /** As `hasRoom`, but the ground must be right below. */

@@ -9,6 +9,8 @@ import { Solids } from '../../base/levels/solids.ts';
 export interface KnownLevel {
   readonly solids: Solids;
   readonly floor: Mesh;
+  /** The least `x`, `y` and `z` of all solids. */
+  readonly corner: At;
   /** The width, height and depth of all solids together. */
   readonly size: At;
   /** Names the packed text. */
@@ -22,17 +24,18 @@ export function prepareLevel(packed: string, digest: string): KnownLevel {
   // These build the indexes, which no rule should wait for.
   void solids.lowest;
   floorOf(meshes.floor);
-  return { solids, floor: meshes.floor, size: sizeOf(meshes.solids), digest };
+  return { solids, floor: meshes.floor, ...boundsOf(meshes.solids), digest };
 }
 
-function sizeOf({ points }: Mesh): At {
-  const along = (axis: number): number => {
+function boundsOf({ points }: Mesh): Pick<KnownLevel, 'corner' | 'size'> {
+  const along = (axis: number): readonly [least: number, length: number] => {
     let [min, max] = [Infinity, -Infinity];
     for (let at = axis; at < points.length; at += 3) {
       min = Math.min(min, points[at] ?? 0);
       max = Math.max(max, points[at] ?? 0);
     }
-    return Math.max(0, max - min);
+    return min > max ? [0, 0] : [min, max - min];
   };
-  return { x: along(0), y: along(1), z: along(2) };
+  const [[x, width], [y, height], [z, depth]] = [along(0), along(1), along(2)];
+  return { corner: { x, y, z }, size: { x: width, y: height, z: depth } };
 }

@@ -14,6 +14,7 @@ import { OBJECT_IDS } from './atlas.ts';
 import type { Door, PlacedRows } from './placed-rows.ts';
 import type { MapOnPlot } from './plot-grid.ts';
 
+const CRATES_MAX = 2 ** 16;
 const NONE: readonly Box[] = [];
 
 export class LevelDoors implements Barriers {
@@ -24,7 +25,7 @@ export class LevelDoors implements Barriers {
   readonly #openings: Openings;
   readonly #rows: PlacedRows;
   #all = new BoxIndex([]);
-  #allNames: ReadonlySet<unknown> = new Set();
+  readonly #crates = new Map<string, Box>();
   #doorCommits = -1;
 
   constructor(map: MapOnPlot, frame: LevelFrame, openings: Openings, rows: PlacedRows) {
@@ -49,7 +50,7 @@ export class LevelDoors implements Barriers {
     ] as const;
     const crates = this.#closedWithin(...corners)
       .filter((door) => this.#objectBoxOf(door) === undefined)
-      .map(({ place }) => crateAt(this.#frame.atOf(place)))
+      .map((door) => this.#crateOf(door))
       .filter((box) => overlap(spanOf(box), span));
     return crates.length === 0 ? ofObjects : [...ofObjects, ...crates];
   }
@@ -59,24 +60,25 @@ export class LevelDoors implements Barriers {
     const commits = this.#rows.doorCommits;
     if (commits === this.#doorCommits) return this.#all;
     this.#doorCommits = commits;
-    const boxes = new Map<unknown, Box>();
-    for (const door of this.rows()) {
-      const [box, at] = [this.#objectBoxOf(door), this.#frame.atOf(door.place)];
-      boxes.set(box ?? `${at.x} ${at.y} ${at.z}`, box ?? crateAt(at));
-    }
-    if (boxes.size === this.#allNames.size && this.#allNames.isSubsetOf(boxes)) return this.#all;
-    this.#allNames = new Set(boxes.keys());
-    this.#all = new BoxIndex([...boxes.values()]);
+    const [known, boxes] = [this.#all.boxes, this.boxes()];
+    if (boxes.length !== known.length || !new Set(known).isSupersetOf(new Set(boxes))) this.#all = new BoxIndex(boxes);
     return this.#all;
   }
 
-  /** Lists the rows that can close a box, as they are now. */
-  rows(): readonly Door[] {
-    return this.#rows.doorsOn(this.#map.plot).filter(({ place }) => hasHeight(place));
+  /** Lists the boxes of all doors, open or closed, as they are now. */
+  boxes(): readonly Box[] {
+    const doors = this.#rows.doorsOn(this.#map.plot).filter(({ place }) => hasHeight(place));
+    return [...new Set(doors.map((door) => this.#objectBoxOf(door) ?? this.#crateOf(door)))];
   }
 
-  boxOf(door: Door): Box {
-    return this.#objectBoxOf(door) ?? crateAt(this.#frame.atOf(door.place));
+  /** A crate stays the same object, because the primary and the paths remember boxes. */
+  #crateOf({ place }: Door): Box {
+    const at = this.#frame.atOf(place);
+    const name = `${at.x} ${at.y} ${at.z}`;
+    const crate = this.#crates.get(name) ?? crateAt(at);
+    if (this.#crates.size >= CRATES_MAX && !this.#crates.has(name)) this.#crates.clear();
+    this.#crates.set(name, crate);
+    return crate;
   }
 
   #objectBoxOf({ place, keys }: Door): Box | undefined {

@@ -3,7 +3,7 @@
 // `laid-map.ts` makes one for each plot with a level. All instances share the triangles, and each has its own doors.
 import type { Barriers } from '../../base/levels/boxes.ts';
 import type { LevelFrame } from '../../base/levels/level-frame.ts';
-import type { Body, Mesh } from '../../base/levels/level.ts';
+import type { At, Body, Mesh } from '../../base/levels/level.ts';
 import type { Solids } from '../../base/levels/solids.ts';
 
 export interface OpenLevel {
@@ -18,4 +18,6 @@ export interface OpenLevel {
   readonly doors: Barriers;
   /** The objects of the type `water`. */
   readonly water: Barriers;
+  /** Whether a closed solid surrounds these feet, as after a publish that has put a rock on a player. */
+  isInBlock?(at: At): boolean;
 }

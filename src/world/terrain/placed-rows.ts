@@ -254,6 +254,24 @@ export class PlacedRows {
     return undefined;
   }
 
+  /**
+   * Replaces the places on a map for which `change` returns another, and commits that. The rows of objects keep theirs,
+   * unless they are creatures or loot.
+   */
+  replacePlaces(map: MapOnPlot, change: (place: Spot, isOfObject: boolean) => Spot | undefined): void {
+    for (const placed of this.#tables) {
+      const { table, isLively, blocking, undoLog } = placed;
+      for (const row of rowsOn(placed, map.plot, Infinity)) {
+        const isOwn = isOfObject(placed, row, map);
+        if (isOwn && (!isLively || blocking.length > 0)) continue;
+        const places = columnsOn(placed, row, map.plot).map((name) => [name, change(row[name] as Spot, isOwn)] as const);
+        const changed = places.filter(([, place]) => place !== undefined);
+        if (changed.length > 0) table.update(table.keyOf(row), Object.fromEntries(changed));
+      }
+      undoLog.commit();
+    }
+  }
+
   /** Lists the rows of one table that stand on a map. `object` is the ID in the map's file of a row's object. */
   standingOn(map: MapOnPlot, name: string): readonly { row: Row; place: LatLon; object: number | undefined }[] {
     const placed = this.#tables.find(({ table }) => table.name === name);

@@ -35,7 +35,8 @@ export function footingOn(level: OpenLevel, place: Place, movement: Movement | u
   const at = level.frame.atOf(place);
   const floats = movement === 'fly' || (movement === 'swim' && room.meets(level.water, at, at));
   const end = floats && room.fits(at) ? at : room.landing(at);
-  return end && { lat: place.lat, lon: place.lon, up: LEVEL_UP + end.y };
+  if (end === undefined || level.isInBlock?.(end) === true) return undefined;
+  return { lat: place.lat, lon: place.lon, up: LEVEL_UP + end.y };
 }
 
 /** Returns whether the check of steps would take this way as one step. Only the `closed` doors block it. */
