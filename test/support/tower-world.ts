@@ -50,8 +50,14 @@ const town = { rows: ['....', '..#.'], objects: [{ type: 'spawn', x: 0.5, y: 0.5
 const point = { x: t.decimal(2, -99, 99), y: t.decimal(2, -99, 99), z: t.decimal(2, -99, 99) };
 
 /** `crypt` is the same level, for instances. */
-export function towerMaps(tower: LevelData, options: Partial<TilemapsOptions<'tower' | 'crypt' | 'town', 'crypt'>> = {}) {
-  return tilemaps({ tower, crypt: tower, town }, { start: 'tower', instanced: ['crypt'], metresPerTile: 50, ...options });
+export function towerMaps(
+  tower: LevelData,
+  options: Partial<TilemapsOptions<'tower' | 'crypt' | 'town', 'crypt'>> = {},
+) {
+  return tilemaps(
+    { tower, crypt: tower, town },
+    { start: 'tower', instanced: ['crypt'], metresPerTile: 50, ...options },
+  );
 }
 
 export function towerFeature(maps: ReturnType<typeof towerMaps>) {
@@ -59,7 +65,9 @@ export function towerFeature(maps: ReturnType<typeof towerMaps>) {
     maps,
     doors: table({ id: t.int.key, place: t.place, isClosed: t.flag.blocks }).zonedBy('place'),
     monsters: table({ id: t.int.key, place: t.place }).zonedBy('place'),
-    coins: table({ id: t.id, place: t.place }).zonedBy('place'),
+    coins: table({ id: t.id, place: t.place.seen }).zonedBy('place'),
+    marks: table({ id: t.id, place: t.place.seen, owner: t.player }).zonedBy('place').shownTo('owner'),
+    recalls: table({ player: t.player.key, at: t.time }).zonedBy('player'),
     homes: table({ player: t.player.key, places: t.list(t.place, 1) }).zonedBy('player'),
   })
     .opened(({ doors, monsters }, map) => {
@@ -67,10 +75,15 @@ export function towerFeature(maps: ReturnType<typeof towerMaps>) {
       for (const { id, place } of map.objects('monster')) monsters.put({ id, place });
     })
     .met('monsters.place', 0.5, () => {})
+    .at('recalls.at', ({ recalls, maps: all, move }, { player }) => {
+      recalls.delete(player);
+      move(player, all.get('tower').placeOf(TOWER_POINTS.balcony));
+    })
     .commands({
       go: takes(point, (call, to) => call.move(call.player, call.maps.of(call.player).placeOf(to))),
-      visit: takes({ map: t.word('tower', 'town') }, (call, { map }) => call.move(call.player, call.maps.get(map).spawn)),
-      climb: (call) => call.move(call.player, call.maps.get('tower').placeOf(TOWER_POINTS.balcony)),
+      visit: takes({ map: t.word('tower', 'town') }, (call, { map }) =>
+        call.move(call.player, call.maps.get(map).spawn),
+      ),
       descend(call) {
         const crypt = call.maps.open('crypt');
         return crypt ? call.move(call.player, crypt.placeOf(TOWER_POINTS.upstairs)) : reject('no-room');
@@ -81,11 +94,21 @@ export function towerFeature(maps: ReturnType<typeof towerMaps>) {
         for (const { id } of doors.filter((door) => door.name === name)) call.doors.update(id, { isClosed: false });
       }),
       drop: takes(point, (call, at) => void call.coins.insert({ place: call.maps.of(call.player).placeOf(at) })),
-      setHome: ({ homes, player, standsAt }) => (standsAt ? void homes.put({ player, places: [standsAt] }) : reject('away')),
+      setHome: ({ homes, player, standsAt }) =>
+        standsAt ? void homes.put({ player, places: [standsAt] }) : reject('away'),
       goHome({ homes, maps: all, move, player }) {
         const [home] = homes.get(player)?.places ?? [];
         return home && all.isFree(home) ? move(player, home) : reject('gone');
       },
+      mark: ({ marks, player, standsAt }) =>
+        standsAt ? void marks.insert({ place: standsAt, owner: player }) : reject('away'),
+      push: takes(
+        { foe: t.player, x: t.int(-1, 1), z: t.int(-1, 1) },
+        ({ maps: all }, { foe, x, z }) => void all.shove(foe, { x, y: 0, z }, { metres: 6 }),
+        { sees: 30 },
+      ),
+      stun: takes({ foe: t.player }, ({ maps: all }, { foe }) => all.boost(foe, { times: 0, forMs: 5_000 })),
+      recall: ({ recalls, player, now }) => void recalls.put({ player, at: now + 1_000 }),
       allow: takes({ movement: t.word('walk', 'swim', 'fly') }, (call, { movement }) =>
         call.maps.setMovement(call.player, movement),
       ),

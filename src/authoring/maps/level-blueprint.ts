@@ -115,7 +115,10 @@ function dropped({ footing }: Level, point: Point3, subject: string, advice: str
   const at = isWithinLevel(point) ? atOf(point) : undefined;
   const ground = at && footing.landing(at);
   if (ground !== undefined) return FRAME.pointOf(FRAME.placeAt(ground));
-  const fault = at && (!footing.room.fits(at) || footing.isInBlock(at)) ? 'it lies in a wall or a floor' : 'no ground for a player lies below it';
+  const fault =
+    at && (!footing.room.fits(at) || footing.isInBlock(at))
+      ? 'it lies in a wall or a floor'
+      : 'no ground for a player lies below it';
   throw new InvalidInputError(
     `${subject}: ${fault}, at x ${point.x}, y ${point.y}, z ${point.z}. Move it above free ground.${advice}`,
   );

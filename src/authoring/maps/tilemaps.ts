@@ -2,7 +2,7 @@
 import { type BlocksOption, checkedBlocks, mustFitSomeMap, withBlocks } from '../../base/blocks-option.ts';
 import { UNITS_PER_METRE } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
-import type { Body, LevelData } from '../../base/levels/level.ts';
+import { type Body, LEVEL_CM_MAX, type LevelData } from '../../base/levels/level.ts';
 import type { Blocks, ReadReport } from '../../base/map-blocks.ts';
 import type { MapEdge } from '../../base/tile-edges.ts';
 import { type MapData, type Point, SIDE_TILES_MAX } from '../../base/tile-grid.ts';
@@ -292,14 +292,15 @@ function mustStayApart(all: readonly Blueprint[], metresPerTile: number): void {
   const blueprints = all.filter(({ isLarge }) => isLarge !== true);
   if (all.length - blueprints.length > LARGE_MAPS_MAX)
     refuse(`got more than ${LARGE_MAPS_MAX} maps of over ${MAP_METRES_MAX} metres: make some smaller`);
-  for (const [axis, side] of [
-    ['x', 'width'],
-    ['y', 'height'],
+  for (const [axis, side, levelAxis] of [
+    ['x', 'width', 'x'],
+    ['y', 'height', 'z'],
   ] as const) {
     const before = Math.max(...blueprints.map(({ shift }) => shift[axis]));
-    const far = blueprints.find(
-      ({ grid, shift }) => (before + grid[side] - shift[axis]) * metresPerTile > MAP_METRES_MAX,
-    );
+    const far = blueprints.find(({ grid, shift, level }) => {
+      const levelCm = level ? LEVEL_CM_MAX + level.known.corner[levelAxis] + level.known.size[levelAxis] : 0;
+      return (before + grid[side] - shift[axis]) * metresPerTile + levelCm / 100 > MAP_METRES_MAX;
+    });
     if (far !== undefined)
       refuse(
         `got shifts with which "${far.name}" and another map span over ${MAP_METRES_MAX} metres: shift less, or split that map`,

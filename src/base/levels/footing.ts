@@ -15,6 +15,7 @@ const SUNK_CM = 35;
 /** The primary asks about the saved place of each online player in each tick. */
 const REMEMBERED_MAX = 2 ** 16;
 const CM_PER_SIDE = 2 ** 20;
+const DOWN: Point3 = { x: 0, y: -1, z: 0 };
 /** Up comes first, because the sky ends most searches. A block may be open at its bottom. */
 const OUTWARDS: readonly Point3[] = [
   { x: 0, y: 1, z: 0 },
@@ -48,8 +49,18 @@ export class Footing {
 
   /** Returns the surface under a point, whether or not a body has room there. */
   groundUnder(at: At): At | undefined {
-    const y = this.solids.below(raised(at, this.knee), LINE_CM_MAX);
+    const { solids } = this;
+    const under = this.ceilingOver(at) === undefined ? undefined : solids.below(at, LINE_CM_MAX);
+    const y = under ?? solids.below(raised(at, this.knee), LINE_CM_MAX);
     return y === undefined ? undefined : { x: at.x, y, z: at.z };
+  }
+
+  /** Returns the height of a surface that faces down, up to the knee. A lamp there isn't sunk in the next storey's floor. */
+  ceilingOver(at: At): number | undefined {
+    const { solids, knee } = this;
+    const share = solids.firstHit(raised(at, 1), raised(at, knee));
+    if (share === Infinity || !facesAlong(solids.mesh, solids.hit, DOWN)) return undefined;
+    return at.y + 1 + Math.floor(share * (knee - 1));
   }
 
   /** Returns where a body comes to stand that is let go here, or `undefined` if nobody can be here. */
@@ -73,6 +84,7 @@ export class Footing {
   /** Whether only the backs of triangles surround a place. A room may be built that way too, but then it's in use. */
   isInBlock(at: At): boolean {
     const { solids } = this;
+    if (this.ceilingOver(at) !== undefined) return false;
     const from = raised(at, this.knee);
     const meetsBack = (way: Point3): boolean => {
       const to = { x: from.x + way.x * LINE_CM_MAX, y: from.y + way.y * LINE_CM_MAX, z: from.z + way.z * LINE_CM_MAX };

@@ -114,6 +114,8 @@ export class TiedRows {
     const { rows, values } = this.#tiesOf(table.name);
     const entry = this.#tie(rows, table.keyOf(row));
     entry.stays ||= write === 'stays';
+    for (const partner of this.#plots?.partnersOf(table.name) ?? [])
+      this.#tie(this.#tiesOf(partner).rows, table.keyOf(row));
     for (const plot of this.#plots?.of(table.name, row) ?? [])
       this.#byPlot.set(plot, (this.#byPlot.get(plot) ?? new Set<Tie>()).add(entry));
     for (const column of table.plan.unique ?? []) {

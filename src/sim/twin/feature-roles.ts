@@ -11,6 +11,7 @@ import { MIRRORS } from '../../wire/events/mirrors.ts';
 import { REPLIES } from '../../wire/events/requests.ts';
 import { EVENTS } from '../../world/core/events.ts';
 import type { Feature } from '../../world/core/feature.ts';
+import { LEVEL_STAYS } from '../../world/maps/level-stays.ts';
 import { STAYS } from '../../world/maps/stays.ts';
 import { PLOTS } from '../../world/terrain/terrain.ts';
 import type { Table } from '../../world/tables/table.ts';
@@ -63,7 +64,10 @@ export function gameTables({ feature, state }: Part): readonly Table[] {
 
 /** Returns the tables in which a rule must make the same changes on both sides. A `move` changes a stay. */
 export function writtenTables(part: Part): readonly Table[] {
-  return [...gameTables(part), ...surroundingTables([part]).filter(({ name }) => name === STAYS)];
+  return [
+    ...gameTables(part),
+    ...surroundingTables([part]).filter(({ name }) => name === STAYS || name === LEVEL_STAYS),
+  ];
 }
 
 /** Returns whether `feature()` has made the feature of this state. */

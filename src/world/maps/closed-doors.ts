@@ -54,7 +54,10 @@ function isShutInOnLevel(register: PlotRegister, channel: LaidMap, level: LevelG
 
 /** As on tiles, all doors count as closed if this log lacks the channel's own. */
 function assumedDoors(register: PlotRegister, { name }: LaidMap, { doorways }: LevelGround): Barriers {
-  const known = register.channelsOf(name).values().map(({ level }) => level?.closed.boxes() ?? []);
+  const known = register
+    .channelsOf(name)
+    .values()
+    .map(({ level }) => level?.closed.boxes() ?? []);
   return new BoxIndex([...new Set([...doorways.boxes, ...(known.find(({ length }) => length > 0) ?? [])])]);
 }
 

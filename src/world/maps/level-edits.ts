@@ -2,7 +2,7 @@
 //
 // `map-edits.ts` calls it in the entry that changes the rules, because only that entry has both versions of a level.
 // Invariant: a row whose ground is unchanged keeps its place. So does one that was in the air, unless it's buried now.
-import { isWithinLevel } from '../../base/levels/body-room.ts';
+import { isWithinLevel, LINE_CM_MAX } from '../../base/levels/body-room.ts';
 import { type Footing, raised } from '../../base/levels/footing.ts';
 import type { LevelFrame } from '../../base/levels/level-frame.ts';
 import type { At } from '../../base/levels/level.ts';
@@ -81,11 +81,14 @@ class LevelEdit {
     let surface = isWithinLevel(at) ? this.#is.groundUnder(raised(at, ABOVE_CM)) : undefined;
     for (let count = 0; surface !== undefined && count < SURFACES_MAX; count++) {
       found.push(surface);
-      surface = this.#is.groundUnder(raised(surface, -this.#is.knee - SAME_CM));
+      const y = this.#is.solids.below(raised(surface, -SAME_CM), LINE_CM_MAX);
+      surface = y === undefined ? undefined : { ...at, y };
     }
-    return found
-      .sort((one, other) => Math.abs(one.y - at.y) - Math.abs(other.y - at.y))
-      .find((each) => Math.abs((this.#is.landing(each)?.y ?? Infinity) - each.y) <= this.#is.knee && this.#is.isInUse(each));
+    for (const each of found.sort((one, other) => Math.abs(one.y - at.y) - Math.abs(other.y - at.y))) {
+      const feet = this.#is.landing(each);
+      if (feet !== undefined && feet.y >= each.y - SAME_CM && this.#is.isInUse(feet)) return feet;
+    }
+    return undefined;
   }
 
   nearest(at: At): At {

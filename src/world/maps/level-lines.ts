@@ -50,6 +50,8 @@ export class LevelLines {
   /** Returns the point so far above the feet, or else one just below the ceiling. */
   eyesOf(feet: At, cm: number = Math.round(EYES * this.#footing.height)): At {
     const { solids, knee } = this.#footing;
+    const ceiling = this.#footing.ceilingOver(feet);
+    if (ceiling !== undefined) return { ...feet, y: Math.min(feet.y + cm, ceiling - CLEARANCE_CM) };
     if (cm <= knee) return raised(feet, cm);
     const share = solids.firstHit(raised(feet, knee), raised(feet, cm));
     return raised(feet, share === Infinity ? cm : Math.floor(knee + share * (cm - knee)) - CLEARANCE_CM);
@@ -81,7 +83,7 @@ export class LevelLines {
     if (!(enters <= leaves) || (enters === 0 && nearest < 0)) return undefined;
     const passes = Math.max(enters, Math.min(leaves, nearest));
     const point = along(start, unit, passes);
-    const knee = raised(feet, Math.min(this.#footing.knee, Math.floor(height / 2)));
+    const knee = this.eyesOf(feet, Math.min(this.#footing.knee, Math.floor(height / 2)));
     const middle = { ...knee, y: Math.max(knee.y, point.y) };
     const isItself = (box: Box): boolean => boxHolds(box, knee);
     const isReached = this.#share(point, middle, isItself) === Infinity && this.#footing.solids.isClear(middle, knee);

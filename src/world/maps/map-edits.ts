@@ -25,7 +25,9 @@ export function checkMapEdits(before: RunningFeatures, next: RunningFeatures, ru
   for (const was of former.blueprints.values()) {
     const is = blueprintFor(atlas, was.name);
     if (is === undefined || is.edition === was.edition || accepted.includes(editName(was, is))) continue;
-    const fault = is.level ? levelFault(was, is) : drawingFault(was, is) ?? edgeFault(was, is, plots) ?? layerFault(was, is, plots);
+    const fault = is.level
+      ? levelFault(was, is)
+      : (drawingFault(was, is) ?? edgeFault(was, is, plots) ?? layerFault(was, is, plots));
     if (fault !== undefined)
       throw new RulesRefused(`${fault}. To take the edit as it is, add acceptedEdits: ['${editName(was, is)}']`);
   }

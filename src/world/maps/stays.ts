@@ -219,7 +219,8 @@ export class Stays {
 
   #write(player: number, { map, place, moves }: Omit<LaidStay, 'speed'>): void {
     const { lat, lon } = this.#stored({ map, place });
-    this.onLevels.set(player, map.isInstance ? { instanceUp: upOf(place) } : { up: upOf(place), instanceUp: 0 });
+    if (map.level !== undefined || this.onLevels.rows.size > 0)
+      this.onLevels.set(player, map.isInstance ? { instanceUp: upOf(place) } : { up: upOf(place), instanceUp: 0 });
     if (map.isInstance) {
       this.rows.update(player, { instance: map.id, instanceLat: lat, instanceLon: lon, moves });
       return;

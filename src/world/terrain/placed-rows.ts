@@ -140,11 +140,13 @@ export class PlacedRows {
   /** Sorted by name, so that every copy deletes rows in the same order. */
   #tables: readonly PlacedTable[] = [];
   #doors: readonly PlacedTable[] = [];
+  #formerWrites = 0;
   /** These tables have no place, but their key may be an object's ID. */
   readonly #keyed = new Map<string, LastingRows>();
 
   /** A feature's state adds its tables when it's created. They replace earlier tables of the same names. */
   add(added: PlacedTable): void {
+    this.#formerWrites = this.doorWrites + 1;
     const others = this.#tables.filter(({ table }) => table.name !== added.table.name);
     this.#tables = [...others, added].sort((a, b) => (a.table.name < b.table.name ? -1 : 1));
     this.#doors = this.#tables.filter(({ blocking }) => blocking.length > 0);
@@ -189,11 +191,11 @@ export class PlacedRows {
     return false;
   }
 
-  /** Rises with each entry that may have changed a door. */
-  get doorCommits(): number {
-    let commits = 0;
-    for (const { undoLog } of this.#doors) commits += undoLog.commits;
-    return commits;
+  /** Rises with each write to a table of doors. Read it between entries, because a rollback doesn't raise it. */
+  get doorWrites(): number {
+    let writes = this.#formerWrites;
+    for (const { table } of this.#doors) writes += table.writes;
+    return writes;
   }
 
   get hasDoors(): boolean {
@@ -264,7 +266,9 @@ export class PlacedRows {
       for (const row of rowsOn(placed, map.plot, Infinity)) {
         const isOwn = isOfObject(placed, row, map);
         if (isOwn && (!isLively || blocking.length > 0)) continue;
-        const places = columnsOn(placed, row, map.plot).map((name) => [name, change(row[name] as Spot, isOwn)] as const);
+        const places = columnsOn(placed, row, map.plot).map(
+          (name) => [name, change(row[name] as Spot, isOwn)] as const,
+        );
         const changed = places.filter(([, place]) => place !== undefined);
         if (changed.length > 0) table.update(table.keyOf(row), Object.fromEntries(changed));
       }

@@ -93,12 +93,22 @@ test('after an edit, a door follows its object, and creatures and loot lie on gr
   log.restart();
   const raised = { ...garden, y: 0.3 };
   const [besideRock, besideGap] = log.pointsIn('play.coins').slice(3) as (typeof spawn)[];
-  assert.deepEqual([log.pointsIn('play.coins').slice(0, 3), log.pointsIn('play.monsters')], [[upstairs, inAir, raised], [raised]]);
+  assert.deepEqual(
+    [log.pointsIn('play.coins').slice(0, 3), log.pointsIn('play.monsters')],
+    [[upstairs, inAir, raised], [raised]],
+  );
   log.run(({ maps }, at) => {
-    for (const [now, was] of [[besideRock, IN_ROCK], [besideGap, IN_GAP]] as const) {
+    for (const [now, was] of [
+      [besideRock, IN_ROCK],
+      [besideGap, IN_GAP],
+    ] as const) {
       assert.ok(now && maps.walk(at(spawn), at(now), 5) && maps.distance(at(now), at(was)) < 6, JSON.stringify(now));
     }
-    const isFree = [{ x: 0.15, y: 0, z: 0 }, { x: 0.15, y: 3, z: 0 }, { x: 2.15, y: 3, z: 3 }].map((point) => maps.isFree(at(point)));
+    const isFree = [
+      { x: 0.15, y: 0, z: 0 },
+      { x: 0.15, y: 3, z: 0 },
+      { x: 2.15, y: 3, z: 3 },
+    ].map((point) => maps.isFree(at(point)));
     assert.deepEqual(isFree, [true, true, false], 'the unchanged door stays open');
   });
   assert.deepEqual(log.faults, []);
@@ -117,11 +127,20 @@ test('a taller body sends away only the players whom it no longer fits', () => {
 test('a level that has moved as a whole, or has become tiles, is refused with what helps', async () => {
   const log = new TowerLog(towerMaps(tower));
   const shifted = (shape: Shape): Shape => shape.map((corners) => corners.map(([x, y, z]) => [x + 5, y, z]) as never);
-  const moved = await levelOf({ solids: TOWER_PLAN.solids.map(shifted), objects: [{ type: 'spawn', at: { x: -3, y: 1, z: 0 } }] });
+  const moved = await levelOf({
+    solids: TOWER_PLAN.solids.map(shifted),
+    objects: [{ type: 'spawn', at: { x: -3, y: 1, z: 0 } }],
+  });
   const refusal = publish(log, moved) ?? '';
-  assert.match(refusal, /the whole level "tower" has moved by x 5, y 0, z 0/);
+  assert.match(refusal, /the whole level "crypt" has moved by x 5, y 0, z 0/);
   const grid = { rows: ['.'], objects: [{ type: 'spawn', x: 0.5, y: 0.5 }] };
-  const flat = tilemaps({ tower: grid, crypt: tower, town: grid }, { start: 'tower', instanced: ['crypt'], metresPerTile: 50 });
-  assert.match(log.publish(towerFile(flat as never)) ?? '', /the map "tower" can't become a map of tiles.*removed: \['tower'\]/);
+  const flat = tilemaps(
+    { tower: grid, crypt: tower, town: grid },
+    { start: 'tower', instanced: ['crypt'], metresPerTile: 50 },
+  );
+  assert.match(
+    log.publish(towerFile(flat as never)) ?? '',
+    /the map "tower" can't become a map of tiles.*removed: \['tower'\]/,
+  );
   assert.equal(publish(log, moved, { acceptedEdits: refusal.match(/\w{6}-\w{6}/g) }), undefined);
 });

@@ -1,4 +1,4 @@
-// What rules ask and do on a level with two storeys: ground, moves, doors, sight, rays and shoves.
+// What rules ask and do on a level with two storeys: ground, moves, doors, sight, rays and walks.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { feature, layer, placeAt, type Point3, t, tilemaps, world } from 'bluemarble';
@@ -38,7 +38,10 @@ test('the ground under a place is that of its storey, and a place high in the ai
       [true, true, false, false, false],
     );
     const town = maps.get('town');
-    assert.deepEqual([maps.groundAt(town.spawn), maps.groundAt(town.placeOf({ x: 2.5, y: 1.5 }))], [town.spawn, undefined]);
+    assert.deepEqual(
+      [maps.groundAt(town.spawn), maps.groundAt(town.placeOf({ x: 2.5, y: 1.5 }))],
+      [town.spawn, undefined],
+    );
   });
 });
 
@@ -54,7 +57,7 @@ test('a move ends on the ground just below, lets a player fall from higher up, a
   assert.throws(() => log.run(({ move }, at) => move(1, { ...at(yard), up: 0 })), /without a height: keep the `up`/);
 });
 
-test('each of two doors above each other closes only its own box, through a rollback and a restart', () => {
+test('each of two doors above each other closes only its own box, also after a restart', () => {
   const log = start();
   const passes = (): unknown =>
     log.run(({ maps }, at) =>
@@ -98,11 +101,20 @@ test('a row without an object closes a square metre, and a thousand of them cost
 test('a kerb hides nobody, a floor does, and a closed door can itself be seen', () => {
   start().run(({ maps }, at) => {
     const sees = (from: Point3, to: Point3): boolean => maps.canSee(at(from), at(to));
-    assert.deepEqual([sees(spawn, garden), sees({ ...garden, y: -0.25 }, spawn), sees(spawn, balcony)], [true, true, true]);
+    assert.deepEqual(
+      [sees(spawn, garden), sees({ ...garden, y: -0.25 }, spawn), sees(spawn, balcony)],
+      [true, true, true],
+    );
     assert.deepEqual([sees(downstairs, upstairs), sees(upstairs, downstairs)], [false, false]);
-    assert.equal(sees({ ...downstairs, y: 2 }, upstairs), false, 'eyes stay under the ceiling');
+    for (const y of [2, 2.75]) {
+      const lamp = { ...downstairs, y };
+      assert.deepEqual([sees(lamp, upstairs), sees({ ...downstairs, x: 2 }, lamp)], [false, true], `a lamp at ${y} m`);
+    }
     const [lower, upper] = maps.get('tower').objects('door');
-    assert.deepEqual([maps.canSee(at(downstairs), lower?.place), maps.canSee(at(downstairs), upper?.place)], [true, false]);
+    assert.deepEqual(
+      [maps.canSee(at(downstairs), lower?.place), maps.canSee(at(downstairs), upper?.place)],
+      [true, false],
+    );
     assert.equal(maps.canSee(at(spawn), { ...at(yard), up: 0 }), false);
   });
 });
@@ -119,7 +131,10 @@ test('a ray leaves from the eyes, hits a whole body, and hits nobody through a f
       [6, undefined, undefined, undefined, undefined],
     );
     assert.equal(flat.hits(at({ x: 0.6, y: 0, z: 0 }), 2), undefined, 'a wide body behind the door');
-    assert.deepEqual([flat.hits(at(yard), 0.5, 1), shot(spawn, EAST, { startHeight: 0.5 }).hits(at(yard), 0.5, 1)], [undefined, 6]);
+    assert.deepEqual(
+      [flat.hits(at(yard), 0.5, 1), shot(spawn, EAST, { startHeight: 0.5 }).hits(at(yard), 0.5, 1)],
+      [undefined, 6],
+    );
     const [up, down] = [shot(downstairs, { x: 0, y: 1, z: 0 }), shot(upstairs, { x: 0, y: -1, z: 0 })];
     assert.deepEqual([up.hits(at(upstairs), 5), down.hits(at(downstairs), 5, 9)], [undefined, undefined]);
     assert.ok(shot(balcony, { x: -6, y: -3, z: 0 }).hits(at(spawn), 0.4), 'aimed from feet to feet');
@@ -162,8 +177,14 @@ test('a rule pays the same steps on a node that has just unpacked the level', ()
 });
 
 test('options that fit only tiles, a wrong body and a spawn point without ground are refused with their names', () => {
-  const spawnAt = (point: Point3) => ({ ...tower, objects: tower.objects.slice(0, 1).map((each) => ({ ...each, ...point })) });
-  const on = (options: object, level = tower) => () => tilemaps({ tower: level }, { start: 'tower', ...options });
+  const spawnAt = (point: Point3) => ({
+    ...tower,
+    objects: tower.objects.slice(0, 1).map((each) => ({ ...each, ...point })),
+  });
+  const on =
+    (options: object, level = tower) =>
+    () =>
+      tilemaps({ tower: level }, { start: 'tower', ...options });
   assert.throws(on({ edges: { tower: [] } }), /got edges for "tower", but a level has no tiles/);
   assert.throws(on({ shifted: { tower: { x: 1, y: 0 } } }), /got shifted for "tower"/);
   assert.throws(on({ blocks: 'Collision' }), /got blocks, but levels have no tiles/);
