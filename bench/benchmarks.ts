@@ -22,6 +22,8 @@ import { benchIdle } from './idle.ts';
 import { benchInstances } from './instances.ts';
 import { benchItems } from './items.ts';
 import { benchLayers } from './layers.ts';
+import { benchLevelCosts } from './level-costs.ts';
+import { benchLevelSteps } from './level-steps.ts';
 import { benchLogIns } from './log-ins.ts';
 import { benchLogTail } from './log-tail.ts';
 import { benchLogs } from './logs.ts';
@@ -198,6 +200,19 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
       rounds: 9,
       words: 'a number of players',
       run: asNode(benchItems),
+    },
+    'level-costs': {
+      measures: 'a player on a level, beside the same way on tiles and on ten times the triangles',
+      rounds: 5,
+      words: 'files of levels, or none for generated hills',
+      run: asNode(benchLevelCosts),
+    },
+    'level-steps': {
+      measures: "the corrections of honest players with Rapier's physics, and a cheat's successes",
+      rounds: 100,
+      unit: 'runs of 30 s on each level, and thousands of tries',
+      words: 'files of levels, or none for generated hills and the cheat',
+      run: benchLevelSteps,
     },
     'log-ins': { measures: 'many log-ins at once', rounds: 1, words: 'numbers of players', run: benchLogIns },
     'log-tail': {

@@ -4,6 +4,7 @@
 // primary share one process and a virtual clock. One line counts their logic alone, and the other adds the players'
 // WebSockets. Both leave out the entries that save stays, and the links between nodes. No step may be corrected.
 import { setImmediate } from 'node:timers/promises';
+import { LEVEL_UP } from '../src/base/height.ts';
 import { nodeId, playerId } from '../src/base/id.ts';
 import { Random } from '../src/base/random.ts';
 import { MotionLane } from '../src/client/motion.ts';
@@ -21,19 +22,21 @@ import type { Frames } from './walls-clients.ts';
 import { fieldOfPillars, SPEED } from './walls-terrain.ts';
 
 const PLAYERS = 2_000;
-const FRAME_MS = 50;
+export const FRAME_MS = 50;
 const SECONDS = 20;
 const NODE = nodeId(1);
-const CORRECTION = encodeCorrection({ sequence: 0, lat: 0, lon: 0, reason: 'too-fast' })[0];
+const CORRECTIONS = [{}, { up: LEVEL_UP }].map(
+  (height) => encodeCorrection({ sequence: 0, lat: 0, lon: 0, ...height, reason: 'too-fast' })[0],
+);
 
-interface Walks {
+export interface Walks {
   readonly terrain: Terrain;
   readonly players: number;
   readonly frames: Frames;
 }
 
 /** What one second of walking costs. */
-interface Cost {
+export interface Cost {
   readonly cpuMs: number;
   readonly frames: number;
   readonly bytes: number;
@@ -97,8 +100,9 @@ function recordWalks(players: number, seconds: number): Walks {
 }
 
 /** Saves change nothing, so each round starts alike. */
-async function play({ terrain, players, frames }: Walks, carrier: Carrier, hasMaps: boolean): Promise<Cost> {
+export async function play({ terrain, players, frames }: Walks, carrier: Carrier, hasMaps: boolean): Promise<Cost> {
   const clock = new VirtualClock();
+  const hasLevel = terrain.stayOf(1).map.level !== undefined;
   const spaces = new Spaces({
     self: NODE,
     clock,
@@ -108,6 +112,7 @@ async function play({ terrain, players, frames }: Walks, carrier: Carrier, hasMa
     regions: [{ number: 1, name: 'all', westLon: 0, eastLon: 0, copies: [NODE], features: [] }],
     isLand: () => true,
     hasMaps: () => hasMaps,
+    needsLevels: () => hasLevel,
     mapLog: () => ({ terrain: () => terrain, save: (_, done) => done(true) }),
   });
   spaces.start();
@@ -115,7 +120,7 @@ async function play({ terrain, players, frames }: Walks, carrier: Carrier, hasMa
   let sent = { corrections: 0, frames: 0, bytes: 0 };
   for (let player = 1; player <= players; player++) {
     const offer = (bytes: Uint8Array): boolean => {
-      if (bytes[0] === CORRECTION) sent.corrections += 1;
+      if (CORRECTIONS.includes(bytes[0])) sent.corrections += 1;
       sent.frames += 1;
       sent.bytes += bytes.length;
       return carrier.send(player, bytes);

@@ -13,6 +13,7 @@ import type { Place } from '../../../src/wire/calls/calls.ts';
 import { decodeUpdate, type MotionUpdate } from '../../../src/wire/space/motion.ts';
 import { PHASES } from '../../../src/world/space/interest.ts';
 import { MapRegion } from '../../../src/world/space/walking/map-region.ts';
+import type { OpenLevel } from '../../../src/world/terrain/open-level.ts';
 import { FRAME, LEVEL_SPEED, type LevelTerrain } from '../../support/level-terrain.ts';
 import type { RapierBody, Wish } from '../../support/rapier-body.ts';
 
@@ -35,17 +36,15 @@ export interface Tally {
   /** The ticks in which viewers, or rules, see the player's core in a solid. */
   shownInSolid: number;
   seenInSolid: number;
-  /** The updates of each run, as the client has sent them. */
-  readonly runs: { readonly start: Point3; readonly updates: MotionUpdate[]; isWhole: boolean }[];
 }
 
 export function newTally(): Tally {
-  return { updates: 0, corrections: [], falls: 0, shownCm: [], seenCm: [], shownInSolid: 0, seenInSolid: 0, runs: [] };
+  return { updates: 0, corrections: [], falls: 0, shownCm: [], seenCm: [], shownInSolid: 0, seenInSolid: 0 };
 }
 
 /** Returns a random point of the creatures' floor where the whole body has room. */
-export function anyStart(terrain: LevelTerrain, body: RapierBody, random: Random): Point3 {
-  const { solids, floor, body: measures } = terrain.level;
+export function anyStart(level: OpenLevel, body: RapierBody, random: Random): Point3 {
+  const { solids, floor, body: measures } = level;
   const room = new BodyRoom(solids, measures);
   for (let tries = 0; tries < 1_000; tries++) {
     const place = FRAME.placeAt(middleOf(floor, random.integer(0, floor.corners.length / 3 - 1)));
@@ -58,7 +57,7 @@ export function anyStart(terrain: LevelTerrain, body: RapierBody, random: Random
 
 /** Plays for 30 s, from a random start. */
 export function playHonestly(terrain: LevelTerrain, body: RapierBody, random: Random, tally: Tally): void {
-  const start = anyStart(terrain, body, random);
+  const start = anyStart(terrain.level, body, random);
   const primary = new Primary(terrain, start, tally);
   const [lane, hands, link] = [new MotionLane(), new Hands(random), new Link(random)];
   const frameMs = random.pick([1_000 / 60, 1_000 / 60, 1_000 / 30]) ?? 0;
@@ -92,15 +91,12 @@ class Primary {
   readonly #region: MapRegion;
   readonly #room: BodyRoom;
   readonly #tally: Tally;
-  readonly #run: Tally['runs'][number];
 
   constructor(terrain: LevelTerrain, start: Point3, tally: Tally) {
     this.#terrain = terrain;
     this.#region = new MapRegion({ name: 'maps', terrain: () => terrain });
     this.#room = new BodyRoom(terrain.level.solids, { ...terrain.level.body, radius: 0.3 });
     this.#tally = tally;
-    this.#run = { start, updates: [], isWhole: true };
-    tally.runs.push(this.#run);
     terrain.move(ANN, start);
     this.#region.enter(ANN, FRAME.placeOf(start), 0);
     this.#region.heard(ANN, this.#region.placementOf(ANN, 0)?.serial ?? 0, 0);
@@ -113,9 +109,7 @@ class Primary {
     const to = FRAME.atOf(update);
     const hasFallen = to.y < this.#terrain.level.solids.lowest - FALLEN_CM;
     if (!hasFallen) this.#tally.updates += 1;
-    this.#run.updates.push(update);
     if (verdict === undefined || verdict.reason === 'stale') return undefined;
-    this.#run.isWhole = false;
     if (hasFallen) this.#tally.falls += 1;
     else this.#tally.corrections.push({ reason: verdict.reason, from, to });
     return verdict.back;
@@ -142,7 +136,7 @@ class Primary {
 }
 
 /** Turns about every 1.5 s, jumps about every 3 s, and sometimes stands or hops for a while. */
-class Hands {
+export class Hands {
   readonly #random: Random;
   #angle: number;
   #turnedAtMs = -Infinity;

@@ -23,10 +23,10 @@ const NEAR_CM = 35;
 /** A long leg may pass this far below the ground, as it does between two stairs. */
 const SUNK_CM = 25;
 const AIR_MS = 200;
+/** In centimetres per millisecond. */
+const JUMP_SPEED_MIN = 0.3;
 /** Rules follow a forecast through the air for this long. */
 const SURE_AIR_MS = 400;
-/** A client measures its speed in the air over its last frames, so gravity has already acted for this long. */
-const MEASURED_MS = 20;
 /** A body slides along a wall that it meets at less than about 15 degrees. */
 const GRAZE = 0.25;
 /** After so many legs the player stands. It bounds the work for one step. */
@@ -136,9 +136,10 @@ export class Forecast {
     for (const cm of GROUND_CM) {
       const ms = Math.ceil(Math.min(LONG_MS, cm / speed));
       const isShortest = cm === GROUND_CM.at(-1);
-      if (isShortest && this.#y > 1.5 * speed) return false;
-      const aim = this.#ahead(ms, isShortest ? 0 : this.#y);
-      const nearCm = isShortest ? room.core.bottom : NEAR_CM;
+      // The shortest leg takes any ground, unless the player claims to jump.
+      const takesAny = isShortest && (this.#legs.length > 0 || this.#y < JUMP_SPEED_MIN);
+      const aim = this.#ahead(ms, takesAny ? 0 : this.#y);
+      const nearCm = takesAny ? room.core.bottom : NEAR_CM;
       const ground = room.under(aim, nearCm);
       if (ground === undefined || ground.y > aim.y + nearCm || (ground.kind === 'steep' && ground.y > from.y)) continue;
       const to = { x: aim.x, y: ground.y, z: aim.z };
@@ -170,7 +171,6 @@ export class Forecast {
   #fall(): void {
     const { jump, ceiling, lowestSure } = this.#outset;
     const [from, fromMs] = [this.#at, this.#atMs];
-    if (this.#legs.length === 0 && !this.#isOnGround) this.#y -= jump.gravity * MEASURED_MS;
     // A player who walks off a ledge doesn't jump.
     if (this.#hasWalked) this.#y = Math.min(0, this.#y);
     const aim = this.#ahead(AIR_MS, this.#y - (jump.gravity * AIR_MS) / 2);
