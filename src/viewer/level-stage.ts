@@ -16,7 +16,7 @@ export const COLOURS = {
 } as const;
 
 /** The floor lies this far above its true height, in metres, so that the solids don't cover it. */
-const FLOOR_LIFT = 0.05;
+const FLOOR_LIFT = 0.25;
 const PIN_METRES = 2;
 const CLOSE_METRES = 12;
 

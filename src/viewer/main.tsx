@@ -10,7 +10,7 @@ import { COLOURS, LevelStage, type Shown } from './level-stage.ts';
 const LEGEND = [
   [COLOURS.solids, 'solids, which stop players and sight'],
   [COLOURS.reached, 'floor that joins the spawn point'],
-  [COLOURS.apart, 'floor that only a jump or a portal reaches'],
+  [COLOURS.apart, "floor that creatures can't reach"],
 ] as const;
 /** A click on an object cuts the level this far above it, so that no roof hides it. */
 const HEADROOM_METRES = 2.2;

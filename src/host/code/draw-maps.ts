@@ -65,7 +65,7 @@ export async function drawMaps(options: DrawOptions, terminal: Terminal): Promis
 }
 
 async function mapsIn(options: DrawOptions): Promise<readonly (Drawing | SurveyedLevel)[]> {
-  if (LEVEL_FILE.test(options.file)) return [orRefuse(() => fileLevel(options))];
+  if (LEVEL_FILE.test(options.file)) return [orRefuse(() => fileLevel(options), withHint)];
   if (/\.(?:tm[jx]|json|ldtk)$/i.test(options.file)) return orRefuse(() => fileDrawings(options), withHint);
   return await worldDrawings(options);
 }
