@@ -7,6 +7,11 @@ import type { At } from './level.ts';
 /** Two edges lie on one line if they are this close. The bake rounds the points along an edge. */
 export const SEAM_CM = 2;
 
+export interface Edge<Point extends At = At> {
+  readonly from: Point;
+  readonly to: Point;
+}
+
 /** The opening from one part of the floor into the next, as a creature sees it that walks through. */
 export interface Opening {
   readonly left: At;
@@ -84,16 +89,24 @@ export function touches(from: At, to: At, { left, right }: Opening, slackCm: num
  * points. It ignores heights.
  */
 export function sharedStretch<Point extends At>(
-  [from, to]: readonly [Point, Point],
-  [otherFrom, otherTo]: readonly [Point, Point],
+  { from, to }: Edge<Point>,
+  { from: otherFrom, to: otherTo }: Edge<Point>,
 ): { readonly left: Point; readonly right: Point } | undefined {
-  const [begins, ends] = [shareAlong(from, to, otherTo), shareAlong(from, to, otherFrom)];
-  if ((Math.min(ends, 1) - Math.max(begins, 0)) * flatCm(from, to) < 0.5) return undefined;
-  const [right, left] = [begins > 0 ? otherTo : from, ends < 1 ? otherFrom : to];
-  const isOnBoth = (point: At): boolean =>
-    Math.abs(sideOf(from, to, point)) <= SEAM_CM * flatCm(from, to) &&
-    Math.abs(sideOf(otherFrom, otherTo, point)) <= SEAM_CM * flatCm(otherFrom, otherTo);
-  return isOnBoth(left) && isOnBoth(right) ? { left, right } : undefined;
+  // Most pairs of edges fail these quick tests.
+  if ((to.x - from.x) * (otherTo.x - otherFrom.x) + (to.z - from.z) * (otherTo.z - otherFrom.z) >= 0) return undefined;
+  const begins = shareAlong(from, to, otherTo);
+  const ends = shareAlong(from, to, otherFrom);
+  if (begins >= 1 || ends <= 0 || (Math.min(ends, 1) - Math.max(begins, 0)) * flatCm(from, to) < 0.5) return undefined;
+  const right = begins > 0 ? otherTo : from;
+  const left = ends < 1 ? otherFrom : to;
+  const isShared = isOnLine(from, to, left) && isOnLine(from, to, right);
+  return isShared && isOnLine(otherFrom, otherTo, left) && isOnLine(otherFrom, otherTo, right)
+    ? { left, right }
+    : undefined;
+}
+
+function isOnLine(from: At, to: At, point: At): boolean {
+  return Math.abs(sideOf(from, to, point)) <= SEAM_CM * flatCm(from, to);
 }
 
 function heightInside(outline: readonly At[], point: At): number {

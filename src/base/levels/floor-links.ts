@@ -2,7 +2,7 @@
 //
 // `floor.ts` asks once. Most neighbours share two points. Floors of baked tiles meet without shared points, so the
 // remaining edges are linked where they overlap. Replays depend on the links and their order, so neither may change.
-import { nearestOnLine, SEAM_CM, sharedStretch } from './floor-lines.ts';
+import { type Edge, nearestOnLine, SEAM_CM, sharedStretch } from './floor-lines.ts';
 import { cornerOf, type FloorSquares, type MeshPoint } from './floor-squares.ts';
 import type { Mesh } from './level.ts';
 
@@ -50,7 +50,7 @@ function oppositeEdges({ points, corners }: Mesh): Int32Array {
 function overlapsOf(mesh: Mesh, squares: FloorSquares, opposite: Int32Array, edge: number): number[] {
   const links: number[] = [];
   const own = endsOf(mesh, edge);
-  for (const triangle of squares.near(...own, SEAM_CM)) {
+  for (const triangle of squares.near(own.from, own.to, SEAM_CM)) {
     if (triangle === triangleOf(edge)) continue;
     for (let other = 3 * triangle; other < 3 * triangle + 3; other++) {
       if (opposite[other] !== -1) continue;
@@ -59,7 +59,7 @@ function overlapsOf(mesh: Mesh, squares: FloorSquares, opposite: Int32Array, edg
       const stretch = sharedStretch(own, theirs);
       if (stretch === undefined || sharedStretch(theirs, own) === undefined) continue;
       const gapAt = (end: MeshPoint): number =>
-        Math.abs(nearestOnLine(...own, end).y - nearestOnLine(...theirs, end).y);
+        Math.abs(nearestOnLine(own.from, own.to, end).y - nearestOnLine(theirs.from, theirs.to, end).y);
       if (gapAt(stretch.left) + gapAt(stretch.right) > 2 * SEAM_HEIGHT_CM) continue;
       links.push(triangle, stretch.left.number, stretch.right.number);
     }
@@ -67,8 +67,8 @@ function overlapsOf(mesh: Mesh, squares: FloorSquares, opposite: Int32Array, edg
   return links;
 }
 
-function endsOf(mesh: Mesh, edge: number): readonly [MeshPoint, MeshPoint] {
-  return [cornerOf(mesh, edge), cornerOf(mesh, edgeAfter(edge))];
+function endsOf(mesh: Mesh, edge: number): Edge<MeshPoint> {
+  return { from: cornerOf(mesh, edge), to: cornerOf(mesh, edgeAfter(edge)) };
 }
 
 function edgeAfter(edge: number): number {

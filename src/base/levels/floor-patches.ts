@@ -3,13 +3,17 @@
 // A door may cover only part of a large triangle. So the triangle falls into patches, which lie around the door.
 // Nothing here outlives its query, so its count of visits is the same on every node. Its results must never change.
 import type { Barriers } from './boxes.ts';
-import { between, type Opening, SEAM_CM, sharedStretch } from './floor-lines.ts';
+import { between, type Edge, type Opening, sharedStretch } from './floor-lines.ts';
 import { cornerOf, pointOf } from './floor-squares.ts';
 import { type Floor, type FlooredLevel, floorOf } from './floor.ts';
-import type { At, Box } from './level.ts';
+import { type At, type Box, LEVEL_CM_MAX } from './level.ts';
 
 /** Creatures keep this far from a door, as they do from a wall. */
 const DOOR_MARGIN_CM = 30;
+/** The margin of a turned door reaches farther at its corners. */
+const DOOR_REACH_CM = 43;
+/** A level has fewer squares along an axis than this, so one number names a square. */
+const SQUARE_CM = 800;
 /** A floor may lie this far from the solids. A door below it must not close it, nor may one on the next storey. */
 const FLOOR_ERROR_CM = 25;
 /** If doors cut a triangle into more patches, creatures avoid all of it. A door adds about three. */
@@ -39,6 +43,7 @@ export class FloorPatches {
   visits = 0;
   /** Whether a door has cut any triangle that the query has looked at. */
   hasMetDoor = false;
+  readonly #doorsBySquare = new Map<number, readonly Box[]>();
   readonly #byTriangle = new Map<number, readonly Patch[]>();
 
   constructor(level: FlooredLevel, doors: Barriers) {
@@ -79,12 +84,12 @@ export class FloorPatches {
     ] as const;
     const [a, b, c] = whole;
     const headCm = body.height * 100;
-    const least = { x: Math.min(a.x, b.x, c.x), y: Math.min(a.y, b.y, c.y), z: Math.min(a.z, b.z, c.z) };
-    const most = { x: Math.max(a.x, b.x, c.x), y: Math.max(a.y, b.y, c.y) + headCm, z: Math.max(a.z, b.z, c.z) };
+    const least = { x: Math.min(a.x, b.x, c.x), y: -LEVEL_CM_MAX, z: Math.min(a.z, b.z, c.z) };
+    const most = { x: Math.max(a.x, b.x, c.x), y: LEVEL_CM_MAX, z: Math.max(a.z, b.z, c.z) };
     let outlines: readonly (readonly At[])[] = [whole];
     this.visits++;
-    // The margin of a turned door reaches farther at its corners.
-    for (const door of this.doors.near(least, most, 2 * DOOR_MARGIN_CM)) {
+    for (const door of this.#doorsAround(least, most)) {
+      if (!mayCover(door, least, most)) continue;
       this.visits += outlines.length;
       outlines = outlines.flatMap((outline) => outlinesAround(door, outline, headCm));
       if (outlines.length > PATCHES_PER_TRIANGLE_MAX) outlines = [];
@@ -94,13 +99,25 @@ export class FloorPatches {
     return outlines.map((outline) => ({ triangle, outline, isCut, exits: undefined }));
   }
 
+  /** Asking for doors is slow, so small triangles that begin in one square share an answer. */
+  #doorsAround(least: At, most: At): readonly Box[] {
+    if (Math.max(most.x - least.x, most.z - least.z) > SQUARE_CM) return this.doors.near(least, most, DOOR_REACH_CM);
+    const [x, z] = [Math.floor(least.x / SQUARE_CM) * SQUARE_CM, Math.floor(least.z / SQUARE_CM) * SQUARE_CM];
+    const key = x + z / SQUARE_CM;
+    const known = this.#doorsBySquare.get(key);
+    if (known !== undefined) return known;
+    const far = { x: x + 2 * SQUARE_CM, y: most.y, z: z + 2 * SQUARE_CM };
+    const doors = this.doors.near({ x, y: least.y, z }, far, DOOR_REACH_CM);
+    this.#doorsBySquare.set(key, doors);
+    return doors;
+  }
+
   #exitsInto(patch: Patch, others: readonly Patch[]): Exit[] {
     const exits: Exit[] = [];
     const edges = edgesOf(patch.outline);
     this.visits += Math.ceil(others.length / PAIRS_PER_VISIT);
     for (const to of others) {
-      if (to === patch || liesApart(patch.outline, to.outline, 'x') || liesApart(patch.outline, to.outline, 'z'))
-        continue;
+      if (to === patch) continue;
       for (const theirs of edgesOf(to.outline)) {
         for (const own of edges) {
           const stretch = sharedStretch(own, theirs);
@@ -110,6 +127,12 @@ export class FloorPatches {
     }
     return exits;
   }
+}
+
+function mayCover({ foot, across, along }: Box, least: At, most: At): boolean {
+  const x = Math.abs(across[0]) + Math.abs(along[0]) + DOOR_REACH_CM;
+  const z = Math.abs(across[1]) + Math.abs(along[1]) + DOOR_REACH_CM;
+  return foot.x + x >= least.x && foot.x - x <= most.x && foot.z + z >= least.z && foot.z - z <= most.z;
 }
 
 /** Returns the parts of an outline that a door leaves free. That's the outline itself if the door doesn't block it. */
@@ -135,22 +158,19 @@ function outlinesAround(door: Box, outline: readonly At[], headCm: number): (rea
 
 /** Returns the part of a convex outline where a linear measure is positive. It's empty if there's none. */
 function partWhere(outline: readonly At[], measure: (at: At) => number): readonly At[] {
-  if (!outline.some((corner) => measure(corner) > 0)) return [];
+  const measures = outline.map(measure);
+  if (!measures.some((each) => each > 0)) return [];
+  if (measures.every((each) => each >= 0)) return outline;
   const part: At[] = [];
-  for (const [from, to] of edgesOf(outline)) {
-    const [before, after] = [measure(from), measure(to)];
+  for (const [corner, { from, to }] of edgesOf(outline).entries()) {
+    const before = measures[corner] ?? 0;
+    const after = measures[(corner + 1) % outline.length] ?? 0;
     if (before >= 0) part.push(from);
     if (before * after < 0) part.push(between(from, to, before / (before - after)));
   }
   return part;
 }
 
-function edgesOf(outline: readonly At[]): (readonly [At, At])[] {
-  return outline.map((from, corner) => [from, outline[(corner + 1) % outline.length] ?? from]);
-}
-
-function liesApart(one: readonly At[], other: readonly At[], axis: 'x' | 'z'): boolean {
-  const isBefore = (first: readonly At[], second: readonly At[]): boolean =>
-    first.every((corner) => second.every((later) => corner[axis] + SEAM_CM < later[axis]));
-  return isBefore(one, other) || isBefore(other, one);
+function edgesOf(outline: readonly At[]): Edge[] {
+  return outline.map((from, corner) => ({ from, to: outline[(corner + 1) % outline.length] ?? from }));
 }
