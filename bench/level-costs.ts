@@ -1,4 +1,4 @@
-// What a level costs: players run and jump on it with Rapier's physics, and go the same ways on tiles without walls.
+// What a level costs: players run on it with Rapier's physics, and go the same ways on tiles without walls.
 //
 // As in `walls.ts`, a gateway and a primary share one process, and no step may be corrected. A third side has each
 // triangle cut into ten. "A step" counts only the primary's check and prediction, without viewers.
@@ -32,30 +32,33 @@ type Way = readonly Point3[];
 
 export async function benchLevelCosts(rounds: number, files: readonly string[]): Promise<void> {
   const rows: Row[] = [];
-  for await (const [name, meshes] of levelsIn(files)) {
-    const ways = await record(meshes);
-    const [tiles, level] = [onTiles(ways), onLevel(meshes, ways)];
-    const fine = onLevel({ ...meshes, solids: cutInTen(meshes.solids) }, ways);
-    const steps = Array.from({ length: rounds + 1 }, () => [tiles, level, fine].map(stepMicroseconds)).slice(1);
-    const [flatUs = 0, usualUs = 0, fineUs = 0] = [0, 1, 2].map((side) => median(steps.map((each) => each[side] ?? 0)));
-    rows.push({
-      level: name,
-      'updates a second': [tiles, level]
-        .map(({ frames }) => (frames.flat().length / PLAYERS / SECONDS).toFixed(1))
-        .join(' → '),
-      'µs a step': `${flatUs.toFixed(1)} → ${usualUs.toFixed(1)}`,
-      'ten times the triangles': `× ${(fineUs / usualUs).toFixed(2)}`,
-      'µs a player and second, without sockets': await compare(
-        [tiles, level],
-        async ({ frames }) => byCalls(frames),
-        rounds,
-      ),
-      'with sockets': await compare([tiles, level], ({ frames }) => bySockets(frames, PLAYERS), rounds),
-    });
-  }
+  for await (const [name, meshes] of levelsIn(files))
+    for (const jumps of [false, true])
+      rows.push({ level: name, jumps: jumps ? 'yes' : 'no', ...(await costsOf(meshes, jumps, rounds)) });
   process.stdout.write(
     table(rows, `processor time of ${PLAYERS} players, on tiles → on the level, medians of the rounds`),
   );
+}
+
+async function costsOf(meshes: LevelMeshes, jumps: boolean, rounds: number): Promise<Row> {
+  const ways = await record(meshes, jumps);
+  const [tiles, level] = [onTiles(ways), onLevel(meshes, ways)];
+  const fine = onLevel({ ...meshes, solids: cutInTen(meshes.solids) }, ways);
+  const steps = Array.from({ length: rounds + 1 }, () => [tiles, level, fine].map(stepMicroseconds)).slice(1);
+  const [flatUs = 0, usualUs = 0, fineUs = 0] = [0, 1, 2].map((side) => median(steps.map((each) => each[side] ?? 0)));
+  return {
+    'updates a second': [tiles, level]
+      .map(({ frames }) => (frames.flat().length / PLAYERS / SECONDS).toFixed(1))
+      .join(' → '),
+    'µs a step': `${flatUs.toFixed(1)} → ${usualUs.toFixed(1)}`,
+    'ten times the triangles': `× ${(fineUs / usualUs).toFixed(2)}`,
+    'µs a player and second, without sockets': await compare(
+      [tiles, level],
+      async ({ frames }) => byCalls(frames),
+      rounds,
+    ),
+    'with sockets': await compare([tiles, level], ({ frames }) => bySockets(frames, PLAYERS), rounds),
+  };
 }
 
 /** The sides take turns. The first round only warms the compiler up. */
@@ -93,7 +96,7 @@ function stepMicroseconds({ terrain, frames }: Walks): number {
 }
 
 /** Leaves out the ways that fall off the level. */
-async function record(meshes: LevelMeshes): Promise<readonly Way[]> {
+async function record(meshes: LevelMeshes, jumps: boolean): Promise<readonly Way[]> {
   const { RapierBody } = await import('../test/support/rapier-body.ts');
   const [{ level }, body, random] = [
     new LevelTerrain(meshes, { x: 0, y: 0, z: 0 }),
@@ -105,7 +108,8 @@ async function record(meshes: LevelMeshes): Promise<readonly Way[]> {
     const [hands, way] = [new Hands(random), [anyStart(level, body, random)]];
     body.put(way[0] ?? body.feet);
     while (way.length <= (1_000 * SECONDS) / STEP_MS && 100 * body.feet.y > level.solids.lowest - 200) {
-      body.move(hands.wish(STEP_MS), STEP_MS / 1_000);
+      const wish = hands.wish(STEP_MS);
+      body.move({ ...wish, jumps: jumps && wish.jumps }, STEP_MS / 1_000);
       way.push(body.feet);
     }
     if (way.length > (1_000 * SECONDS) / STEP_MS) ways.push(way);

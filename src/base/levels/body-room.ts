@@ -169,10 +169,12 @@ export class BodyRoom {
     };
     const isNearDoor = this.#closed.near(at, at, 2 * whole.half).length > 0;
     if (!isNearDoor && this.share(at, at, whole) === Infinity) return undefined;
+    const isOpen =
+      !isNearDoor && this.share(at, at, { ...this.core, half: Math.ceil(this.#rimCm) + this.core.half }) === Infinity;
     let best: Support | undefined;
     for (const [x, z] of AROUND) {
       const rim = { x: at.x + Math.round(x * this.#rimCm), y: at.y, z: at.z + Math.round(z * this.#rimCm) };
-      const found = this.under(between(at, rim, Math.min(1, this.share(at, rim))), depthCm);
+      const found = this.under(isOpen ? rim : between(at, rim, Math.min(1, this.share(at, rim))), depthCm);
       if (found !== undefined) best = better(best, found.kind === 'firm' ? { y: found.y, kind: 'edge' } : found);
     }
     return best;

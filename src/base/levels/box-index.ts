@@ -24,6 +24,9 @@ interface Entry {
   readonly span: Span;
 }
 
+const NONE: readonly Box[] = [];
+const NO_ENTRIES: readonly Entry[] = [];
+
 export class BoxIndex implements Barriers {
   readonly boxes: readonly Box[];
   readonly #all: readonly Entry[];
@@ -47,11 +50,23 @@ export class BoxIndex implements Barriers {
   near(from: At, to: At, marginCm: number): readonly Box[] {
     if (this.boxes.length === 0) return this.boxes;
     const span = spanAround(from, to, marginCm);
+    if (this.#isClear(span)) return NONE;
     const squares = squaresOf(span, this.#all.length);
     const listed = squares?.flatMap((square) => this.#squares.get(square) ?? []).concat(this.#wide) ?? this.#all;
     const found = listed.filter((entry) => overlap(entry.span, span));
     if (found.length > 1) found.sort((one, other) => one.order - other.order);
     return found.filter((entry, at) => entry !== found[at - 1]).map(({ box }) => box);
+  }
+
+  /** The primary asks for each sweep, and nearly all are short and far from any box. So this makes no lists. */
+  #isClear(span: Span): boolean {
+    if (span.east - span.west > 2 * SQUARE_CM || span.south - span.north > 2 * SQUARE_CM) return false;
+    for (const entry of this.#wide) if (overlap(entry.span, span)) return false;
+    for (let z = Math.floor(span.north / SQUARE_CM); z * SQUARE_CM <= span.south; z++)
+      for (let x = Math.floor(span.west / SQUARE_CM); x * SQUARE_CM <= span.east; x++)
+        for (const entry of this.#squares.get(z * 2 * SQUARES + x) ?? NO_ENTRIES)
+          if (overlap(entry.span, span)) return false;
+    return true;
   }
 }
 

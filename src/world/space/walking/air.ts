@@ -30,6 +30,8 @@ export interface Stride extends Surroundings {
   /** The player needs at least this long for each centimetre of the way. */
   readonly msPerCm: number;
   readonly nowMs: number;
+  /** Looking under the body's rim takes many sweeps. So above firm ground, only a second try does it. */
+  readonly isThorough?: boolean;
 }
 
 /** A body's measures, in centimetres and milliseconds. */
@@ -96,7 +98,9 @@ export function supportOf(
   middle: Support | undefined,
 ): Support | undefined {
   if (middle?.kind === 'firm' && middle.y >= at.y - jump.liftCm) return middle;
-  const ground = better(middle, room.beside(at, jump.reachCm));
+  // Beside firm ground, only a ledge that is clearly higher matters.
+  const depthCm = middle?.kind === 'firm' ? at.y - middle.y - jump.liftCm : jump.reachCm;
+  const ground = better(middle, room.beside(at, depthCm));
   const y = water && waterUnder(water, at, jump.reachCm);
   return y === undefined ? ground : better(ground, { y, kind: 'edge' });
 }
@@ -113,9 +117,11 @@ export function after(start: Air, ends: readonly At[], under: Support | undefine
   const { jump, nowMs } = stride;
   // A player over ground can jump at any time, so their fall begins no earlier than this step.
   let air: Air | undefined = start.support === undefined ? start : { ...start, last: { ...start.last, atMs: nowMs } };
+  if (stride.isThorough === true) air = hop(air, start.at, supportOf(stride, start.at, start.support), stride) ?? air;
   for (const [leg, end] of ends.entries())
     air &&= along(air, end, leg === ends.length - 1 ? under : stride.room.under(end, jump.reachCm), stride);
-  if (air === undefined) return undefined;
+  if (air === undefined)
+    return stride.isThorough === true ? undefined : after(start, ends, under, { ...stride, isThorough: true });
   const { y } = air.at;
   const isFalling = start.support === undefined && y < start.at.y;
   // A round body that falls past a ledge can still step onto it, from well below.
@@ -137,8 +143,11 @@ function along(air: Air, to: At, under: Support | undefined, stride: Stride): Ai
   const isShort = flatCm(air.at, to) <= LOOK_CM && to.y - air.at.y <= jump.reachCm / 2;
   const isPlain = under?.kind === 'firm';
   const next = isPlain ? hop(air, to, under, stride) : undefined;
-  // Ground at the rim matters only if it's higher, and the player is about to leave the ground below.
-  if (next !== undefined && next.support !== undefined && to.y - next.support.y <= jump.reachCm / 2) return next;
+  // A player high above the ground may have jumped from something higher on the way.
+  if (next !== undefined && next.support !== undefined) {
+    const isLow = to.y - next.support.y <= jump.reachCm / 2;
+    if (stride.isThorough !== true && (isLow || isShort)) return next;
+  }
   if (isShort) {
     // The best support may be out of reach, while a lower one isn't.
     const best = hop(air, to, supportOf(stride, to, under), stride);

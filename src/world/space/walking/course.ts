@@ -23,6 +23,8 @@ export interface Way {
   readonly mm: number;
   /** It passes no doorway, and the player can walk back. */
   readonly isInRoom: boolean;
+  /** The player may fly or swim, so their climb counts as speed. */
+  readonly mayFloat?: boolean;
 }
 
 export interface Course {
@@ -51,6 +53,8 @@ export interface Course {
   lookAgain(): void;
 
   canStep(from: Place, to: Place): boolean;
+  /** Returns whether rules may follow a player straight to the end of a way with these bends. */
+  canFollow(from: Place, bends: readonly Place[], to: Place): boolean;
   /** Returns `to` itself if the line is free. Otherwise returns a place before the obstacle. */
   untilWall(from: Place, to: Place): Place;
   /** Returns whether a place of a free line is still free after rounding. */

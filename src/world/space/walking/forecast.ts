@@ -25,6 +25,8 @@ const SUNK_CM = 25;
 const AIR_MS = 200;
 /** In centimetres per millisecond. */
 const JUMP_SPEED_MIN = 0.3;
+/** A way that rises or falls by more than this share of its length gets only short legs. */
+const STEEP = 1.05;
 /** Rules follow a forecast through the air for this long. */
 const SURE_AIR_MS = 400;
 /** A body slides along a wall that it meets at less than about 15 degrees. */
@@ -59,6 +61,7 @@ export class Forecast {
   readonly #startMs: number;
   #sureUntilMs = Infinity;
   #hasWalked = false;
+  #longestCm = Infinity;
   /** The rest describes the end of the last leg. Speeds are in centimetres per millisecond. */
   #place: Place;
   #at: At;
@@ -134,6 +137,8 @@ export class Forecast {
     const { room } = this.#outset;
     const from = this.#at;
     for (const cm of GROUND_CM) {
+      // Whatever has cut the last leg short still lies ahead, and no slope is as steep as a jump.
+      if (cm > GROUND_CM[2] && (cm > this.#longestCm || Math.abs(this.#y) > STEEP * speed)) continue;
       const ms = Math.ceil(Math.min(LONG_MS, cm / speed));
       const isShortest = cm === GROUND_CM.at(-1);
       // The shortest leg takes any ground, unless the player claims to jump.
@@ -148,6 +153,7 @@ export class Forecast {
       const isFree = room.isFree(from, to);
       if (!isShortest && (!isFree || this.#cutsCrest(from, to))) continue;
       this.#hasWalked = true;
+      this.#longestCm = this.#longestCm > cm && cm === GROUND_CM[1] ? cm : Infinity;
       if (isFree) this.#y = (to.y - from.y) / ms;
       else this.#turnFromWall(0);
       this.#add(isFree ? to : from, isFree ? ms : 1);

@@ -96,7 +96,8 @@ export class LevelCourse implements Course {
     const under = room.under(at, this.#jump.reachCm);
     if ((under === undefined || under.y > at.y + SOLE_CM) && room.isSunk(at)) return undefined;
     const ends = [...bends, at];
-    const isAloft = under === undefined && this.#movementAt(nowMs) !== 'walk';
+    const mayFloat = this.#movementAt(nowMs) !== 'walk';
+    const isAloft = mayFloat && under === undefined;
     let [flat, climb, isInRoom] = [0, 0, at.y > from.y - this.#jump.reachCm];
     for (const [leg, end] of ends.entries()) {
       const start = ends[leg - 1] ?? from;
@@ -108,7 +109,7 @@ export class LevelCourse implements Course {
     const to = { lat: reported.lat, lon: reported.lon, up: reported.up };
     const places = bends.length === 0 ? NO_BENDS : bends.map((bend) => frame.placeAt(bend));
     this.#reported = reported;
-    this.#way = { to, bends: places, mm: 10 * cm, isInRoom, ends, under };
+    this.#way = { to, bends: places, mm: 10 * cm, isInRoom, mayFloat, ends, under };
     return this.#way;
   }
 
@@ -220,6 +221,11 @@ export class LevelCourse implements Course {
   canStep(from: Place, to: Place): boolean {
     const { frame } = this.#level;
     return this.#roomNow().isFree(frame.atOf(from), frame.atOf(to));
+  }
+
+  /** `isOnWay` checks each place at which the follower halts, and that is seldom. */
+  canFollow(from: Place, bends: readonly Place[], to: Place): boolean {
+    return bends.length === 0 || this.canStep(from, to);
   }
 
   untilWall(from: Place, to: Place): Place {

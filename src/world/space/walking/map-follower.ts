@@ -45,7 +45,7 @@ export class MapFollower {
   turns(bends: readonly Place[], to: Place, nowMs: number): void {
     this.#advance(nowMs);
     const trail = this.#trail;
-    const isDirect = trail.length === 0 && this.#player.course.canStep(this.#place, to);
+    const isDirect = trail.length === 0 && this.#player.course.canFollow(this.#place, bends, to);
     if (trail.length === 0 && !isDirect) trail.push(...this.#crossing(bends[0] ?? to));
     if (!isDirect) trail.push(...bends);
     trail.push(to);

@@ -104,6 +104,10 @@ export class TileCourse implements Course {
     return tiles.canStep(from, to, closed);
   }
 
+  canFollow(from: Place, _bends: readonly Place[], to: Place): boolean {
+    return this.canStep(from, to);
+  }
+
   untilWall(from: Place, to: Place): Place {
     return untilWall(this.#player.map, from, to);
   }

@@ -105,12 +105,13 @@ export class Walker implements Followed {
     const dashedMm = strict?.strides.dashedMm(mm) ?? 0;
     if (!course.take(way, dashedMm, nowMs)) return this.#refuse('blocked', nowMs);
     const { north, east } = this.#withinSpeed(believed(reported, to.lat), scale);
-    strict?.strides.charge(mm, (Math.sqrt(north * north + east * east) * scale) / 1_000, nowMs);
+    const { rise = 0, atMs } = reported;
+    const climb = way.mayFloat === true ? (10 * Math.max(0, rise)) / scale : 0;
+    strict?.strides.charge(mm, (Math.sqrt(north * north + east * east + climb * climb) * scale) / 1_000, nowMs);
     this.#pace.charge(mm - dashedMm);
     this.#recent[this.#steps++ % RECENT_MAX] = to;
     this.stepTiles = mm / scale / this.map.tiles.plot.unitsPerTile;
     const { lat, lon } = to;
-    const { rise = 0, atMs } = reported;
     const track = hasHeight(to) ? { lat, lon, up: to.up, north, east, rise, atMs } : { lat, lon, north, east, atMs };
     this.#turn(bends, to, track, nowMs);
     // A dash that grazes a corner can send the follower back to its last bend, so it gets more than the dash.

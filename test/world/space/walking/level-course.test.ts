@@ -221,6 +221,16 @@ test('a flyer goes anywhere that is free, pays for the climb, and is saved on th
   );
 });
 
+test('on a map with dashes, a flyer who climbs steadily may report once a second', () => {
+  const ann = new LevelPrimary(SAMPLE, [2, 0, 3]);
+  ann.terrain.hasDashes = true;
+  ann.terrain.change(ANN, { movement: 'fly' });
+  for (let second = 0; second < 5; second++) {
+    ann.pass(1_000);
+    assert.equal(ann.step([2, 6 * second, 3], [0, 6, 0]), 'taken');
+  }
+});
+
 test('when flight ends in the air, an honest player falls without a correction, and a silent one is put down', () => {
   for (const isSilent of [false, true]) {
     const ann = new LevelPrimary(SAMPLE, [2, 0, 3]);
