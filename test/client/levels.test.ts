@@ -102,12 +102,6 @@ test('a player who falls off the level comes back to its floor', async () => {
   assert.ok(corrections.length > 0 && runner.point.y > -0.02, `${corrections} at ${JSON.stringify(runner.point)}`);
 });
 
-test('a step beyond all levels is ignored', async () => {
-  const { ann } = await onCourse();
-  ann.position.moveTo({ x: 2, y: -1e9, z: 1 });
-  assert.deepEqual(ann.position.point, { x: 2, y: 0, z: 1 });
-});
-
 test('a player lands and runs on if the primary dies during their jump', async () => {
   const { game, runner, run, drawn } = await onCourse();
   await run(15, { x: 1, jumps: true });

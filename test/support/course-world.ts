@@ -49,7 +49,7 @@ const race = feature('regional', {
   }),
 });
 
-const courseWorld = world({ race }, { stock: [] });
+export const courseWorld = world({ race }, { stock: [] });
 
 /** `x` and `z` are in metres per second. */
 export interface Wish {

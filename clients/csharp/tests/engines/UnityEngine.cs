@@ -24,6 +24,17 @@ namespace UnityEngine
 
         public static Vector3 operator +(Vector3 a, Vector3 b) => new Vector3(a.x + b.x, a.y + b.y, a.z + b.z);
 
+        public static bool operator ==(Vector3 a, Vector3 b) => a.Equals(b);
+
+        public static bool operator !=(Vector3 a, Vector3 b) => !a.Equals(b);
+
+        public static Vector3 ClampMagnitude(Vector3 vector, float maxLength) =>
+            vector * Mathf.Min(1, maxLength / Mathf.Sqrt(vector.x * vector.x + vector.y * vector.y + vector.z * vector.z));
+
+        public override bool Equals(object other) => base.Equals(other);
+
+        public override int GetHashCode() => base.GetHashCode();
+
         public static Vector3 operator *(Vector3 a, float d) => new Vector3(a.x * d, a.y * d, a.z * d);
     }
 
@@ -58,6 +69,27 @@ namespace UnityEngine
     public class MonoBehaviour : Object
     {
         public Transform transform { get; } = new Transform();
+    }
+
+    public class CharacterController : MonoBehaviour
+    {
+        public bool isGrounded => true;
+
+        public void Move(Vector3 motion) => transform.position += motion;
+    }
+
+    public static class Physics
+    {
+        public static void SyncTransforms()
+        {
+        }
+    }
+
+    public static class Mathf
+    {
+        public static float Min(float a, float b) => System.Math.Min(a, b);
+
+        public static float Sqrt(float f) => (float)System.Math.Sqrt(f);
     }
 
     public static class Application
