@@ -65,10 +65,11 @@ test("a creature's figure follows a ramp, and faces where it walks", async (t) =
   const film = new Film();
   for (let frame = 0; frame < 110; frame++) {
     await game.pass(`${FRAME_MS} ms`);
-    film.add(dog());
+    const { x, y, z = NaN } = dog();
+    film.add({ x, y, z });
   }
   t.diagnostic(String(film));
-  assert.ok(film.leap < 0.1 && film.dip < 0.2 && film.top < 0.3 && (dog().y ?? 0) > 3, String(film));
+  assert.ok(film.leap < 0.1 && film.dip < 0.2 && film.top < 0.3 && dog().y > 3, String(film));
 });
 
 test("a rule that looks back finds a jumper where the shooter's screen had them", async (t) => {

@@ -1,6 +1,6 @@
 // What the compiler knows of points on tiles and on levels: a wrong line here fails the type check.
 import { feature, type LevelData, t, table, tilemaps, world } from 'bluemarble';
-import type { Figure, Player, PlayerLevel, PlayerMap, Point, Point3 } from '../../src/client/index.ts';
+import type { Figure, Player, PlayerLevel, PlayerMap, Point, Point3, Position } from '../../src/client/index.ts';
 import type onTiles from '../support/arena-world.ts';
 import type { courseWorld } from '../support/course-world.ts';
 
@@ -27,8 +27,7 @@ export function tilesHaveNoZ({ position }: Player<typeof onTiles>): void {
   position.moveTo({ x: 1, y: 2, z: 3 });
 }
 
-export function levelsHaveZ(me: Player<typeof onLevels>): Player<unknown> {
-  const { position } = me;
+export function levelsHaveZ({ position }: Player<typeof onLevels>): Position {
   holds<Same<typeof position.point, Point3 | undefined>>();
   holds<Same<typeof position.map, PlayerLevel | undefined>>();
   // @ts-expect-error: a step on a level needs its z.
@@ -38,7 +37,8 @@ export function levelsHaveZ(me: Player<typeof onLevels>): Player<unknown> {
   for (const { point } of position.thingsOf('castle.bats')) holds<Same<typeof point, Point3 | undefined>>();
   position.on((motion) => void (motion.kind === 'map' && motion.map.body.jump));
   position.onThing(({ point }) => point && point.z + 1);
-  return me;
+  // Code for any world takes this player too.
+  return position;
 }
 
 export function bothKindsAreToldApart({ position }: Player<typeof courseWorld>): void {
