@@ -29,6 +29,7 @@ export const STEPS_OF = {
   draw: 50,
   path: 1_000,
   floorVisit: 10,
+  solidVisit: 2,
   tileRead: 50,
   tileWrite: 1_000,
 } as const;

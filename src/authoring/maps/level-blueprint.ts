@@ -23,7 +23,7 @@ import { digestOf, editionOf, type MapUse } from './blueprint.ts';
 
 const NO_TILES = { width: 0, height: 0, tiles: new Uint8Array(0) };
 const FRAME = new LevelFrame({ lat: 0, lon: 0 });
-/** On a level without a spawn point, this many triangles of the floor are tried. */
+/** On a level without a spawn point, this many objects and triangles of the floor are tried. */
 const TRIES_MAX = 256;
 
 export function isLevel(given: unknown): given is LevelData {
@@ -92,7 +92,7 @@ function atOf(point: Point3): At {
   return FRAME.atOf(FRAME.placeOf(point));
 }
 
-type Level = Pick<Required<Blueprint>['level'], 'file' | 'known' | 'footing'>;
+type Level = Pick<Required<Blueprint>['level'], 'file' | 'footing'>;
 
 function spawnOf(level: Level, objects: readonly LevelObjectData[], use: MapUse): Point3 {
   const { file } = level;
@@ -103,7 +103,7 @@ function spawnOf(level: Level, objects: readonly LevelObjectData[], use: MapUse)
     .filter(({ type }) => type === 'spawn' && use.spawns === undefined)
     .map((object) => dropped(level, object, `${file}, ${objectLabel(object)}`, advice));
   if (drawn !== undefined) return drawn;
-  if (!use.isStart && !use.isInstanced) return anyGround(level);
+  if (!use.isStart && !use.isInstanced) return anyGround(level, objects);
   const role = use.isStart ? 'the start map' : 'instanced';
   const byObject = use.spawns === undefined ? 'add a node of type spawn above the ground, or ' : '';
   throw new InvalidInputError(
@@ -124,13 +124,11 @@ function dropped({ footing }: Level, point: Point3, subject: string, advice: str
   );
 }
 
-/** Nobody gets onto a level without any ground. */
-function anyGround({ known, footing }: Level): Point3 {
-  const { points, corners } = known.floor;
-  for (let first = 0; first < Math.min(corners.length, 3 * TRIES_MAX); first += 3) {
-    const middle = (axis: number): number =>
-      corners.subarray(first, first + 3).reduce((sum, corner) => sum + (points[3 * corner + axis] ?? 0), 0) / 300;
-    const ground = footing.landing(atOf({ x: middle(0), y: middle(1), z: middle(2) }));
+/** A portal's target or a monster stands on better ground than a roof. Nobody gets onto a level without any ground. */
+function anyGround({ footing }: Level, objects: readonly LevelObjectData[]): Point3 {
+  const points = objects.filter(({ box }) => box === undefined).map(atOf);
+  for (const at of [...points.slice(0, TRIES_MAX), ...footing.usedFloor().take(TRIES_MAX)]) {
+    const ground = footing.landing(FRAME.atOf(FRAME.placeAt(at)));
     if (ground !== undefined) return FRAME.pointOf(FRAME.placeAt(ground));
   }
   return { x: 0, y: 0, z: 0 };

@@ -4,7 +4,7 @@
 // A solid is only a skin of triangles, so a body has room inside a rock. This file knows that nobody belongs there.
 import { BodyRoom, LINE_CM_MAX } from './body-room.ts';
 import { islandAt } from './floor-connection.ts';
-import type { FlooredLevel } from './floor.ts';
+import { type FlooredLevel, floorOf } from './floor.ts';
 import type { At, Mesh, Point3 } from './level.ts';
 import type { Solids } from './solids.ts';
 
@@ -44,7 +44,8 @@ export class Footing {
     this.height = Math.round(100 * level.body.height);
     this.knee = Math.min(SUNK_CM, Math.round(this.height / 2));
     this.#level = level;
-    this.#usedIslands = new Set(marks.flatMap((at) => islandAt(level, this.groundUnder(at) ?? at) ?? []));
+    const marked = marks.flatMap((at) => islandAt(level, this.groundUnder(at) ?? at) ?? []);
+    this.#usedIslands = new Set(marked.length > 0 ? marked : [largestIsland(level.floor)]);
   }
 
   /** Returns the surface under a point, whether or not a body has room there. */
@@ -93,14 +94,40 @@ export class Footing {
     return OUTWARDS.every(meetsBack) && !this.isInUse(at);
   }
 
-  /** Whether a creature can walk from here to one of the level's objects. */
+  /** Lists the middles of the floor's triangles that are in use. */
+  *usedFloor(): Generator<At> {
+    const { points, corners } = this.#level.floor;
+    const floor = floorOf(this.#level.floor);
+    for (let triangle = 0; triangle < corners.length / 3; triangle++) {
+      if (!this.#usedIslands.has(floor.islandOf(triangle))) continue;
+      const own = corners.subarray(3 * triangle, 3 * triangle + 3);
+      const middle = (axis: number): number =>
+        Math.round(own.reduce((sum, corner) => sum + (points[3 * corner + axis] ?? 0), 0) / 3);
+      yield { x: middle(0), y: middle(1), z: middle(2) };
+    }
+  }
+
+  /** Whether a creature can walk from here to one of the level's objects. Without any, the largest island counts. */
   isInUse(at: At): boolean {
-    return this.#usedIslands.has(islandAt(this.#level, at) ?? -1);
+    return this.#usedIslands.has(islandAt(this.#level, at) ?? NaN);
   }
 }
 
 export function raised({ x, y, z }: At, cm: number): At {
   return { x, y: y + cm, z };
+}
+
+/** Returns -1 for a level without a floor. */
+function largestIsland(mesh: Mesh): number {
+  const [floor, counts] = [floorOf(mesh), new Map<number, number>()];
+  let largest = -1;
+  for (let triangle = 0; triangle < mesh.corners.length / 3; triangle++) {
+    const island = floor.islandOf(triangle);
+    const count = (counts.get(island) ?? 0) + 1;
+    counts.set(island, count);
+    if (count > (counts.get(largest) ?? 0)) largest = island;
+  }
+  return largest;
 }
 
 function facesAlong({ points, corners }: Mesh, triangle: number, way: Point3): boolean {

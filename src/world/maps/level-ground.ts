@@ -188,7 +188,9 @@ export class LevelGround implements Ground, OpenLevel {
     const { solids, closed } = this;
     const [solidVisits, doorVisits] = [solids.visits, closed.visits];
     const result = query();
-    addReadSteps(solids.visits - solidVisits + STEPS_OF.read * (1 + closed.visits - doorVisits));
+    addReadSteps(
+      STEPS_OF.solidVisit * (solids.visits - solidVisits) + STEPS_OF.read * (1 + closed.visits - doorVisits),
+    );
     return result;
   }
 

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { event, feature, layer, reject, t, table, takes, tilemaps, world } from 'bluemarble';
+import { plotsIn } from '../../../src/host/checkpoints/later-plots.ts';
 import { worldFeatures } from '../../../src/presets/registry.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { seedTopology, type Topology } from '../../../src/services/topology/topology.ts';
@@ -10,11 +11,13 @@ import { decodeReply, serviceCommand } from '../../../src/wire/calls/command.ts'
 import { claimPlayers, ZONES } from '../../../src/wire/zones/zones.ts';
 import type { Feature } from '../../../src/world/core/feature.ts';
 import { joinRules, RULES_JOIN } from '../../../src/world/core/feature-versions.ts';
+import { NEWCOMER_MOVES } from '../../../src/world/maps/stays.ts';
 import { SENT_ROWS_PER_ENTRY_MAX } from '../../../src/world/zones/moving-rows.ts';
 import type { Answer } from '../../support/asked-group.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { restorerOf } from '../../support/restored-region.ts';
 import { ECONOMY, EU, StoredWorld } from '../../support/stored-world.ts';
+import { TOWER_POINTS, towerLevel } from '../../support/tower-world.ts';
 
 const [ANN, BOB, ZONE] = [7, 8, 120];
 
@@ -86,6 +89,33 @@ test('an instance with a kept row stays with its player, and the other instances
   assert.deepEqual(read(ANN, 'lying'), ['yard', 'yard', 'cellar']);
   assert.deepEqual([read(ANN, 'where'), read(BOB, 'where')], ['cellar', 'yard']);
   assert.ok(!ids.includes(act(BOB, 'descend')), 'no instance gets the ID of one that went back');
+});
+
+test("a kept stay keeps its storey, and a batch of saved heights ties nobody's rows", async (context) => {
+  const maps = tilemaps({ tower: await towerLevel() }, { start: 'tower' });
+  const field = feature('regional', { maps })
+    .commands({
+      go: (call) => call.move(call.player, call.maps.get('tower').spawn),
+      pay(call) {
+        call.move(call.player, call.maps.get('tower').spawn);
+        return call.ask(bag, 'bank');
+      },
+    })
+    .queries({ balcony: (call) => call.maps.get('tower').placeOf(TOWER_POINTS.balcony) });
+  const { game, region, act, read, restoreTo } = begin(context, world({ bag, field }, { stock: [] }));
+  const stayOf = (player: number) => plotsIn(game.partsOf(EU))?.stayOf(player) ?? assert.fail();
+  act(ANN, 'go');
+  const before = region.index;
+  region.ask(ANN, 'field.pay');
+  act(BOB, 'go');
+  const [balcony, { spawn }] = [read(ANN, 'balcony') as object, stayOf(ANN).map];
+  region.serve(
+    '$plots.save',
+    [ANN, BOB].map((player) => ({ player, moves: stayOf(player).moves, ...balcony })),
+  );
+  await restoreTo(before);
+  assert.deepEqual([stayOf(ANN).place, stayOf(BOB).place], [balcony, spawn]);
+  assert.equal(stayOf(BOB).moves, NEWCOMER_MOVES);
 });
 
 test('a tile that was paid for stays, also in an empty half of a split row, and distant edits go back', async (context) => {

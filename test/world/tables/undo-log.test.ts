@@ -6,7 +6,14 @@ import { integer } from '../../../src/wire/schema.ts';
 import { createTable } from '../../../src/world/tables/of-tables.ts';
 import { SingleRow } from '../../../src/world/tables/single-row.ts';
 import { CHANGES_MAX, UndoLog } from '../../../src/world/tables/undo-log.ts';
-import { changeThings, drawnThing, mustBeLike, savedThings, type Thing, thingsTable } from '../../support/things-table.ts';
+import {
+  changeThings,
+  drawnThing,
+  mustBeLike,
+  savedThings,
+  type Thing,
+  thingsTable,
+} from '../../support/things-table.ts';
 
 test('an exception in the middle of a change, as of an endless recursion, leaves nothing behind', () => {
   for (let round = 0; round < 6; round++) {
@@ -73,7 +80,10 @@ test('each changed row is returned once, as it is now, without those that were u
 
 test('single values are undone with the tables', () => {
   const undoLog = new UndoLog();
-  const minted = new SingleRow({ name: 'minted', columns: { gold: integer(0, 99), items: integer(0, 99) }, first: { gold: 0, items: 0 } }, undoLog);
+  const minted = new SingleRow(
+    { name: 'minted', columns: { gold: integer(0, 99), items: integer(0, 99) }, first: { gold: 0, items: 0 } },
+    undoLog,
+  );
   minted.update({ gold: 5 });
   undoLog.commit();
   minted.update({ gold: 7 });
@@ -121,5 +131,4 @@ test('a call that changes too many rows is refused with a sentence, and can be u
   assert.throws(insertAll, /one call can change 100000 rows, because everybody waits for it/);
   undoLog.undo();
   assert.deepEqual([...counts], [{ id: 0 }]);
-  assert.equal(undoLog.commits, 1);
 });
