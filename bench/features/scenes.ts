@@ -3,6 +3,7 @@ import { ACROSS_SCENES } from './across.ts';
 import { DEMO_SCENES } from './demo.ts';
 import { DEV_SCENES } from './dev.ts';
 import { GOODS_SCENES } from './goods.ts';
+import { LEVEL_PATH_SCENES } from './level-paths.ts';
 import { MAP_SCENES } from './maps.ts';
 import { PLAYER_SCENES } from './players.ts';
 import { PURCHASE_SCENES } from './purchases.ts';
@@ -25,6 +26,7 @@ export const SCENES: readonly Scene[] = [
   ...DEMO_SCENES,
   ...ACROSS_SCENES,
   ...MAP_SCENES,
+  ...LEVEL_PATH_SCENES,
   ...REALM_SCENES,
   ...SHEET_SCENES,
   ...SETTINGS_SCENES,

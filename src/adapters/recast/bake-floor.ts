@@ -10,6 +10,7 @@ import { type At, LEVEL_CM_MAX, type Mesh, type Point3, USUAL_BODY } from '../..
 import { Solids } from '../../base/levels/solids.ts';
 import { bakeTile } from './bake-tile.ts';
 import { type FloorMeasures, tilesOf } from './floor-tiles.ts';
+import { loadRecast } from './recast-library.ts';
 
 export type { FloorMeasures } from './floor-tiles.ts';
 
@@ -21,8 +22,7 @@ const ROUNDING_CM = 20;
  * Floor inside a closed block is left out, unless one of the `objects` stands on it. It loads `recast-navigation`.
  */
 export async function bakeFloor(mesh: Mesh, measures: FloorMeasures, objects: readonly Point3[] = []): Promise<Mesh> {
-  const recast = await import('recast-navigation');
-  await recast.init();
+  const recast = await loadRecast();
   const solids = new Solids(mesh);
   const floor = new GrowingMesh();
   for (const tile of tilesOf(mesh, measures)) {

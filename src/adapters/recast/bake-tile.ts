@@ -1,7 +1,6 @@
 // Runs Recast on one square of a level, and returns the floor in it.
 //
 // `bake-floor.ts` calls it for each tile. Recast sees metres from the tile's corner, because it counts in 32-bit floats.
-import type * as Recast from 'recast-navigation';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { At, Mesh } from '../../base/levels/level.ts';
 import {
@@ -14,6 +13,7 @@ import {
   TILE_CM,
   uprightness,
 } from './floor-tiles.ts';
+import type { Columns, Context, Detail, Recast, Vector } from './recast-library.ts';
 
 /** Recast counts a column's height in 13 bits. */
 const LAYERS_MAX = 8_000;
@@ -25,7 +25,6 @@ const MERGED_CM2_MAX = 160_000;
 const HEIGHT_ERROR_METRES = { fine: 0.25, coarse: 0.4 } as const;
 const CORNERS_MAX = 6;
 
-type Library = typeof Recast;
 type Triangle = readonly [At, At, At];
 
 interface Surfaces {
@@ -35,7 +34,7 @@ interface Surfaces {
   readonly kinds: boolean[];
 }
 
-export function bakeTile(recast: Library, solids: Mesh, tile: Tile, measures: FloorMeasures): Triangle[] {
+export function bakeTile(recast: Recast, solids: Mesh, tile: Tile, measures: FloorMeasures): Triangle[] {
   const context = new recast.RecastBuildContext(false);
   const [columns, field] = [recast.allocHeightfield(), recast.allocCompactHeightfield()];
   const [contours, polygons, detail] = [recast.allocContourSet(), recast.allocPolyMesh(), recast.allocPolyMeshDetail()];
@@ -44,8 +43,8 @@ export function bakeTile(recast: Library, solids: Mesh, tile: Tile, measures: Fl
   const [margin, border] = [marginCells(measures, cellCm), borderCells(measures, cellCm)];
   const side = TILE_CM / cellCm + 2 * border;
   const [near, far] = [(-border * cellCm) / 100, (TILE_CM + border * cellCm) / 100];
-  const least: Recast.Vector3Tuple = [near, 0, near];
-  const most: Recast.Vector3Tuple = [far, (tile.top - tile.bottom) / 100 + 10, far];
+  const least: Vector = [near, 0, near];
+  const most: Vector = [far, (tile.top - tile.bottom) / 100 + 10, far];
   const height = Math.max(3, Math.floor((measures.height * 100) / layerCm));
   const step = Math.round((measures.step * 100) / layerCm);
   const slope = Math.ceil((Math.tan((Math.min(measures.slope, 70) * Math.PI) / 180) * cellCm) / layerCm);
@@ -85,9 +84,9 @@ export function bakeTile(recast: Library, solids: Mesh, tile: Tile, measures: Fl
 }
 
 function rasterize(
-  recast: Library,
-  context: Recast.RecastBuildContext,
-  columns: Recast.RecastHeightfield,
+  recast: Recast,
+  context: Context,
+  columns: Columns,
   { metres, kinds, climb }: Surfaces & { readonly climb: number },
 ): boolean {
   const [points, corners] = [new recast.VerticesArray(), new recast.TrianglesArray()];
@@ -126,7 +125,7 @@ function surfacesOf(solids: Mesh, tile: Tile, { step, slope }: FloorMeasures, ex
   return surfaces;
 }
 
-function trianglesOf(detail: Recast.RecastPolyMeshDetail, { x, z, bottom }: Tile): Triangle[] {
+function trianglesOf(detail: Detail, { x, z, bottom }: Tile): Triangle[] {
   const triangles: Triangle[] = [];
   for (let polygon = 0; polygon < detail.nmeshes(); polygon++) {
     const [firstPoint, first] = [detail.meshes(4 * polygon), detail.meshes(4 * polygon + 2)];
