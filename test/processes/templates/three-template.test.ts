@@ -21,6 +21,8 @@ import { PATIENCE_MS, waitUntil } from '../../support/wait-until.ts';
 const PROBE = `globalThis.corrections = [];
   me.position.on((motion) => motion.kind === 'correction' && corrections.push(motion));
   return (globalThis.me = me);`;
+/** Software rendering would starve the servers. So a page draws only its first frames, and those for a picture. */
+const RARE_DRAW = 'if ((globalThis.draws ??= 3) > 0 && globalThis.draws--) stage.draw();';
 const KEYS = { x: ['KeyA', 'KeyD'], z: ['KeyW', 'KeyS'] } as const;
 /** One frame moves a player by up to 0.6 m. */
 const CLOSE_METRES = 0.7;
@@ -33,14 +35,14 @@ interface Figure extends Point3 {
 type Player = Awaited<ReturnType<typeof openPlayer>>;
 
 async function openPlayer(browser: Browser, url: string) {
-  const page = await (await browser.newContext({ viewport: { width: 400, height: 240 } })).newPage();
+  const page = await (await browser.newContext({ viewport: { width: 640, height: 360 } })).newPage();
   page.setDefaultTimeout(PATIENCE_MS);
   const errors: string[] = [];
   page.on('console', (message) => void (message.type() === 'error' && errors.push(message.text())));
   page.on('pageerror', (error) => errors.push(String(error.stack)));
   await page.goto(url);
-  const sees = (table: string, wanted: (figure: Figure) => boolean) =>
-    waitUntil(`one of the ${table} is as in ${wanted}`, async () => {
+  const sees = (table: string, wanted: (figure: Figure) => boolean, text = String(wanted)) =>
+    waitUntil(`one of the ${table} is as in ${text}`, async () => {
       assert.deepEqual(errors, []);
       return (await page.evaluate<Figure[]>(`globalThis.me?.position.figuresOf('valley.${table}') ?? []`)).find(wanted);
     });
@@ -52,7 +54,7 @@ async function openPlayer(browser: Browser, url: string) {
     errors,
     sees,
     own,
-    other: (wanted: (hero: Figure) => boolean) => sees('heroes', (hero) => !hero.isMe && wanted(hero)),
+    other: (wanted: (hero: Figure) => boolean) => sees('heroes', (hero) => !hero.isMe && wanted(hero), String(wanted)),
     async holding(key: string, meanwhile: () => Promise<unknown>) {
       await page.keyboard.down(key);
       await meanwhile();
@@ -61,9 +63,9 @@ async function openPlayer(browser: Browser, url: string) {
     async photograph(name: string) {
       const folder = process.env['SCREENSHOTS'];
       if (folder === undefined) return;
-      await page.setViewportSize({ width: 640, height: 360 });
+      await page.evaluate('draws = 2');
+      await page.waitForFunction('draws === 0');
       await page.screenshot({ path: join(folder, `${name}.png`) });
-      await page.setViewportSize({ width: 400, height: 240 });
     },
   };
 }
@@ -192,7 +194,6 @@ async function playThroughFailover(t: TestContext, browser: Browser, game: strin
     ['jelly'],
   );
   const history = await run(t, game, [process.execPath, ...program, 'world', 'audit', 'item', `${items[0]?.id}`]);
-  console.log(history);
   assert.equal(history.match(/valley\.pick/g)?.length, 1, history);
   await end(world, 'SIGINT');
   assert.match(await world.out, /No problems found/);
@@ -206,6 +207,7 @@ test('browsers play the template three', { skip: untilNight || withoutBrowser },
   const archive = await packInto(user);
   await run(t, user, [process.execPath, ...PROGRAM, 'new', game, '--template', 'three', '--from', archive]);
   edit(join(game, 'page/net.ts'), 'return me;', PROBE);
+  edit(join(game, 'page/main.ts'), 'stage.draw();', RARE_DRAW);
 
   await t.test('a saved level reaches the world and the page', async (inner) =>
     editLevel(inner, browser, game, await freeBasePort()),
