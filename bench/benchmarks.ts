@@ -22,6 +22,7 @@ import { benchIdle } from './idle.ts';
 import { benchInstances } from './instances.ts';
 import { benchItems } from './items.ts';
 import { benchLayers } from './layers.ts';
+import { benchLevelBakes } from './level-bakes.ts';
 import { benchLevelCosts } from './level-costs.ts';
 import { benchLevelSteps } from './level-steps.ts';
 import { benchLogIns } from './log-ins.ts';
@@ -200,6 +201,12 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
       rounds: 9,
       words: 'a number of players',
       run: asNode(benchItems),
+    },
+    'level-bakes': {
+      measures: "a level's bake, its packed size, and its load on a node",
+      rounds: 3,
+      words: 'files of levels, or none for generated hills',
+      run: benchLevelBakes,
     },
     'level-costs': {
       measures: 'a player on a level, beside the same way on tiles and on ten times the triangles',

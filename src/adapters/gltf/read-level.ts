@@ -11,6 +11,7 @@ import { allOf, type LevelNode, nodesOf, typeOf } from './level-nodes.ts';
 import { doubtsAbout, objectsOf } from './level-objects.ts';
 import { packagesFor, requirePackages } from './level-packages.ts';
 import { noFloor, noSolids, refuseMisshapen } from './likely-causes.ts';
+import { missingColliders } from './missing-colliders.ts';
 import { solidMeshOf } from './solid-mesh.ts';
 import { importedOf, solidPartsOf } from './solid-parts.ts';
 
@@ -40,7 +41,8 @@ export async function readLevel(bytes: Buffer, read: ReadLinked): Promise<ReadLe
   const terrains = new Map<LevelNode, Triangles>();
   for (const node of nodes)
     if (heightmapOf(node) !== undefined) terrains.set(node, await readTerrain(node, cubeHalf, read));
-  const { parts, collider } = solidPartsOf(top, (node) => terrains.get(node));
+  const chosen = solidPartsOf(top, (node) => terrains.get(node));
+  const { parts, collider } = chosen;
   const solids = solidMeshOf(parts);
   if (solids.corners.length === 0) throw noSolids(nodes.some(({ mesh }) => mesh !== undefined));
   const bodies = nodes.filter((node) => typeOf(node) === 'body');
@@ -50,7 +52,8 @@ export async function readLevel(bytes: Buffer, read: ReadLinked): Promise<ReadLe
   const measures = measuresOf(bodies);
   const floor = await bakeFloor(solids, measures, objects);
   if (floor.corners.length === 0) throw noFloor(solids, measures, collider);
-  return { solids, floor, objects, warnings: [...warnings, ...doubtsAbout(top, objects)], packages };
+  warnings.push(...missingColliders(chosen), ...doubtsAbout(top, objects));
+  return { solids, floor, objects, warnings, packages };
 }
 
 function measuresOf([node, second]: readonly LevelNode[]): FloorMeasures {

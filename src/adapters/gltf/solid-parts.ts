@@ -22,6 +22,8 @@ export interface SolidParts {
   readonly parts: readonly SolidPart[];
   /** If the file marks colliders, only they are solid. This is the first. */
   readonly collider: LevelNode | undefined;
+  /** These meshes would be solid if the file marked no collider. */
+  readonly art: readonly LevelNode[];
 }
 
 /** Makes the triangles of a heightmap's node, and returns `undefined` for any other. */
@@ -47,10 +49,13 @@ export function solidPartsOf(top: readonly LevelNode[], terrainOf: TerrainOf): S
     if (hintOf(node)?.startsWith('conv') || UNREAL_COLLIDER.test(nameOf(node))) {
       return [{ node, triangles: convexHull(node.mesh()) }];
     }
-    const isArt = collider !== undefined || node.isSkinned || node.shape !== undefined || replaced.has(nameOf(node));
-    return isCollider(node) || isForced || !isArt ? [{ node, triangles: node.mesh() }] : [];
+    const isPassable =
+      collider !== undefined || node.isSkinned || node.shape !== undefined || replaced.has(nameOf(node));
+    return isCollider(node) || isForced || !isPassable ? [{ node, triangles: node.mesh() }] : [];
   });
-  return { parts, collider };
+  const solid = new Set(parts.map(({ node }) => node));
+  const isArt = (node: LevelNode): boolean => collider !== undefined && !solid.has(node) && !node.isSkinned;
+  return { parts, collider, art: candidates.map(({ node }) => node).filter(isArt) };
 }
 
 /** Lists the nodes that no mark has made passable. A node without a mark of its own follows its parent. */

@@ -180,6 +180,15 @@ test("if a file has Godot's hints for colliders, only those are solid", async ()
   assert.deepEqual(await solidAmong({ ...GROUND, name: 'Ground-col' }, [...nodes, packed]), [...kept, 'Packed-col']);
 });
 
+test('a warning names a wall that has no collider, while others have one', async () => {
+  const wall = (name: string, x: number): TestNode => cube(name, [x, 1.5, 0], [0.2, 3, 4]);
+  const walls = [wall('Bare', -4), wall('Art', 0), wall('Art-colonly', 0), wall('Mist [solid=false]', 4)];
+  const { warnings } = await read(
+    new TestGltf({ ...GROUND, name: 'Ground-col' }, ...walls, cube('Fern', [2, 1, 0], [1, 1, 1])),
+  );
+  assert.match(warnings.join(), /^Players can pass "Bare"\. It marks colliders/);
+});
+
 test('the shapes of static physics bodies are solid, and triggers and dynamic bodies are not', async () => {
   const shapes = [
     { type: 'box' },

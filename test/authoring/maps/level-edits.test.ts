@@ -114,6 +114,13 @@ test('after an edit, a door follows its object, and creatures and loot lie on gr
   assert.deepEqual(log.faults, []);
 });
 
+test('an object that has another ID at the same position is refused, with its former ID', () => {
+  const log = new TowerLog(towerMaps(tower));
+  const door = tower.objects.find(({ type }) => type === 'door') ?? assert.fail();
+  const objects = tower.objects.map((each) => (each === door ? { ...each, id: 999 } : each));
+  assert.match(publish(log, { ...tower, objects }) ?? '', new RegExp(`has another ID now.*property id: ${door.id}\\.`));
+});
+
 test('a taller body sends away only the players whom it no longer fits', () => {
   const log = new TowerLog(towerMaps(tower));
   log.walk(ANN, garden);

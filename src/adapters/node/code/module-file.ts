@@ -7,6 +7,7 @@ import { dirname } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { format, inspect } from 'node:util';
+import { InvalidInputError } from '../../../base/errors.ts';
 import { enterLoad } from '../../../base/former-code.ts';
 import { collectSources } from '../../../base/loading-sources.ts';
 import { install } from '../../../base/sealing/guard.ts';
@@ -137,7 +138,9 @@ function isAwaiting(url: string): boolean {
 function placeIn(cause: unknown): string {
   const [before = ''] = (cause instanceof Error ? (cause.stack ?? '') : '').split(import.meta.url);
   const places = withoutLoadSuffix(before).match(/file:\/\/\S+:\d+/g) ?? [];
-  const place = places.find((each) => !each.startsWith(OURS)) ?? places[0];
+  // A refusal of a data file names that file, and our own code would only mislead.
+  const place =
+    places.find((each) => !each.startsWith(OURS)) ?? (cause instanceof InvalidInputError ? undefined : places[0]);
   return place === undefined ? '' : ` (${place})`;
 }
 
