@@ -41,7 +41,8 @@ export function withHeight<Flat extends Place>(flat: Schema<Flat>): Schema<Flat 
       return { ...flat.parse({ ...given, up: undefined }, path), up: levelUp.parse(given.up, `${path}.up`) };
     },
     encode(writer, value) {
-      if (hasHeight(value)) aboveLevelZero.encode(writer.raw(VARINT_MARK), value.up - LEVEL_UP);
+      if (value.up !== undefined && hasHeight(value))
+        aboveLevelZero.encode(writer.raw(VARINT_MARK), value.up - LEVEL_UP);
       flat.encode(writer, value);
     },
     decode(reader) {

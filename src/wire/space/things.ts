@@ -258,12 +258,13 @@ interface Described {
  * anything that a gateway would not send.
  */
 export function decodeThings(bytes: Uint8Array, at: number | ((stampMs: number) => number)): ThingsFrame {
-  if (!isThingsFrame(bytes) || bytes.length < HEAD_BYTES) throw new InvalidInputError('a frame that shows no things');
+  const hasRise = bytes[0] === RISING_THINGS;
+  if ((bytes[0] !== THINGS && !hasRise) || bytes.length < HEAD_BYTES)
+    throw new InvalidInputError('a frame that shows no things');
   const view = dataViewOf(bytes);
   const timeMs = view.getUint32(1, true);
   const nowMs = typeof at === 'number' ? at : at(timeMs);
   const flags = view.getUint8(5);
-  const hasRise = bytes[0] === RISING_THINGS;
   const placeBytes = hasRise ? PLACE_BYTES + 2 : PLACE_BYTES;
   const end = HEAD_BYTES + view.getUint16(6, true) * placeBytes;
   if (end > bytes.length) throw new InvalidInputError('things without their places');

@@ -34,7 +34,7 @@ export interface NearPlayer extends Place {
 
 export function nearPlayerAt(player: number, place: Place): NearPlayer {
   const { lat, lon } = place;
-  return hasHeight(place) ? { player, lat, lon, up: place.up } : { player, lat, lon };
+  return place.up !== undefined && hasHeight(place) ? { player, lat, lon, up: place.up } : { player, lat, lon };
 }
 
 /** The players whom the primary has found for a command. */
@@ -154,7 +154,7 @@ export const seenPast: Schema<SeenPast> = object({
 
 function shifted(person: NearPlayer, north: number, east: number): NearPlayer {
   const flat = { player: person.player, lat: person.lat + north, lon: person.lon + east };
-  return hasHeight(person) ? { ...flat, up: person.up } : flat;
+  return person.up === undefined ? flat : { ...flat, up: person.up };
 }
 
 /** A list of which each item is written by what it adds to the former one. */

@@ -23,7 +23,7 @@ import type { Faults } from './faults.ts';
 import type { Command, CommandContext, EventTaker, Feature, Surroundings } from './feature.ts';
 import type { LocatedCall, RollbackScope, Step } from './rollback-scope.ts';
 import { argsOf, refusal, replyOf, sendable } from './replies.ts';
-import { isRevised, REVISION, revisionHas } from './revision.ts';
+import { isRevised, REVISION } from './revision.ts';
 import { OwnerRestrictions } from './owner-restrictions.ts';
 import type { RunningFeature } from './running-features.ts';
 import type { SanctionList } from './sanctions.ts';
@@ -394,7 +394,7 @@ export class EntryWork {
   /** Runs the step once. It throws if work fails that has no rollback mark of its own. */
   /** Nodes of the previous release may decide this step too, and they know no heights. */
   #attemptAtRevision(scope: RollbackScope, step: Step): Uint8Array {
-    if (revisionHas(step.revision, 'heights') || this.#o.hasLevels()) return this.#attempt(scope, step);
+    if (isRevised(this.#o.here, 'heights') || this.#o.hasLevels()) return this.#attempt(scope, step);
     return withoutHeights(() => this.#attempt(scope, step));
   }
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { feature, pose, push, reject, t, table, takes, tilemaps, world } from 'bluemarble';
-import type { Point3 } from 'bluemarble/client';
+import type { PlayerLevel, Point3 } from 'bluemarble/client';
 import { simulate, type SimulateOptions } from 'bluemarble/test';
 import { LEVEL_UP } from '../../../src/base/height.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
@@ -82,8 +82,10 @@ const keep = parts
   )
   .sight(({ cloaks, player }) => ({ groups: ['all'], shownTo: cloaks.get(player) ? ['all'] : null }));
 
+const keepWorld = world({ keep }, { stock: [] });
+
 async function openKeep(options: SimulateOptions = {}) {
-  const game = await simulate(world({ keep }, { stock: [] }), { walking: true, pingMs: 150, jitterMs: 30, ...options });
+  const game = await simulate(keepWorld, { walking: true, pingMs: 150, jitterMs: 30, ...options });
   const corrections: string[] = [];
   const join = async (name: string, at: Point3) => {
     const me = await game.player(name);
@@ -101,6 +103,12 @@ async function openKeep(options: SimulateOptions = {}) {
     }
   };
   return { game, join, play, corrections };
+}
+
+type Keep = Awaited<ReturnType<typeof openKeep>>;
+
+function levelOf({ map }: Awaited<ReturnType<Keep['join']>>['position']): PlayerLevel {
+  return map?.body === undefined ? assert.fail('the player is on no level') : map;
 }
 
 /** A jump of 1.2 m, which lasts 0.7 s. */
@@ -176,7 +184,7 @@ test('a trap springs for a player who runs, jumps or falls through it, and not f
 test('a rewound shot finds a jumper and a climbing bat at the heights that the screen showed', async (context) => {
   const { game, join, play, corrections } = await openKeep();
   const [ann, bob] = [await join('ann', AT.spawn), await join('bob', AT.field)];
-  const [foe, map] = [bob.session.player, ann.position.map ?? assert.fail()];
+  const [foe, map] = [bob.session.player, levelOf(ann.position)];
   const bat = await ann.keep.hatch(AT.field).orThrow();
   void ann.position.seenAt;
   await game.pass('2 s');
@@ -200,7 +208,7 @@ test('a rewound shot finds a jumper and a climbing bat at the heights that the s
   const errors = await Promise.all(shots);
   const means = [0, 1].map((at) => errors.reduce((sum, each) => sum + (each[at] ?? NaN), 0) / errors.length);
   context.diagnostic(`mean errors in metres: ${means.join(', ')}`);
-  assert.ok(shown.size >= 2 && means.every((mean) => mean < 0.08), `${[...shown]} ${means}`);
+  assert.ok(shown.size >= 3 && means.every((mean) => mean < 0.08), `${[...shown]} ${means}`);
   assert.deepEqual(corrections, []);
 });
 
@@ -224,10 +232,7 @@ test("a live query follows a change of the caller's height alone", { skip: until
   const { game, join } = await openKeep();
   const ann = await join('ann', AT.downstairs);
   const results: boolean[] = [];
-  ann.keep.reaches.watch(
-    { to: ann.position.map?.placeOf(AT.upstairs) ?? assert.fail() },
-    (is) => void results.push(is),
-  );
+  ann.keep.reaches.watch({ to: levelOf(ann.position).placeOf(AT.upstairs) }, (is) => void results.push(is));
   await game.pass('1 s');
   await ann.keep.warp(AT.upstairs).orThrow();
   await game.pass('3 s');
@@ -286,7 +291,7 @@ test(
   async () => {
     const { game, join } = await openKeep({ zones: [{ map: 'town' }] });
     const ann = await join('ann', AT.onBridge);
-    const map = ann.position.map ?? assert.fail();
+    const map = levelOf(ann.position);
     const bat = await ann.keep.hatch(AT.field).orThrow();
     await ann.keep.fly({ id: bat, to: map.placeOf(beside(AT.field, 0, 30)) }).orThrow();
     await game.split('eu', { map: 'keep' });
