@@ -182,7 +182,8 @@ export class KnownMap implements PlayerMap, Walls, LayerSource {
 
   /** Whether a place lies on this map, and not on another plot. */
   holds(place: Place): boolean {
-    return this.tiles.tileAt(place) >= 0;
+    // Each frame asks this and `pointOf` for every figure, so both spare the getter.
+    return (this.#tiles ?? this.tiles).tileAt(place) >= 0;
   }
 
   forgetDoors(): void {
@@ -219,7 +220,7 @@ export class KnownMap implements PlayerMap, Walls, LayerSource {
   }
 
   pointOf(place: Place): Point {
-    return this.tiles.pointOf(place);
+    return (this.#tiles ?? this.tiles).pointOf(place);
   }
 
   placeOf(point: Point): Place {

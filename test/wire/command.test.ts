@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import * as fc from 'fast-check';
+import { LAT_MAX } from '../../src/base/earth.ts';
 import { InvalidInputError } from '../../src/base/errors.ts';
 import {
   askedCommand,
@@ -35,7 +36,7 @@ test('a command is read as it was written', async () => {
 
 test('a command has the place of its caller behind all else, and is asked for again without it', async () => {
   const place = fc.record(
-    { lat: fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 }), lon: fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 }) },
+    { lat: fc.integer({ min: -LAT_MAX, max: LAT_MAX }), lon: fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 }) },
     { noNullPrototype: true },
   );
   await fc.assert(
