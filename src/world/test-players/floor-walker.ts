@@ -51,7 +51,7 @@ export function floorWalker(position: WalkedPosition, maps: { readonly '~atlas':
     const isOnLeg = before !== undefined && metresBetween(start, before.legEnd) > 0;
     const legEnd = isOnLeg ? before.legEnd : legEndOf(level, start, target);
     if (legEnd === undefined) return metresBetween(start, target) <= ARRIVED_METRES ? 'arrived' : 'no-way';
-    const point = towards(start, legEnd, (map.speed * Math.min(elapsedMs, STEP_MS_MAX)) / 1_000);
+    const point = lifted(level, towards(start, legEnd, (map.speed * Math.min(elapsedMs, STEP_MS_MAX)) / 1_000));
     position.moveTo(point as never);
     // Without a connection, the client hasn't taken the step.
     last = { target, point: withDepth(position.point ?? point), legEnd };
@@ -59,11 +59,19 @@ export function floorWalker(position: WalkedPosition, maps: { readonly '~atlas':
   };
 }
 
-function legEndOf({ known, body, water }: LevelBlueprint, from: Point3, to: Point3): Point3 | undefined {
+function legEndOf(blueprint: LevelBlueprint, from: Point3, to: Point3): Point3 | undefined {
+  const { known, body, water } = blueprint;
   const level = { ...WITHOUT_DOORS, solids: known.solids, floor: known.floor, body, water };
   const leg = walkOnLevel(level, FRAME.placeOf(from), FRAME.placeOf(to), { speed: 5, nowMs: 0 });
-  const end = leg && FRAME.pointOf(placeAt(leg, Infinity));
+  const end = leg && lifted(blueprint, FRAME.pointOf(placeAt(leg, Infinity)));
   return end !== undefined && metresBetween(from, end) >= LEG_METRES_MIN ? end : undefined;
+}
+
+/** A creature's leg cuts through the edges of stairs, but the server corrects a player who sinks into them. */
+function lifted({ footing }: LevelBlueprint, point: Point3): Point3 {
+  const at = FRAME.atOf(FRAME.placeOf(point));
+  const { y } = footing.groundUnder(at) ?? at;
+  return y > at.y ? { ...point, y: y / 100 } : point;
 }
 
 function withDepth({ x, y, z }: MapPoint): Point3 {

@@ -32,7 +32,7 @@ import { SLOWER_AFTER_MS, TOLERANCE } from './pace.ts';
 export const DROP_MS = 1_500;
 /** A player this far below the level's lowest point has fallen off it. */
 export const VOID_CM = 2_000;
-/** An honest player needs about a tenth of this. Beyond it, their steps are refused unseen. */
+/** An honest player needs about 50 sweeps a second. Beyond this limit, a player's steps are refused unseen. */
 export const SWEEPS_PER_SECOND = 1_500;
 export const SWEEPS_BURST = 4_500;
 /** A client sends an update about this long after it has left its predicted line. */
@@ -147,7 +147,7 @@ export class LevelCourse implements Course {
     const isHeld = isOverGap || (air.support !== undefined && air.support.kind !== 'steep');
     this.#air = isHeld ? air : { ...air, last: { ...air.last, top }, steepTop: top };
     if (isOverGap) return { place: this.#ground, isOnFoot: false };
-    const landed = { lat: place.lat, lon: place.lon, up: LEVEL_UP + end.y };
+    const landed = end.y === at.y ? place : { lat: place.lat, lon: place.lon, up: LEVEL_UP + end.y };
     if (air.support?.kind === 'firm') this.#overGround = landed;
     return { place: landed, isOnFoot: true };
   }
