@@ -17,6 +17,8 @@ const LOOK_CM = 100;
 const SPARE_CM = 150;
 /** Engines overshoot a jump, and lift a body onto a ledge. This is the least that the check adds for both. */
 const LIFT_CM_MIN = 25;
+/** On the way down a slope, each look finds a lower takeoff. The check forgets those before so many. */
+const FORMER_MAX = 8;
 
 /** What the check knows of one player's surroundings, and of their step. */
 export interface Surroundings {
@@ -61,8 +63,8 @@ export interface Air {
   /** What lies within a jump below. */
   readonly support: Support | undefined;
   readonly last: Takeoff;
-  /** A jump from higher ground may still carry the player over the last one. */
-  readonly former: Takeoff | undefined;
+  /** Jumps from higher ground may still carry the player over the last one. The newest comes first. */
+  readonly former: readonly Takeoff[];
   /** No jump from a steep face leads above this height. So a player can leave a crevice, but can't climb a cliff. */
   readonly steepTop: number;
 }
@@ -86,7 +88,7 @@ export function airAt(at: At, support: Support | undefined, jump: Jump, nowMs: n
     at,
     support,
     last: { top, cap: Infinity, flownMs: 0, atMs: nowMs },
-    former: undefined,
+    former: [],
     steepTop: top + jump.slideCm,
   };
 }
@@ -129,12 +131,12 @@ export function after(start: Air, ends: readonly At[], under: Support | undefine
     const isOver = (isFalling && takeoff.atMs < nowMs) || y < takeoff.top - 2 * jump.reachCm;
     return isOver ? { ...takeoff, cap: Math.min(takeoff.cap, y + 2 * jump.liftCm) } : takeoff;
   };
-  return { ...air, last: capped(air.last), former: air.former && capped(air.former) };
+  return { ...air, last: capped(air.last), former: air.former.map(capped) };
 }
 
 /** Returns the greatest height that the player may have now. */
 export function ceilingOf({ last, former }: Pick<Air, 'last' | 'former'>, jump: Jump, nowMs: number): number {
-  return Math.max(heightOf(last, jump, nowMs), former === undefined ? -Infinity : heightOf(former, jump, nowMs));
+  return former.reduce((most, each) => Math.max(most, heightOf(each, jump, nowMs)), heightOf(last, jump, nowMs));
 }
 
 /** Halves a line until each part is one jump from ground to ground, or is short. `under` lies under the line's end. */
@@ -161,7 +163,7 @@ function along(air: Air, to: At, under: Support | undefined, stride: Stride): Ai
 function hop(air: Air, at: At, found: Support | undefined, { jump, msPerCm, nowMs }: Stride): Air | undefined {
   const ms = flatCm(air.at, at) * msPerCm;
   const last = flown(air.last, ms);
-  const former = air.former && flown(air.former, ms);
+  const former = air.former.map((each) => flown(each, ms));
   const ceiling = ceilingOf({ last, former }, jump, nowMs);
   const isSteep = found?.kind === 'steep';
   if (found === undefined || Math.min(found.y, at.y + SOLE_CM) > ceiling + (isSteep ? jump.slideCm : 0))
@@ -171,9 +173,16 @@ function hop(air: Air, at: At, found: Support | undefined, { jump, msPerCm, nowM
   const steepTop = isSteep ? Math.min(air.steepTop, at.y + jump.reachCm) : Math.max(ownTop + jump.slideCm, ceiling);
   const top = isSteep ? Math.min(ownTop, steepTop) : ownTop;
   if (at.y > Math.max(top, ceiling)) return undefined;
-  const best = heightOf(last, jump, nowMs) === ceiling ? last : former;
+  // An older jump falls faster, so it matters only while it's above all newer ones.
+  const higher: Takeoff[] = [];
+  let least = top;
+  for (const each of ceiling > top ? [last, ...former] : []) {
+    const height = heightOf(each, jump, nowMs);
+    if (height > least && higher.length < FORMER_MAX) higher.push(each);
+    least = Math.max(least, height);
+  }
   const takeoff = { top, cap: Infinity, flownMs: -SPARE_CM * msPerCm, atMs: nowMs };
-  return { at, support: found, last: takeoff, former: ceiling > top ? best : undefined, steepTop };
+  return { at, support: found, last: takeoff, former: higher, steepTop };
 }
 
 function flown({ top, cap, flownMs, atMs }: Takeoff, ms: number): Takeoff {

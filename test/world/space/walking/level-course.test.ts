@@ -91,6 +91,15 @@ test('a jump crosses a gap of 4 m, but no update crosses one of 9 m', () => {
   }
 });
 
+test('a player hops down a slope, where the ground drops away under each jump', () => {
+  const ann = new LevelPrimary({ solids: meshOf([ramp({ x: [0, 40], y: [-20, 0], z: [-5, 5] }, '-x')]) }, [1, -0.4, 0]);
+  // Each hop lasts a second, and ends 3 m lower.
+  assert.equal(
+    ann.follow(5, (s) => [1 + 6 * s, jumped(s % 1) - 0.4 - 3 * Math.floor(s), 0]),
+    'taken',
+  );
+});
+
 test('a dash crosses a wider gap, if a rule has allowed it', () => {
   const ann = new LevelPrimary(CANYON, [-0.5, 0, 5]);
   ann.terrain.hasDashes = true;
