@@ -1,8 +1,10 @@
 // The C# client on a level: the axes of Unity and Godot, its garbage, and the places of generated types.
 import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
+import { promisify } from 'node:util';
 import { readDescription } from '../../../src/codegen/read-description.ts';
 import { worldSource } from '../../../src/codegen/world-source.ts';
 import { worldFeatures } from '../../../src/presets/registry.ts';
@@ -11,7 +13,16 @@ import { describedWorld } from '../../../src/services/calls/described-world.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { courseWorld } from '../../support/course-world.ts';
 import { compileCSharp, CSHARP, librarySources, runMono, withoutMono } from '../../support/mono.ts';
+import { untilNight } from '../../support/nightly.ts';
+import { urlOf } from '../../support/players.ts';
+import { PROGRAM } from '../../support/program.ts';
+import { allUp, until, upOneNode } from '../../support/real-world.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
+import { PATIENCE_MS } from '../../support/wait-until.ts';
+
+const VALLEY = join(import.meta.dirname, '../../support/surveyed-valley.ts');
+/** What the gateway has above the world's base port. */
+const WEST = 4;
 
 async function playedIn(t: TestContext, engine: string, symbol: string): Promise<readonly string[]> {
   const sources = [`${engine}.cs`, 'PlayLevel.cs'].map((file) => join(CSHARP, 'tests/engines', file));
@@ -52,4 +63,22 @@ test('a generated place keeps its height and its climb on a round trip', { skip:
   writeFileSync(file, worldSource(features, 'Game') + game);
   const program = await compileCSharp(t, 'game.exe', [...librarySources(), file]);
   assert.deepEqual(JSON.parse(await runMono(program, JSON.stringify(climbing))), [climbing, place, place]);
+});
+
+test('two C# games play on a level of a real world', { skip: untilNight || withoutMono }, async (t) => {
+  const types = join(studioFolder(t), 'World.cs');
+  await promisify(execFile)(process.execPath, [...PROGRAM, 'feature', 'types', VALLEY, '--csharp', '--out', types]);
+  const program = await compileCSharp(t, 'valley.exe', [
+    ...librarySources(),
+    join(CSHARP, 'tests/types/Valley.cs'),
+    types,
+  ]);
+  const { world, basePort } = await upOneNode(t, '--world', VALLEY);
+  await until(world, allUp);
+  assert.deepEqual((await runMono(program, urlOf(basePort + WEST), String(PATIENCE_MS))).trimEnd().split('\n'), [
+    'rules see the same point: True',
+    'bob sees ann, and a thing in the tower',
+    'bob sees ann jump',
+    'ann is put back: True',
+  ]);
 });
