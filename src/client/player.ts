@@ -120,7 +120,7 @@ export interface Position<At extends Point = Point> {
    */
   walk(direction: Point, elapsedMs: number): void;
   /** Walks along a path to the target for one frame of the game. Call it in each frame while it returns `walking`. */
-  walkTo(target: Point, elapsedMs: number): WalkProgress;
+  walkTo(target: Point | At, elapsedMs: number): WalkProgress;
   /**
    * Dashes in a straight line at once, up to the first obstacle. `walk` waits meanwhile. If it returns true, make the
    * call whose rule has `maps.allowDash`. It returns false during another dash or a shove, and without a connection.

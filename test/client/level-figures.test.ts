@@ -55,21 +55,20 @@ test('a runner who jumps over a ramp and stairs never leaps by half a metre, and
   assert.ok(film.leap < 0.5 && film.dip < 0.25, String(film));
 });
 
-test("a creature's figure follows a ramp, and faces where it walks", async (t) => {
+test("a creature's figure follows a ramp and stairs, and faces where it walks", async (t) => {
   const { game, bob, level } = await onCourse();
-  const [from, to] = [level.placeOf({ x: 11, y: 0.5, z: 2 }), level.placeOf({ x: 17, y: 3.5, z: 2 })];
-  await bob.race.whistle({ from, to }).orThrow();
-  await game.pass('200 ms');
+  await bob.race.whistle({ to: level.placeOf({ x: 6, y: 0, z: 2 }) }).orThrow();
+  await game.pass('400 ms');
   const dog = () => bob.position.figuresOf('race.dogs')[0] ?? assert.fail('the dog is in sight');
   assert.deepEqual([dog().facing, dog().isMoving], [{ x: 1, y: 0, z: 0 }, true]);
   const film = new Film();
-  for (let frame = 0; frame < 110; frame++) {
+  for (let frame = 0; frame < 520; frame++) {
     await game.pass(`${FRAME_MS} ms`);
     const { x, y, z = NaN } = dog();
     film.add({ x, y, z });
   }
   t.diagnostic(String(film));
-  assert.ok(film.leap < 0.1 && film.dip < 0.2 && film.top < 0.3 && dog().y > 3, String(film));
+  assert.ok(film.leap < 0.2 && film.dip < 0.3 && film.top < 0.3 && dog().x > 31, String(film));
 });
 
 test("a rule that looks back finds a jumper where the shooter's screen had them", async (t) => {

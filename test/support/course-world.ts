@@ -2,7 +2,7 @@
 //
 // The level is one lane along `x`: flat, a ramp up, a deck, stairs down, and flat again. So its floor is a function of `x`.
 import assert from 'node:assert/strict';
-import { feature, reject, t, table, takes, tilemaps, world } from 'bluemarble';
+import { feature, placeAt, reject, t, table, takes, tilemaps, world } from 'bluemarble';
 import { USUAL_BODY, type Point3 } from '../../src/base/levels/level.ts';
 import { simulate } from '../../src/sim/simulate/index.ts';
 import { box, levelOf, ramp, stairs } from './levels.ts';
@@ -12,6 +12,8 @@ export const FRAME_MS = 16;
 export const DASH = { metres: 6, overMs: 200 };
 const LANE = [-4, 4] as const;
 const RISER = 0.2;
+/** Dogs walk here. */
+const KENNEL = { x: 34, y: 0, z: 2 };
 
 const SOLIDS = [
   box({ x: [-10, 50], y: [-1, 0], z: LANE }),
@@ -31,23 +33,28 @@ export function floorAt({ x, z }: Omit<Point3, 'y'>): number {
 
 const race = feature('regional', {
   maps: tilemaps({ course, yard }, { start: 'course', speed: SPEED, dashes: true }),
-  dogs: table({ id: t.id, place: t.place, name: t.text(10).seen }),
-}).commands({
-  dash: ({ maps, player }) => void maps.allowDash(player, DASH),
-  recoil: ({ maps, player }) => void maps.shove(player, { x: -1, y: 0, z: 0 }, { metres: 3, overMs: 300 }),
-  travel: takes(
-    { to: t.word('course', 'yard') },
-    ({ maps, move, player }, { to }) => void move(player, maps.get(to).spawn),
-  ),
-  whistle: takes({ from: t.place, to: t.place }, ({ maps, dogs }, { from, to }) => {
-    const place = maps.walk(from, to, 4);
-    return place ? dogs.insert({ place, name: 'rex' }).id : reject('no-way');
-  }),
-  aim: takes({ at: t.player, seenAt: t.time }, ({ asSeen }, { at }) => asSeen(at) ?? reject('unseen'), {
-    sees: 60,
-    rewinds: 'seenAt',
-  }),
-});
+  dogs: table({ id: t.id, place: t.place, name: t.text(10).seen, turnsAt: t.time }),
+})
+  .at('dogs.turnsAt', ({ dogs, maps, now }, { id, place }) => {
+    const way = maps.walk(place, maps.get('course').placeOf(KENNEL), 4);
+    dogs.update(id, { place: way ?? placeAt(place, now), turnsAt: now + 400 });
+  })
+  .commands({
+    dash: ({ maps, player }) => void maps.allowDash(player, DASH),
+    recoil: ({ maps, player }) => void maps.shove(player, { x: -1, y: 0, z: 0 }, { metres: 3, overMs: 300 }),
+    travel: takes(
+      { to: t.word('course', 'yard') },
+      ({ maps, move, player }, { to }) => void move(player, maps.get(to).spawn),
+    ),
+    whistle: takes(
+      { to: t.place },
+      ({ dogs, now }, { to }) => dogs.insert({ place: to, name: 'rex', turnsAt: now }).id,
+    ),
+    aim: takes({ at: t.player, seenAt: t.time }, ({ asSeen }, { at }) => asSeen(at) ?? reject('unseen'), {
+      sees: 60,
+      rewinds: 'seenAt',
+    }),
+  });
 
 export const courseWorld = world({ race }, { stock: [] });
 
