@@ -31,11 +31,11 @@ export class Controls {
   }
 
   /** Call it once in each frame. */
-  read(seconds: number): Wish & { readonly strikes: boolean; readonly uses: boolean } {
+  read(speed: number, seconds: number): Wish & { readonly strikes: boolean; readonly uses: boolean } {
     const down = (...codes: string[]) => Number(codes.some((code) => this.#held.has(code) || this.#tapped.has(code)));
     this.#yaw += (down('ArrowLeft') - down('ArrowRight')) * CAMERA.radiansPerSecond * seconds;
     const way = new Vector3(down('KeyD') - down('KeyA'), 0, down('KeyS', 'ArrowDown') - down('KeyW', 'ArrowUp'));
-    const { x, z } = way.normalize().applyAxisAngle(UP, this.#yaw);
+    const { x, z } = way.setLength(speed).applyAxisAngle(UP, this.#yaw);
     const wish = { x, z, jumps: down('Space') > 0, strikes: down('KeyF') > 0, uses: this.#tapped.has('KeyE') };
     this.#tapped.clear();
     return wish;

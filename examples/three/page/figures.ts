@@ -8,6 +8,8 @@ import type { Physics } from './physics.ts';
 
 const SWING_MS = 250;
 const NAME_METRES = 30;
+/** A figure this near the camera would fill the picture. */
+const HIDDEN_METRES = 1.9;
 
 export class Figures {
   readonly group = new Group();
@@ -67,13 +69,14 @@ export class Figures {
       const turn = Math.atan2(facing.x, facing.z) - view.rotation.y;
       view.rotation.y += 0.3 * (MathUtils.euclideanModulo(turn + Math.PI, 2 * Math.PI) - Math.PI);
       shadow.position.y = 0.95 - this.#physics.freeMetres({ x, y: y + 1, z }, { x: 0, y: -1, z: 0 }, 30, 0.1);
+      const metres = this.#camera.position.distanceTo(view.position);
+      sprite.visible = false;
       animate(figure, (name, health, above) => {
+        sprite.visible = metres < NAME_METRES;
         show(name, health);
         sprite.position.y = above;
       });
-      const metres = this.#camera.position.distanceTo(view.position);
-      sprite.visible = metres < NAME_METRES;
-      view.visible = model.visible && metres > 1.9;
+      view.visible = model.visible && metres > HIDDEN_METRES;
     };
     return { draw, remove: () => discard(view) };
   }

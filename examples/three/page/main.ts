@@ -36,7 +36,8 @@ function play(me: Me, level: Object3D, canvas: HTMLCanvasElement): void {
 
   stage.renderer.setAnimationLoop(() => {
     const seconds = Math.min(timer.update().getDelta(), FRAME_SECONDS_MAX);
-    const wish = controls.read(seconds);
+    // The speed comes from the world, because rules may boost or stun the player.
+    const wish = controls.read(position.map?.speed ?? 0, seconds);
     // Each frame starts where the world has the player. So corrections, portals and shoves need no code here.
     const from = position.point;
     if (!from) return;

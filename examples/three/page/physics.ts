@@ -2,7 +2,7 @@
 import RAPIER from '@dimforge/rapier3d-compat';
 import type { Point3 } from 'bluemarble/client';
 import { Mesh, type Object3D, Vector3 } from 'three';
-import { BODY, SPEED } from '../rules/tuning.ts';
+import { BODY } from '../rules/tuning.ts';
 
 await RAPIER.init();
 
@@ -14,7 +14,7 @@ const SLOPE = (BODY.slope * Math.PI) / 180;
 const [DOWN, UPRIGHT] = [new Vector3(0, -1, 0), new RAPIER.Quaternion(0, 0, 0, 1)];
 
 export interface Wish {
-  /** The direction to walk in, with a length of up to 1. */
+  /** The velocity on the ground, in metres per second. */
   readonly x: number;
   readonly z: number;
   readonly jumps: boolean;
@@ -79,7 +79,7 @@ export class Physics {
   #step(middle: Vector3, { x, z, jumps }: Wish, seconds: number): void {
     if (this.#isStanding) this.#rise = jumps ? Math.sqrt(2 * BODY.gravity * BODY.jump) : 0;
     this.#rise = Math.max(this.#rise - BODY.gravity * seconds, -FALL_SPEED_MAX);
-    const wanted = new Vector3(x * SPEED, this.#rise, z * SPEED).multiplyScalar(seconds);
+    const wanted = new Vector3(x, this.#rise, z).multiplyScalar(seconds);
     this.#body.setTranslation(middle);
     this.#controller.computeColliderMovement(this.#body, wanted);
     const moved = this.#controller.computedMovement();

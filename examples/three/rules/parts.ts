@@ -1,10 +1,10 @@
 // The data of the game. Players who are near see the columns with `.seen`.
 import { feature, holdings, mirror, playerNames, t, table, tilemaps } from 'bluemarble';
 import level from '../level/valley.glb';
-import { BODY, SPEED } from './tuning.ts';
+import { BODY } from './tuning.ts';
 
 export const parts = feature('regional', {
-  maps: tilemaps({ valley: level }, { start: 'valley', body: BODY, speed: SPEED }),
+  maps: tilemaps({ valley: level }, { start: 'valley', body: BODY, speed: 6 }),
   goods: holdings.with({ kinds: [{ kind: 'jelly' }, { kind: 'gem' }, { kind: 'crown' }], bag: 100 }),
   names: mirror(playerNames),
   heroes: table({ player: t.player.key, name: t.text(20).seen, health: t.int.seen, struckAt: t.time.seen }),

@@ -1,7 +1,7 @@
 // The physics of the template `three` moves a real client at a ping of 150 ms, and the world agrees with each step.
 //
 // The level's import needs hooks, which would stay in a shared process.
-import '../../../src/adapters/node/register.ts';
+import 'bluemarble/register';
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
@@ -34,9 +34,10 @@ async function play(seed: number, frameMs: number) {
   });
   await position.enter();
   const point = () => position.point ?? assert.fail('The hero is on no level.');
-  const frame = async (wish: Wish) => {
+  const frame = async ({ x, z, jumps }: Wish) => {
+    const speed = position.map?.speed ?? 0;
     for (const { row } of position.thingsOf('valley.doors')) physics.setDoor(row.name, row.isClosed);
-    position.moveTo(physics.move(point(), wish, frameMs / 1_000));
+    position.moveTo(physics.move(point(), { x: x * speed, z: z * speed, jumps }, frameMs / 1_000));
     trail.push(
       Object.values(point())
         .map((metres) => metres.toFixed(2))
