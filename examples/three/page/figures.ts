@@ -8,8 +8,8 @@ import type { Physics } from './physics.ts';
 
 const SWING_MS = 250;
 const NAME_METRES = 30;
-/** A figure this near the camera would fill the picture. */
-const HIDDEN_METRES = 1.9;
+/** This near the camera, the own hero would fill the picture. */
+const HIDDEN_METRES = 2.5;
 
 export class Figures {
   readonly group = new Group();
@@ -28,6 +28,7 @@ export class Figures {
         const swingMs = sinceChange(row.struckAt);
         return this.#view(model, (hero, plate) => {
           plate(hero.row.name || `Hero ${player}`, hero.row.health / HEALTH, 1.9);
+          model.visible = !hero.isMe || camera.position.distanceTo(hero) > HIDDEN_METRES;
           const sinceMs = hero.isMe ? performance.now() - this.swungAt : swingMs(hero.row.struckAt);
           sword.rotation.x = 0.4 + 1.6 * Math.sin(Math.PI * Math.min(1, sinceMs / SWING_MS));
           model.rotation.z = hero.isMoving ? 0.1 * Math.sin(performance.now() / 70) : 0;
@@ -76,7 +77,7 @@ export class Figures {
         show(name, health);
         sprite.position.y = above;
       });
-      view.visible = model.visible && metres > HIDDEN_METRES;
+      view.visible = model.visible;
     };
     return { draw, remove: () => discard(view) };
   }
