@@ -70,6 +70,7 @@ export class UndoLog {
   onKeptChange: ((table: KeptTable, slot: number, before: object | undefined) => void) | undefined = undefined;
   #changes: unknown[] = new Array(256).fill(undefined);
   #count = 0;
+  #commits = 0;
   #isTorn = false;
   #isMoving = false;
   /** This is `undefined` until `follow`. */
@@ -122,6 +123,11 @@ export class UndoLog {
     return this.#count / STRIDE;
   }
 
+  /** How many entries have changed something. */
+  get commits(): number {
+    return this.#commits;
+  }
+
   /** Keeps all changes. */
   commit(): void {
     if (this.#count === 0 && !this.#isTorn) return;
@@ -129,6 +135,7 @@ export class UndoLog {
     const changes = this.#changes;
     const followed = this.#followed;
     const count = this.#count;
+    this.#commits += 1;
     if (this.onKeptRow !== undefined) this.#reportRows(this.onKeptRow);
     if (this.onKeptChange !== undefined) this.#reportChanges(this.onKeptChange);
     for (let at = 0; at < count; at += STRIDE) {
