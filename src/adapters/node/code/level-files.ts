@@ -106,7 +106,7 @@ function remember(path: string, answer: BakeAnswer | undefined): void {
 
 function bake(order: BakeOrder): BakeAnswer {
   const ended = spawnSync(process.execPath, [BAKER, JSON.stringify(order)], spawning(order));
-  const answer = answerIn(ended.stdout ?? '');
+  const answer = answerIn(String(ended.stdout));
   remember(order.path, answer);
   if (answer !== undefined) return answer;
   const why = ended.error?.message ?? `${ended.signal ?? `code ${ended.status}`} ${ended.stderr.slice(-500)}`.trim();
