@@ -4,6 +4,7 @@ import { DEMO_SCENES } from './demo.ts';
 import { DEV_SCENES } from './dev.ts';
 import { GOODS_SCENES } from './goods.ts';
 import { LEVEL_PATH_SCENES } from './level-paths.ts';
+import { LEVEL_SCENES } from './levels.ts';
 import { MAP_SCENES } from './maps.ts';
 import { PLAYER_SCENES } from './players.ts';
 import { PURCHASE_SCENES } from './purchases.ts';
@@ -27,6 +28,7 @@ export const SCENES: readonly Scene[] = [
   ...ACROSS_SCENES,
   ...MAP_SCENES,
   ...LEVEL_PATH_SCENES,
+  ...LEVEL_SCENES,
   ...REALM_SCENES,
   ...SHEET_SCENES,
   ...SETTINGS_SCENES,

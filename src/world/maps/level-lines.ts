@@ -76,7 +76,7 @@ export class LevelLines {
     const nearest = flat === 0 ? 0 : (east * unit.x + south * unit.z) / flat;
     const [offEast, offSouth] = [east - nearest * unit.x, south - nearest * unit.z];
     const spare = radius * radius - offEast * offEast - offSouth * offSouth;
-    if (cm === 0 || !(spare >= 0)) return undefined;
+    if (cm === 0 || radius < 0 || !(spare >= 0)) return undefined;
     const half = flat === 0 ? Infinity : Math.sqrt(spare / flat);
     const [low, high] = spanBetween(feet.y - start.y, feet.y + height - start.y, unit.y);
     const [enters, leaves] = [Math.max(0, nearest - half, low), Math.min(cm, nearest + half, high)];

@@ -105,6 +105,17 @@ function namesPlayer({ naming }: LastingRows, row: Row): boolean {
   return naming.some((column) => (Array.isArray(row[column]) ? row[column].length > 0 : row[column] !== null));
 }
 
+/** A row keeps its values if the table refuses the new ones. Each row commits by itself, so there may be any number. */
+function commitUpdate({ table, undoLog }: PlacedTable, row: Row, changes: Row): void {
+  try {
+    table.update(table.keyOf(row), changes);
+  } catch (cause) {
+    // A table checks a row before it changes. A studio's `foundBy` may throw anything meanwhile.
+    if (undoLog.isTorn) throw cause;
+  }
+  undoLog.commit();
+}
+
 function doorOf({ table, place, objectKeys }: PlacedTable, row: Row): Door {
   return {
     place: row[place] as LatLon,
@@ -262,7 +273,7 @@ export class PlacedRows {
    */
   replacePlaces(map: MapOnPlot, change: (place: Spot, isOfObject: boolean) => Spot | undefined): void {
     for (const placed of this.#tables) {
-      const { table, isLively, blocking, undoLog } = placed;
+      const { isLively, blocking } = placed;
       for (const row of rowsOn(placed, map.plot, Infinity)) {
         const isOwn = isOfObject(placed, row, map);
         if (isOwn && (!isLively || blocking.length > 0)) continue;
@@ -270,9 +281,8 @@ export class PlacedRows {
           (name) => [name, change(row[name] as Spot, isOwn)] as const,
         );
         const changed = places.filter(([, place]) => place !== undefined);
-        if (changed.length > 0) table.update(table.keyOf(row), Object.fromEntries(changed));
+        if (changed.length > 0) commitUpdate(placed, row, Object.fromEntries(changed));
       }
-      undoLog.commit();
     }
   }
 
