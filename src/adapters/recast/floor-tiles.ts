@@ -27,8 +27,8 @@ const CELL_SIZES_CM = [10, 12.5, 20, 40, 80] as const;
 const COARSEST_CM = 160;
 /** Ten million cells take about four seconds. The largest level needs 6.6 million of the coarsest. */
 const CELLS_MAX = 12_000_000;
-/** The tiles with the most walls keep their doorways in a level of any size. */
-const FINE_TILES_MAX = 256;
+/** The tiles with the most walls keep their doorways in a level of any size. These cover a square kilometre. */
+const FINE_TILES_MAX = 1_024;
 const FINE_CM = 12.5;
 /** A large triangle counts once for each tile that it reaches into. */
 const TRIANGLES_IN_TILES_MAX = 16_000_000;

@@ -17,7 +17,7 @@ const SENTENCES: Readonly<Record<Limit, string>> = {
     'A player passed rows faster than their .met rules ran, so some may be missed. Put fewer rows in one place',
   'edge-sight': 'Rules find no player more than 1,000 m beyond the edge of a zone. Lower their sees to 1000',
   'path-search':
-    'maps.walk gave up after 2,048 tiles and returned undefined, though a path may exist. Walk to a nearer place first',
+    'maps.walk gave up after 2,048 tiles or triangles and returned undefined, though a path may exist. Walk to a nearer place first',
   'failed-tiles':
     "The layer's generate failed for some tiles, so players can't use them. A rule that reads one gets the error. Publish a fix",
   'abandoned-bags':
