@@ -15,8 +15,9 @@ import {
 } from './floor-tiles.ts';
 import type { Columns, Context, Detail, Recast, Vector } from './recast-library.ts';
 
-/** Recast counts a column's height in 13 bits. */
+/** Recast counts a column's height in 13 bits, and the room above a floor in 8. */
 const LAYERS_MAX = 8_000;
+const BODY_LAYERS_MAX = 250;
 const LAYER_CM = 5;
 /** Recast drops a smaller patch of floor, such as the top of a post. */
 const PATCH_CM2_MIN = 2_500;
@@ -39,7 +40,9 @@ export function bakeTile(recast: Recast, solids: Mesh, tile: Tile, measures: Flo
   const [columns, field] = [recast.allocHeightfield(), recast.allocCompactHeightfield()];
   const [contours, polygons, detail] = [recast.allocContourSet(), recast.allocPolyMesh(), recast.allocPolyMeshDetail()];
   const { cellCm } = tile;
-  const layerCm = Math.max(LAYER_CM, Math.ceil((tile.top - tile.bottom + 1_000) / LAYERS_MAX));
+  const layerCm = Math.ceil(
+    Math.max(LAYER_CM, (tile.top - tile.bottom + 1_000) / LAYERS_MAX, (measures.height * 100) / BODY_LAYERS_MAX),
+  );
   const [margin, border] = [marginCells(measures, cellCm), borderCells(measures, cellCm)];
   const side = TILE_CM / cellCm + 2 * border;
   const [near, far] = [(-border * cellCm) / 100, (TILE_CM + border * cellCm) / 100];
