@@ -72,6 +72,8 @@ export const TOO_SLOW: readonly string[] = [
   'test/authoring/settings/calendar.test.ts',
   'test/authoring/settings/faults.test.ts',
   'test/authoring/settings/realms.test.ts',
+  'test/client/level-figures.test.ts',
+  'test/client/levels.test.ts',
   'test/services/gateway/home-calls.test.ts',
   'test/sim/agreement.test.ts',
   'test/sim/play/chosen-stock.test.ts',
