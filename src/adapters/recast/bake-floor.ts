@@ -5,8 +5,8 @@ import { islandAt } from '../../base/levels/floor-connection.ts';
 import { isInsideSolid } from '../../base/levels/floor-inside.ts';
 import { between, sideOf, wholeAt } from '../../base/levels/floor-lines.ts';
 import { cornerOf } from '../../base/levels/floor-squares.ts';
-import { floorOf } from '../../base/levels/floor.ts';
-import { type At, LEVEL_CM_MAX, type Mesh, type Point3, USUAL_BODY } from '../../base/levels/level.ts';
+import { creatureOf, type FlooredLevel, floorOf } from '../../base/levels/floor.ts';
+import { type At, type FloorMesh, LEVEL_CM_MAX, type Mesh, type Point3 } from '../../base/levels/level.ts';
 import { Solids } from '../../base/levels/solids.ts';
 import { bakeTile } from './bake-tile.ts';
 import { type FloorMeasures, tilesOf } from './floor-tiles.ts';
@@ -21,7 +21,11 @@ const ROUNDING_CM = 20;
  * Returns the triangles on which creatures of these measures can stand. There are none if the level has no floor.
  * Floor inside a closed block is left out, unless one of the `objects` stands on it. It loads `recast-navigation`.
  */
-export async function bakeFloor(mesh: Mesh, measures: FloorMeasures, objects: readonly Point3[] = []): Promise<Mesh> {
+export async function bakeFloor(
+  mesh: Mesh,
+  measures: FloorMeasures,
+  objects: readonly Point3[] = [],
+): Promise<FloorMesh> {
   const recast = await loadRecast();
   const solids = new Solids(mesh);
   const floor = new GrowingMesh();
@@ -35,12 +39,13 @@ export async function bakeFloor(mesh: Mesh, measures: FloorMeasures, objects: re
       if (sideOf(a, b, c) > 0) floor.add([a, b, c], onGround);
     }
   }
-  return withoutInsides(floor.mesh, solids, measures, objects);
+  const creature = { heightCm: Math.round(measures.height * 100), stepCm: Math.round(measures.step * 100) };
+  return { ...withoutInsides({ floor: { ...floor.mesh, creature }, solids }, objects), creature };
 }
 
 /** Recast sees only surfaces, so it finds a floor inside each large block. */
-function withoutInsides(whole: Mesh, solids: Solids, measures: FloorMeasures, objects: readonly Point3[]): Mesh {
-  const level = { floor: whole, solids, body: { ...USUAL_BODY, ...measures } };
+function withoutInsides(level: FlooredLevel, objects: readonly Point3[]): Mesh {
+  const { floor: whole, solids } = level;
   const index = floorOf(whole);
   const kept = new Set(objects.map(({ x, y, z }) => islandAt(level, wholeAt({ x: x * 100, y: y * 100, z: z * 100 }))));
   const cornersOf = (triangle: number): [At, At, At] => [
@@ -52,7 +57,7 @@ function withoutInsides(whole: Mesh, solids: Solids, measures: FloorMeasures, ob
   for (let triangle = 0; triangle < count; triangle++) {
     if (kept.has(index.islandOf(triangle))) continue;
     const [a, b, c] = cornersOf(triangle);
-    const middle = wholeAt(between(between(a, b, 1 / 2), c, 1 / 3), measures.height * 50);
+    const middle = wholeAt(between(between(a, b, 1 / 2), c, 1 / 3), creatureOf(level).heightCm / 2);
     if (!isInsideSolid(solids, middle, 2 * LEVEL_CM_MAX)) kept.add(index.islandOf(triangle));
   }
   const floor = new GrowingMesh();

@@ -6,7 +6,8 @@ import { boxShare } from './boxes.ts';
 import { isInsideSolid } from './floor-inside.ts';
 import { flatCm, nearestInside, wholeAt } from './floor-lines.ts';
 import type { FloorPatches, Patch } from './floor-patches.ts';
-import { type At, type Body, LEVEL_CM_MAX } from './level.ts';
+import { creatureOf, type FlooredLevel } from './floor.ts';
+import { type At, LEVEL_CM_MAX } from './level.ts';
 
 /** A footing lies at most this far to the side, or above. It may lie any way down. */
 export const FOOTING_CM_MAX = 300;
@@ -27,13 +28,14 @@ interface Candidate extends Footing {
 }
 
 /** A line this high above the feet passes over steps, but not over walls. */
-export function hipCm({ step, height }: Body): number {
-  return Math.round(Math.min(step + 0.35, Math.max(step + 0.05, 0.75 * height)) * 100);
+export function hipCm(level: FlooredLevel): number {
+  const { stepCm, heightCm } = creatureOf(level);
+  return Math.min(stepCm + 35, Math.max(stepCm + 5, Math.round(0.75 * heightCm)));
 }
 
 /** Returns the nearest floor that no wall and no door parts from a point. */
 export function footingOf(patches: FloorPatches, at: At): Footing | undefined {
-  const hip = hipCm(patches.level.body);
+  const hip = hipCm(patches.level);
   const isOwn = (footing: Footing): boolean => isOver(at, footing, hip) || isInSight(patches, at, footing.at, hip);
   const usual = candidatesFor(patches, at, USUAL_CM).filter(({ cost }) => cost <= USUAL_CM);
   return firstOf(usual, isOwn) ?? firstOf(candidatesFor(patches, at, FOOTING_CM_MAX), isOwn);
@@ -41,7 +43,7 @@ export function footingOf(patches: FloorPatches, at: At): Footing | undefined {
 
 /** Returns the floor of one island that is within reach of a point, such as the ground beside a player's crate. */
 export function footingBeside(patches: FloorPatches, at: At, island: number): Footing | undefined {
-  const eyeCm = Math.round(patches.level.body.height * 90);
+  const eyeCm = Math.round(0.9 * creatureOf(patches.level).heightCm);
   const beside = candidatesFor(patches, at, FOOTING_CM_MAX).filter(
     (each) => patches.floor.islandOf(each.patch.triangle) === island && at.y - each.at.y <= FOOTING_CM_MAX,
   );
@@ -50,8 +52,8 @@ export function footingBeside(patches: FloorPatches, at: At, island: number): Fo
 
 /** Returns the nearest floor of one island, for a point under the terrain or inside a block, as after a publish. */
 export function footingOfBuried(patches: FloorPatches, at: At, island: number): Footing | undefined {
-  const { solids, body } = patches.level;
-  const hip = wholeAt(at, hipCm(body));
+  const { solids } = patches.level;
+  const hip = wholeAt(at, hipCm(patches.level));
   const isUnderTerrain = solids.below(hip, 2 * LEVEL_CM_MAX) === undefined;
   if (!isUnderTerrain && !isInsideSolid(solids, hip)) return undefined;
   const candidates = candidatesFor(patches, at, isUnderTerrain ? FOOTING_CM_MAX : BURIED_CM_MAX, Infinity);
@@ -74,7 +76,7 @@ function candidatesFor(
   riseCm: number = FOOTING_CM_MAX,
 ): Candidate[] {
   const candidates: Candidate[] = [];
-  const hip = hipCm(patches.level.body);
+  const hip = hipCm(patches.level);
   for (const triangle of patches.floor.squares.near(point, point, reachCm)) {
     for (const patch of patches.of(triangle)) {
       const at = nearestInside(patch.outline, point);

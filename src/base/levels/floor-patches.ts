@@ -5,7 +5,7 @@
 import type { Barriers } from './boxes.ts';
 import { between, type Edge, type Opening, sharedStretch } from './floor-lines.ts';
 import { cornerOf, pointOf } from './floor-squares.ts';
-import { type Floor, type FlooredLevel, floorOf } from './floor.ts';
+import { creatureOf, type Floor, type FlooredLevel, floorOf } from './floor.ts';
 import { type At, type Box, LEVEL_CM_MAX } from './level.ts';
 
 /** Creatures keep this far from a door, as they do from a wall. */
@@ -76,14 +76,14 @@ export class FloorPatches {
   }
 
   #cut(triangle: number): readonly Patch[] {
-    const { floor, body } = this.level;
+    const { floor } = this.level;
     const whole = [
       cornerOf(floor, 3 * triangle),
       cornerOf(floor, 3 * triangle + 1),
       cornerOf(floor, 3 * triangle + 2),
     ] as const;
     const [a, b, c] = whole;
-    const headCm = body.height * 100;
+    const headCm = creatureOf(this.level).heightCm;
     const least = { x: Math.min(a.x, b.x, c.x), y: -LEVEL_CM_MAX, z: Math.min(a.z, b.z, c.z) };
     const most = { x: Math.max(a.x, b.x, c.x), y: LEVEL_CM_MAX, z: Math.max(a.z, b.z, c.z) };
     let outlines: readonly (readonly At[])[] = [whole];

@@ -5,7 +5,7 @@
 // Source: the swinging door (Bristol, 1990): each probe narrows the range of slopes that still fit.
 import { hipCm } from './floor-footing.ts';
 import { between, flatCm, shareAlong, wholeAt } from './floor-lines.ts';
-import type { FlooredLevel } from './floor.ts';
+import { creatureOf, type FlooredLevel } from './floor.ts';
 import type { At } from './level.ts';
 
 /** A leg strays at most this far from the probed ground. Rounding adds a few centimetres. */
@@ -90,7 +90,7 @@ function heightAmong(probes: readonly Probe[], cm: number): number {
 
 /** Returns the height of the ground within a step or so of the feet, or of the floor if that lies higher. */
 function groundAtFeet(level: FlooredLevel, feet: At, floorY: number): number | undefined {
-  const hip = hipCm(level.body);
+  const hip = hipCm(level);
   const topY = Math.max(feet.y, floorY);
   const from = wholeAt({ x: feet.x, y: topY, z: feet.z }, hip);
   const depthCm = from.y - Math.floor(feet.y) + hip;
@@ -100,7 +100,7 @@ function groundAtFeet(level: FlooredLevel, feet: At, floorY: number): number | u
   const bridged = Math.max(...rims.map((pair) => Math.min(...pair)));
   if (bridged - y > CLOSE_CM) return bridged;
   // The floor leads down no cliff, so the creature is at its edge.
-  const highest = feet.y - y <= level.body.step * 100 + CRACK_CM ? y : Math.max(y, ...rims.slice(0, 2).flat());
+  const highest = feet.y - y <= creatureOf(level).stepCm + CRACK_CM ? y : Math.max(y, ...rims.slice(0, 2).flat());
   return highest === -Infinity ? undefined : highest;
 }
 

@@ -5,14 +5,20 @@
 import { type District, districtsOf } from './floor-districts.ts';
 import { type FloorLinks, linksOf } from './floor-links.ts';
 import { FloorSquares } from './floor-squares.ts';
-import type { Body, Mesh } from './level.ts';
+import type { CreatureSize, FloorMesh, Mesh } from './level.ts';
 import type { Solids } from './solids.ts';
 
 /** The parts of a level that the queries of its floor need. */
 export interface FlooredLevel {
-  readonly floor: Mesh;
+  readonly floor: FloorMesh;
   readonly solids: Solids;
-  readonly body: Body;
+}
+
+const USUAL_CREATURE: CreatureSize = { heightCm: 180, stepCm: 40 };
+
+/** The players' `body` doesn't count here. A floor may lead where they don't fit. */
+export function creatureOf({ floor }: FlooredLevel): CreatureSize {
+  return floor.creature ?? USUAL_CREATURE;
 }
 
 const floors = new WeakMap<Mesh, Floor>();

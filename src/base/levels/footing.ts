@@ -5,7 +5,7 @@
 import { BodyRoom, LINE_CM_MAX } from './body-room.ts';
 import { islandAt } from './floor-connection.ts';
 import { type FlooredLevel, floorOf } from './floor.ts';
-import type { At, Mesh, Point3 } from './level.ts';
+import type { At, Body, Mesh, Point3 } from './level.ts';
 import type { Solids } from './solids.ts';
 
 /** A move to a place up to this high above the ground ends on the ground. */
@@ -38,7 +38,7 @@ export class Footing {
   readonly #remembered = new Map<number, { readonly asked: number; readonly kept: number | undefined }>();
 
   /** `marks` are the positions of the level's objects. */
-  constructor(level: FlooredLevel, marks: readonly At[]) {
+  constructor(level: FlooredLevel & { readonly body: Body }, marks: readonly At[]) {
     this.solids = level.solids;
     this.room = new BodyRoom(level.solids, level.body);
     this.height = Math.round(100 * level.body.height);

@@ -31,6 +31,18 @@ export interface Mesh {
   readonly corners: Uint32Array;
 }
 
+/** The height of a creature, and of the highest step that it walks up. Both are whole centimetres. */
+export interface CreatureSize {
+  readonly heightCm: number;
+  readonly stepCm: number;
+}
+
+/** The triangles that creatures walk on. */
+export interface FloorMesh extends Mesh {
+  /** The bake has left room for this size. By default, it's that of `USUAL_BODY`. */
+  readonly creature?: CreatureSize;
+}
+
 /** An upright box, which may be turned around `y`. All numbers are whole centimetres. */
 export interface Box {
   /** The middle of its bottom. */
@@ -67,8 +79,7 @@ export interface LevelData {
 export interface LevelMeshes {
   /** These stop players and sight, from both sides. */
   readonly solids: Mesh;
-  /** Creatures walk on these. */
-  readonly floor: Mesh;
+  readonly floor: FloorMesh;
 }
 
 /** The measures of a player, as the game's physics has them. */

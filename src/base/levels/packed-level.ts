@@ -1,7 +1,8 @@
 // Packs a level's triangles into a short text, and unpacks them again.
 //
 // The import packs, and each node unpacks. Worlds keep these texts with their code, so every version must stay readable.
-// The text is base64url of: the version, the solids, the floor, and a checksum. A mesh is its `x`, `y`, `z` and corners.
+// The text is base64url of: the version, the solids, the floor, perhaps its creatures' size, and a checksum.
+// A mesh is its `x`, `y`, `z` and corners.
 // Each list stores the difference to an earlier number, and a repeated difference once. So a grid costs only its heights.
 // Deflate would be shorter, but this folder has no `node:zlib`, and the web's decompression isn't synchronous.
 import { fromBase64Url, toBase64Url } from '../base64url.ts';
@@ -29,6 +30,7 @@ export function packLevel({ solids, floor }: LevelMeshes): string {
     for (const axis of AXES) writer.raw(shortestList(points.filter((_, at) => at % 3 === axis)));
     writer.raw(shortestList(corners));
   }
+  if (floor.creature !== undefined) writer.varint(floor.creature.heightCm).varint(floor.creature.stepCm);
   return toBase64Url(writer.u32(crc32c(writer.view())).finish());
 }
 
@@ -68,9 +70,13 @@ function levelIn(bytes: Uint8Array): LevelMeshes {
   }
   const reader = new ByteReader(bytes, 0, end);
   if (reader.u8() !== VERSION) throw new InvalidInputError('a newer release packed them');
-  const level = { solids: readMesh(reader), floor: readMesh(reader) };
+  const [solids, floor] = [readMesh(reader), readMesh(reader)];
+  const creature = reader.remaining > 0 ? { heightCm: reader.varint(), stepCm: reader.varint() } : undefined;
   if (reader.remaining > 0) throw new InvalidInputError('the text is too long');
-  return level;
+  if (creature !== undefined && Math.max(creature.heightCm, creature.stepCm) > LEVEL_CM_MAX) {
+    throw new InvalidInputError('a number is out of range');
+  }
+  return { solids, floor: creature === undefined ? floor : { ...floor, creature } };
 }
 
 function readMesh(reader: ByteReader): Mesh {

@@ -10,7 +10,6 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import { mustFitSomeMap } from '../../base/blocks-option.ts';
 import { InvalidInputError } from '../../base/errors.ts';
-import { USUAL_BODY } from '../../base/levels/level.ts';
 import type { Blocks } from '../../base/map-blocks.ts';
 import { edgeStops, withEdges } from '../../base/tile-edges.ts';
 import { GROUND, gridOf, isBlank, type Point, TILE_LETTERS, type TileGrid, WALL, WATER } from '../../base/tile-grid.ts';
@@ -78,7 +77,6 @@ function fileLevel({ file, only, blocks }: DrawOptions): SurveyedLevel {
   return {
     ...prepareLevel(packed, ''),
     name,
-    body: USUAL_BODY,
     objects,
     spawn: spawn && { x: spawn.x, y: spawn.y, z: spawn.z },
   };
@@ -87,7 +85,7 @@ function fileLevel({ file, only, blocks }: DrawOptions): SurveyedLevel {
 function worldMapOf({ name, grid, level, objects, spawn }: Blueprint): Drawing | SurveyedLevel {
   if (level === undefined) return drawingOf(name, grid, spawn);
   const marked = objects.map(({ width: _width, height: _height, depth: _depth, ...object }) => ({ z: 0, ...object }));
-  return { ...level.known, name, body: level.body, objects: marked, spawn: { z: 0, ...spawn } };
+  return { ...level.known, name, objects: marked, spawn: { z: 0, ...spawn } };
 }
 
 function withHint(why: string): string {

@@ -136,7 +136,7 @@ function legTowards(patches: FloorPatches, start: Footing, far: At, cmPerSecond:
   const crossings = crossingsAlong(patches, { ...start, at: nearestInside(start.patch.outline, start.at) }, aim);
   const end = legOverGround(level, { start: start.at, aim, crossings }, cmPerSecond * TURN_SECONDS);
   if (end === undefined) return undefined;
-  const hip = hipCm(level.body);
+  const hip = hipCm(level);
   const [one, other] = [wholeAt(start.at, hip), wholeAt(end, hip)];
   return level.solids.isClear(one, other) && !entersDoor(patches, one, other) ? end : undefined;
 }

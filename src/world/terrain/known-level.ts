@@ -2,13 +2,13 @@
 //
 // `level-blueprint.ts` calls it while code loads, so no rule pays for it. The result depends only on the packed text.
 import { floorOf } from '../../base/levels/floor.ts';
-import type { At, Mesh } from '../../base/levels/level.ts';
+import type { At, FloorMesh, Mesh } from '../../base/levels/level.ts';
 import { unpackLevel } from '../../base/levels/packed-level.ts';
 import { Solids } from '../../base/levels/solids.ts';
 
 export interface KnownLevel {
   readonly solids: Solids;
-  readonly floor: Mesh;
+  readonly floor: FloorMesh;
   /** The least `x`, `y` and `z` of all solids. */
   readonly corner: At;
   /** The width, height and depth of all solids together. */

@@ -3,14 +3,14 @@
 // `laid-map.ts` makes one for each plot with a level. All instances share the triangles, and each has its own doors.
 import type { Barriers } from '../../base/levels/boxes.ts';
 import type { LevelFrame } from '../../base/levels/level-frame.ts';
-import type { At, Body, Mesh } from '../../base/levels/level.ts';
+import type { At, Body, FloorMesh } from '../../base/levels/level.ts';
 import type { Solids } from '../../base/levels/solids.ts';
 
 export interface OpenLevel {
   readonly frame: LevelFrame;
   readonly solids: Solids;
   /** Creatures walk on these triangles. */
-  readonly floor: Mesh;
+  readonly floor: FloorMesh;
   readonly body: Body;
   /** The doors that are closed now. It follows the log. */
   readonly closed: Barriers;

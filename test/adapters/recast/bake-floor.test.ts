@@ -2,14 +2,17 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { tilesOf } from '../../../src/adapters/recast/floor-tiles.ts';
 import { islandAt } from '../../../src/base/levels/floor-connection.ts';
-import { type Point3, USUAL_BODY } from '../../../src/base/levels/level.ts';
+import { type Body, type Point3, USUAL_BODY } from '../../../src/base/levels/level.ts';
+import { unpackLevel } from '../../../src/base/levels/packed-level.ts';
 import { chase, openLevel } from '../../support/level-chase.ts';
 import {
   atOf,
   box,
   hills,
   type LevelPlan,
+  levelOf,
   meshesOf,
+  type Shape,
   meshOf,
   ramp,
   stairs,
@@ -72,6 +75,17 @@ test('the measures say which steps and slopes are too much', async () => {
     await leads({ solids: slope(2.5), measures: { ...USUAL_BODY, slope: 55 } }, WEST, { ...EAST, y: 2.5 }),
     true,
   );
+});
+
+test("a floor keeps its creatures' size, whatever the players' body is", async () => {
+  const ends = async (solid: Shape, measures: Partial<Body>, y: number) => {
+    const { packed } = await levelOf({ solids: [GROUND, solid], measures: { ...USUAL_BODY, ...measures } });
+    const { end } = chase(openLevel(unpackLevel(packed)), WEST, { ...EAST, y });
+    return [Math.round(end.x), end.y];
+  };
+  const tunnel = box({ x: [-1, 1], y: [0.5, 3], z: [-3, 3] });
+  assert.deepEqual(await ends(tunnel, { radius: 0.1, height: 0.4, step: 0.1 }, 0), [3, 0]);
+  assert.deepEqual(await ends(box({ x: [0, 4], y: [0, 1.2], z: [-3, 3] }), { step: 1.2 }, 1.2), [3, 1.2]);
 });
 
 test('a closed block has no floor inside, unless an object stands there', async () => {
