@@ -194,7 +194,9 @@ export class Forecast {
     this.#watchDoors(aim);
     const high = { x: from.x, y: from.y + SOLE_CM + 1, z: from.z };
     const lands = room.share(high, aim, FEET);
-    const landing = lands === Infinity ? aim : between(high, aim, lands);
+    const touch = lands === Infinity ? aim : between(high, aim, lands);
+    // The line begins above the feet. Otherwise each leg would lift them a little, and many legs would climb a cliff.
+    const landing = { x: touch.x, y: Math.min(touch.y, Math.max(from.y, aim.y)), z: touch.z };
     const meets = isWithinLevel(landing) ? room.share(from, landing) : 0;
     const share = meets === Infinity ? 1 : Math.max(0, meets - 0.1);
     if (meets !== Infinity) this.#turnFromWall(share);
