@@ -146,17 +146,31 @@ function trianglesIn(primitive: Primitive, weights: readonly number[]): Triangle
   const [mode, position] = [primitive.getMode(), primitive.getAttribute('POSITION')];
   if (position === null || ![TRIANGLES, STRIP, FAN].includes(mode)) return [];
   if (position.getType() !== 'VEC3') throw damaged("a mesh's points don't have three numbers");
-  const points = numbersIn(position);
+  const count = position.getCount();
+  const [used, order] = renumbered(primitive.getIndices()?.getArray() ?? countTo(count), count);
+  const points = numbersIn(position, used);
   for (const [at, target] of primitive.listTargets().entries()) {
     const [weight = 0, moves] = [weights[at], target.getAttribute('POSITION')];
     if (weight !== 0 && moves !== null)
-      numbersIn(moves).forEach((by, i) => (points[i] = (points[i] ?? 0) + weight * by));
+      numbersIn(moves, used).forEach((by, i) => (points[i] = (points[i] ?? 0) + weight * by));
   }
-  const count = position.getCount();
-  const order: ArrayLike<number> & Iterable<number> =
-    primitive.getIndices()?.getArray() ?? Uint32Array.from({ length: count }, (_, at) => at);
-  for (const point of order) if (!(point >= 0 && point < count)) throw damaged('a triangle lacks a point');
   return [{ points, corners: mode === TRIANGLES ? order : cornersOf(order, mode) }];
+}
+
+/** Meshes may share one list of points. A box or a hull must see only those that the mesh's own triangles use. */
+function renumbered(order: ArrayLike<number>, count: number): readonly [used: readonly number[], order: Int32Array] {
+  const used: number[] = [];
+  const numbers = new Int32Array(count).fill(-1);
+  const numberOf = (point: number): number => {
+    const known = numbers[point];
+    if (known === undefined) throw damaged('a triangle lacks a point');
+    return known >= 0 ? known : (numbers[point] = used.push(point) - 1);
+  };
+  return [used, Int32Array.from(order, numberOf)];
+}
+
+function countTo(length: number): readonly number[] {
+  return Array.from({ length }, (_, at) => at);
 }
 
 function cornersOf(order: ArrayLike<number>, mode: number): number[] {
@@ -166,10 +180,9 @@ function cornersOf(order: ArrayLike<number>, mode: number): number[] {
 }
 
 /** `getElement` undoes quantization. */
-function numbersIn(accessor: Accessor): Float64Array {
-  if (!accessor.getNormalized()) return new Float64Array(accessor.getArray() ?? []);
-  const [count, size] = [accessor.getCount(), accessor.getElementSize()];
-  const numbers = new Float64Array(count * size);
-  for (let at = 0; at < count; at++) numbers.set(accessor.getElement(at, []), at * size);
+function numbersIn(accessor: Accessor, elements: readonly number[] = countTo(accessor.getCount())): Float64Array {
+  const size = accessor.getElementSize();
+  const numbers = new Float64Array(elements.length * size);
+  elements.forEach((element, at) => numbers.set(accessor.getElement(element, []), at * size));
   return numbers;
 }

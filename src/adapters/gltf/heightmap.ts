@@ -14,6 +14,7 @@ import { cornersOfBox } from './physics-shapes.ts';
 const SAMPLES_MAX = 1025 * 1025;
 /** A PNG has its width and its height here. */
 const PNG_SIZE_AT = 16;
+const HEIGHTMAP_FILE = /\.(?:png|r16|raw)$/i;
 
 interface Samples {
   readonly width: number;
@@ -25,7 +26,11 @@ interface Samples {
 /** Returns the path that a terrain's node names, or `undefined` for any other node. */
 export function heightmapOf(node: LevelNode): string | undefined {
   const { heightmap } = node.properties;
-  if (typeOf(node) !== 'terrain') return undefined;
+  if (typeOf(node) !== 'terrain') {
+    // Otherwise its cube would be solid, with a flat floor on top.
+    if (typeOf(node) !== undefined || !HEIGHTMAP_FILE.test(String(heightmap))) return undefined;
+    throw nodeFault(node, 'has a heightmap, but not the type terrain. Add that type, or remove the heightmap.');
+  }
   // Blender begins a path beside its own file with two slashes.
   if (typeof heightmap === 'string' && heightmap !== '') return heightmap.trim().replace(/^\/\//, '');
   if (node.mesh !== undefined || node.children.length > 0) return undefined;
@@ -39,7 +44,7 @@ function isPng(path: string): boolean {
 /** An empty node's box reaches `cubeHalf` to each side. */
 export async function readTerrain(node: LevelNode, cubeHalf: number, read: ReadLinked): Promise<Triangles> {
   const path = heightmapOf(node) ?? '';
-  if (!/\.(?:png|r16|raw)$/i.test(path)) throw fault(path, "isn't a .png, .r16 or .raw file. Save it as one.");
+  if (!HEIGHTMAP_FILE.test(path)) throw fault(path, "isn't a .png, .r16 or .raw file. Save it as one.");
   const bytes = linkedBytes(path, 'heightmap', read);
   const { width, rows, heightAt } = isPng(path) ? await pngSamples(bytes, path) : rawSamples(bytes, path);
   const [low, high] = boundsOf(

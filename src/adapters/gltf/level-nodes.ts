@@ -24,7 +24,7 @@ export interface LevelNode extends Physics {
   readonly path: readonly string[];
   /** A designer can't rename it, so only its position tells it from its siblings. */
   readonly isNameless: boolean;
-  /** Leads from its own space into the level's. */
+  /** Leads from its mesh's space into the level's. */
   readonly matrix: Matrix;
   /** Its own scale isn't 1. */
   readonly isScaled: boolean;
@@ -44,6 +44,7 @@ interface Source {
   readonly json: GLTF.IGLTF;
   readonly meshes: GltfMeshes;
   readonly joints: ReadonlySet<number>;
+  readonly parents: ReadonlyMap<number, number>;
   readonly seen: Set<number>;
 }
 
@@ -54,9 +55,10 @@ export function nodesOf(json: GLTF.IGLTF, meshes: GltfMeshes, warnings: string[]
   if (scenes.some((other, at) => at !== scene && (other.nodes ?? []).length > 0)) {
     warnings.push(`It has several scenes, and only "${scenes[scene]?.name ?? scene}" is the level. Export that alone.`);
   }
-  const children = new Set(nodes.flatMap((node) => node.children ?? []));
-  const top = scenes.length > 0 ? (scenes[scene]?.nodes ?? []) : [...nodes.keys()].filter((at) => !children.has(at));
-  const source = { json, meshes, joints: new Set(skins.flatMap(({ joints }) => joints)), seen: new Set<number>() };
+  const parents = new Map(nodes.flatMap(({ children = [] }, at) => children.map((child) => [child, at] as const)));
+  const top = scenes.length > 0 ? (scenes[scene]?.nodes ?? []) : [...nodes.keys()].filter((at) => !parents.has(at));
+  const joints = new Set(skins.flatMap((skin) => skin.joints));
+  const source = { json, meshes, joints, parents, seen: new Set<number>() };
   return top.map((at) => nodeAt(source, at, { path: [], matrix: IDENTITY, isArea: false }));
 }
 
@@ -87,6 +89,7 @@ function nodeAt(source: Source, at: number, parent: Parent): LevelNode {
   const own: LevelNode = {
     ...placed,
     ...physicsOf(node, json, meshes),
+    matrix: skinMatrixOf(source, node) ?? placed.matrix,
     name,
     isNameless: name === '' || name.startsWith(SCATTERED),
     isScaled: scale.some((by) => Math.abs(by - 1) > 0.001) || isScaling(node.matrix),
@@ -97,6 +100,7 @@ function nodeAt(source: Source, at: number, parent: Parent): LevelNode {
   };
   const instancing = node.extensions?.['EXT_mesh_gpu_instancing'];
   if (isObject(instancing)) return withInstances(own, instancing['attributes'], meshes);
+  if (typeOf(own) === 'terrain') return withPackedCube(own);
   const isEquipment = joints.has(at) || node.camera !== undefined || 'KHR_lights_punctual' in (node.extensions ?? {});
   return isEquipment ? own : withTypeOfName(own, parent.isArea);
 }
@@ -111,6 +115,26 @@ function ownMatrixOf(node: GLTF.INode, name: string): Matrix {
   )
     throw nodeFault({ name }, "has a position, rotation or scale that isn't a number. Reset it in the editor.");
   return node.matrix ?? composed(translation, rotation, scale);
+}
+
+/** glTF ignores the transform of a skinned mesh's node. At rest, each joint puts the mesh in the same place. */
+function skinMatrixOf({ json, meshes, parents }: Source, { skin }: GLTF.INode): Matrix | undefined {
+  const found = skin === undefined ? undefined : json.skins?.[skin];
+  if (found === undefined) return undefined;
+  const { joints, inverseBindMatrices: bound } = found;
+  let matrix = bound === undefined ? IDENTITY : [...meshes.numbersOf(bound).subarray(0, IDENTITY.length)];
+  for (let at = joints[0], depth = 0; at !== undefined && depth < DEPTH_MAX; at = parents.get(at), depth++) {
+    const node = json.nodes?.[at] ?? {};
+    matrix = product(ownMatrixOf(node, String(node.name ?? '')), matrix);
+  }
+  return matrix;
+}
+
+/** An optimizer such as gltfpack moves a terrain's cube into a child without a name. */
+function withPackedCube(node: LevelNode): LevelNode {
+  const cube = node.children.find(({ name, mesh }) => name === '' && mesh !== undefined);
+  if (node.mesh !== undefined || cube === undefined || !('heightmap' in node.properties)) return node;
+  return { ...node, mesh: cube.mesh, matrix: cube.matrix, children: node.children.filter((each) => each !== cube) };
 }
 
 function isScaling(matrix: Matrix = IDENTITY): boolean {

@@ -27,7 +27,7 @@ interface Marked {
 }
 
 /** Sorts them by name, so that the first spawn point doesn't depend on the exporter's order. */
-export function objectsOf(top: readonly LevelNode[], cubeHalf: number): readonly LevelObjectData[] {
+export function objectsOf(top: readonly LevelNode[], cubeHalf: number): ReadonlyMap<LevelNode, LevelObjectData> {
   const nodes = [...allOf(top)].filter((node) => ![undefined, 'body'].includes(typeOf(node)));
   if (nodes.length > OBJECTS_MAX) {
     throw new InvalidInputError(
@@ -38,7 +38,7 @@ export function objectsOf(top: readonly LevelNode[], cubeHalf: number): readonly
     .map((node) => markedOf(node, cubeHalf))
     .toSorted((a, b) => compared(a.node.name, b.node.name) || compared(a.key, b.key));
   const ids = idsOf(marked);
-  return marked.map((each) => ({ id: ids.get(each) ?? 0, ...each.object }));
+  return new Map(marked.map((each) => [each.node, { id: ids.get(each) ?? 0, ...each.object }]));
 }
 
 /** Names the nodes that a designer may have meant as objects, for each type of which the level has none. */

@@ -20,9 +20,8 @@ interface Survey {
   readonly size: Vector;
   /** The area that the triangles show along each axis, from either side. */
   readonly areas: Vector;
-  /** The area of the triangles that face up, and of those that face down, within the slope of a floor. */
-  readonly up: number;
-  readonly down: number;
+  /** A triangle faces up or down, within the slope of a floor. */
+  readonly hasLevelFace: boolean;
   /** How high each upright triangle is, in order. */
   readonly walls: Float64Array;
 }
@@ -55,13 +54,13 @@ export function noSolids(hasMeshes: boolean): InvalidInputError {
 }
 
 export function noFloor(solids: Mesh, measures: FloorMeasures, collider: LevelNode | undefined): InvalidInputError {
-  const { size, up, down } = surveyOf(solids, measures.slope);
+  const { size, hasLevelFace } = surveyOf(solids, measures.slope);
   const refusal = (cause: string): InvalidInputError => new InvalidInputError(`It has no floor. ${cause}`);
   if (collider !== undefined) {
     return refusal(`It marks colliders, such as ${labelOf(collider)}, so only those are solid. Mark the ground too.`);
   }
-  if (down > 4 * up) return refusal('Its level faces point down. Flip their normals.');
-  if (up === 0) return refusal(`All its faces are steeper than ${measures.slope} degrees. Export it with "+Y Up".`);
+  if (!hasLevelFace)
+    return refusal(`All its faces are steeper than ${measures.slope} degrees. Export it with "+Y Up".`);
   return refusal(
     `It's ${metres(size)}, and a body ${2 * measures.radius} m wide and ${measures.height} m high can stand nowhere. ` +
       'Scale it up, so that one unit is a metre.',
@@ -81,16 +80,15 @@ function surveyOf({ points, corners }: Mesh, slope: number): Survey {
   const areas: [number, number, number] = [0, 0, 0];
   const walls: number[] = [];
   const level = Math.cos((slope * Math.PI) / 180);
-  let [up, down] = [0, 0];
+  let hasLevelFace = false;
   for (let at = 0; at < corners.length; at += 3) {
     const cornerAt = (k: number): Vector => pointAt(points, corners[at + k] ?? 0);
     const [a, b, c] = [cornerAt(0), cornerAt(1), cornerAt(2)];
     const normal = normalOf(a, b, c);
     const area = Math.hypot(...normal);
     for (const axis of [0, 1, 2] as const) areas[axis] += Math.abs(normal[axis]);
-    if (normal[1] >= level * area) up += area;
-    if (-normal[1] >= level * area) down += area;
+    hasLevelFace ||= Math.abs(normal[1]) >= level * area;
     if (Math.abs(normal[1]) < area / 10) walls.push(Math.max(a[1], b[1], c[1]) - Math.min(a[1], b[1], c[1]));
   }
-  return { size: minus(high, low), areas, up, down, walls: Float64Array.from(walls).toSorted() };
+  return { size: minus(high, low), areas, hasLevelFace, walls: Float64Array.from(walls).toSorted() };
 }

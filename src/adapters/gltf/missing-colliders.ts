@@ -1,4 +1,4 @@
-// Finds the walls that a designer may have forgotten to give a collider.
+// Finds the walls and floors that a designer may have forgotten to give a collider.
 //
 // Once a file marks one collider, its other meshes are only art. Godot exports no collider for CSG shapes, for example.
 import { listed } from '../../base/listed.ts';
@@ -9,7 +9,7 @@ import { boundsOf, minus, transformed, type Vector } from './matrices.ts';
 import type { SolidParts } from './solid-parts.ts';
 
 /** A smaller mesh is likely decoration. Both are in metres. */
-const [WALL_HEIGHT_MIN, WALL_WIDTH_MIN] = [1.5, 2];
+const [WALL_HEIGHT_MIN, WIDTH_MIN] = [1.5, 2];
 /** A collider may lie this many metres beside the middle of its art. */
 const MARGIN = 0.5;
 const SHOWN_NAMES_MAX = 3;
@@ -26,7 +26,8 @@ export function missingColliders({ parts, collider, art }: SolidParts): readonly
         const middle = (low[axis] + high[axis]) / 2;
         return middle >= from[axis] - MARGIN && middle <= to[axis] + MARGIN;
       });
-    return y >= WALL_HEIGHT_MIN && Math.max(x, z) >= WALL_WIDTH_MIN && !solids.some(isBy);
+    const width = y >= WALL_HEIGHT_MIN ? Math.max(x, z) : Math.min(x, z);
+    return width >= WIDTH_MIN && !solids.some(isBy);
   });
   if (bare.length === 0) return [];
   return [

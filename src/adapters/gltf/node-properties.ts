@@ -10,6 +10,8 @@ export type Properties = Readonly<Record<string, string | number | boolean>>;
 export const SPACE_TYPES: readonly string[] = ['spawn', 'portal', 'door', 'water'];
 
 const IN_NAME = /\s*\[([^[\]]*=[^[\]]*)\]/g;
+/** Blender cuts a long name off, also to make room for a copy's number. */
+const CUT_OFF = /\[[^[\]]*=[^[\]]*$/;
 const PAIR = /([^\s,;=]+)\s*=\s*([^\s,;]*)/g;
 const OWN_KEYS = ['type', 'solid', 'id', 'heightmap'];
 const OWN_TYPES = [...SPACE_TYPES, 'terrain', 'body'];
@@ -24,6 +26,9 @@ export function withoutProperties(name: string): string {
 
 /** Later `extras` replace earlier ones, and the name replaces them all. Lists and nested objects are left out. */
 export function propertiesOf(name: string, extras: readonly unknown[]): Properties {
+  if (CUT_OFF.test(name)) {
+    throw nodeFault({ name }, 'has marks without a closing bracket. If the editor has cut its name off, shorten it.');
+  }
   const written = [...name.matchAll(IN_NAME)].flatMap(([, pairs = '']) =>
     Array.from(pairs.matchAll(PAIR), ([, key = '', text = '']) => [key, valueOf(text)] as const),
   );

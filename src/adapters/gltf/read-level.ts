@@ -13,7 +13,7 @@ import { packagesFor, requirePackages } from './level-packages.ts';
 import { noFloor, noSolids, refuseMisshapen } from './likely-causes.ts';
 import { missingColliders } from './missing-colliders.ts';
 import { solidMeshOf } from './solid-mesh.ts';
-import { importedOf, solidPartsOf } from './solid-parts.ts';
+import { importedOf, type SolidPart, solidPartsOf } from './solid-parts.ts';
 
 /** The least and the most of each measure. A thinner body would need finer cells than a bake has time for. */
 const MEASURES = { radius: [0.1, 5], height: [0.3, 20], step: [0, 5], slope: [1, 89] } as const;
@@ -48,12 +48,22 @@ export async function readLevel(bytes: Buffer, read: ReadLinked): Promise<ReadLe
   const bodies = nodes.filter((node) => typeOf(node) === 'body');
   const given = parts.flatMap(({ triangles }) => triangles).reduce((sum, { corners }) => sum + corners.length / 3, 0);
   if (bodies.length === 0) refuseMisshapen(solids, given);
-  const objects = objectsOf(top, cubeHalf);
+  const marked = objectsOf(top, cubeHalf);
+  const objects = [...marked.values()];
   const measures = measuresOf(bodies);
-  const floor = await bakeFloor(solids, measures, objects);
+  const floor = await bakeFloor(solids, measures, passableAmong(marked, parts));
   if (floor.corners.length === 0) throw noFloor(solids, measures, collider);
   warnings.push(...missingColliders(chosen), ...doubtsAbout(top, objects));
   return { solids, floor, objects, warnings, packages };
+}
+
+/** A solid object lies inside its own mesh, and nobody walks there. */
+function passableAmong(
+  marked: ReadonlyMap<LevelNode, LevelObjectData>,
+  parts: readonly SolidPart[],
+): readonly LevelObjectData[] {
+  const solid = new Set(parts.map(({ node }) => node));
+  return [...marked].flatMap(([node, object]) => (allOf([node]).some((each) => solid.has(each)) ? [] : object));
 }
 
 function measuresOf([node, second]: readonly LevelNode[]): FloorMeasures {

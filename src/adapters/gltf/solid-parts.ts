@@ -11,7 +11,8 @@ const GODOT_HINT = /([-_$])(col|colonly|convcol|convcolonly|noimp|navmesh|occonl
 const GODOT_NOT_SOLID = ['navmesh', 'occonly', 'rigid'];
 /** Unreal's collider replaces the mesh that it's named after, as in `UCX_Wall_01` for `Wall`. */
 const UNREAL_COLLIDER = /^U(?:CX|BX|CP|SP)_(.+)$/;
-const UNITY_DETAIL = /^(.*)_LOD(\d)$/;
+/** Blender puts a copy's number at the end. */
+const UNITY_DETAIL = /^(.*)_LOD[1-9]((?:\.\d+)?)$/;
 
 export interface SolidPart {
   readonly node: LevelNode;
@@ -40,15 +41,18 @@ export function solidPartsOf(top: readonly LevelNode[], terrainOf: TerrainOf): S
   const candidates = [...candidatesIn(top, undefined)];
   // `Marble_col` may be a column. It's solid anyway, so it needn't make the other meshes art.
   const collider = candidates.find(({ node }) => isCollider(node) && !/_col[\d\s._]*$/i.test(nameOf(node)))?.node;
-  const replaced = replacedNames([...allOf(top)]);
+  const names = new Set(Array.from(allOf(top), ({ name }) => name));
+  const replaced = replacedNames(names);
+  const unmarked = new Set(candidates.map(({ node }) => node.name));
   const parts = candidates.flatMap(({ node, isForced }): SolidPart[] => {
     const terrain = terrainOf(node);
     if (terrain !== undefined) return [{ node, triangles: [terrain] }];
     if (node.isCollider) return [{ node, triangles: node.shape?.() ?? [] }];
     if (node.mesh === undefined) return [];
-    if (hintOf(node)?.startsWith('conv') || UNREAL_COLLIDER.test(nameOf(node))) {
-      return [{ node, triangles: convexHull(node.mesh()) }];
-    }
+    const owner = ownerOf(nameOf(node), names);
+    // The collider of a door or of grass is as passable as its mesh.
+    if (owner !== undefined && names.has(owner) && !unmarked.has(owner) && node.properties['solid'] !== true) return [];
+    if (owner !== undefined || hintOf(node)?.startsWith('conv')) return [{ node, triangles: convexHull(node.mesh()) }];
     const isPassable =
       collider !== undefined || node.isSkinned || node.shape !== undefined || replaced.has(nameOf(node));
     return isCollider(node) || isForced || !isPassable ? [{ node, triangles: node.mesh() }] : [];
@@ -89,13 +93,17 @@ function isCollider(node: LevelNode): boolean {
 }
 
 /** Names the meshes for which another mesh is solid: a collider of Unreal, or Unity's finest level of detail. */
-function replacedNames(nodes: readonly LevelNode[]): ReadonlySet<string> {
-  const names = new Set(nodes.map(({ name }) => name));
+function replacedNames(names: ReadonlySet<string>): ReadonlySet<string> {
   return new Set(
     [...names].flatMap((name) => {
-      const [[, mesh], [, model, detail]] = [UNREAL_COLLIDER.exec(name) ?? [], UNITY_DETAIL.exec(name) ?? []];
-      if (mesh !== undefined) return [names.has(mesh) ? mesh : mesh.replace(/[_.]\d+$/, '')];
-      return detail !== undefined && detail !== '0' && names.has(`${model}_LOD0`) ? [name] : [];
+      const [, model, copy] = UNITY_DETAIL.exec(name) ?? [];
+      return ownerOf(name, names) ?? (model !== undefined && names.has(`${model}_LOD0${copy}`) ? name : []);
     }),
   );
+}
+
+/** Returns the name of the mesh that a collider of Unreal belongs to, or `undefined` for any other name. */
+function ownerOf(name: string, names: ReadonlySet<string>): string | undefined {
+  const [, mesh] = UNREAL_COLLIDER.exec(name) ?? [];
+  return mesh === undefined || names.has(mesh) ? mesh : mesh.replace(/[_.]\d+$/, '');
 }

@@ -1,6 +1,7 @@
 // How the marked nodes of a glTF file become objects.
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { IDENTITY, pointAt } from '../../../src/adapters/gltf/matrices.ts';
 import { boxHolds } from '../../../src/base/levels/boxes.ts';
 import { OBJECT_IDS } from '../../../src/world/terrain/atlas.ts';
 import { cube, GROUND, read, TestGltf, type TestNode } from '../../support/gltf.ts';
@@ -95,7 +96,11 @@ test("a scaled empty fills its editor's cube, and a body of Godot fills its shap
   assert.deepEqual(await heightIn('UnityGLTF', empty), [200]);
   assert.deepEqual(await heightIn('Godot Engine', area), [500]);
   const collider = { name: 'door_frame', extensions: { OMI_physics_body: { collider: { shape: 0 } } } };
-  assert.deepEqual(await heightIn('Godot Engine', { name: 'Door', scale: [4, 1, 9], children: [collider] }), [], 'a collider is art');
+  assert.deepEqual(
+    await heightIn('Godot Engine', { name: 'Door', scale: [4, 1, 9], children: [collider] }),
+    [],
+    'a collider is art',
+  );
 });
 
 test('water that is only a surface reaches 5 m down', async () => {
@@ -137,6 +142,8 @@ test('marks that are unclear are refused, with the node', async () => {
     [/"A" has the id 1\.5/, chest('A', 1, { id: 1.5 })],
     [/"Gate" has the type door, but no size/, { name: 'Gate [type=door]' }],
     [/"Fern" has solid: "maybe"/, { name: 'Fern', extras: { solid: 'maybe' } }],
+    [/marks without a closing bracket/, cube('Gate [type=door key=bra.001', [0, 1, 0], [1, 2, 1])],
+    [/"Hills" has a heightmap, but not the type terrain/, cube('Hills [heightmap=a.png]', [0, 1, 0], [1, 2, 1])],
     [/"Far" lies up to 3,000 m from the origin/, chest('Far', 3_000)],
     [/has radius: 40\. Write a number from 0\.1 to 5/, { name: 'Giant [type=body radius=40]' }],
   ];
@@ -147,4 +154,38 @@ test('a node of the type body gives the measures of the floor', async () => {
   const { floor, objects } = await read(new TestGltf(GROUND, { name: 'Ogre [type=body radius=2]' }));
   assert.ok(Math.max(...floor.points) <= 320 && floor.corners.length > 0);
   assert.deepEqual(objects, []);
+});
+
+test('a rigged door lies where its joints put it, whatever its own node says', async () => {
+  // Blender writes the points where they lie in the level. Other exporters write them around the origin.
+  for (const [x, bound] of [
+    [3, -3],
+    [0, 0],
+  ] as const) {
+    const level = new TestGltf(GROUND);
+    const mesh = level.mesh([x - 1, 0, 0, x - 1, 3, 0, x + 1, 0, 0, x + 1, 3, 0], { mode: 5 });
+    const inverseBindMatrices = level.accessor(Float32Array.from(IDENTITY.with(12, bound)), 'MAT4', { count: 1 });
+    const children = [{ name: 'Bone' }, { name: 'Leaf', mesh, skin: 0, translation: [0, 0, 2] }];
+    level.add({ name: 'Gate [type=door]', translation: [3, 0, 0], children });
+    const { objects } = await read(level.with({ skins: [{ joints: [1], inverseBindMatrices }] }));
+    assert.deepEqual(objects[0]?.box?.foot, { x: 300, y: 0, z: 0 });
+  }
+});
+
+test('a door that shares its points with other meshes gets the box of its own triangles', async () => {
+  const level = new TestGltf(GROUND);
+  const points = level.accessor(Float32Array.of(9, 0, 9, -1, 0, 0, 1, 0, 0, 1, 3, 0, 9_000, 0, 0));
+  const mesh = level.mesh(points, { indices: level.accessor(Uint16Array.of(1, 2, 3), 'SCALAR') });
+  const { objects } = await read(level.add({ name: 'Gate [type=door]', mesh }));
+  assert.deepEqual(objects[0]?.box, { foot: { x: 0, y: 0, z: 0 }, across: [100, 0], along: [0, 10], height: 300 });
+});
+
+test('a solid object gets no floor inside itself, unless another object stands there', async () => {
+  const shrine = cube('Shrine [type=shrine]', [0, 2, 0], [4, 4, 4]);
+  const hasFloorInside = async (...more: readonly TestNode[]): Promise<boolean> => {
+    const { floor } = await read(new TestGltf(GROUND, shrine, ...more));
+    return Array.from(floor.corners, (point) => pointAt(floor.points, point)).some((at) => Math.hypot(...at) < 200);
+  };
+  assert.equal(await hasFloorInside(), false);
+  assert.equal(await hasFloorInside(cube('Ghost [type=monster solid=false]', [0, 1, 0], [1, 2, 1])), true);
 });

@@ -158,11 +158,13 @@ test('every mesh is solid, unless a mark says otherwise', async () => {
     'Wall [1234]',
     'UCX_Wall_01',
     'Rock_LOD0',
+    'Rock_LOD0.001',
     'Lone_LOD1',
   ];
   const left = ['Grass [solid=false]', 'Sketch-noimp', 'Crate-rigid', 'Path-navmesh', 'Wall', 'Rock_LOD1'];
+  const others = ['Rock_LOD1.001', 'Hatch [type=door]', 'UCX_Hatch_01'];
   const nodes = [
-    ...[...kept, ...left].map((name) => ({ name })),
+    ...[...kept, ...left, ...others].map((name) => ({ name })),
     { name: 'Chest', extras: { type: 'chest' } },
     { name: 'Fern', extras: { solid: 0 } },
     { name: 'Knight', skin: 0 },
@@ -180,13 +182,14 @@ test("if a file has Godot's hints for colliders, only those are solid", async ()
   assert.deepEqual(await solidAmong({ ...GROUND, name: 'Ground-col' }, [...nodes, packed]), [...kept, 'Packed-col']);
 });
 
-test('a warning names a wall that has no collider, while others have one', async () => {
+test('a warning names a wall or a floor that has no collider, while others have one', async () => {
   const wall = (name: string, x: number): TestNode => cube(name, [x, 1.5, 0], [0.2, 3, 4]);
   const walls = [wall('Bare', -4), wall('Art', 0), wall('Art-colonly', 0), wall('Mist [solid=false]', 4)];
+  const floors = [cube('Deck', [2, 4, 0], [3, 0.2, 3]), cube('Rug', [2, 0, 0], [3, 0.02, 3])];
   const { warnings } = await read(
-    new TestGltf({ ...GROUND, name: 'Ground-col' }, ...walls, cube('Fern', [2, 1, 0], [1, 1, 1])),
+    new TestGltf({ ...GROUND, name: 'Ground-col' }, ...walls, ...floors, cube('Fern', [2, 1, 0], [1, 1, 1])),
   );
-  assert.match(warnings.join(), /^Players can pass "Bare"\. It marks colliders/);
+  assert.match(warnings.join(), /^Players can pass "Bare", "Deck"\. It marks colliders/);
 });
 
 test('the shapes of static physics bodies are solid, and triggers and dynamic bodies are not', async () => {
@@ -268,4 +271,6 @@ test("a heightmap fills its node's box, with the picture's top in the north", as
   }
   const empty = { name: 'Hills [type=terrain heightmap=//d.r16]', translation: [10, 2, 0], scale: [5, 1, 5] };
   assert.deepEqual(await topsOf(new TestGltf(empty), spots, files), [3, 1.4, 1, 1]);
+  const packed = { ...empty, scale: [1, 1, 1], children: [cube('', [0, 0, 0], [10, 2, 10])] };
+  assert.deepEqual(await topsOf(new TestGltf(packed), spots, files), [3, 1.4, 1, 1], 'as gltfpack writes it');
 });
