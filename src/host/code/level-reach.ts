@@ -11,6 +11,8 @@ import { plainText } from '../core/lines.ts';
 
 /** The text names this many objects. The JSON and the page have all. */
 const NAMED_MAX = 50;
+/** This far outside its box, a point is clear of an object's own mesh. */
+const BESIDE_CM = 5;
 
 export interface SurveyedLevel extends FlooredLevel {
   readonly name: string;
@@ -33,10 +35,10 @@ export function reportOn(level: SurveyedLevel): LevelReport {
   const { name, size, solids, floor, spawn } = level;
   const home = homeOf(level);
   const reachOf = (object: LevelObjectData): Reach => {
-    // Nobody walks to the bottom of a lake.
-    if (object.type === 'water' || object.type === 'body') return 'reached';
-    const island = islandAt(level, inCentimetres(object));
-    return island === undefined ? 'no-floor' : island === home ? 'reached' : 'cut-off';
+    // Nobody walks to the bottom of a lake or a terrain.
+    if (object.type === 'water' || object.type === 'terrain') return 'reached';
+    const islands = [inCentimetres(object), ...pointsBeside(object)].flatMap((at) => islandAt(level, at) ?? []);
+    return islands.length === 0 ? 'no-floor' : islands.some((island) => island === home) ? 'reached' : 'cut-off';
   };
   return {
     name,
@@ -76,6 +78,16 @@ function homeOf(level: SurveyedLevel): number | undefined {
   if (level.spawn !== undefined) return islandAt(level, inCentimetres(level.spawn));
   const islands = Map.groupBy(islandsOf(level), (island) => island);
   return [...islands.values()].toSorted((one, other) => other.length - one.length)[0]?.[0];
+}
+
+/** A chest's own mesh parts its position from the floor. */
+function pointsBeside({ box }: LevelObjectData): readonly Point3[] {
+  if (box === undefined) return [];
+  const { foot, across, along } = box;
+  return [across, along].flatMap(([x, z]) => {
+    const share = 1 + BESIDE_CM / Math.hypot(x, z);
+    return [share, -share].map((by) => ({ ...foot, x: foot.x + Math.round(by * x), z: foot.z + Math.round(by * z) }));
+  });
 }
 
 function islandsOf({ floor }: FlooredLevel): readonly number[] {

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { openBrowser, openWindow, withoutBrowser } from '../../support/browser.ts';
+import { cube, GROUND, TestGltf } from '../../support/gltf.ts';
 import { writeLevel } from '../../support/planned-glb.ts';
 import { SAMPLE_PLAN, SAMPLE_POINTS } from '../../support/levels.ts';
 import type { Ending } from '../../support/players.ts';
@@ -50,6 +51,20 @@ test('feature maps names the objects that no creature reaches, in a level file a
   assert.deepEqual(maps[1].rows, ['.#']);
 });
 
+test('a creature reaches a solid object if it can stand beside it, and a terrain is no goal', async (t) => {
+  const { level } = studio(t);
+  const objects = [
+    cube('Chest [type=chest]', [3, 0.5, 3], [1, 1, 1]),
+    cube('Shrine [type=shrine]', [-2, 2, -2], [4, 4, 4]),
+    cube('Lost [type=chest]', [30, 0.5, 3], [1, 1, 1]),
+    { ...GROUND, extras: { type: 'terrain' } },
+    { name: 'Spawn', translation: [3, 0, -3] },
+  ];
+  writeFileSync(level, new TestGltf(...objects).glb());
+  const { out, err } = await runCommand(['feature', 'maps', level]);
+  assert.match(out + err, /reaches 4 of 5 objects.\n.*"Lost"/);
+});
+
 test('--page overwrites no level, and needs a level and a folder', async (t) => {
   const { level, world, page } = studio(t);
   const before = readFileSync(level);
@@ -69,6 +84,7 @@ test('the page draws the level, and shows names as text', { skip: withoutBrowser
   const { world, page: file } = studio(t);
   assert.equal((await runCommand(['feature', 'maps', world, '--page', file])).code, 0);
   const { page, errors } = await openWindow(await openBrowser(t), pathToFileURL(file).href);
+  assert.match(readFileSync(file, 'utf8'), /Copyright .* three\.js authors\s+Permission is hereby granted/);
   const withFloor = page.getByLabel('Show the floor');
   await withFloor.waitFor();
   const picture = (): Promise<Buffer> => page.locator('canvas').screenshot();
