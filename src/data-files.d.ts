@@ -24,14 +24,14 @@ declare module '*.ldtk' {
   export default levels;
 }
 
-declare module '*.glb' {
-  const level: import('bluemarble').LevelData;
+// A page's bundler gives a model's URL instead. Its project may declare `*.glb` so, and the same pattern would clash.
+declare module '*glb' {
+  const level: import('bluemarble').LevelData & string;
   export default level;
 }
 
-declare module '*.gltf' {
-  const level: import('bluemarble').LevelData;
-  export default level;
+declare module '*gltf' {
+  export { default } from '*glb';
 }
 
 // Some tools on Windows write endings in capitals.
@@ -52,11 +52,11 @@ declare module '*.TMJ' {
 }
 
 declare module '*.GLB' {
-  export { default } from '*.glb';
+  export { default } from '*glb';
 }
 
 declare module '*.GLTF' {
-  export { default } from '*.gltf';
+  export { default } from '*glb';
 }
 
 declare module '*.LDTK' {

@@ -1,9 +1,10 @@
 // Levels as a studio imports them: baked in a process of their own, cached, kept, and reloaded by `dev`.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { readdirSync, statSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
+import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { levelIn } from '../../../src/adapters/node/code/level-files.ts';
 import { connect } from '../../../src/client/index.ts';
@@ -78,6 +79,22 @@ test('a world keeps only the baked level, and ship asks for the packages that ba
     readProject({ folder, worldFile: 'world.ts', data: undefined, topologyName: undefined }),
     /npm install --save-prod @gltf-transform\/core recast-navigation`/,
   );
+});
+
+test('a page that declares its models as URLs still compiles, beside the types of levels', async (t) => {
+  const folder = studioFolder(t);
+  const save = (name: string, text: string): void => writeFileSync(join(folder, name), text);
+  const ours = fileURLToPath(new URL('../../../src/data-files.d.ts', import.meta.url));
+  const tsc = fileURLToPath(new URL('../../../node_modules/typescript/bin/tsc', import.meta.url));
+  const names = [...readFileSync(ours, 'utf8').matchAll(/'bluemarble'\)\.(\w+)/g)].map(([, name]) => name);
+  // The real package would take half a minute to check.
+  save('engine.d.ts', names.map((name) => `export interface ${name} { kind: '${name}' }`).join('\n'));
+  save('models.d.ts', "declare module '*.glb' { const url: string; export default url; }");
+  save('page.ts', "import a from './a.glb';\nimport b from './b.gltf';\nexport const all: string[] = [a, b, b.kind];");
+  const compilerOptions = { noEmit: true, types: [], lib: ['es5'], paths: { bluemarble: ['./engine.d.ts'] } };
+  save('tsconfig.json', JSON.stringify({ compilerOptions, files: [ours, 'models.d.ts', 'page.ts'] }));
+  const { stdout } = await promisify(execFile)(process.execPath, [tsc, '-p', folder]).catch((failed) => failed);
+  assert.equal(stdout, '');
 });
 
 test('dev reloads a saved level, its buffer and its heightmap, also after a half-written file', async (t) => {

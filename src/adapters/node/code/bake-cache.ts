@@ -12,7 +12,8 @@ const CACHE_BYTES_MAX = 256 * 1024 * 1024;
 const ENTRIES_MAX = 1_000;
 
 export function keptBake(key: string): BakeAnswer | undefined {
-  const path = join(cacheFolder('levels'), key);
+  // A container's user may have no home.
+  const path = tried(() => join(cacheFolder('levels'), key)) ?? '';
   const [hash, json = ''] = tried(() => readFileSync(path, 'utf8'))?.split('\n') ?? [];
   if (hash !== sha256(json)) return undefined;
   tried(() => utimesSync(path, new Date(), new Date()));
