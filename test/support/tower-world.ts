@@ -68,7 +68,7 @@ export function towerFeature(maps: ReturnType<typeof towerMaps>) {
     coins: table({ id: t.id, place: t.place.seen }).zonedBy('place'),
     marks: table({ id: t.id, place: t.place.seen, owner: t.player }).zonedBy('place').shownTo('owner'),
     recalls: table({ player: t.player.key, at: t.time }).zonedBy('player'),
-    homes: table({ player: t.player.key, places: t.list(t.place, 1) }).zonedBy('player'),
+    homes: table({ player: t.player.key, saved: t.object({ at: t.place }) }).zonedBy('player'),
   })
     .opened(({ doors, monsters }, map) => {
       for (const { id, place } of map.objects('door')) doors.put({ id, place, isClosed: true });
@@ -95,9 +95,9 @@ export function towerFeature(maps: ReturnType<typeof towerMaps>) {
       }),
       drop: takes(point, (call, at) => void call.coins.insert({ place: call.maps.of(call.player).placeOf(at) })),
       setHome: ({ homes, player, standsAt }) =>
-        standsAt ? void homes.put({ player, places: [standsAt] }) : reject('away'),
+        standsAt ? void homes.put({ player, saved: { at: standsAt } }) : reject('away'),
       goHome({ homes, maps: all, move, player }) {
-        const [home] = homes.get(player)?.places ?? [];
+        const home = homes.get(player)?.saved.at;
         return home && all.isFree(home) ? move(player, home) : reject('gone');
       },
       mark: ({ marks, player, standsAt }) =>

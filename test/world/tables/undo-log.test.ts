@@ -131,4 +131,5 @@ test('a call that changes too many rows is refused with a sentence, and can be u
   assert.throws(insertAll, /one call can change 100000 rows, because everybody waits for it/);
   undoLog.undo();
   assert.deepEqual([...counts], [{ id: 0 }]);
+  assert.equal(undoLog.commits, 1);
 });
