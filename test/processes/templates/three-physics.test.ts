@@ -75,7 +75,7 @@ test('a hero crosses the bridge, opens the door, climbs the tower and takes the 
   assert.deepEqual(corrections, []);
 });
 
-for (const [frameMs, route] of [16, 50, 100].flatMap((ms) => [[ms, []] as const, [ms, [...TO_DOOR]] as const])) {
+for (const [frameMs, route] of [16, 50, 100].flatMap((ms) => [[ms, []] as const, [ms, TO_DOOR] as const])) {
   const where = route.length > 0 ? 'the tower' : 'the road';
   test(
     `a hero who romps from ${where} on isn't corrected, with frames of ${frameMs} ms`,
@@ -84,7 +84,8 @@ for (const [frameMs, route] of [16, 50, 100].flatMap((ms) => [[ms, []] as const,
       const { corrections, frame, follow, openDoor } = await play(frameMs, frameMs);
       await follow(route);
       if ((await openDoor()).kind === 'done') await follow(TO_ROOF.slice(0, 3));
-      for (let second = 0; second < 300; second++) {
+      // Short frames cost more, so they get less time.
+      for (let second = 0; second < 3 * frameMs + 60; second++) {
         const angle = 2.4 * Math.floor(second / (1 + (Math.floor(second / 30) % 5))) ** 2;
         const wish = { x: Math.cos(angle), z: Math.sin(angle), jumps: second % 7 < 3 };
         for (let ms = 0; ms < 1_000; ms += frameMs) await frame(wish);
