@@ -41,6 +41,8 @@ struct Velocity {
     std::int16_t east;
     /// In centimetres a second. Only a level has it.
     std::int16_t rise = 0;
+    /// An avatar's rise or fall ends after this many centimetres.
+    std::optional<std::uint16_t> riseCm = std::nullopt;
 };
 
 /// A player in sight, as of the tick's time. Your own player may be among them.
@@ -108,7 +110,8 @@ constexpr Velocity velocityAt(const std::uint8_t* at, const std::uint8_t* rise) 
 
 constexpr Avatar avatarAt(const std::uint8_t* at, std::size_t bytes) noexcept {
     const Place place = placeAt(at + 4, bytes > 16 ? i32(at + 16) : 0);
-    return {u32(at), place, velocityAt(at + 12, hasHeight(place) ? at + 20 : nullptr)};
+    if (!hasHeight(place)) return {u32(at), place, velocityAt(at + 12, nullptr)};
+    return {u32(at), place, {i16(at + 12), i16(at + 14), i16(at + 20), static_cast<std::uint16_t>(u16(at + 22))}};
 }
 
 constexpr Thing thingAt(const std::uint8_t* at, std::size_t bytes) noexcept {
@@ -180,7 +183,7 @@ struct Things {
 
 constexpr std::optional<Tick> decodeTick(const std::uint8_t* bytes, std::size_t size) noexcept {
     if (size < 5 || (bytes[0] != 5 && bytes[0] != 8)) return std::nullopt;
-    const std::size_t each = bytes[0] == 5 ? 16 : 22;
+    const std::size_t each = bytes[0] == 5 ? 16 : 24;
     if ((size - 5) % each != 0) return std::nullopt;
     const Tick tick{detail::u32(bytes + 1), {bytes + 5, (size - 5) / each, each}};
     if (!detail::areOnEarth(tick.avatars)) return std::nullopt;
@@ -236,7 +239,8 @@ constexpr Place predict(Place from, Velocity velocity, std::uint32_t afterMs) no
     const std::int64_t lat = from.lat + detail::floorDivided(std::int64_t{velocity.north} * afterMs, 1000);
     std::int64_t lon = from.lon + detail::floorDivided(std::int64_t{velocity.east} * afterMs, 1000);
     if (velocity.east != 0) lon -= detail::floorDivided(lon + lonMax, turn) * turn;
-    const std::int64_t up = from.up + detail::floorDivided(std::int64_t{velocity.rise} * afterMs, 1000);
+    const std::int64_t risen = detail::floorDivided(std::int64_t{velocity.rise} * afterMs, 1000);
+    const std::int64_t up = from.up + (velocity.riseCm ? detail::clamped(risen, 0, *velocity.riseCm) : risen);
     return {detail::clamped(lat, 0, latMax), static_cast<std::int32_t>(lon), hasHeight(from) ? detail::clamped(up, levelUp, levelUpSpan) : 0};
 }
 

@@ -35,6 +35,8 @@ export interface Velocity {
 /** Who stood at a place at `atMs` and went on from there; `atMs` is of whatever clock both sides mean. */
 export interface Track extends LatLon, Velocity {
   readonly atMs: number;
+  /** The rise or fall ends after this many centimetres. Viewers get it, because they know no floors. */
+  readonly riseCm?: number | undefined;
 }
 
 /** Latitude at that time, which may not be before the track's own. */
@@ -51,8 +53,9 @@ export function lonAt(track: Track, nowMs: number): number {
 }
 
 /** Height at that time, for a track on a level. A long fall ends at the level's lowest `up`. */
-export function upAt({ up = 0, rise = 0, atMs }: Pick<Track, 'up' | 'rise' | 'atMs'>, nowMs: number): number {
-  return clampedUp(up + Math.floor((rise * (nowMs - atMs)) / 1_000));
+export function upAt(track: Pick<Track, 'up' | 'rise' | 'riseCm' | 'atMs'>, nowMs: number): number {
+  const { up = 0, rise = 0, riseCm = Infinity, atMs } = track;
+  return clampedUp(up + Math.max(-riseCm, Math.min(riseCm, Math.floor((rise * (nowMs - atMs)) / 1_000))));
 }
 
 /** Predicts a track as if there were no walls. */

@@ -315,15 +315,17 @@ export class Others {
     return seen;
   }
 
-  #put({ player, lat, lon, up = 0, north, east, rise = 0 }: Avatar, atMs: number, seenAtMs: number): void {
+  #put(avatar: Avatar, atMs: number, seenAtMs: number): void {
+    const { player, lat, lon, up = 0, north, east, rise = 0, riseCm } = avatar;
     const told = this.#told.get(player);
     if (told === undefined) {
       this.past?.forget(player);
-      return void this.#told.set(player, { lat, lon, up, north, east, rise, atMs, seenAtMs });
+      return void this.#told.set(player, { lat, lon, up, north, east, rise, riseCm, atMs, seenAtMs });
     }
-    this.past?.note(player, spotOf(told), spotOf({ lat, lon, up, north, east, rise, atMs }), notedAtMs(atMs, seenAtMs));
+    this.past?.note(player, spotOf(told), spotOf({ ...avatar, atMs }), notedAtMs(atMs, seenAtMs));
     told.up = up;
     told.rise = rise;
+    told.riseCm = riseCm;
     told.lat = lat;
     told.lon = lon;
     told.north = north;
@@ -341,7 +343,10 @@ export function untilObstacle(walls: Walls | undefined, from: Place, to: Place):
 function seenAt(told: Track & Seen, nowMs: number, walls: Walls | undefined): Seen {
   const { north, east, seenAtMs } = told;
   const seen = { lat: latAt(told, nowMs), lon: lonAt(told, nowMs), north, east, seenAtMs };
-  if (hasHeight(told)) return { ...seen, up: upAt(told, nowMs), rise: told.rise ?? 0 };
+  if (hasHeight(told)) {
+    const up = upAt(told, nowMs);
+    return { ...seen, up, rise: Math.abs(up - told.up) === told.riseCm ? 0 : (told.rise ?? 0) };
+  }
   const end = untilObstacle(walls, told, seen);
   return end === seen ? seen : { lat: end.lat, lon: end.lon, ...STANDING, seenAtMs };
 }

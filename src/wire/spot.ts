@@ -3,7 +3,7 @@
 // A thing that walks is saved as its way: one change of its row, however long it walks. Rules and viewers find out where it is
 // by now. Source: `base/dead-reckoning.ts`, whose whole numbers come to the same in every language.
 import type { ByteReader, ByteWriter } from '../base/bytes.ts';
-import { latAt, lonAt, upAt, type Velocity, VELOCITY_MAX } from '../base/dead-reckoning.ts';
+import { latAt, lonAt, type Track, upAt, type Velocity, VELOCITY_MAX } from '../base/dead-reckoning.ts';
 import { cosine, LAT_MAX, LON_HALF_TURN, MM_PER_UNIT, normalLon } from '../base/earth.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { clampedUp, FLAT_UP_MAX, hasHeight, isLevelUp, LEVEL_UP, LEVEL_UP_SPAN } from '../base/height.ts';
@@ -158,7 +158,8 @@ export function placeAt(spot: Spot, nowMs: number): Place {
   const track = { lat, lon, north: way.north, east: way.east, atMs: way.since };
   const atMs = Math.max(way.since, Math.min(nowMs, way.until));
   if (isFlat) return { lat: latAt(track, atMs), lon: lonAt(track, atMs) };
-  const climb = { up, rise: way.rise ?? 0, atMs: way.since };
+  const { rise = 0, riseCm }: Way & Pick<Track, 'riseCm'> = way;
+  const climb = { up, rise, riseCm, atMs: way.since };
   return { lat: latAt(track, atMs), lon: lonAt(track, atMs), up: upAt(climb, atMs) };
 }
 

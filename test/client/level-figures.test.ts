@@ -55,6 +55,28 @@ test('a runner who jumps over a ramp and stairs never leaps by half a metre, and
   assert.ok(film.leap < 0.5 && film.dip < 0.25, String(film));
 });
 
+const STALLS: readonly { name: string; lead: number; wish: Wish; frames: number }[] = [
+  { name: 'a rise', lead: 0, wish: { jumps: true }, frames: 24 },
+  { name: 'a landing', lead: 0, wish: { jumps: true }, frames: 42 },
+  { name: 'a run down the stairs', lead: 310, wish: { x: SPEED }, frames: 25 },
+];
+
+for (const { name, lead, wish, frames } of STALLS) {
+  test(`if the primary fails during ${name}, the figure stays between the floor and the top of a jump`, async (t) => {
+    const { game, run, drawn } = await onCourse();
+    await run(lead, { x: SPEED });
+    await run(frames, wish);
+    game.kill('primary of eu');
+    const film = new Film();
+    for (let frame = 0; frame < 30; frame++) {
+      await run(3, { x: wish.x ?? 0 });
+      film.add(drawn());
+    }
+    t.diagnostic(String(film));
+    assert.ok(film.dip < 0.25 && film.top < 1.5, String(film));
+  });
+}
+
 test("a creature's figure follows a ramp and stairs, and faces where it walks", async (t) => {
   const { game, bob, level } = await onCourse();
   await bob.race.whistle({ to: level.placeOf({ x: 6, y: 0, z: 2 }) }).orThrow();

@@ -33,7 +33,7 @@ test('frames of a level are the flat ones with another kind, and the height afte
   const tick = (avatar: typeof FLAT, isOnLevel: boolean): Uint8Array => {
     const frame = new ByteWriter();
     motion.writeTickHead(frame, 1_000, isOnLevel);
-    motion.writeAvatar(frame, { ...STEP, ...avatar, rise: -2, player: 3, atMs: 1_000 }, 1_000, isOnLevel);
+    motion.writeAvatar(frame, { ...STEP, ...avatar, rise: -2, riseCm: 9, player: 3, atMs: 1_000 }, 1_000, isOnLevel);
     return frame.finish();
   };
   const correction = { sequence: 7, reason: 'blocked' } as const;
@@ -44,7 +44,7 @@ test('frames of a level are the flat ones with another kind, and the height afte
       '07',
       '5e2e3101feff',
     ],
-    [tick(FLAT, false), tick(HIGH, true), '08', '5e2e3101feff'],
+    [tick(FLAT, false), tick(HIGH, true), '08', '5e2e3101feff0900'],
     [
       motion.encodeCorrection({ ...correction, ...FLAT }),
       motion.encodeCorrection({ ...correction, ...HIGH }),
@@ -54,7 +54,7 @@ test('frames of a level are the flat ones with another kind, and the height afte
   ] as const;
   for (const [flat, high, kind, height] of pairs) assert.equal(hexOf(high), kind + hexOf(flat).slice(2) + height);
   assert.deepEqual(motion.decodeUpdate(pairs[0][1]), { ...STEP, ...HIGH, rise: -2 });
-  const avatars = [{ player: 3, ...HIGH, north: 100, east: -100, rise: -2 }];
+  const avatars = [{ player: 3, ...HIGH, north: 100, east: -100, rise: -2, riseCm: 9 }];
   assert.deepEqual(motion.decodeServerMotion(pairs[1][1]), { kind: 'tick', timeMs: 1_000, avatars });
   assert.deepEqual(motion.decodeServerMotion(pairs[2][1]), {
     kind: 'correction',

@@ -36,6 +36,7 @@ void print(Place place) {
 void print(Place place, Velocity velocity) {
     print(place);
     if (hasHeight(place)) std::printf(R"(,"rise":%d)", velocity.rise);
+    if (velocity.riseCm) std::printf(R"(,"riseCm":%d)", *velocity.riseCm);
     std::printf(R"(,"north":%d,"east":%d})", velocity.north, velocity.east);
 }
 
@@ -96,7 +97,8 @@ void carryOut(std::string_view command) {
         else printHex(encodeUpdate(update));
     } else if (command == "reckon") {
         const Place from = nextPlace();
-        const Velocity velocity = nextVelocity();
+        Velocity velocity = nextVelocity();
+        if (const auto riseCm = next<std::int32_t>(); riseCm >= 0) velocity.riseCm = static_cast<std::uint16_t>(riseCm);
         std::printf("{");
         print(predict(from, velocity, next<std::uint32_t>()));
         std::printf("}");

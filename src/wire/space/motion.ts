@@ -42,7 +42,8 @@ const TICK = 5;
 const LEVEL_UPDATE = 7;
 const LEVEL_TICK = 8;
 const LEVEL_CORRECTION = 9;
-const LEVEL_AVATAR_BYTES = 22;
+const LEVEL_AVATAR_BYTES = 24;
+const RISE_CM_MAX = 0xffff;
 const LEVEL_CORRECTION_BYTES = 18;
 const TICK_HEAD_BYTES = 5;
 const CORRECTION_BYTES = 14;
@@ -61,7 +62,7 @@ export interface MotionUpdate extends Sequenced, Velocity {
 }
 
 /** Another player (or oneself) as a tick frame shows them: their place at the frame's time, and their way. */
-export interface Avatar extends Place, Velocity {
+export interface Avatar extends Omit<Track, 'atMs'> {
   readonly player: number;
 }
 
@@ -139,7 +140,11 @@ export function writeAvatar(
 ): void {
   writer.u32(avatar.player).i32(latAt(avatar, timeMs)).i32(lonAt(avatar, timeMs));
   writer.u16(avatar.north).u16(avatar.east);
-  if (isOnLevel) writer.i32(hasHeight(avatar) ? upAt(avatar, timeMs) : 0).u16(avatar.rise ?? 0);
+  if (!isOnLevel) return;
+  const { up: from = 0, rise = 0, riseCm = Infinity } = avatar;
+  const up = hasHeight(avatar) ? upAt(avatar, timeMs) : from;
+  const leftCm = rise === 0 ? 0 : Math.min(RISE_CM_MAX, riseCm - Math.abs(up - from));
+  writer.i32(up).u16(rise).u16(leftCm);
 }
 
 /** What a server sends; throws `InvalidInputError` for anything else. */
@@ -166,7 +171,8 @@ function readTick(view: DataView, length: number, step: number): ServerMotion {
       east: view.getInt16(at + 14, true),
     };
     const up = step === AVATAR_BYTES ? 0 : view.getInt32(at + 16, true);
-    avatars.push(up > FLAT_UP_MAX ? { ...avatar, up, rise: view.getInt16(at + 20, true) } : avatar);
+    if (up <= FLAT_UP_MAX) avatars.push(avatar);
+    else avatars.push({ ...avatar, up, rise: view.getInt16(at + 20, true), riseCm: view.getUint16(at + 22, true) });
   }
   return { kind: 'tick', timeMs: view.getUint32(1, true), avatars };
 }

@@ -7,7 +7,7 @@ import { LAT_MAX, normalLon } from '../../base/earth.ts';
 import type { Track } from '../../base/dead-reckoning.ts';
 import { clampedUp, climbMm, hasHeight, straightMm } from '../../base/height.ts';
 import type { Place } from '../calls/calls.ts';
-import { placeAt, type Spot, waySpeed, withRise } from '../spot.ts';
+import { placeAt, type Spot, waySpeed } from '../spot.ts';
 
 /** A figure keeps its former way for this long after a change was sent. So that much jitter alters no screen. */
 export const HOLD_MS = 30;
@@ -94,7 +94,9 @@ export class ShownPast<Id> {
 export function spotOf(track: Track): Spot {
   const { lat, lon, north, east, atMs } = track;
   const way = { north, east, since: atMs, until: Infinity };
-  return hasHeight(track) ? { lat, lon, up: track.up, way: withRise(way, track.rise) } : { lat, lon, way };
+  if (!hasHeight(track)) return { lat, lon, way };
+  const climb = { ...way, rise: track.rise ?? 0, riseCm: track.riseCm };
+  return { lat, lon, up: track.up, way: climb };
 }
 
 /** Returns the time that a client notes for a change. A very late one fades from its arrival, so that nothing leaps. */

@@ -58,6 +58,7 @@ interface Tracked extends Track {
   /** Both are 0 unless the player is on a level. */
   up: number;
   rise: number;
+  riseCm: number | undefined;
   atMs: number;
   /** When the last update of his came, told or not. */
   heardAtMs: number;
@@ -554,10 +555,10 @@ export class Interest {
   }
 }
 
-function fieldsOf(track: Track): Required<Track> {
-  const { lat, lon, north, east, atMs } = track;
+function fieldsOf(track: Track): Pick<Tracked, keyof Track> {
+  const { lat, lon, north, east, up = 0, rise = 0, riseCm, atMs } = track;
   const isOnLevel = hasHeight(track);
-  return { lat, lon, north, east, up: isOnLevel ? track.up : 0, rise: isOnLevel ? (track.rise ?? 0) : 0, atMs };
+  return { lat, lon, north, east, up: isOnLevel ? up : 0, rise: isOnLevel ? rise : 0, riseCm, atMs };
 }
 
 function reportedOf(cell: Cell, index: number): CellFeed {

@@ -49,9 +49,11 @@ async function compiled(t: TestContext): Promise<string> {
 
 /** The driver reads three numbers for each place, and three for each velocity. */
 function wordsOf({ do: command, sequence, timeMs, afterMs, hex, ticks, ...track }: Fields): string {
-  const { lat, lon, up = 0, north, east, rise = 0 } = track;
+  const { lat, lon, up = 0, north, east, rise = 0, riseCm = -1 } = track;
   const numbers = lat === undefined ? [] : [lat, lon, up, north, east, rise];
-  return [command, hex, ticks, sequence, timeMs, numbers, afterMs].flat(2).join(' ');
+  return [command, hex, ticks, sequence, timeMs, numbers, afterMs === undefined ? [] : [riseCm, afterMs]]
+    .flat(2)
+    .join(' ');
 }
 
 test('the C++ header passes the vectors of motion', { skip }, async (t) => {

@@ -36,7 +36,7 @@ namespace BlueMarble.Vectors
 
         private static JsonValue Json(long? number) => number == null ? JsonValue.Null : (JsonValue)number.Value;
 
-        private static JsonValue Json(Track track) => track.Place.ToJson().With("north", track.North).With("east", track.East).WithOptional("rise", track.Place.HasHeight ? (JsonValue)track.Rise : null);
+        private static JsonValue Json(Track track) => track.Place.ToJson().With("north", track.North).With("east", track.East).WithOptional("rise", track.Place.HasHeight ? (JsonValue)track.Rise : null).WithOptional("riseCm", Json((long?)track.RiseCm));
 
         private static void Main(string[] words)
         {
@@ -100,7 +100,7 @@ namespace BlueMarble.Vectors
         }
 
         private static Track TrackIn(JsonValue command) =>
-            new Track { Place = PlaceIn(command), North = (short)command["north"].AsLong, East = (short)command["east"].AsLong, Rise = (short)command["rise"].AsLong, AtMs = command["timeMs"].AsLong };
+            new Track { Place = PlaceIn(command), North = (short)command["north"].AsLong, East = (short)command["east"].AsLong, Rise = (short)command["rise"].AsLong, RiseCm = command["riseCm"].Kind == JsonKind.Number ? (ushort?)command["riseCm"].AsLong : null, AtMs = command["timeMs"].AsLong };
 
         private static JsonValue Converted(JsonValue command)
         {

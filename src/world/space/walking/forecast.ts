@@ -9,7 +9,7 @@ import { type Barriers, boxHolds } from '../../../base/levels/boxes.ts';
 import type { At, Box } from '../../../base/levels/level.ts';
 import { LEVEL_UNITS_PER_METRE } from '../../../base/levels/level-frame.ts';
 import type { Place } from '../../../wire/calls/calls.ts';
-import { SILENT_MS } from '../../../wire/space/motion.ts';
+import { HEARTBEAT_MS, SILENT_MS } from '../../../wire/space/motion.ts';
 import type { OpenLevel } from '../../terrain/open-level.ts';
 import type { Surroundings } from './air.ts';
 import { standing } from './lines.ts';
@@ -33,6 +33,8 @@ const SURE_AIR_MS = 400;
 const GRAZE = 0.25;
 /** After so many legs the player stands. It bounds the work for one step. */
 const LEGS_MAX = 32;
+/** The search for the end of a rise or fall looks at this many legs, which cover a usual jump. */
+const END_LEGS_MAX = 4;
 const FEET = { half: 0, bottom: 0, height: 0 };
 const CM_PER_UNIT: number = 100 / LEVEL_UNITS_PER_METRE;
 
@@ -113,6 +115,22 @@ export class Forecast {
   shownAt(atMs: number): Place {
     const { track } = this.legAt(atMs);
     return placeOnTrack(track, Math.max(track.atMs, atMs));
+  }
+
+  /** Adds where a line's rise or fall ends, for viewers whose news is late. The line meets the forecast at `meetsMs`. */
+  withEnd(line: Track, meetsMs: number): Track {
+    const { up = 0, rise = 0 } = line;
+    if (rise === 0) return line;
+    let [atMs, isOver] = [meetsMs, false];
+    for (let legs = 0; !isOver && legs < END_LEGS_MAX && atMs < meetsMs + HEARTBEAT_MS; legs++) {
+      const { track, untilMs } = this.legAt(atMs);
+      isOver = (track.rise ?? 0) * rise <= 0;
+      if (!isOver) atMs = untilMs;
+    }
+    // Asking for the place at `atMs` itself would work out a further leg.
+    const end = placeOnTrack(this.legAt(Math.max(meetsMs, atMs - 1)).track, atMs).up ?? up;
+    // While the end is unknown, a figure had better float than sink. So a climb goes on for another second.
+    return { ...line, riseCm: Math.abs(end - up) + (isOver ? 0 : Math.max(0, rise)) };
   }
 
   /** Returns where rules see the player. */

@@ -184,7 +184,7 @@ export class LevelCourse implements Course {
     const mayLoseHold = this.#air.support?.kind !== 'firm' && this.#level.doors.near(at, at, 0).length > 0;
     const isAdrift = this.#forecast.beginsInAir || mayLoseHold || nowMs < (this.#former?.untilMs ?? -Infinity);
     this.dropsAtMs = isAdrift || !this.#standsAt(at, nowMs) ? nowMs + DROP_MS : Infinity;
-    return this.#shown.track;
+    return this.#forecast.withEnd(this.#shown.track, track.atMs);
   }
 
   predictedAt(atMs: number): Place {
@@ -209,9 +209,10 @@ export class LevelCourse implements Course {
     // A late frame would carry the player into the wall, so they stand there early.
     const isEnd = leg.untilMs === Infinity;
     this.#shown = isEnd || leg.track.atMs <= nowMs ? leg : undefined;
-    if (this.#shown !== undefined) return isEnd ? standing(leg.track, nowMs) : leg.track;
+    if (this.#shown !== undefined) return isEnd ? standing(leg.track, nowMs) : forecast.withEnd(leg.track, nowMs);
     const place = forecast.shownAt(nowMs);
-    return { ...place, ...velocityBetween(place, forecast.shownAt(nowMs + aheadMs), aheadMs), atMs: nowMs };
+    const velocity = velocityBetween(place, forecast.shownAt(nowMs + aheadMs), aheadMs);
+    return forecast.withEnd({ ...place, ...velocity, atMs: nowMs }, nowMs + aheadMs);
   }
 
   lookAgain(): void {

@@ -115,7 +115,7 @@ namespace BlueMarble
 
         public uint TimeMs => LittleEndian.ReadUnsigned32(_bytes, 1);
 
-        private int PlayerBytes => _bytes[0] == LevelKind ? 22 : 16;
+        private int PlayerBytes => _bytes[0] == LevelKind ? 24 : 16;
 
         public static bool TryRead(byte[] bytes, int length, out TickFrame frame)
         {
@@ -138,8 +138,11 @@ namespace BlueMarble
         {
             int at = HeadBytes + index * PlayerBytes;
             Place place = MotionFrames.PlaceAt(_bytes, at + 4, _bytes[0] == LevelKind ? LittleEndian.Read32(_bytes, at + 16) : 0);
-            short rise = place.HasHeight ? LittleEndian.Read16(_bytes, at + 20) : (short)0;
-            return new Track { Place = place, North = LittleEndian.Read16(_bytes, at + 12), East = LittleEndian.Read16(_bytes, at + 14), Rise = rise, AtMs = atMs };
+            var track = new Track { Place = place, North = LittleEndian.Read16(_bytes, at + 12), East = LittleEndian.Read16(_bytes, at + 14), AtMs = atMs };
+            if (!place.HasHeight) return track;
+            track.Rise = LittleEndian.Read16(_bytes, at + 20);
+            track.RiseCm = LittleEndian.ReadUnsigned16(_bytes, at + 22);
+            return track;
         }
     }
 

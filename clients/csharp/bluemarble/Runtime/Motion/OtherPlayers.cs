@@ -39,7 +39,7 @@ namespace BlueMarble
         public LevelPoint LevelPoint => _all.Map?.PointOnLevel(Place) ?? default(LevelPoint);
 
         /// <summary>In metres per second, on a level.</summary>
-        public LevelPoint LevelVelocity => _all.Map?.VelocityOnLevel(Track) ?? default(LevelPoint);
+        public LevelPoint LevelVelocity => _all.Map?.VelocityOnLevel(Track.AsOf(_all.NowMs)) ?? default(LevelPoint);
 
         /// <summary>Yours, for the player's object in the scene.</summary>
         public object Tag { get; set; }

@@ -16,6 +16,8 @@ namespace BlueMarble
         public short East;
         // In centimetres a second. It's 0 unless the place is on a level.
         public short Rise;
+        // Another player's rise or fall ends after this many centimetres.
+        public ushort? RiseCm;
         public double AtMs;
 
         public bool IsMoving => North != 0 || East != 0 || Rise != 0;
@@ -53,7 +55,21 @@ namespace BlueMarble
             if (!IsMoving) return Place;
             Place there = Place.Wrapped(Place.Lat + (long)Math.Floor(North * ms / 1000), Place.Lon + (long)Math.Floor(East * ms / 1000));
             if (East == 0) there = new Place(there.Lat, Place.Lon);
-            return Place.HasHeight ? there.WithUp(Place.Up + (long)Math.Floor(Rise * ms / 1000)) : there;
+            return Place.HasHeight ? there.WithUp(Place.Up + RisenAfter(ms)) : there;
+        }
+
+        /// <summary>Has no `Rise` once the rise or fall has ended.</summary>
+        public Track AsOf(double nowMs)
+        {
+            Track track = this;
+            if (Math.Abs(RisenAfter(nowMs - AtMs)) == RiseCm) track.Rise = 0;
+            return track;
+        }
+
+        private long RisenAfter(double ms)
+        {
+            long cm = (long)Math.Floor(Rise * ms / 1000);
+            return RiseCm == null ? cm : Math.Max(-RiseCm.Value, Math.Min(RiseCm.Value, cm));
         }
 
         public static short PerSecond(double units, double ms) => (short)Place.Round(Math.Max(-short.MaxValue, Math.Min(short.MaxValue, units * 1000 / ms)));
