@@ -6,7 +6,7 @@
 // a player's place; (3) a player who has left stands until `LINGER_MS` is over and the log has their place.
 import { isMoving, type Track } from '../../../base/dead-reckoning.ts';
 import { type Decision, done, InvalidInputError, rejected } from '../../../base/errors.ts';
-import { isSamePlace, placeFrom } from '../../../base/height.ts';
+import { hasHeight, isSamePlace, placeFrom } from '../../../base/height.ts';
 import { type PlayerId, playerId } from '../../../base/id.ts';
 import type { Place } from '../../../wire/calls/calls.ts';
 import { isInBounds } from '../../../wire/space/chunks.ts';
@@ -382,7 +382,7 @@ export class MapRegion {
   /** Returns where a player goes on who can have walked to `at`: since a failover, or since another log `accepted` a place. */
   #believed(stay: Stay, accepted: Place | undefined, at: Place, nowMs: number): Place | undefined {
     if (accepted === undefined && nowMs >= (this.#believesUntilMs ?? Infinity)) return undefined;
-    const place = stay.map.level === undefined ? at : footingOf(stay, at);
+    const place = stay.map.level === undefined && !hasHeight(at) ? at : footingOf(stay, at);
     if (place === undefined) return undefined;
     if (stay.speed === 0) return accepted !== undefined && isSamePlace(accepted, place) ? place : undefined;
     const isAhead = accepted !== undefined && canWalk(stay, accepted, place);

@@ -3,6 +3,7 @@
 // A new primary asks it for each player whom a gateway brings back. It explores each room once, and only on demand.
 // Layers change rooms at any time, edges may join them in one direction, and a blank map is too large to explore.
 // There it searches a short way instead. `level-rooms.ts` answers for levels.
+import { hasHeight } from '../../../base/height.ts';
 import { drawnAt, GROUND, isBlank } from '../../../base/tile-grid.ts';
 import { findPath } from '../../../base/tile-path.ts';
 import type { Place } from '../../../wire/calls/calls.ts';
@@ -28,7 +29,7 @@ export function hasFixedRooms({ tiles, level }: OpenMap): boolean {
 /** Returns where a player goes on who was at this place, or `undefined` if nobody can be there. From the air, they land. */
 export function footingOf({ map, movement }: Mover, place: Place): Place | undefined {
   if (map.level !== undefined) return footingOn(map.level, place, movement);
-  return drawnAt(map.tiles.grid, map.tiles.tileAt(place)) === GROUND ? place : undefined;
+  return !hasHeight(place) && drawnAt(map.tiles.grid, map.tiles.tileAt(place)) === GROUND ? place : undefined;
 }
 
 /** Returns whether one straight step joins two places. It may pass open doors. */

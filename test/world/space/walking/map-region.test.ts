@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { lonAt } from '../../../../src/base/dead-reckoning.ts';
+import { LEVEL_UP } from '../../../../src/base/height.ts';
 import { playerId } from '../../../../src/base/id.ts';
 import type { Point } from '../../../../src/base/tile-grid.ts';
 import { drawnMap, DrawnTerrain } from '../../../support/drawn-terrain.ts';
@@ -369,6 +370,17 @@ test('a new primary believes a gateway only within the saved room', () => {
     [false, SPAWN],
     [false, SPAWN],
   ]);
+});
+
+test('a new primary gives no player on tiles the height of a level, where no rule would find them', () => {
+  for (const isFromZone of [false, true]) {
+    const house = new House();
+    house.failOver();
+    const forged = { ...house.map.tiles.placeOf({ x: 5.5, y: 3.5 }), up: LEVEL_UP };
+    const { moves, place } = house.terrain.stayOf(ANN);
+    house.region.enter(ANN, forged, 0, { moves, from: isFromZone ? forged : undefined });
+    assert.equal(house.region.near(place, 10, 0).length, 1);
+  }
 });
 
 test('it does not believe a gateway that has missed a move, even within the room', () => {
