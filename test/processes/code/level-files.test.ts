@@ -104,11 +104,15 @@ test('dev reloads a saved level, its buffer and its heightmap, also after a half
   const entrance = connect<typeof _saved>((await dev.next('ready')).address);
   const me = await waitUntil('a player is in the world', () => entrance.enter().catch(() => undefined));
   t.after(() => me.session.close());
-  const heightAfterSave = async (): Promise<number> => {
-    await dev.next('saved');
-    return me.land.height().orThrow();
-  };
-  assert.equal(await me.land.height().orThrow(), 1);
+  const height = (): Promise<number> =>
+    waitUntil('the region answers', async () =>
+      me.land
+        .height()
+        .orThrow()
+        .catch(() => undefined),
+    );
+  const heightAfterSave = (): Promise<number> => dev.next('saved').then(height);
+  assert.equal(await height(), 1);
   save('hills.raw', new Uint8Array(9).fill(100));
   assert.equal(await heightAfterSave(), 2);
 
