@@ -505,7 +505,16 @@ export class Interest {
 
   #rebase(avatar: Tracked, track: Track): void {
     this.#past?.changes(avatar, track, this.#round);
-    Object.assign(avatar, fieldsOf(track));
+    // Each step comes here, and `Object.assign` would take a tenth of its time.
+    const { lat, lon, north, east, up, rise, riseCm, atMs } = fieldsOf(track);
+    avatar.lat = lat;
+    avatar.lon = lon;
+    avatar.north = north;
+    avatar.east = east;
+    avatar.up = up;
+    avatar.rise = rise;
+    avatar.riseCm = riseCm;
+    avatar.atMs = atMs;
   }
 
   #changed(avatar: Tracked): void {
