@@ -215,7 +215,7 @@ test(
       '--from',
       await packInto(user),
     ]);
-    assert.match(await run(t, game, ['npm', 'test']), /Tests +3 passed/);
+    assert.match(await run(t, game, ['npm', 'test']), /Tests +4 passed/);
     appendFileSync(join(game, 'index.html'), PROBE);
     const port = await freeBasePort();
     const play = async (url: string, then: (ann: Player, bob: Player) => Promise<void>) => {
