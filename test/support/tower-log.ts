@@ -1,11 +1,11 @@
 // A region's log with the tower's world, in which a test can run any rule.
 import assert from 'node:assert/strict';
-import { feature, type Point3, t, table, world } from 'bluemarble';
+import { feature, type LevelData, type Point3, t, table, world } from 'bluemarble';
 import type { Place } from '../../src/wire/calls/calls.ts';
 import type { Plots } from '../../src/world/maps/plots.ts';
 import { PLOTS, saveStays } from '../../src/world/terrain/terrain.ts';
 import { ChangingLog } from './changing-log.ts';
-import { towerFeature, type towerMaps } from './tower-world.ts';
+import { towerFeature, towerMaps } from './tower-world.ts';
 
 type TowerMaps = ReturnType<typeof towerMaps>;
 type Context = Parameters<Parameters<ReturnType<typeof probeOn>['opened']>[0]>[0];
@@ -32,6 +32,13 @@ export class TowerLog extends ChangingLog {
 
   get plots(): Plots {
     return this.stateOf(PLOTS) as Plots;
+  }
+
+  /** Publishes another level, and returns the refusal. */
+  replace(level: LevelData, options = {}): string | undefined {
+    const refusal = this.publish(towerFile(towerMaps(level, options)));
+    this.pass(1);
+    return refusal;
   }
 
   /** Runs a rule of player 1, and throws what it throws. `at` makes places on the tower. */

@@ -24,6 +24,10 @@ const OUTWARDS: readonly Point3[] = [
   { x: 0, y: 0, z: 1 },
   { x: 0, y: 0, z: -1 },
 ];
+/** A line from a place in a block ends after this many surfaces. */
+const SURFACES_MAX = 16;
+/** Floor is looked for under these shares of a free line. */
+const OUTLOOKS = [0.5, 0.9];
 
 export class Footing {
   readonly solids: Solids;
@@ -82,16 +86,41 @@ export class Footing {
     return kept;
   }
 
-  /** Whether only the backs of triangles surround a place. A room may be built that way too, but then it's in use. */
+  /** Whether a solid surrounds a place. A hall may be built that way too, but then its floor is in use. */
   isInBlock(at: At): boolean {
-    const { solids } = this;
     if (this.ceilingOver(at) !== undefined) return false;
     const from = raised(at, this.knee);
-    const meetsBack = (way: Point3): boolean => {
-      const to = { x: from.x + way.x * LINE_CM_MAX, y: from.y + way.y * LINE_CM_MAX, z: from.z + way.z * LINE_CM_MAX };
-      return !solids.isClear(from, to) && facesAlong(solids.mesh, solids.hit, way);
-    };
-    return OUTWARDS.every(meetsBack) && !this.isInUse(at);
+    let isAtBack = false;
+    for (const way of OUTWARDS) {
+      const before = this.#surfacesBeforeExit(from, way);
+      if (before === undefined) return false;
+      isAtBack ||= before === 0;
+    }
+    // A room with walls of its own shows only fronts, even if a hull surrounds the whole level.
+    return isAtBack && !this.isInUse(at) && !this.#overlooksUsedFloor(from);
+  }
+
+  /** Solids overlap, so a line may enter others first. Returns `undefined` unless it leaves more than it has entered. */
+  #surfacesBeforeExit(start: At, way: Point3): number | undefined {
+    const { solids } = this;
+    const to = shifted(start, way, LINE_CM_MAX);
+    for (let count = 0, entered = 0, cm = 0; count < SURFACES_MAX && cm < LINE_CM_MAX; count++) {
+      const share = solids.firstHit(shifted(start, way, cm), to);
+      if (share === Infinity) return undefined;
+      entered += facesAlong(solids.mesh, solids.hit, way) ? -1 : 1;
+      if (entered < 0) return count;
+      cm += Math.round(share * (LINE_CM_MAX - cm)) + 1;
+    }
+    return undefined;
+  }
+
+  /** A crate or a ledge has its own island, but a free line leads from there to the floor of its hall. */
+  #overlooksUsedFloor(from: At): boolean {
+    return OUTWARDS.slice(1).some((way) => {
+      const share = this.solids.firstHit(from, shifted(from, way, LINE_CM_MAX));
+      const freeCm = Math.min(1, share) * LINE_CM_MAX;
+      return OUTLOOKS.some((part) => this.isInUse(shifted(from, way, Math.floor(part * freeCm))));
+    });
   }
 
   /** Lists the middles of the floor's triangles that are in use. */
@@ -115,6 +144,10 @@ export class Footing {
 
 export function raised({ x, y, z }: At, cm: number): At {
   return { x, y: y + cm, z };
+}
+
+function shifted({ x, y, z }: At, way: Point3, cm: number): At {
+  return { x: x + way.x * cm, y: y + way.y * cm, z: z + way.z * cm };
 }
 
 /** Returns -1 for a level without a floor. */

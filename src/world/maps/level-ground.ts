@@ -118,10 +118,12 @@ export class LevelGround implements Ground, OpenLevel {
   whyNoLanding(place: LatLon, mapName: string): string {
     if (!hasHeight(place)) return `on the level "${mapName}" without a height: ${KEEP_UP}`;
     const at = this.frame.atOf(place);
-    const isInside = this.holds(place) && (!this.#footing.room.fits(at) || this.isInBlock(at));
-    const fault = isInside ? 'in a wall or a floor' : 'where no ground lies below';
-    const point = `x ${at.x / 100}, y ${at.y / 100}, z ${at.z / 100}`;
-    return `at ${point} of "${mapName}", ${fault}: check maps.isFree(place) first`;
+    const where = `at x ${at.x / 100}, y ${at.y / 100}, z ${at.z / 100} of "${mapName}"`;
+    const advice = 'check maps.isFree(place) first';
+    if (this.holds(place) && !this.#footing.room.fits(at)) return `${where}, in a wall or a floor: ${advice}`;
+    if (this.holds(place) && this.isInBlock(at))
+      return `${where}, inside a solid: ${advice}. If that's a room, flip its faces, or put an object into it`;
+    return `${where}, where no ground lies below: ${advice}`;
   }
 
   isInClosedDoor(place: LatLon): boolean {

@@ -2,7 +2,7 @@
 //
 // `level-ground.ts` calls it. Places are feet, so sight begins at the eyes and aims at a body.
 // Replays depend on its results, so it uses only exactly rounded arithmetic, and they must never change.
-import { LINE_CM_MAX } from '../../base/levels/body-room.ts';
+import { LINE_CM_MAX, SOLE_CM } from '../../base/levels/body-room.ts';
 import { type Barriers, boxHolds, boxShare } from '../../base/levels/boxes.ts';
 import { type Footing, raised } from '../../base/levels/footing.ts';
 import type { At, Box, Point3 } from '../../base/levels/level.ts';
@@ -47,8 +47,14 @@ export class LevelLines {
     return [head, waist].some((aim) => this.#share(eyes, aim, isSeenItself) === Infinity);
   }
 
-  /** Returns the point so far above the feet, or else one just below the ceiling. */
+  /** Returns the point so far above the feet, or else one just below the ceiling or a closed hatch. */
   eyesOf(feet: At, cm: number = Math.round(EYES * this.#footing.height)): At {
+    const [sole, eyes] = [raised(feet, SOLE_CM), this.#underCeiling(feet, cm)];
+    const share = eyes.y > sole.y ? doorShare(sole, eyes, this.#closed.near(sole, eyes, 1)) : Infinity;
+    return share === Infinity ? eyes : raised(sole, Math.floor(share * (eyes.y - sole.y)) - CLEARANCE_CM);
+  }
+
+  #underCeiling(feet: At, cm: number): At {
     const { solids, knee } = this.#footing;
     const ceiling = this.#footing.ceilingOver(feet);
     if (ceiling !== undefined) return { ...feet, y: Math.min(feet.y + cm, ceiling - CLEARANCE_CM) };
@@ -86,7 +92,7 @@ export class LevelLines {
     const knee = this.eyesOf(feet, Math.min(this.#footing.knee, Math.floor(height / 2)));
     const middle = { ...knee, y: Math.max(knee.y, point.y) };
     const isItself = (box: Box): boolean => boxHolds(box, knee);
-    const isReached = this.#share(point, middle, isItself) === Infinity && this.#footing.solids.isClear(middle, knee);
+    const isReached = [point, knee].every((end) => this.#share(end, middle, isItself) === Infinity);
     return isReached ? passes : undefined;
   }
 
@@ -98,15 +104,20 @@ export class LevelLines {
     });
     const door = firstInPieces(from, to, DOOR_PIECE_CM, (start, end, before, part) => {
       if (before > solid) return solid;
-      let first = Infinity;
-      for (const box of this.#closed.near(start, end, 1)) {
-        const share = boxShare(box, from, to);
-        if (share > 0 && share < first && isOpen?.(box) !== true) first = share;
-      }
+      const first = doorShare(from, to, this.#closed.near(start, end, 1), isOpen);
       return first <= before + part || end === to ? first : Infinity;
     });
     return Math.min(solid, door);
   }
+}
+
+function doorShare(from: At, to: At, doors: readonly Box[], isOpen?: (box: Box) => boolean): number {
+  let first = Infinity;
+  for (const box of doors) {
+    const share = boxShare(box, from, to);
+    if (share > 0 && share < first && isOpen?.(box) !== true) first = share;
+  }
+  return first;
 }
 
 /** `shareIn` gets each piece, the share of the line before it, and its own. The first finite result ends the search. */
