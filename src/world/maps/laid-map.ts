@@ -47,7 +47,7 @@ export class LaidMap implements OpenMap {
   readonly spawn: LatLon;
   readonly #rows: PlacedRows;
   #doors: ReadonlySet<number> = new Set();
-  #doorWrites = -1;
+  #doorsVersion = -1;
 
   constructor(
     { id, plot, isInstance, isOriginal }: Pick<LaidMap, 'id' | 'plot' | 'isInstance' | 'isOriginal'>,
@@ -83,9 +83,9 @@ export class LaidMap implements OpenMap {
 
   /** Read it between entries. It stays the same object until a door comes, goes or moves. */
   get doors(): ReadonlySet<number> {
-    const writes = this.#rows.doorWrites;
-    if (writes === this.#doorWrites) return this.#doors;
-    this.#doorWrites = writes;
+    const version = this.#rows.doorsVersion(this.plot);
+    if (version === this.#doorsVersion) return this.#doors;
+    this.#doorsVersion = version;
     const tilesOf = (door: Door): readonly number[] =>
       coveredTiles(this.tiles.tileAt(door.place), this.gates.coversOf(door), this.blueprint.grid);
     const doors = new Set(this.#rows.doorsOn(this.plot).flatMap(tilesOf));

@@ -69,8 +69,8 @@ export class Table<Row extends object = object, Key extends Value = Value> {
    * It returns `true` if the rows are in another shard.
    */
   onUse: ((index?: string, value?: Value) => boolean | void) | undefined = undefined;
-  /** Rises whenever a row comes, changes or goes. Copies differ in it, so it serves only caches. */
-  writes = 0;
+  /** Hears of each row that comes, changes or goes. Copies hear differently, so it serves only caches. */
+  onWrite: ((before: object | undefined, after: object | undefined) => void) | undefined = undefined;
   readonly #key: RowKey;
   readonly #keyName: string;
   readonly #undoLog: UndoLog;
@@ -534,7 +534,7 @@ export class Table<Row extends object = object, Key extends Value = Value> {
   }
 
   #put(slot: number, key: Value, row: Row, many: ManyValues): void {
-    this.writes += 1;
+    this.onWrite?.(undefined, row);
     this.#pages.reach(slot);
     this.#pages.setRow(slot, row);
     this.#order.append(slot);
@@ -544,14 +544,14 @@ export class Table<Row extends object = object, Key extends Value = Value> {
 
   /** The row itself stays in its slot until the entry ends. */
   #remove(slot: number, row: Row, many: ManyValues): void {
-    this.writes += 1;
+    this.onWrite?.(row, undefined);
     this.#keys.delete(this.#key.of(row as AnyRow));
     this.#indexes.remove(slot, row as never, many);
     this.#order.remove(slot);
   }
 
   #replace(slot: number, before: AnyRow, row: AnyRow, concerns: number): void {
-    this.writes += 1;
+    this.onWrite?.(before, row);
     this.#pages.setRow(slot, row as Row);
     this.#indexes.groups?.change(slot, before, row);
     if (concerns & INDEXED || this.#indexes.coming !== undefined)

@@ -26,7 +26,7 @@ export class LevelDoors implements Barriers {
   readonly #rows: PlacedRows;
   #all = new BoxIndex([]);
   readonly #crates = new Map<string, Box>();
-  #doorWrites = -1;
+  #doorsVersion = -1;
 
   constructor(map: MapOnPlot, frame: LevelFrame, openings: Openings, rows: PlacedRows) {
     this.#map = map;
@@ -57,9 +57,9 @@ export class LevelDoors implements Barriers {
 
   /** Has the doors, open or closed. Read it between entries. It stays the same object until a door comes, goes or moves. */
   get all(): Barriers {
-    const writes = this.#rows.doorWrites;
-    if (writes === this.#doorWrites) return this.#all;
-    this.#doorWrites = writes;
+    const version = this.#rows.doorsVersion(this.#map.plot);
+    if (version === this.#doorsVersion) return this.#all;
+    this.#doorsVersion = version;
     const [known, boxes] = [this.#all.boxes, this.boxes()];
     if (boxes.length !== known.length || !new Set(known).isSupersetOf(new Set(boxes))) this.#all = new BoxIndex(boxes);
     return this.#all;

@@ -9,6 +9,7 @@ import type { Spot } from '../../wire/spot.ts';
 import type { Table } from '../tables/table.ts';
 import type { UndoLog } from '../tables/undo-log.ts';
 import { OBJECT_IDS } from './atlas.ts';
+import { doorMovesOf } from './door-moves.ts';
 import { type MapOnPlot, originOf, plotAt } from './plot-grid.ts';
 
 type Row = Readonly<Record<string, unknown>>;
@@ -22,6 +23,7 @@ const NAMES_PLOT = '$names';
 const REACH = BLANK_SIDE_TILES_MAX + 2 * SIDE_TILES_MAX;
 /** On a level, closed doors are found by squares of four metres, whatever the size of the world's tiles. */
 const SQUARE_UNITS = 360;
+const MOVES_PER_ADDITION: number = 2 ** 32;
 
 /** The columns that put a table's rows on maps. */
 export interface PlacedColumns {
@@ -83,8 +85,8 @@ export function plotIndexes(
 
 /** Returns up to `max` rows that have one of their places on a plot. */
 function rowsOn({ table, morePlaces }: PlacedTable, plot: number, max: number): readonly Row[] {
-  const indexes = morePlaces.length === 0 ? [ON_PLOT] : [ON_PLOT, NAMES_PLOT];
-  const rows = indexes.flatMap((index) => table.by(index, plot, { max }));
+  if (morePlaces.length === 0) return table.by(ON_PLOT, plot, { max });
+  const rows = [ON_PLOT, NAMES_PLOT].flatMap((index) => table.by(index, plot, { max }));
   return [...new Map(rows.map((row) => [JSON.stringify(table.keyOf(row)), row])).values()].slice(0, max);
 }
 
@@ -151,13 +153,13 @@ export class PlacedRows {
   /** Sorted by name, so that every copy deletes rows in the same order. */
   #tables: readonly PlacedTable[] = [];
   #doors: readonly PlacedTable[] = [];
-  #formerWrites = 0;
+  #additions = 0;
   /** These tables have no place, but their key may be an object's ID. */
   readonly #keyed = new Map<string, LastingRows>();
 
   /** A feature's state adds its tables when it's created. They replace earlier tables of the same names. */
   add(added: PlacedTable): void {
-    this.#formerWrites = this.doorWrites + 1;
+    this.#additions += 1;
     const others = this.#tables.filter(({ table }) => table.name !== added.table.name);
     this.#tables = [...others, added].sort((a, b) => (a.table.name < b.table.name ? -1 : 1));
     this.#doors = this.#tables.filter(({ blocking }) => blocking.length > 0);
@@ -202,11 +204,11 @@ export class PlacedRows {
     return false;
   }
 
-  /** Rises with each write to a table of doors. Read it between entries, because a rollback doesn't raise it. */
-  get doorWrites(): number {
-    let writes = this.#formerWrites;
-    for (const { table } of this.#doors) writes += table.writes;
-    return writes;
+  /** Changes when a door of the plot comes, goes or moves. Read it between entries, because a rollback may not change it. */
+  doorsVersion(plot: number): number {
+    let version = this.#additions * MOVES_PER_ADDITION;
+    for (const { table, place } of this.#doors) version += doorMovesOf(table, place).get(plot) ?? 0;
+    return version;
   }
 
   get hasDoors(): boolean {

@@ -80,6 +80,31 @@ test('each of two doors above each other closes only its own box, also after a r
   assert.deepEqual(passes(), [shut, open]);
 });
 
+test("a map's doors are listed again only after one of them has come, moved or gone", () => {
+  const log = start();
+  const { plot, level } = log.plots.stayOf(1).map;
+  const after = (rule: Parameters<TowerLog['run']>[0]): unknown => {
+    const before = log.plots.register.placed.doorsVersion(plot);
+    log.run(rule);
+    const boxes = level?.doors.near({ x: -900, y: 0, z: 0 }, { x: -100, y: 0, z: 0 }, 0);
+    return [log.plots.register.placed.doorsVersion(plot) !== before, boxes?.map(({ foot }) => foot.y)];
+  };
+  const seen = [
+    after(({ crates }, at) => crates.put({ id: 1, place: at(yard), isClosed: true })),
+    after(({ crates }, at) => crates.put({ id: 1, place: at(yard), isClosed: false })),
+    after(({ crates, maps }) => crates.put({ id: 2, place: maps.get('town').spawn, isClosed: true })),
+    after(({ crates }, at) => crates.update(1, { place: at(balcony) })),
+    after(({ crates }) => crates.delete(1)),
+  ];
+  assert.deepEqual(seen, [
+    [true, [0]],
+    [false, [0]],
+    [false, [0]],
+    [true, [300]],
+    [true, []],
+  ]);
+});
+
 test('a row without an object closes a square metre, and a thousand of them cost a ray little', () => {
   const log = start();
   const look = (): readonly [boolean, number] =>
