@@ -12,6 +12,8 @@ import type { PlacedRows } from '../terrain/placed-rows.ts';
 import type { LaidMap } from './laid-map.ts';
 
 // Logs are replayed to what they came to, so these figures stay as they are.
+/** The log waits meanwhile. This many take about a second. */
+export const EDITED_PLACES_MAX = 30_000;
 /** A row up to this high above the ground stands on it. */
 const STANDS_CM = 100;
 /** Ground that has moved less is unchanged. */
@@ -22,23 +24,50 @@ const SURFACES_MAX = 32;
 /** Without ground in its column, a row goes to the nearest ring that has some. The rows of a square share that search. */
 const RINGS_CM = [100, 200, 400, 800, 1_600, 3_200, 6_400, 12_800];
 const SQUARE_CM = 200;
+/** A search probes up to 64 columns. After this many searches, the squares become as wide as the widest ring. */
+const FINE_SEARCHES_MAX = 256;
+const WIDE_SQUARE_CM = 12_800;
 const AROUND = [-1, 0, 1].flatMap((x) => [-1, 0, 1].map((z) => ({ x, z }))).filter(({ x, z }) => x !== 0 || z !== 0);
 
-export function regroundRows(placed: PlacedRows, map: LaidMap, was: Blueprint): void {
-  const [level, is] = [map.level, map.blueprint.level];
-  if (level === undefined || is === undefined || was.level === undefined || was.level.known.digest === is.known.digest)
-    return;
-  const { frame } = level;
-  const edit = new LevelEdit(was.level, is, frame.atOf(map.spawn));
-  const marks = new Set(map.blueprint.objects.map((object) => keyOf(frame.atOf(level.placeOf(object)))));
-  placed.replacePlaces(map, (place, isOfObject) => {
-    const ends = level.holds(place) ? endsOf(frame, place) : [];
+/** Counts the places on a level and its copies under which a publish changes the triangles. */
+export function countEditedPlaces(placed: PlacedRows, maps: readonly LaidMap[], was: Blueprint): number {
+  let count = 0;
+  visitEditedPlaces(placed, maps, was, () => void count++);
+  return count;
+}
+
+/** `maps` are a level and its copies. Rows beyond the first `EDITED_PLACES_MAX` keep their places. */
+export function regroundRows(placed: PlacedRows, maps: readonly LaidMap[], was: Blueprint): void {
+  const [first] = maps;
+  const [level, is] = [first?.level, first?.blueprint.level];
+  if (first === undefined || level === undefined || is === undefined || was.level === undefined) return;
+  const edit = new LevelEdit(was.level, is, level.frame.atOf(first.spawn));
+  const marks = new Set(first.blueprint.objects.map((object) => keyOf(level.frame.atOf(level.placeOf(object)))));
+  let room = EDITED_PLACES_MAX;
+  visitEditedPlaces(placed, maps, was, (ends, isOfObject) => {
     const at = ends.at(-1);
-    if (at === undefined || !ends.some((end) => edit.displaces(end))) return undefined;
+    if (room-- <= 0 || at === undefined || !ends.some((end) => edit.displaces(end))) return undefined;
     // A portal must not wander away from its node.
-    const to = isOfObject && marks.has(keyOf(at)) ? edit.inColumn(at) : edit.nearest(at);
-    return to && frame.placeAt(to);
+    return edit.onSameLedge(at) ?? (isOfObject && marks.has(keyOf(at)) ? edit.inColumn(at) : edit.nearest(at));
   });
+}
+
+/** A place moves to the position that `visit` returns. */
+function visitEditedPlaces(
+  placed: PlacedRows,
+  maps: readonly LaidMap[],
+  was: Blueprint,
+  visit: (ends: readonly At[], isOfObject: boolean) => At | undefined,
+): void {
+  for (const map of maps) {
+    const [level, before, now] = [map.level, was.level?.known, map.blueprint.level?.known];
+    if (level === undefined || before === undefined || now === undefined || before.digest === now.digest) return;
+    placed.replacePlaces(map, (place, isOfObject) => {
+      const ends = level.holds(place) ? endsOf(level.frame, place) : [];
+      const to = ends.every((end) => before.prints.isSameAt(now.prints, end)) ? undefined : visit(ends, isOfObject);
+      return to && level.frame.placeAt(to);
+    });
+  }
 }
 
 /** Returns how far a level's solids and all its objects have moved together, if they have. */
@@ -75,6 +104,13 @@ class LevelEdit {
     return at.y - former.y <= STANDS_CM && Math.abs(next.y - former.y) > SAME_CM;
   }
 
+  /** Returns the ground that has moved a little under a row which no creature could reach before either. */
+  onSameLedge(at: At): At | undefined {
+    const y = this.#is.solids.below(raised(at, STANDS_CM), 2 * STANDS_CM);
+    const ledge = y === undefined || this.#was.isInUse(at) ? undefined : { ...at, y };
+    return ledge === undefined || this.#is.isInBlock(ledge) ? undefined : ledge;
+  }
+
   /** Returns the nearest ground above or below from which a creature can walk to an object. A roof has none. */
   inColumn(at: At): At | undefined {
     const found: At[] = [];
@@ -94,10 +130,12 @@ class LevelEdit {
   nearest(at: At): At {
     const own = this.inColumn(at);
     if (own !== undefined) return own;
-    const rounded = (cm: number): number => Math.round(cm / SQUARE_CM) * SQUARE_CM;
-    const middle = { x: rounded(at.x), y: rounded(at.y), z: rounded(at.z) };
-    const found = this.#nearSquares.get(keyOf(middle)) ?? this.#inRings(middle) ?? this.#spawn;
-    this.#nearSquares.set(keyOf(middle), found);
+    const searched = this.#nearSquares;
+    const fine = keyOf(roundedTo(at, SQUARE_CM));
+    const square =
+      searched.size < FINE_SEARCHES_MAX || searched.has(fine) ? fine : `~${keyOf(roundedTo(at, WIDE_SQUARE_CM))}`;
+    const found = searched.get(square) ?? this.#inRings(roundedTo(at, SQUARE_CM)) ?? this.#spawn;
+    searched.set(square, found);
     return found;
   }
 
@@ -115,6 +153,10 @@ class LevelEdit {
 /** A creature that is under way has two. */
 function endsOf(frame: LevelFrame, place: Spot): readonly At[] {
   return (place.way ? [place, placeAt(place, Infinity)] : [place]).map((end) => frame.atOf(end));
+}
+
+function roundedTo({ x, y, z }: At, cm: number): At {
+  return { x: Math.round(x / cm) * cm, y: Math.round(y / cm) * cm, z: Math.round(z / cm) * cm };
 }
 
 function keyOf({ x, y, z }: At): string {

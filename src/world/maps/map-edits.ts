@@ -8,8 +8,8 @@ import { type RunningFeatures, RulesRefused } from '../core/running-features.ts'
 import { type Atlas, type Blueprint, blueprintFor } from '../terrain/atlas.ts';
 import { editKindOf, renumberedObject } from '../terrain/edit-kinds.ts';
 import { differenceOf } from './edited-objects.ts';
-import { tilesOn } from './laid-map.ts';
-import { levelMove, regroundRows } from './level-edits.ts';
+import { type LaidMap, tilesOn } from './laid-map.ts';
+import { countEditedPlaces, EDITED_PLACES_MAX, levelMove, regroundRows } from './level-edits.ts';
 import type { PlotsFeature } from './maps-change.ts';
 import type { Plots } from './plots.ts';
 import { PLOTS } from '../terrain/terrain.ts';
@@ -26,7 +26,7 @@ export function checkMapEdits(before: RunningFeatures, next: RunningFeatures, ru
     const is = blueprintFor(atlas, was.name);
     if (is === undefined || is.edition === was.edition || accepted.includes(editName(was, is))) continue;
     const fault = is.level
-      ? levelFault(was, is)
+      ? (levelFault(was, is) ?? crowdFault(was, is, plots))
       : (drawingFault(was, is) ?? edgeFault(was, is, plots) ?? layerFault(was, is, plots));
     if (fault !== undefined)
       throw new RulesRefused(`${fault}. To take the edit as it is, add acceptedEdits: ['${editName(was, is)}']`);
@@ -44,11 +44,8 @@ export function noteMapEdits(before: RunningFeatures, next: RunningFeatures, rul
     const is = blueprintFor(maps.atlas, was.name);
     if (is === undefined || is.edition === was.edition) continue;
     const difference = differenceOf(was, is);
-    for (const row of rowsOf.get(is) ?? []) {
-      edits.add(row, difference);
-      const map = is.level && register.open(row.id);
-      if (map !== undefined) regroundRows(register.placed, map, was);
-    }
+    for (const row of rowsOf.get(is) ?? []) edits.add(row, difference);
+    if (is.level !== undefined) regroundRows(register.placed, mapsWith(is, plots), was);
   }
   undoLog.commit();
 }
@@ -71,6 +68,16 @@ function levelFault(was: Blueprint, is: Blueprint): string | undefined {
   const by = levelMove(was, is);
   if (by === undefined) return nodeFault(was, is);
   return `the whole level "${is.name}" has moved by x ${by.x / 100}, y ${by.y / 100}, z ${by.z / 100}, so players and rows would stand at other spots. Move it back`;
+}
+
+function crowdFault(was: Blueprint, is: Blueprint, plots: Plots): string | undefined {
+  const count = countEditedPlaces(plots.register.placed, mapsWith(is, plots), was);
+  if (count <= EDITED_PLACES_MAX) return undefined;
+  return `the level "${is.name}" changes under ${count} rows, but a publish keeps only ${EDITED_PLACES_MAX} on the ground. Publish the edit in parts`;
+}
+
+function mapsWith(is: Blueprint, { register }: Plots): readonly LaidMap[] {
+  return [...register.rows].flatMap(({ id }) => register.open(id) ?? []).filter(({ blueprint }) => blueprint === is);
 }
 
 function drawingFault(was: Blueprint, is: Blueprint): string | undefined {

@@ -5,6 +5,7 @@ import { floorOf } from '../../base/levels/floor.ts';
 import type { At, FloorMesh, Mesh } from '../../base/levels/level.ts';
 import { unpackLevel } from '../../base/levels/packed-level.ts';
 import { Solids } from '../../base/levels/solids.ts';
+import { SquarePrints } from '../../base/levels/square-prints.ts';
 
 export interface KnownLevel {
   readonly solids: Solids;
@@ -13,6 +14,8 @@ export interface KnownLevel {
   readonly corner: At;
   /** The width, height and depth of all solids together. */
   readonly size: At;
+  /** Shows where another version has other triangles. */
+  readonly prints: SquarePrints;
   /** Names the packed text. */
   readonly digest: string;
 }
@@ -24,7 +27,7 @@ export function prepareLevel(packed: string, digest: string): KnownLevel {
   // These build the indexes, which no rule should wait for.
   void solids.lowest;
   floorOf(meshes.floor);
-  return { solids, floor: meshes.floor, ...boundsOf(meshes.solids), digest };
+  return { solids, floor: meshes.floor, ...boundsOf(meshes.solids), prints: new SquarePrints(meshes.solids), digest };
 }
 
 function boundsOf({ points }: Mesh): Pick<KnownLevel, 'corner' | 'size'> {

@@ -1,12 +1,14 @@
 // Stays keep their height in a region's log, and a publish replaces a level under players and rows.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type LevelData, tilemaps } from 'bluemarble';
+import { tilemaps } from 'bluemarble';
 import { playerId } from '../../../src/base/id.ts';
 import { serviceQuery, serviceValue } from '../../../src/wire/calls/command.ts';
 import { EDIT_ROWS, editRows, findPersonal } from '../../../src/wire/personal.ts';
+import { EDITED_PLACES_MAX } from '../../../src/world/maps/level-edits.ts';
 import { MapRegion } from '../../../src/world/space/walking/map-region.ts';
 import { box, levelOf, type Shape } from '../../support/levels.ts';
+import { untilNight } from '../../support/nightly.ts';
 import { towerFile, TowerLog } from '../../support/tower-log.ts';
 import { TOWER_PLAN, TOWER_POINTS, towerLevel, towerMaps } from '../../support/tower-world.ts';
 
@@ -28,12 +30,6 @@ const edited = await levelOf({
     at === 2 ? { ...each, at: { x: [2, 2.3], y: [3, 6], z: [-4, 4] } } : each,
   ),
 });
-
-function publish(log: TowerLog, level: LevelData, options = {}): string | undefined {
-  const refusal = log.publish(towerFile(towerMaps(level, options)));
-  log.pass(1);
-  return refusal;
-}
 
 test('a stay keeps its storey through a restart, an instance and a trip over tiles', () => {
   const log = new TowerLog(towerMaps(tower));
@@ -72,7 +68,7 @@ test('after an edit, players stay where they can stand, and those in a rock or o
   const primary = new MapRegion({ name: 'maps', terrain: () => log.plots });
   for (const [at, point] of [balcony, IN_ROCK, IN_GAP, garden].entries()) log.walk(at + 1, point);
   for (const player of players) primary.enter(playerId(player), log.plots.stayOf(player).place, 0);
-  assert.equal(publish(log, edited), undefined);
+  assert.equal(log.replace(edited), undefined);
   assert.deepEqual(
     players.map((player) => log.where(player)[1]),
     [balcony, spawn, spawn, { ...garden, y: 0.3 }],
@@ -81,7 +77,7 @@ test('after an edit, players stay where they can stand, and those in a rock or o
     [ANN, BOB, CID].map((player) => log.pointOf(primary.seenAt(playerId(player), 10) ?? assert.fail())),
     [balcony, spawn, spawn],
   );
-  assert.throws(() => log.run(({ move }, at) => move(ANN, at(IN_ROCK))), /in a wall or a floor/);
+  assert.throws(() => log.run(({ move }, at) => move(ANN, at(IN_ROCK))), /inside a solid/);
 });
 
 test('after an edit, a door follows its object, and creatures and loot lie on ground that can be reached', () => {
@@ -89,7 +85,7 @@ test('after an edit, a door follows its object, and creatures and loot lie on gr
   const inAir = { ...garden, y: 5 };
   for (const point of [upstairs, inAir, garden, IN_ROCK, IN_GAP]) log.ask(ANN, 'play.drop', point);
   log.ask(ANN, 'play.unlock', { name: 'lower' });
-  assert.equal(publish(log, edited), undefined);
+  assert.equal(log.replace(edited), undefined);
   log.restart();
   const raised = { ...garden, y: 0.3 };
   const [besideRock, besideGap] = log.pointsIn('play.coins').slice(3) as (typeof spawn)[];
@@ -118,7 +114,7 @@ test('an object that has another ID at the same position is refused, with its fo
   const log = new TowerLog(towerMaps(tower));
   const door = tower.objects.find(({ type }) => type === 'door') ?? assert.fail();
   const objects = tower.objects.map((each) => (each === door ? { ...each, id: 999 } : each));
-  assert.match(publish(log, { ...tower, objects }) ?? '', new RegExp(`has another ID now.*property id: ${door.id}\\.`));
+  assert.match(log.replace({ ...tower, objects }) ?? '', new RegExp(`has another ID now.*property id: ${door.id}\\.`));
 });
 
 test('a taller body sends away only the players whom it no longer fits', () => {
@@ -126,7 +122,7 @@ test('a taller body sends away only the players whom it no longer fits', () => {
   log.walk(ANN, garden);
   log.walk(BOB, yard);
   const { hash } = log.plots.stayOf(ANN).map;
-  assert.equal(publish(log, tower, { body: { height: 5 } }), undefined);
+  assert.equal(log.replace(tower, { body: { height: 5 } }), undefined);
   assert.deepEqual([log.where(ANN)[1], log.where(BOB)[1]], [garden, spawn]);
   assert.notEqual(log.plots.stayOf(ANN).map.hash, hash, 'clients must hear of the body');
 });
@@ -138,7 +134,7 @@ test('a level that has moved as a whole, or has become tiles, is refused with wh
     solids: TOWER_PLAN.solids.map(shifted),
     objects: [{ type: 'spawn', at: { x: -3, y: 1, z: 0 } }],
   });
-  const refusal = publish(log, moved) ?? '';
+  const refusal = log.replace(moved) ?? '';
   assert.match(refusal, /the whole level "crypt" has moved by x 5, y 0, z 0/);
   const grid = { rows: ['.'], objects: [{ type: 'spawn', x: 0.5, y: 0.5 }] };
   const flat = tilemaps(
@@ -149,5 +145,29 @@ test('a level that has moved as a whole, or has become tiles, is refused with wh
     log.publish(towerFile(flat as never)) ?? '',
     /the map "tower" can't become a map of tiles.*removed: \['tower'\]/,
   );
-  assert.equal(publish(log, moved, { acceptedEdits: refusal.match(/\w{6}-\w{6}/g) }), undefined);
+  assert.equal(log.replace(moved, { acceptedEdits: refusal.match(/\w{6}-\w{6}/g) }), undefined);
+});
+
+test('loot on a crate that no creature reaches follows that crate when it grows', async () => {
+  const log = new TowerLog(towerMaps(tower));
+  log.ask(ANN, 'play.drop', TOWER_POINTS.onCrate);
+  const solids = [...TOWER_PLAN.solids.slice(0, -1), box({ x: [5, 7], y: [0, 1.5], z: [-3.5, -1.5] })];
+  assert.equal(log.replace(await levelOf({ ...TOWER_PLAN, solids })), undefined);
+  assert.deepEqual(log.pointsIn('play.coins'), [{ ...TOWER_POINTS.onCrate, y: 1.5 }]);
+});
+
+test('an edit under too many rows is refused, and one beside them is not', { skip: untilNight }, async () => {
+  const log = new TowerLog(towerMaps(tower));
+  for (let first = 0; first <= EDITED_PLACES_MAX; first += 1_000) {
+    log.run(({ crates }, at) => {
+      for (let id = first; id < first + 1_000; id++) crates.put({ id, place: at(garden), isClosed: false });
+    });
+  }
+  const far = box({ x: [9, 11], y: [0, 0.3], z: [9, 11] });
+  assert.equal(log.replace(await levelOf({ ...TOWER_PLAN, solids: [...TOWER_PLAN.solids, far] })), undefined);
+  const refusal = log.replace(edited) ?? '';
+  assert.match(refusal, /the level "tower" changes under 31001 rows.*Publish the edit in parts/);
+  assert.equal(log.replace(edited, { acceptedEdits: refusal.match(/\w{6}-\w{6}/g) }), undefined);
+  const moved = log.pointsIn('test.crates').filter((point) => (point as typeof garden).y === 0.3);
+  assert.equal(moved.length, EDITED_PLACES_MAX - 1, 'the monster counts too');
 });
