@@ -109,8 +109,10 @@ export class LevelGround implements Ground, OpenLevel {
   landingAt(place: LatLon): LatLon | undefined {
     const landing = this.#ask(place, (at) => {
       const end = this.#footing.landing(at);
+      if (end === undefined) return undefined;
       // Another zone may have the row of a trapdoor on the way down. The game's physics then decides.
-      return end && (at.y - end.y > DROP_CM_MAX || this.#room.meets(this.doorways, at, end) ? at : end);
+      const meetsDoor = [this.doorways, this.closed].some((doors) => this.#room.meets(doors, at, end));
+      return meetsDoor || at.y - end.y > DROP_CM_MAX ? at : end;
     });
     return landing && this.frame.placeAt(landing);
   }

@@ -76,3 +76,19 @@ test('in a hall whose faces point outwards, players may stand on a crate or a le
   const inPillar = { x: -8, y: 0, z: 6 };
   assert.throws(() => log.run(({ move }, at) => move(2, at(inPillar))), /inside a solid.*put an object into it/);
 });
+
+test('a move onto a closed crate or a low drawbridge leaves the player on top of it', async () => {
+  const drawbridge = { type: 'drawbridge', at: { x: [2, 6], y: [1.7, 1.8], z: [-2, 2] } } as const;
+  const log = new TowerLog(towerMaps(await levelOf({ solids: [GROUND], objects: [SPAWN, drawbridge] })));
+  log.run(({ crates, maps }, at) => {
+    for (const { id, place } of maps.get('tower').objects('drawbridge')) crates.put({ id, place, isClosed: true });
+    crates.put({ id: 1, place: at({ x: -4, y: 0, z: 0 }), isClosed: true });
+  });
+  for (const top of [
+    { x: 4, y: 1.8, z: 0 },
+    { x: -4, y: 2, z: 0 },
+  ]) {
+    log.run(({ maps, move }, at) => maps.isFree(at(top)) && move(1, at(top)));
+    assert.deepEqual(log.where(1)[1], top);
+  }
+});
