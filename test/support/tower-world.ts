@@ -107,6 +107,8 @@ export function towerFeature(maps: ReturnType<typeof towerMaps>) {
         ({ maps: all }, { foe, x, z }) => void all.shove(foe, { x, y: 0, z }, { metres: 6 }),
         { sees: 30 },
       ),
+      dash: ({ maps: all, player }) => all.allowDash(player, { metres: 6 }),
+      standsAtX: ({ maps: all, standsAt }) => (standsAt ? all.get('tower').pointOf(standsAt).x : reject('away')),
       stun: takes({ foe: t.player }, ({ maps: all }, { foe }) => all.boost(foe, { times: 0, forMs: 5_000 })),
       recall: ({ recalls, player, now }) => void recalls.put({ player, at: now + 1_000 }),
       allow: takes({ movement: t.word('walk', 'swim', 'fly') }, (call, { movement }) =>

@@ -1,9 +1,10 @@
 // Instances, channels, zones, realms, hidden rows and saved places keep a player's storey, in a whole simulated world.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type LevelData, world } from 'bluemarble';
+import { type LevelData, type Point3, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
 import { box, levelOf } from '../../support/levels.ts';
+import { untilNight } from '../../support/nightly.ts';
 import { TOWER_PLAN, TOWER_POINTS, towerFeature, towerLevel, towerMaps } from '../../support/tower-world.ts';
 
 const { spawn, yard, balcony, downstairs, upstairs, onCrate, garden } = TOWER_POINTS;
@@ -13,8 +14,8 @@ type Options = Parameters<typeof towerMaps>[1];
 const worldOn = (options: Options, level: LevelData = tower) =>
   world({ play: towerFeature(towerMaps(level, options)) }, { topology: 'small', stock: [] });
 
-async function begin(options: Options = {}) {
-  const game = await simulate(worldOn(options), { seed: 1, ...(options.realms && { realms: ['eu', 'asia'] }) });
+async function begin(options: Options = {}, level: LevelData = tower) {
+  const game = await simulate(worldOn(options, level), { seed: 1, ...(options.realms && { realms: ['eu', 'asia'] }) });
   const enter = async (name: string) => {
     const player = await game.player(name);
     player.position.enter();
@@ -131,4 +132,67 @@ test('players see loot rise with the ground when a publish replaces the level of
   const coins = ann.position.things.filter(({ of }) => of === 'play.coins').map(({ point }) => point);
   assert.deepEqual(coins, [{ ...garden, y: 0.3 }]);
   game.check();
+});
+
+test('a shove keeps a swimmer afloat only while they are in water', async () => {
+  const pond = { type: 'water', at: { x: [-12, -4], y: [0, 4], z: [-3, 12] } } as const;
+  const level = await levelOf({ ...TOWER_PLAN, objects: [...TOWER_PLAN.objects, pond] });
+  const { game, ann, where } = await begin({}, level);
+  await ann.play.allow({ movement: 'swim' }).orThrow();
+  const pushed = async (from: Point3, x: number, z: number) => {
+    ann.position.moveTo(from);
+    await ann.play.push({ foe: ann.session.player, x, z }).orThrow();
+    return (await where(ann))[1];
+  };
+  assert.deepEqual(await pushed({ ...spawn, y: 2 }, 0, 1), { ...spawn, y: 2, z: 6 });
+  assert.deepEqual(await pushed(balcony, -1, 0), spawn);
+  game.check();
+});
+
+test('a dash on a level counts at once if a rule allows it, and it passes no closed door', async () => {
+  const game = await simulate(worldOn({ dashes: true }), { seed: 1, walking: true, pingMs: 150 });
+  const ann = await game.player('ann');
+  await ann.position.enter().orThrow();
+  const corrections: string[] = [];
+  ann.position.on((motion) => motion.kind === 'correction' && corrections.push(motion.correction.reason));
+  const dashed = async (isAllowed: boolean, from: Point3) => {
+    await ann.play.go(from).orThrow();
+    await game.pass('3 s');
+    corrections.length = 0;
+    if (isAllowed) void ann.play.dash();
+    for (let frame = 1; frame <= 10 && corrections.length === 0; frame++) {
+      ann.position.moveTo({ ...from, x: from.x + 0.6 * frame });
+      await game.pass('20 ms');
+    }
+    await game.pass('200 ms');
+    const x = await ann.play.standsAtX().orThrow();
+    await game.pass('2 s');
+    return { x, corrections: [...corrections] };
+  };
+  assert.deepEqual(await dashed(true, spawn), { x: yard.x, corrections: [] });
+  assert.ok((await dashed(false, spawn)).x < yard.x - 1, 'without a rule, the player arrives as late as a walker');
+  const atDoor = await dashed(true, balcony);
+  assert.ok(atDoor.corrections[0] === 'blocked' && atDoor.x < 0, JSON.stringify(atDoor));
+  game.check();
+});
+
+test('the twin test finds no difference on a level with channels and instances', { skip: untilNight }, async () => {
+  await simulate(worldOn({ channels: { tower: 2 } }), { seed: 1, twin: true, shards: 1 }, async (game) => {
+    const all = [await game.player('ann'), await game.player('bob'), await game.player('cid')];
+    for (const { position } of all) position.enter();
+    await game.pass('1 s');
+    for (const { play, session } of all) {
+      await play.go(balcony).orThrow();
+      await play.unlock({ name: 'upper' }).orThrow();
+      await play.push({ foe: session.player, x: 1, z: 0 }).orThrow();
+      await play.setHome().orThrow();
+      await play.descend().orThrow();
+      await play.drop(upstairs).orThrow();
+      await play.leave().orThrow();
+      await play.visit({ map: 'town' }).orThrow();
+      await play.goHome().orThrow();
+    }
+    await game.pass('2 s');
+    for (const { position } of all) assert.deepEqual(position.point, upstairs);
+  });
 });

@@ -60,5 +60,6 @@ export const ACTIONS: readonly Action[] = [
   { call: 'square.gather', part: 'channels', takes: ['note'], steps: /^moved$/ },
   { call: 'email.signUp', part: 'email', takes: [] },
   { call: 'email.resetPassword', part: 'email', takes: [] },
+  { call: 'roads.travel', part: 'levels', takes: ['note', 'area'], steps: /^moved$/ },
   { call: 'session.travel', part: 'realms', takes: [] },
 ];

@@ -113,6 +113,7 @@ async function viewOf({ game, setting }: Life, hero: Hero): Promise<Record<strin
   if (setting.parts.includes('guesses')) view['watchedCheers'] = hero.watchedCheers;
   if (setting.parts.includes('maps')) {
     view['drawnMap'] = position.map?.name;
+    if (position.point && 'z' in position.point) view['drawnHeight'] = position.point.y;
     view['others'] = [...position.others.keys()].toSorted((a, b) => a - b);
   }
   if (setting.parts.includes('layers')) {

@@ -4,6 +4,7 @@ import type { LossRow } from '../../../src/system/undo.ts';
 import { type Bag, bagNumber, FIRST_BAG, isBagNumber } from '../../../src/wire/economy/bags.ts';
 import { REFUSED_STEPS } from './actions.ts';
 import { addGoods, type Census, type InRealm, rowsOf } from './census.ts';
+import { BRIDGE_METRES } from './bridge.ts';
 import { FAIR, FIRST_GOLD, LOOT_GOLD, MAPS } from './drawn-world.ts';
 import { fateOf, isRunAgain, type Known, mayBeUndone } from './fates.ts';
 import { LATER_CHECKS } from './later-checks.ts';
@@ -180,6 +181,7 @@ function views(census: Census): void {
       'raids.party': partyOf(census, player),
       'roads.map': map,
       drawnMap: map,
+      drawnHeight: BRIDGE_METRES,
       watchedCheers: count(census, { player, step: 'cheered' }),
       others: others.toSorted((a, b) => a - b),
       depths,

@@ -4,6 +4,7 @@ import { parties } from 'bluemarble/stock';
 import { bagNumber, FIRST_BAG } from '../../../src/wire/economy/bags.ts';
 import type { Feature } from '../../../src/world/core/feature.ts';
 import { PLACES } from '../backup/noted-players.ts';
+import { arrivalOn, BRIDGE } from './bridge.ts';
 import { CHANNEL_SIZE, fame, ferry, PLAZA, smithy, square } from './later-features.ts';
 import { catalogue, mark, markColumns, markOwn, note, noted, ownedMarks, zonedMarks } from './marks.ts';
 
@@ -23,6 +24,7 @@ export const PARTS = [
   'channels',
   'email',
   'realms',
+  'levels',
 ] as const;
 export type Part = (typeof PARTS)[number];
 
@@ -33,9 +35,10 @@ export const NEEDS: Partial<Record<Part, Part>> = {
   orders: 'catalogue',
   channels: 'maps',
   realms: 'maps',
+  levels: 'maps',
 };
 /** Some worlds lack all of these at once. */
-export const LATER_PARTS: readonly Part[] = ['orders', 'channels', 'email', 'realms'];
+export const LATER_PARTS: readonly Part[] = ['orders', 'channels', 'email', 'realms', 'levels'];
 export const MAPS = ['town', 'woods', 'shore'] as const;
 export const FIRST_REALM = 'eu';
 export const FIRST_GOLD = 500;
@@ -71,7 +74,7 @@ export function worldOf(parts: readonly Part[], { isLater, hasFair }: Edition): 
     ...(has('requests') && requests(goods)),
     ...(has('mirrors') && mirrors(core.heroes)),
     ...(has('mirrors') && has('catalogue') && mirroredGear()),
-    ...(has('layers') && layers(maps, has('channels'))),
+    ...(has('layers') && layers(maps, has('channels') || has('levels'))),
     ...(has('instances') && instances(maps)),
     ...(has('parties') && matches(party, maps, has('instances'))),
     ...(has('effects') && effects()),
@@ -93,14 +96,11 @@ type Maps = ReturnType<typeof mapsOf>;
 
 function mapsOf(parts: readonly Part[]) {
   const hasChannels = parts.includes('channels');
-  const rooms: Record<string, typeof room> = {
-    town: room,
-    woods: room,
-    shore: room,
-    vault: room,
-    ...(hasChannels && { [PLAZA]: room }),
-  };
-  return tilemaps(rooms, {
+  const high = parts.includes('levels') ? BRIDGE : room;
+  const shore = parts.includes('layers') ? room : high;
+  const rooms = { town: room, woods: room, shore, vault: high, ...(hasChannels && { [PLAZA]: high }) };
+  // The rules do nothing that differs between tiles and levels.
+  return tilemaps(rooms as Record<string, typeof room>, {
     start: 'town',
     instanced: ['vault'],
     ...(hasChannels && { channels: { [PLAZA]: CHANNEL_SIZE } }),
@@ -186,7 +186,7 @@ function roadsOnMaps(maps: Maps) {
   const roads = feature('regional', { maps, marks: zonedMarks() })
     .commands({
       travel: takes({ ...note, area: t.int }, (it, { note, area }) => {
-        it.move(it.player, it.maps.get(MAPS[area] ?? 'town').spawn);
+        it.move(it.player, arrivalOn(it.maps.get(MAPS[area] ?? 'town')));
         markOwn(it, note, 'moved', area);
       }),
     })
@@ -314,10 +314,10 @@ function mirroredGear() {
   return { parade };
 }
 
-function layers(maps: Maps, hasChannels: boolean) {
+function layers(maps: Maps, isOnSome: boolean) {
   const pitIn = (area: number) => ({ ...PIT, map: MAPS[area] ?? 'town' });
-  // A map with channels can't have layers.
-  const land = layer({ depth: t.int(0, 999).default(0).seen }, hasChannels ? { on: [...MAPS, 'vault'] } : {});
+  // Neither a map with channels nor a level can have layers.
+  const land = layer({ depth: t.int(0, 999).default(0).seen }, isOnSome ? { on: MAPS } : {});
   const mine = feature('regional', { maps, marks: zonedMarks(), land })
     .commands({
       dig: takes({ ...note, area: t.int }, (it, { note, area }) => {
@@ -336,7 +336,7 @@ function instances(maps: Maps) {
       descend: takes(note, (it, { note }) => {
         const run = it.maps.open('vault', { lastsMs: 2_000 });
         if (!run) return reject('no-deal');
-        it.move(it.player, run.spawn);
+        it.move(it.player, arrivalOn(run));
         return markOwn(it, note, 'descended', run.id);
       }),
     });

@@ -1,5 +1,6 @@
 // The features of a drawn world for joined orders, channels, travel and optimistic updates.
 import { event, feature, reject, t, table, takes, type tilemaps } from 'bluemarble';
+import { arrivalOn } from './bridge.ts';
 import { catalogue, mark, markOwn, note, noted, ownedMarks, zonedMarks } from './marks.ts';
 
 /** This map has channels. */
@@ -63,7 +64,7 @@ export function square(maps: ReturnType<typeof tilemaps>) {
     .opened(({ lamps }, map) => void (map.name === PLAZA && lamps.insert({ place: map.spawn, channel: map.id })))
     .commands({
       gather: takes(note, (it, { note }) => {
-        it.move(it.player, it.maps.get(PLAZA).spawn);
+        it.move(it.player, arrivalOn(it.maps.get(PLAZA)));
         markOwn(it, note, 'moved');
       }),
     })
