@@ -5,7 +5,7 @@ import type { LatLon } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { hasHeight } from '../../base/height.ts';
 import { BodyRoom, flatCm, isWithinLevel } from '../../base/levels/body-room.ts';
-import type { BoxIndex } from '../../base/levels/box-index.ts';
+import { BoxIndex } from '../../base/levels/box-index.ts';
 import type { Barriers } from '../../base/levels/boxes.ts';
 import { DROP_CM_MAX, type Footing, raised } from '../../base/levels/footing.ts';
 import { LEVEL_UNITS_PER_METRE, LevelFrame } from '../../base/levels/level-frame.ts';
@@ -24,6 +24,10 @@ import { walkOnLevel } from './level-walks.ts';
 
 /** A level's origin lies in the middle of its plot's room for maps. So no edit moves it. */
 const ORIGIN_UNITS: number = (LEVEL_CM_MAX / 100) * LEVEL_UNITS_PER_METRE;
+/** No sweep of a shove asks for a door that lies farther from its line, in radii of the body. */
+const SHOVE_REACH_RADII = 4;
+/** For each sweep of a shove, a rule pays one step for this many doors beside its line. */
+const DOORS_PER_STEP = 2;
 const ZERO: Point3 = { x: 0, y: 0, z: 0 };
 
 export class LevelGround implements Ground, OpenLevel {
@@ -170,7 +174,11 @@ export class LevelGround implements Ground, OpenLevel {
   #shove(feet: At, { direction, metres, isAloft }: RayPlan): FreeLine {
     const { x, z } = unitOf({ ...checkedPoint(direction, 'a direction on a level'), y: 0 });
     const wanted = { x: feet.x + Math.round(100 * metres * x), y: feet.y, z: feet.z + Math.round(100 * metres * z) };
-    const end = this.#room.shoved(feet, wanted, isAloft);
+    // A shove takes dozens of sweeps for each metre, so it reads the doors' rows only once.
+    const doors = this.closed.near(feet, wanted, Math.ceil(SHOVE_REACH_RADII * 100 * this.body.radius));
+    const room = new BodyRoom(this.solids, this.body, new BoxIndex(doors));
+    const end = room.shoved(feet, wanted, isAloft);
+    addReadSteps(room.sweeps * Math.ceil(doors.length / DOORS_PER_STEP));
     const isBlocked = end.x !== wanted.x || end.z !== wanted.z;
     const unit = unitOf({ x: end.x - feet.x, y: end.y - feet.y, z: end.z - feet.z });
     const cm = flatCm(feet, end) === 0 ? 0 : lengthBetween(feet, end);

@@ -123,6 +123,21 @@ test('a row without an object closes a square metre, and a thousand of them cost
   assert.equal(look()[0], false);
 });
 
+test('a shove stops at a crate, and reads the crates beside its way only once', () => {
+  start().run(({ crates, maps }, at) => {
+    const shove = (): readonly [number | undefined, number] => {
+      const before = stepsTaken();
+      const way = maps.ray(at({ ...spawn, z: -2 }), { x: 0, y: 0, z: 1 }, { metres: 12, stops: 'steps' });
+      return [way && Math.round(way.metres), stepsTaken() - before];
+    };
+    const [, alone] = shove();
+    for (let id = 0; id < 100; id++) crates.put({ id, place: at({ x: -11, y: 0, z: id / 10 }), isClosed: true });
+    assert.ok(shove()[0] === 12 && shove()[1] < alone + 2_000, `${shove()}, and ${alone} steps without crates`);
+    crates.put({ id: 100, place: at({ x: -8.6, y: 0, z: 5 }), isClosed: true });
+    assert.equal(shove()[0], 6);
+  });
+});
+
 test('a kerb hides nobody, a floor does, and a closed door can itself be seen', () => {
   start().run(({ maps }, at) => {
     const sees = (from: Point3, to: Point3): boolean => maps.canSee(at(from), at(to));
