@@ -20,7 +20,7 @@ namespace BlueMarble.Tests
         private readonly Queue<SocketMessage> _arrived = new Queue<SocketMessage>();
         private readonly byte[] _update = new byte[27];
         // Player 13 stands at x 5, y 1 and z -2, and walks along the file's X.
-        private readonly byte[] _tick = { 8, 0, 0, 0, 0, 13, 0, 0, 0, 180, 0, 0, 0, 194, 1, 0, 0, 0, 0, 90, 0, 100, 45, 49, 1, 0, 0 };
+        private readonly byte[] _tick = { 8, 0, 0, 0, 0, 13, 0, 0, 0, 180, 0, 0, 0, 194, 1, 0, 0, 0, 0, 90, 0, 100, 45, 49, 1, 0, 0, 0, 0 };
         private readonly Client _client;
         private int _nowMs;
 
