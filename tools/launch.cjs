@@ -23,7 +23,16 @@ const ENTRIES = ['src/cli/node.ts', 'src/host/up.ts', 'src/crowd/crowd.ts'];
 const PAGE = {
   tool: 'tools/build-page.ts',
   built: 'dist/dashboard/main.js',
-  sources: ['src/dashboard', 'src/console', 'src/viewer', 'src/forms', 'src/client', 'src/wire', 'src/base', 'package-lock.json'],
+  sources: [
+    'src/dashboard',
+    'src/console',
+    'src/viewer',
+    'src/forms',
+    'src/client',
+    'src/wire',
+    'src/base',
+    'package-lock.json',
+  ],
 };
 const PROGRAM = {
   tool: 'tools/build-program.ts',

@@ -72,19 +72,20 @@ export function searchFloor(patches: FloorPatches, start: Footing, goal: Goal, v
 
 /** Returns whether a straight line from a footing stays on the floor, and ends in that patch. */
 export function isStraight(patches: FloorPatches, from: Footing, to: Footing): boolean {
-  return patchAlong(patches, from, to.at, (patch) => patch === to.patch) !== undefined;
+  return patchAlong(patches, from, to.at, { isLast: (patch) => patch === to.patch }) !== undefined;
 }
 
 /** Returns the footing at the end of a straight line, unless the line leaves the floor. */
 export function footingAlong(patches: FloorPatches, from: Footing, to: At): Footing | undefined {
-  const patch = patchAlong(patches, from, to, holding(to));
+  const patch = patchAlong(patches, from, to, { isLast: holding(to) });
   return patch && { patch, at: nearestInside(patch.outline, to) };
 }
 
 /** Returns the points at which a straight line passes from patch to patch, in order. They have the floor's height. */
 export function crossingsAlong(patches: FloorPatches, from: Footing, to: At): At[] {
   const crossings = [from.at];
-  const last = patchAlong(patches, from, to, holding(to), (exit) => crossings.push(crossingOf(exit, from.at, to)));
+  const passes = (exit: Exit): void => void crossings.push(crossingOf(exit, from.at, to));
+  const last = patchAlong(patches, from, to, { isLast: holding(to), passes });
   if (last !== undefined) crossings.push(nearestInside(last.outline, to));
   return crossings.toSorted((one, other) => shareAlong(from.at, to, one) - shareAlong(from.at, to, other));
 }
@@ -94,8 +95,7 @@ function patchAlong(
   patches: FloorPatches,
   from: Footing,
   to: At,
-  isLast: (patch: Patch) => boolean,
-  passes?: (exit: Exit) => void,
+  { isLast, passes }: { readonly isLast: (patch: Patch) => boolean; readonly passes?: (exit: Exit) => void },
 ): Patch | undefined {
   const found = new Set([from.patch]);
   for (const patch of found) {

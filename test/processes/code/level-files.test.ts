@@ -74,7 +74,7 @@ test('a world keeps only the baked level, and ship asks for the packages that ba
   assert.match(String(code?.sources.at(-1)?.text), /^export default \{"kind":"level","file":"keep\.gltf","packed":/);
   assert.deepEqual([code?.sources.length, code?.reads.reads], [2, []]);
   save('package-lock.json', '{}');
-  save('package.json', '{ "type": "module", "dependencies": { "bluemarble": "0.4.0" } }');
+  save('package.json', '{ "type": "module", "dependencies": { "bluemarble": "file:bluemarble.tgz" } }');
   await assert.rejects(
     readProject({ folder, worldFile: 'world.ts', data: undefined, topologyName: undefined }),
     /npm install --save-prod @gltf-transform\/core recast-navigation`/,
