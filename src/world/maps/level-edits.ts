@@ -101,7 +101,15 @@ class LevelEdit {
     const [former, next] = [this.#was.groundUnder(at), this.#is.groundUnder(at)];
     if (former === undefined) return false;
     if (next === undefined || (this.#is.isInBlock(at) && !this.#was.isInBlock(at))) return true;
-    return at.y - former.y <= STANDS_CM && Math.abs(next.y - former.y) > SAME_CM;
+    return at.y - former.y <= STANDS_CM && (Math.abs(next.y - former.y) > SAME_CM || this.#covers(at));
+  }
+
+  /** The old ground is still there under a low platform or a beam, but nobody can stand on it. */
+  #covers(at: At): boolean {
+    const feet = this.#is.room.landing(at);
+    if (feet !== undefined && feet.y - at.y <= SAME_CM) return false;
+    const former = this.#was.room.landing(at);
+    return former !== undefined && (feet === undefined || feet.y - former.y > SAME_CM);
   }
 
   /** Returns the ground that has moved a little under a row which no creature could reach before either. */

@@ -156,6 +156,24 @@ test('loot on a crate that no creature reaches follows that crate when it grows'
   assert.deepEqual(log.pointsIn('play.coins'), [{ ...TOWER_POINTS.onCrate, y: 1.5 }]);
 });
 
+test('a saved place that a low platform or a beam covers moves to where a player can stand', async () => {
+  for (const [bottom, top] of [
+    [0, 0.4],
+    [0, 0.6],
+    [1, 1.2],
+  ] as const) {
+    const log = new TowerLog(towerMaps(tower));
+    log.ask(ANN, 'play.drop', IN_ROCK);
+    const solids = [...TOWER_PLAN.solids, box({ x: [-10, -6], y: [bottom, top], z: [6, 10] })];
+    assert.equal(log.replace(await levelOf({ ...TOWER_PLAN, solids })), undefined);
+    const [point] = log.pointsIn('play.coins') as (typeof spawn)[];
+    assert.ok(point);
+    assert.notDeepEqual(point, IN_ROCK, `up to ${top} m`);
+    log.run(({ maps }, at) => assert.ok(maps.isFree(at(point)) && maps.distance(at(point), at(IN_ROCK)) < 6));
+    assert.deepEqual(log.faults, []);
+  }
+});
+
 test('an edit under too many rows is refused, and one beside them is not', { skip: untilNight }, async () => {
   const log = new TowerLog(towerMaps(tower));
   for (let first = 0; first <= EDITED_PLACES_MAX; first += 1_000) {
