@@ -17,12 +17,16 @@ export function nearestFirst(things: Iterable<KnownThing>, from: MapPoint): read
   return [...things].sort((a, b) => squaredDistance(from, a) - squaredDistance(from, b));
 }
 
-/** Returns the goal if it's free. For a door or a wall, it returns the free point beside it that is nearest to `from`. */
+/**
+ * Returns the goal if it's free. For a door or a wall, it returns the free point beside it that is nearest to `from`.
+ * A `nextAction` doesn't know the player's map. So a goal for tiles leads nowhere on a level, and the other way round.
+ */
 export function standingPoint(
   { x, y, z }: MapPoint,
   from: MapPoint,
   isFree: (point: MapPoint) => boolean,
 ): MapPoint | undefined {
+  if ((z === undefined) !== (from.z === undefined)) return undefined;
   const [own, ...beside] = OFFSETS.map(([east, south]) =>
     z === undefined ? { x: x + east, y: y + south } : { x: x + east, y, z: z + south },
   );

@@ -18,6 +18,13 @@ test('a test player stands on a free goal, and on their own side of a closed doo
   );
 });
 
+test('a test player stays if their goal is for the other kind of map', () => {
+  const [onLevel, isFree] = [{ x: 1, y: 0, z: 2 }, () => true];
+  assert.equal(standingPoint(DOOR, onLevel, isFree), undefined);
+  assert.equal(standingPoint(onLevel, DOOR, isFree), undefined);
+  assert.deepEqual(standingPoint(onLevel, { x: 0, y: 0, z: 0 }, isFree), onLevel);
+});
+
 test('a test player knows the nearest thing first', () => {
   const things = [9, 1, 4].map((x) => ({ of: 'field.monsters', key: x, row: {}, x, y: 0 }));
   assert.deepEqual(
