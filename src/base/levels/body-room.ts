@@ -19,6 +19,8 @@ const WALL_DEGREES = 80;
 export const LINE_CM_MAX = 40_000;
 /** A shove follows the ground in strides of this length. */
 const SHOVE_STRIDE_CM = 25;
+/** Rounding may put a predicted body this far into a closed door. That doesn't count as being in it. */
+const DOOR_SKIN_CM = 3;
 /** The eight directions in which a body may rest on an edge. */
 const AROUND = [0, 1, 2, 3, 4, 5, 6, 7].map((turn) => [cosineOf(45 * turn), cosineOf(45 * turn - 90)] as const);
 
@@ -128,7 +130,8 @@ export class BodyRoom {
     away.y = solids.away.y;
     away.z = solids.away.z;
     for (const box of this.#closed.near(from, to, 2 * shape.half)) {
-      const share = shareOf(box, from, to, shape);
+      const share =
+        shareOf(box, from, to, shape) || shareOf(box, from, to, { ...shape, half: shape.half - DOOR_SKIN_CM });
       if (share === 0 || share >= first) continue;
       first = share;
       this.#hasHitDoor = true;

@@ -48,3 +48,11 @@ test('a shove stops before a wall, a crate, a closed door and the end of the wor
   assert.deepEqual(open.shoved(at(3, 0, 12.5), at(9, 0, 12.5)), at(5.5, 0, 12.5));
   assert.deepEqual(open.shoved(at(30, 0, 0), at(45, 0, 0)), at(34, 0, 0));
 });
+
+test('a body that rounding has put a little into a closed door is not shoved through it', () => {
+  const before = SAMPLE_DOOR.z[0] - closed.core.half / 100;
+  for (const cm of [0, 1, 2]) {
+    assert.ok(closed.shoved(at(23, 0, before + cm / 100), at(23, 0, 15)).z < 100 * SAMPLE_DOOR.z[0]);
+    assert.deepEqual(closed.shoved(at(23, 0, before + cm / 100), at(23, 0, 10)), at(23, 0, 10));
+  }
+});

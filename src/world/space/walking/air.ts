@@ -41,6 +41,8 @@ export interface Jump {
   /** How far above their ground a player may be. */
   readonly reachCm: number;
   readonly liftCm: number;
+  /** A player who has begun to fall may still rise this far: onto a ledge, or by a second jump. */
+  readonly regainCm: number;
   /** A body that jumps against a steep face slides this much higher. */
   readonly slideCm: number;
   readonly riseMs: number;
@@ -67,14 +69,18 @@ export interface Air {
   readonly former: readonly Takeoff[];
   /** No jump from a steep face leads above this height. So a player can leave a crevice, but can't climb a cliff. */
   readonly steepTop: number;
+  /** The last look that has found firm ground. */
+  readonly overFirm?: At | undefined;
 }
 
-export function jumpOf({ jump, step, gravity }: Body): Jump {
+export function jumpOf({ radius, jump, step, gravity }: Body): Jump {
   const liftCm = Math.max(LIFT_CM_MIN, Math.round(100 * step));
   const riseMs = 1_000 * Math.sqrt((2 * jump) / gravity);
   return {
-    reachCm: Math.round(100 * jump) + liftCm,
+    // Even without a jump, a round body rolls up more than its step.
+    reachCm: Math.round(100 * Math.max(jump, radius)) + liftCm,
     liftCm,
+    regainCm: Math.max(2 * liftCm, Math.round(50 * jump) + SOLE_CM),
     slideCm: Math.round(80 * jump),
     riseMs,
     gravity: gravity / 10_000,
@@ -116,27 +122,31 @@ export function waterUnder(water: Barriers, at: At, depthCm: number): number | u
 
 /** Returns the player's state at the end of a way, or `undefined` if they would have to fly. */
 export function after(start: Air, ends: readonly At[], under: Support | undefined, stride: Stride): Air | undefined {
-  const { jump, nowMs } = stride;
   // A player over ground can jump at any time, so their fall begins no earlier than this step.
-  let air: Air | undefined = start.support === undefined ? start : { ...start, last: { ...start.last, atMs: nowMs } };
+  let air: Air | undefined =
+    start.support === undefined ? start : { ...start, last: takeoffOf(start.last.top, start.last.cap, stride) };
   if (stride.isThorough === true) air = hop(air, start.at, supportOf(stride, start.at, start.support), stride) ?? air;
-  for (const [leg, end] of ends.entries())
-    air &&= along(air, end, leg === ends.length - 1 ? under : stride.room.under(end, jump.reachCm), stride);
-  if (air === undefined)
-    return stride.isThorough === true ? undefined : after(start, ends, under, { ...stride, isThorough: true });
-  const { y } = air.at;
-  const isFalling = start.support === undefined && y < start.at.y;
-  // A round body that falls past a ledge can still step onto it, from well below.
-  const capped = (takeoff: Takeoff): Takeoff => {
-    const isOver = (isFalling && takeoff.atMs < nowMs) || y < takeoff.top - 2 * jump.reachCm;
-    return isOver ? { ...takeoff, cap: Math.min(takeoff.cap, y + 2 * jump.liftCm) } : takeoff;
-  };
-  return { ...air, last: capped(air.last), former: air.former.map(capped) };
+  for (const [leg, end] of ends.entries()) {
+    const isLast = leg === ends.length - 1;
+    air &&= along(air, end, isLast ? under : stride.room.under(end, stride.jump.reachCm), stride);
+    air &&= capped(air, isLast && start.support === undefined && end.y < start.at.y, stride);
+  }
+  return air ?? (stride.isThorough === true ? undefined : after(start, ends, under, { ...stride, isThorough: true }));
 }
 
 /** Returns the greatest height that the player may have now. */
 export function ceilingOf({ last, former }: Pick<Air, 'last' | 'former'>, jump: Jump, nowMs: number): number {
   return former.reduce((most, each) => Math.max(most, heightOf(each, jump, nowMs)), heightOf(last, jump, nowMs));
+}
+
+/** Ends the jumps that the player has left behind. Bends count too, because a cheat's velocity can choose them. */
+function capped(air: Air, isFalling: boolean, { jump, nowMs }: Stride): Air {
+  const { y } = air.at;
+  const cap = (takeoff: Takeoff): Takeoff => {
+    const isOver = (isFalling && takeoff.atMs < nowMs) || y < takeoff.top - 2 * jump.reachCm;
+    return isOver ? { ...takeoff, cap: Math.min(takeoff.cap, y + jump.regainCm) } : takeoff;
+  };
+  return { ...air, last: cap(air.last), former: air.former.map(cap) };
 }
 
 /** Halves a line until each part is one jump from ground to ground, or is short. `under` lies under the line's end. */
@@ -160,14 +170,17 @@ function along(air: Air, to: At, under: Support | undefined, stride: Stride): Ai
   return half && along(half, to, under, stride);
 }
 
-function hop(air: Air, at: At, found: Support | undefined, { jump, msPerCm, nowMs }: Stride): Air | undefined {
+function hop(air: Air, at: At, found: Support | undefined, stride: Stride): Air | undefined {
+  const { jump, msPerCm, nowMs } = stride;
   const ms = flatCm(air.at, at) * msPerCm;
   const last = flown(air.last, ms);
   const former = air.former.map((each) => flown(each, ms));
   const ceiling = ceilingOf({ last, former }, jump, nowMs);
   const isSteep = found?.kind === 'steep';
   if (found === undefined || Math.min(found.y, at.y + SOLE_CM) > ceiling + (isSteep ? jump.slideCm : 0))
-    return at.y > ceiling ? undefined : { at, support: undefined, last, former, steepTop: air.steepTop };
+    return at.y > ceiling
+      ? undefined
+      : { at, support: undefined, last, former, steepTop: air.steepTop, overFirm: air.overFirm };
   // Feet may hang below a ledge that they rest on. That ledge counts only as far as the player can have got.
   const ownTop = Math.min(found.y, ceiling) + jump.reachCm;
   const steepTop = isSteep ? Math.min(air.steepTop, at.y + jump.reachCm) : Math.max(ownTop + jump.slideCm, ceiling);
@@ -181,8 +194,12 @@ function hop(air: Air, at: At, found: Support | undefined, { jump, msPerCm, nowM
     if (height > least && higher.length < FORMER_MAX) higher.push(each);
     least = Math.max(least, height);
   }
-  const takeoff = { top, cap: Infinity, flownMs: -SPARE_CM * msPerCm, atMs: nowMs };
-  return { at, support: found, last: takeoff, former: higher, steepTop };
+  const overFirm = found.kind === 'firm' ? at : air.overFirm;
+  return { at, support: found, last: takeoffOf(top, Infinity, stride), former: higher, steepTop, overFirm };
+}
+
+function takeoffOf(top: number, cap: number, { msPerCm, nowMs }: Stride): Takeoff {
+  return { top, cap, flownMs: -SPARE_CM * msPerCm, atMs: nowMs };
 }
 
 function flown({ top, cap, flownMs, atMs }: Takeoff, ms: number): Takeoff {

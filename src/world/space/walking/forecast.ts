@@ -45,8 +45,6 @@ export interface Outset extends Surroundings {
   readonly isOnGround: boolean;
   /** The forecast stays below this height, unless it follows the ground or floats. */
   readonly ceiling: number;
-  /** Rules follow it through the air only down to this height, from which the player could still turn back. */
-  readonly lowestSure: number;
 }
 
 export interface Leg {
@@ -61,6 +59,8 @@ export class Forecast {
   readonly #doorways: { readonly from: At; readonly to: At; readonly closed: readonly Box[] }[] = [];
   readonly #doors: Barriers;
   readonly #startMs: number;
+  /** Rules follow no deeper fall, because the player may still turn to a ledge. */
+  readonly #lowestSure: number;
   #sureUntilMs = Infinity;
   #hasWalked = false;
   #longestCm = Infinity;
@@ -78,6 +78,7 @@ export class Forecast {
     this.#doors = outset.level.doors;
     this.#place = track;
     this.#at = outset.level.frame.atOf(track);
+    this.#lowestSure = this.#at.y - outset.jump.reachCm;
     this.#startMs = this.#atMs = track.atMs;
     this.#isOnGround = outset.isOnGround;
     this.#x = (track.east * CM_PER_UNIT) / 1_000;
@@ -166,7 +167,7 @@ export class Forecast {
       const ground = room.under(aim, nearCm);
       if (ground === undefined || ground.y > aim.y + nearCm || (ground.kind === 'steep' && ground.y > from.y)) continue;
       const to = { x: aim.x, y: ground.y, z: aim.z };
-      if (speed * ms > GROUND_CM[0] / 2 && room.under(between(from, to, 0.5), NEAR_CM) === undefined) continue;
+      if (!this.#keepsToGround(from, to, speed * ms > GROUND_CM[0] / 2)) continue;
       this.#watchDoors(to);
       const isFree = room.isFree(from, to);
       if (!isShortest && (!isFree || this.#cutsCrest(from, to))) continue;
@@ -178,6 +179,18 @@ export class Forecast {
       return true;
     }
     return false;
+  }
+
+  /** A claimed velocity may aim at a wall's top or into a pit. So a leg needs ground after each jump's height. */
+  #keepsToGround(from: At, to: At, isLong: boolean): boolean {
+    const { room, jump, ceiling } = this.#outset;
+    const reachCm = this.#hasWalked ? jump.reachCm : Math.min(jump.reachCm, ceiling - from.y);
+    const parts = Math.max(isLong ? 2 : 1, Math.ceil(Math.abs(to.y - from.y) / Math.max(reachCm, room.core.bottom)));
+    for (let part = 1; part < parts; part++) {
+      const ground = room.under(between(from, to, part / parts), NEAR_CM);
+      if (ground === undefined || (ground.kind === 'steep' && to.y > from.y)) return false;
+    }
+    return true;
   }
 
   /** The core passes over the top of a ramp or of stairs, but viewers would see the legs sink into it. */
@@ -193,7 +206,7 @@ export class Forecast {
   }
 
   #fall(): void {
-    const { jump, ceiling, lowestSure } = this.#outset;
+    const { jump, ceiling } = this.#outset;
     const [from, fromMs] = [this.#at, this.#atMs];
     // A player who walks off a ledge doesn't jump.
     if (this.#hasWalked) this.#y = Math.min(0, this.#y);
@@ -201,7 +214,7 @@ export class Forecast {
     const isCapped = aim.y > ceiling;
     this.#y = isCapped ? 0 : this.#y - jump.gravity * AIR_MS;
     this.#glide(isCapped ? { ...aim, y: Math.max(from.y, Math.floor(ceiling)) } : aim, AIR_MS);
-    const isSure = !this.#hasWalked && fromMs < this.#startMs + SURE_AIR_MS && this.#at.y >= lowestSure;
+    const isSure = !this.#hasWalked && fromMs < this.#startMs + SURE_AIR_MS && this.#at.y >= this.#lowestSure;
     if (!isSure) this.#sureUntilMs = Math.min(this.#sureUntilMs, fromMs);
   }
 
@@ -240,8 +253,13 @@ export class Forecast {
 
   #add(to: At, ms: number): void {
     const from = this.#place;
-    const { frame } = this.#outset.level;
-    const end = frame.placeAt(to);
+    const { level, room } = this.#outset;
+    const { frame } = level;
+    const rounded = frame.placeAt(to);
+    // Rounding may put the end into a closed door, and the next leg could leave that to either side.
+    const isInDoor = this.#doorways.length > 0 && !room.isFree(this.#at, frame.atOf(rounded));
+    const end = isInDoor ? from : rounded;
+    if (isInDoor) this.#x = this.#z = 0;
     const { north, east, rise = 0 } = velocityBetween(from, end, ms);
     const track = { lat: from.lat, lon: from.lon, up: from.up ?? 0, north, east, rise, atMs: this.#atMs };
     this.#atMs += ms;

@@ -6,7 +6,15 @@
 // (4) one player's checks take at most `SWEEPS_PER_SECOND`, after a burst of `SWEEPS_BURST`.
 import { placeOnTrack, type Track, velocityBetween } from '../../../base/dead-reckoning.ts';
 import { hasHeight, LEVEL_UP } from '../../../base/height.ts';
-import { BodyRoom, flatCm, isWithinLevel, LINE_CM_MAX, SOLE_CM, type Support } from '../../../base/levels/body-room.ts';
+import {
+  better,
+  BodyRoom,
+  flatCm,
+  isWithinLevel,
+  LINE_CM_MAX,
+  SOLE_CM,
+  type Support,
+} from '../../../base/levels/body-room.ts';
 import type { At, Movement } from '../../../base/levels/level.ts';
 import type { Place } from '../../../wire/calls/calls.ts';
 import { SILENT_MS } from '../../../wire/space/motion.ts';
@@ -124,8 +132,11 @@ export class LevelCourse implements Course {
         ? airAt(this.#level.frame.atOf(to), under, jump, nowMs)
         : after(this.#air, ends, under, { room, jump, water, msPerCm, nowMs });
     if (air === undefined) return false;
-    this.#air = air;
     if (under?.kind === 'firm' || movement !== 'walk') this.#overGround = to;
+    // Otherwise a player who steps only on rough spots would stay saved in front of the doors that they pass.
+    else if (air.overFirm !== undefined && air.overFirm !== this.#air.overFirm)
+      this.#overGround = this.#level.frame.placeAt(air.overFirm);
+    this.#air = air;
     return true;
   }
 
@@ -165,11 +176,14 @@ export class LevelCourse implements Course {
     if (movement === this.#movement) return;
     const former = this.#movementAt(nowMs);
     const isLess = former !== 'walk' && movement !== 'fly';
-    this.#former = isLess ? { movement: former, untilMs: nowMs + SLOWER_AFTER_MS } : undefined;
+    const hasFlown = this.#movement === 'fly';
+    // A further change must not prolong a movement that has been taken away already.
+    if (!isLess) this.#former = undefined;
+    else if (former === this.#movement) this.#former = { movement: former, untilMs: nowMs + SLOWER_AFTER_MS };
     this.#movement = movement;
-    if (!isLess) return void (this.#air = { ...this.#air, support: this.#airAt(this.#air.at, nowMs).support });
-    // The player may have floated in silence for a long time. Their fall begins now.
-    this.#air = airAt(this.#air.at, this.#air.support, this.#jump, nowMs + SLOWER_AFTER_MS);
+    if (!isLess) return this.#noticeWater(nowMs);
+    // A flyer may have hovered in silence for a long time. Their fall begins now.
+    if (hasFlown) this.#air = airAt(this.#air.at, this.#air.support, this.#jump, nowMs + SLOWER_AFTER_MS);
     this.dropsAtMs = nowMs + DROP_MS;
   }
 
@@ -256,6 +270,13 @@ export class LevelCourse implements Course {
     return this.#room;
   }
 
+  /** A player who may swim from now on can be in water already. */
+  #noticeWater(nowMs: number): void {
+    const { water } = this.#around(nowMs);
+    const y = water && waterUnder(water, this.#air.at, this.#jump.reachCm);
+    if (y !== undefined) this.#air = { ...this.#air, support: better(this.#air.support, { y, kind: 'edge' }) };
+  }
+
   #forecastNow(): Forecast {
     if (this.#forecast.isStale) this.#forecast = this.#foresee(this.#forecastMs);
     return this.#forecast;
@@ -272,8 +293,7 @@ export class LevelCourse implements Course {
     const rise = isFlying || water !== undefined ? speed : speed + jump.gravity * jump.riseMs;
     const track = { ...this.#track, rise: Math.max(-1_000 * fall, Math.min(1_000 * rise, this.#track.rise ?? 0)) };
     const isOnGround = support !== undefined && support.y >= at.y - 2 * SOLE_CM;
-    const lowestSure = last.cap === Infinity ? at.y - jump.reachCm : -Infinity;
-    return new Forecast({ level: this.#level, room, jump, water, isFlying, isOnGround, ceiling, lowestSure }, track);
+    return new Forecast({ level: this.#level, room, jump, water, isFlying, isOnGround, ceiling }, track);
   }
 
   #around(nowMs: number): Surroundings {

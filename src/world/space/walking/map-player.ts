@@ -3,7 +3,7 @@
 // `map-region.ts` has one for each player who stands in the region, also while they have no connection.
 // Invariant: once the log has moved a player, no step that was made before counts.
 import { RemoteClock } from '../../../base/dead-reckoning.ts';
-import { hasHeight, isSamePlace } from '../../../base/height.ts';
+import { climbMm, hasHeight, isSamePlace } from '../../../base/height.ts';
 import type { Place } from '../../../wire/calls/calls.ts';
 import { type CorrectionReason, type MotionUpdate, SILENT_MS } from '../../../wire/space/motion.ts';
 import type { OpenMap, Stay } from '../../terrain/terrain.ts';
@@ -57,6 +57,8 @@ export class MapPlayer {
   /** The place before the last move, until the client steps from the new one. */
   #oldPlace: Place | undefined;
   #quietUntilMs = 0;
+  /** Until then, steps of a fall that the primary has ended get no answer. The first such step sets the time. */
+  #fallsUntilMs = 0;
 
   constructor(stay: Stay, place: Place, nowMs: number) {
     this.#pace = new Pace(stay.speed, nowMs);
@@ -141,6 +143,15 @@ export class MapPlayer {
     this.heard = Math.max(this.heard, Math.min(serial, this.serial));
   }
 
+  /** The player stands. If their link has stalled in the air, they land, and the rest of their fall comes late. */
+  stop(nowMs: number): void {
+    const before = this.walker.place;
+    this.walker.stop(nowMs);
+    if (this.walker.place === before) return;
+    this.isUnsaved = true;
+    this.#fallsUntilMs = Infinity;
+  }
+
   /** A `stale` step needs no answer. */
   step(motion: MotionUpdate, nowMs: number): StepVerdict | Extract<CorrectionReason, 'moved'> | 'stale' {
     const { strides, waiting } = this;
@@ -164,11 +175,13 @@ export class MapPlayer {
     this.waiting = verdict === 'too-fast' && strict?.mayWait === true ? { step: motion, sinceMs } : undefined;
     if (this.waiting !== undefined) return 'stale';
     if (verdict === 'too-fast' || verdict === 'blocked') {
+      if (this.#isLateFall(motion, nowMs)) return 'stale';
       strides?.refused();
       if (this.walker.place !== before) this.#putDown(motion, nowMs);
       return isOld ? 'moved' : verdict;
     }
     this.#oldPlace = undefined;
+    this.#fallsUntilMs = 0;
     const isElsewhere = !isSamePlace(this.walker.place, before);
     const restsAtMs = nowMs + (north === 0 && east === 0 && rise === 0 ? REST_MS : SILENT_MS);
     this.restsAtMs = isElsewhere ? restsAtMs : Math.min(this.restsAtMs, restsAtMs);
@@ -176,6 +189,11 @@ export class MapPlayer {
     if (!this.isUnsaved) this.#doors = doorsOf(this.walker.map);
     this.isUnsaved ||= isElsewhere;
     return verdict;
+  }
+
+  #isLateFall(refused: Place, nowMs: number): boolean {
+    this.#fallsUntilMs = Math.min(this.#fallsUntilMs, nowMs + OLD_STEPS_MS);
+    return nowMs < this.#fallsUntilMs && climbMm(this.walker.place, refused) > 0;
   }
 
   /** The rest of the fall is still on its way. A correction for each of its steps would put the player back again. */

@@ -445,9 +445,7 @@ export class MapRegion {
   }
 
   #stop(player: PlayerId, here: MapPlayer, nowMs: number): void {
-    const before = here.walker.place;
-    here.walker.stop(nowMs);
-    here.isUnsaved ||= here.walker.place !== before;
+    here.stop(nowMs);
     this.#show(player, here, nowMs);
   }
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { ANN, LevelPrimary, type Triple } from '../../../support/level-primary.ts';
 import { FRAME } from '../../../support/level-terrain.ts';
-import { boxOf, meshOf, SAMPLE_DOOR, SAMPLE_PLAN } from '../../../support/levels.ts';
+import { box, boxOf, meshOf, SAMPLE_DOOR, SAMPLE_PLAN } from '../../../support/levels.ts';
 
 const DOOR = boxOf(SAMPLE_DOOR);
 const SAMPLE = { solids: meshOf(SAMPLE_PLAN.solids), doors: [DOOR] };
@@ -91,4 +91,54 @@ test('a trail keeps its height, and passes nothing on the way back from a fall o
   const heights = legs.map(({ from, to }) => [FRAME.pointOf(from).y, FRAME.pointOf(to).y] as const);
   assert.ok(heights.some(([, to]) => to < -15) && heights.at(-1)?.[1] === 0);
   assert.ok(heights.every(([from, to]) => to <= from));
+});
+
+test('no rounding carries a prediction through a closed door', () => {
+  const solids = meshOf([box({ x: [-20, 20], y: [-1, 0], z: [-5, 5] })]);
+  for (const x of [0.02, 0.12, 1.32]) {
+    const door = boxOf({ x: [x, x + 0.2], y: [0, 3], z: [-5, 5] });
+    for (let cm = 140; cm < 160; cm++) {
+      const ann = new LevelPrimary({ solids, doors: [door] }, [-2, 0, 0]);
+      ann.terrain.closed = [door];
+      ann.step([x - cm / 100, 0, 0], [1.1, 0, 0]);
+      ann.nowMs += 2_400;
+      assert.ok(ann.seen[0] < x, `from ${cm} cm, rules see ${ann.seen}`);
+    }
+  }
+});
+
+test('no forged velocity shows a player on a high wall, or down in a pit', () => {
+  for (const [height, speed] of [
+    [4, 3.1],
+    [2.8, 6],
+    [-4, 3.1],
+    [-2.5, 6],
+  ] as const) {
+    const solids = meshOf([
+      box({ x: [-20, 0], y: [-9, 0], z: [-5, 5] }),
+      box({ x: [0, 20], y: [-9, height], z: [-5, 5] }),
+    ]);
+    for (let cm = -10; cm < 400; cm += 5) {
+      const ann = new LevelPrimary({ solids }, [-2, 0, 0]);
+      ann.step([-cm / 100, 0, 0], [speed, Math.sign(height) * 1.04 * speed, 0]);
+      ann.nowMs += 2_000;
+      assert.ok(Math.abs(ann.seen[1]) <= 2.2, `from ${cm} cm, rules see ${ann.seen}`);
+    }
+  }
+});
+
+test('a player who has only begun to fall is not seen far below the ledge that they go back to', () => {
+  const solids = meshOf([
+    box({ x: [-20, 0], y: [-40, 0], z: [-5, 5] }),
+    box({ x: [0, 20], y: [-41, -40], z: [-5, 5] }),
+  ]);
+  for (const y of [0.5, 0, -0.5]) {
+    const ann = new LevelPrimary({ solids }, [-1, 0, 0]);
+    ann.step([0.6, y + 0.01, 0]);
+    ann.pass(100);
+    ann.step([0.6, y, 0], [0, -300, 0]);
+    const lowest = Math.min(...watched(ann, 600).seen.map(([, each]) => each));
+    assert.ok(lowest >= y - 1.7, `rules see ${lowest}`);
+    assert.equal(ann.step([-0.5, 0, 0]), 'taken');
+  }
 });

@@ -156,7 +156,7 @@ test('a player whose link breaks in a jump across a gap goes back to the ledge',
   const ann = new LevelPrimary(CANYON, [-1, 0, -5]);
   ann.follow(0.4, (s) => [6 * s - 0.1, jumped(s), -5]);
   ann.pass(DROP_MS + 200);
-  assert.deepEqual([ann.stands, ann.shown, ann.seen], Array(3).fill([-1, 0, -5]));
+  assert.deepEqual([ann.stands, ann.shown, ann.seen], Array(3).fill([-0.2, 0, -5]));
   assert.equal(
     ann.follow(0.3, (s) => [6 * (s + 0.4) - 0.1, jumped(s + 0.4), -5]),
     'taken',
@@ -321,4 +321,86 @@ test("a flood of blocked steps takes a limited amount of work, and the player's 
   assert.ok(sweep.mock.callCount() < SWEEPS_BURST + 2_000, `${sweep.mock.callCount()} sweeps`);
   ann.pass(1_000);
   assert.equal(ann.step([24, 0, 15]), 'taken');
+});
+
+test('a detour leads no deeper than the player can jump back up', () => {
+  const curtain = box({ x: [1, 1.1], y: [-5, 9], z: [-10, 10] });
+  const ledges = [box({ x: [-9, 0], y: [-0.2, 0], z: [-5, 5] }), box({ x: [2.1, 9], y: [-0.2, 0], z: [-5, 5] })];
+  const solids = meshOf([curtain, ...ledges, box({ x: [-20, 20], y: [-41, -40], z: [-9, 9] })]);
+  for (const depth of [8, 10, 14]) {
+    const ann = new LevelPrimary({ solids }, [-1, 0, 0]);
+    // The primary looks for a bend where the last velocity has led.
+    ann.step([0.3, 0, 0], [7.5, -10 * depth, 0]);
+    ann.pass(200);
+    assert.equal(ann.step([1.8, 0, 0]), 'blocked');
+  }
+});
+
+test('a rule that switches swimming on and off gives no jump from the air, or from a cliff', () => {
+  const cliff = [ramp({ x: [0, 10], y: [0, 20], z: [-5, 5] }, '+x'), box({ x: [-9, 0], y: [-1, 0], z: [-5, 5] })];
+  for (const xAt of [() => -5, (y: number) => y / 2 - 0.15]) {
+    const ann = new LevelPrimary({ solids: meshOf(cliff) }, [-1, 0, 0]);
+    for (let hop = 0; hop < 12; hop++) {
+      for (const movement of ['swim', undefined] as const) {
+        ann.terrain.change(ANN, { movement });
+        ann.pass(100);
+      }
+      const y = ann.stands[1] + 0.8;
+      ann.step([xAt(y), y, 0]);
+      assert.ok(ann.stands[1] <= 2.7, `${ann.stands}`);
+    }
+  }
+});
+
+test('a double jump crosses a gap, if the body has twice the jump and half the gravity', () => {
+  for (const secondAt of [0.35, 0.5, 0.6, 0.7]) {
+    const ann = new LevelPrimary({ ...CANYON, body: { ...USUAL_BODY, jump: 2.5, gravity: 10 } }, [-0.1, 0, 0]);
+    const heightAt = (s: number): number => (s < secondAt ? jumped(s) : jumped(secondAt) + jumped(s - secondAt));
+    assert.equal(
+      ann.follow(2, (s) => [6 * s - 0.1, heightAt(s), 0]),
+      'taken',
+      `a second jump after ${secondAt} s is corrected after ${ann.nowMs} ms`,
+    );
+  }
+});
+
+test('a player who passes a door and stops on rough ground is saved behind that door', () => {
+  const door = boxOf({ x: [-6, -5.8], y: [0, 3], z: [-5, 5] });
+  const solids = meshOf([
+    ramp({ x: [0, 10], y: [0, 12], z: [-5, 5] }, '+x'),
+    box({ x: [-20, 0], y: [-1, 0], z: [-5, 5] }),
+  ]);
+  const ann = new LevelPrimary({ solids, doors: [door] }, [-8, 0, 0]);
+  assert.equal(ann.step([0.5, 1, 0]), 'taken');
+  ann.pass(100);
+  assert.ok(ann.saved[0] > -5.8, `${ann.saved}`);
+});
+
+test('a player whose link stalls in a fall is not corrected for the late rest of it', () => {
+  for (const stallMs of [1_600, 2_000, 3_000]) {
+    const ann = new LevelPrimary(CANYON, [0, 0, 0]);
+    const at = (s: number): Triple => [3 * s, Math.max(-40, -10 * s * s), 0];
+    ann.follow(0.5, at);
+    ann.pass(stallMs);
+    const verdicts = Array.from({ length: 20 }, (_, late) => ann.step(at(0.6 + late / 10)));
+    assert.deepEqual([verdicts.includes('blocked'), ann.stands], [false, [7.5, -40, 0]]);
+  }
+  const ben = new LevelPrimary(CANYON, [0, 0, 0]);
+  ben.follow(0.5, (s) => [3 * s, -10 * s * s, 0]);
+  ben.pass(2_000);
+  assert.deepEqual([ben.step([0, 0, 0]), ben.stands], ['stale', [1.5, -40, 0]]);
+  ben.pass(1_000);
+  assert.equal(ben.step([0, 0, 0]), 'blocked');
+});
+
+test('a rule that switches swimming on and off keeps no former flyer in the air', () => {
+  const ann = new LevelPrimary(CANYON, [-5, 0, 0]);
+  ann.terrain.change(ANN, { movement: 'fly' });
+  ann.follow(2, (s) => [-5, 5 * s, 0]);
+  for (let tick = 0; tick < 40; tick++) {
+    ann.terrain.change(ANN, { movement: tick % 2 === 0 ? 'swim' : undefined });
+    ann.pass(100);
+    ann.step([-5, 10, 0]);
+  }
+  assert.deepEqual(ann.stands, [-5, 0, 0]);
 });
