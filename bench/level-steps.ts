@@ -33,7 +33,7 @@ async function honestly(meshes: LevelMeshes, runs: number): Promise<Row> {
     new RapierBody(meshes.solids),
     newTally(),
   ];
-  for (let run = 0; run < runs; run++) playHonestly(terrain, body, new Random(`run ${run}`), tally);
+  for (let run = 0; run < runs; run++) playHonestly({ terrain, body }, new Random(`run ${run}`), tally);
   body.free();
   return {
     triangles: `${meshes.solids.corners.length / 3}`,

@@ -3,7 +3,7 @@
 // Tests run a few thousand tries, and `bench/level-steps.ts` 100,000. A try is up to twelve updates with one aim. Between
 // them the cheat forges stamps and velocities, falls silent, enters again, or claims a place at a new primary.
 // Each try begins where the last one has ended, so small gains add up.
-import type { Point3 } from '../../../src/base/levels/level.ts';
+import type { Movement, Point3 } from '../../../src/base/levels/level.ts';
 import type { Random } from '../../../src/base/random.ts';
 import type { Place } from '../../../src/wire/calls/calls.ts';
 import { ANN, LevelPrimary, type Triple } from '../../support/level-primary.ts';
@@ -26,7 +26,8 @@ export interface Attempts {
 interface Prison {
   readonly parts: LevelParts;
   readonly holds: (point: Point3) => boolean;
-  readonly mayFloat: boolean;
+  /** Each visit has one of these. */
+  readonly movements: readonly Movement[];
 }
 
 /** With `isDoorOpen` there is a way out, which shows that the cheat finds one. */
@@ -43,12 +44,19 @@ export function tryToEscape(random: Random, tries: number, isDoorOpen: boolean =
       const { x, y, z } = turnedPoint(point, -degrees);
       return Math.abs(x) < 4.01 && Math.abs(z) < 4.01 && y > -0.6 && y < 3;
     };
-    return { parts: { ...meshes, doors: isDoorOpen ? [] : [DOOR], water }, holds, mayFloat: true };
+    return {
+      parts: { ...meshes, doors: isDoorOpen ? [] : [DOOR], water },
+      holds,
+      movements: ['walk', 'walk', 'swim', 'fly'],
+    };
   });
 }
 
-/** The cheat may be a jump and a step high. At the cliff, a body also slides up a metre, and is seen on its face. */
-export async function tryToClimb(random: Random, tries: number): Promise<Attempts> {
+/**
+ * The cheat may be a jump and a step high. At the cliff, a body also slides up a metre, and is seen on its face. With
+ * `fly` nothing holds them down, which shows that they try.
+ */
+export async function tryToClimb(random: Random, tries: number, movement: Movement = 'walk'): Promise<Attempts> {
   const rows = Array.from({ length: 20 }, (_, row) => row);
   const blocks = rows.map((row) => box({ x: [-5, -4], y: [row / 2, row / 2 + 0.5], z: [-12, 12] }));
   const bricks = rows.map((row) => box({ x: [-12, 12], y: [row / 2, row / 2 + 0.5], z: [-5, -4 + (row % 2) * 0.04] }));
@@ -57,7 +65,7 @@ export async function tryToClimb(random: Random, tries: number): Promise<Attempt
     solids: [box({ x: [-12, 12], y: [-1, 0], z: [-12, 12] }), ...blocks, ...bricks, cliff],
   });
   const holds = ({ x, y }: Point3): boolean => y <= (x > 4 ? 3 : x > -3 ? 2.66 : 1.66);
-  return attempt(random, tries, async () => ({ parts, holds, mayFloat: false }));
+  return attempt(random, tries, async () => ({ parts, holds, movements: [movement] }));
 }
 
 /** Its faces have no thickness. It has bars, a slit, a gap at the floor, cracks, a grating, and stairs to the ceiling. */
@@ -89,7 +97,7 @@ function bars([from, to]: readonly [number, number], z: number): readonly Shape[
 async function attempt(random: Random, tries: number, build: () => Promise<Prison>): Promise<Attempts> {
   const attempts: Attempts = { tries: 0, taken: 0, successes: [] };
   while (attempts.tries < tries) {
-    const { parts, holds, mayFloat } = await build();
+    const { parts, holds, movements } = await build();
     const primary = new LevelPrimary(parts, [-0.5, 0, 0]);
     const before = attempts.successes.length;
     const check = (who: string, place: Place | undefined): void => {
@@ -104,7 +112,7 @@ async function attempt(random: Random, tries: number, build: () => Promise<Priso
       for (const { to } of primary.region.takeWays(primary.nowMs)[0]?.legs ?? []) check('meetings', to);
     };
     primary.terrain.closed = parts.doors ?? [];
-    if (mayFloat) primary.terrain.change(ANN, { movement: random.pick(['walk', 'walk', 'swim', 'fly'] as const) });
+    primary.terrain.change(ANN, { movement: random.pick(movements) });
     for (let left = TRIES_PER_VISIT; left > 0 && attempts.tries < tries; left--, attempts.tries++)
       attempts.taken += tryOnce(primary, random, checkAll);
   }

@@ -21,9 +21,18 @@ const ANN = playerId(1);
 const TICK_MS = 100;
 const RUN_MS = 30_000;
 /** Each way takes 75 ms, give or take 30. About every 20 s, the link stalls for 0.2 to 1 s. */
-const [ONE_WAY_MS, JITTER_MS, STALL_EVERY_MS, STALL_MS] = [75, 30, 20_000, [200, 1_000]] as const;
+const [ONE_WAY_MS, JITTER_MS] = [75, 30];
+const USUAL: Conditions = { speed: LEVEL_SPEED, frameRates: [60, 60, 30], stallEveryMs: 20_000, stallMs: [200, 1_000] };
 /** A correction this far below the level's lowest point only ends a fall off the world. */
 const FALLEN_CM = 500;
+
+export interface Conditions {
+  readonly speed: number;
+  /** Each run has one of these. */
+  readonly frameRates: readonly number[];
+  readonly stallEveryMs: number;
+  readonly stallMs: readonly [least: number, most: number];
+}
 
 export interface Tally {
   /** These leave out what a player sends far below the level. `falls` counts the corrections for that. */
@@ -56,11 +65,17 @@ export function anyStart(level: OpenLevel, body: RapierBody, random: Random): Po
 }
 
 /** Plays for 30 s, from a random start. */
-export function playHonestly(terrain: LevelTerrain, body: RapierBody, random: Random, tally: Tally): void {
+export function playHonestly(
+  { terrain, body, ...unusual }: { terrain: LevelTerrain; body: RapierBody } & Partial<Conditions>,
+  random: Random,
+  tally: Tally,
+): void {
+  const conditions = { ...USUAL, ...unusual };
   const start = anyStart(terrain.level, body, random);
+  terrain.change(ANN, { speed: conditions.speed });
   const primary = new Primary(terrain, start, tally);
-  const [lane, hands, link] = [new MotionLane(), new Hands(random), new Link(random)];
-  const frameMs = random.pick([1_000 / 60, 1_000 / 60, 1_000 / 30]) ?? 0;
+  const [lane, hands, link] = [new MotionLane(), new Hands(random, conditions.speed), new Link(random, conditions)];
+  const frameMs = 1_000 / (random.pick(conditions.frameRates) ?? 60);
   body.put(start);
   lane.entered(FRAME.placeOf(start), TICK_MS, 0);
   for (let nowMs = 1, frames = 0; nowMs <= RUN_MS; nowMs++) {
@@ -95,7 +110,10 @@ class Primary {
   constructor(terrain: LevelTerrain, start: Point3, tally: Tally) {
     this.#terrain = terrain;
     this.#region = new MapRegion({ name: 'maps', terrain: () => terrain });
-    this.#room = new BodyRoom(terrain.level.solids, { ...terrain.level.body, radius: 0.3 });
+    this.#room = new BodyRoom(terrain.level.solids, {
+      ...terrain.level.body,
+      radius: 0.75 * terrain.level.body.radius,
+    });
     this.#tally = tally;
     terrain.move(ANN, start);
     this.#region.enter(ANN, FRAME.placeOf(start), 0);
@@ -138,12 +156,14 @@ class Primary {
 /** Turns about every 1.5 s, jumps about every 3 s, and sometimes stands or hops for a while. */
 export class Hands {
   readonly #random: Random;
+  readonly #speed: number;
   #angle: number;
   #turnedAtMs = -Infinity;
   #mood: 'runs' | 'stands' | 'hops' = 'runs';
 
-  constructor(random: Random) {
+  constructor(random: Random, speed: number = LEVEL_SPEED) {
     this.#random = random;
+    this.#speed = speed;
     this.#angle = random.integer(0, 628) / 100;
   }
 
@@ -159,7 +179,7 @@ export class Hands {
     if (every(1_500)) this.#angle += random.integer(-200, 200) / 100;
     if (every(this.#mood === 'runs' ? 10_000 : 1_500))
       this.#mood = this.#mood === 'runs' ? (random.chance(1, 2) ? 'stands' : 'hops') : 'runs';
-    const speed = this.#mood === 'stands' ? 0 : LEVEL_SPEED;
+    const speed = this.#mood === 'stands' ? 0 : this.#speed;
     return {
       x: Math.cos(this.#angle) * speed,
       z: Math.sin(this.#angle) * speed,
@@ -172,9 +192,11 @@ export class Hands {
 class Link {
   readonly #random: Random;
   readonly #queues = { up: [] as Message[], down: [] as Message[] };
+  readonly #conditions: Conditions;
   #stalledUntilMs = 0;
 
-  constructor(random: Random) {
+  constructor(random: Random, conditions: Conditions) {
+    this.#conditions = conditions;
     this.#random = random;
   }
 
@@ -183,7 +205,8 @@ class Link {
   }
 
   deliver(nowMs: number): void {
-    if (this.#random.chance(1, STALL_EVERY_MS)) this.#stalledUntilMs = nowMs + this.#random.integer(...STALL_MS);
+    const { stallEveryMs, stallMs } = this.#conditions;
+    if (this.#random.chance(1, stallEveryMs)) this.#stalledUntilMs = nowMs + this.#random.integer(...stallMs);
     if (nowMs < this.#stalledUntilMs) return;
     const { up, down } = this.#queues;
     while ((up[0]?.atMs ?? Infinity) <= nowMs) up.shift()?.arrive(nowMs);
