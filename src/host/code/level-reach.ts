@@ -1,7 +1,10 @@
 // Finds out which objects of a level the players' spawn point can reach, and says so in lines of text.
 //
 // `draw-maps.ts` calls it. It counts only the ways that a creature can walk, with all doors open.
+import { NO_BARRIERS } from '../../base/levels/boxes.ts';
 import { islandAt } from '../../base/levels/floor-connection.ts';
+import { FOOTING_CM_MAX, footingOf } from '../../base/levels/floor-footing.ts';
+import { FloorPatches } from '../../base/levels/floor-patches.ts';
 import { type FlooredLevel, floorOf } from '../../base/levels/floor.ts';
 import type { LevelObjectData, Point3 } from '../../base/levels/level.ts';
 import { packLevel } from '../../base/levels/packed-level.ts';
@@ -34,10 +37,17 @@ export interface LevelReport {
 export function reportOn(level: SurveyedLevel): LevelReport {
   const { name, size, solids, floor, spawn } = level;
   const home = homeOf(level);
+  const patches = new FloorPatches(level, NO_BARRIERS);
+  // Players start on the ground under a spawn point. Any other object that high up hangs in the air.
+  const islandOf = ({ type }: LevelObjectData, at: Point3): number | undefined => {
+    const footing = footingOf(patches, at);
+    const hangs = footing === undefined || (type !== 'spawn' && at.y - footing.at.y > FOOTING_CM_MAX);
+    return hangs ? undefined : patches.floor.islandOf(footing.patch.triangle);
+  };
   const reachOf = (object: LevelObjectData): Reach => {
     // Nobody walks to the bottom of a lake or a terrain.
     if (object.type === 'water' || object.type === 'terrain') return 'reached';
-    const islands = [inCentimetres(object), ...pointsBeside(object)].flatMap((at) => islandAt(level, at) ?? []);
+    const islands = [inCentimetres(object), ...pointsBeside(object)].flatMap((at) => islandOf(object, at) ?? []);
     return islands.length === 0 ? 'no-floor' : islands.some((island) => island === home) ? 'reached' : 'cut-off';
   };
   return {

@@ -65,6 +65,18 @@ test('a creature reaches a solid object if it can stand beside it, and a terrain
   assert.match(out + err, /reaches 4 of 5 objects.\n.*"Lost"/);
 });
 
+test('an object high in the air has no floor, but a spawn point there has', async (t) => {
+  const { level } = studio(t);
+  const objects = [
+    { name: 'Spawn', translation: [3, 8, -3] },
+    { name: 'Coin [type=coin]', translation: [3, 1.5, 3] },
+    { name: 'Portal', translation: [3, 8, 3] },
+  ];
+  writeFileSync(level, new TestGltf(GROUND, ...objects).glb());
+  const { out, err } = await runCommand(['feature', 'maps', level]);
+  assert.match(out + err, /reaches 2 of 3 objects.\n.*"Portal".*no walkable floor/);
+});
+
 test('--page overwrites no level, and needs a level and a folder', async (t) => {
   const { level, world, page } = studio(t);
   const before = readFileSync(level);
