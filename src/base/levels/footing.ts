@@ -36,8 +36,9 @@ export class Footing {
   readonly height: number;
   /** A surface up to this high above a place is its ground. */
   readonly knee: number;
+  /** From these islands of the floor, a creature can walk to an object. */
+  readonly usedIslands: ReadonlySet<number>;
   readonly #level: FlooredLevel;
-  readonly #usedIslands: ReadonlySet<number>;
   /** Has the last answer of `keptHeight` for each spot. */
   readonly #remembered = new Map<number, { readonly asked: number; readonly kept: number | undefined }>();
 
@@ -49,7 +50,7 @@ export class Footing {
     this.knee = Math.min(SUNK_CM, Math.round(this.height / 2));
     this.#level = level;
     const marked = marks.flatMap((at) => islandAt(level, this.groundUnder(at) ?? at) ?? []);
-    this.#usedIslands = new Set(marked.length > 0 ? marked : [largestIsland(level.floor)]);
+    this.usedIslands = new Set(marked.length > 0 ? marked : [largestIsland(level.floor)]);
   }
 
   /** Returns the surface under a point, whether or not a body has room there. */
@@ -128,7 +129,7 @@ export class Footing {
     const { points, corners } = this.#level.floor;
     const floor = floorOf(this.#level.floor);
     for (let triangle = 0; triangle < corners.length / 3; triangle++) {
-      if (!this.#usedIslands.has(floor.islandOf(triangle))) continue;
+      if (!this.usedIslands.has(floor.islandOf(triangle))) continue;
       const own = corners.subarray(3 * triangle, 3 * triangle + 3);
       const middle = (axis: number): number =>
         Math.round(own.reduce((sum, corner) => sum + (points[3 * corner + axis] ?? 0), 0) / 3);
@@ -138,7 +139,7 @@ export class Footing {
 
   /** Whether a creature can walk from here to one of the level's objects. Without any, the largest island counts. */
   isInUse(at: At): boolean {
-    return this.#usedIslands.has(islandAt(this.#level, at) ?? NaN);
+    return this.usedIslands.has(islandAt(this.#level, at) ?? NaN);
   }
 }
 

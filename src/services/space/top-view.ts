@@ -1,11 +1,14 @@
 // Turns a level into tiles, as seen from above, so that the dashboard draws it like any other map.
 //
 // `map-views.ts` calls it. A tile is ground if some walkable floor covers its middle. No rule sees these tiles.
+// Floor that leads to no object is left out, because a roof would hide the walls under it.
 import { LEVEL_UNITS_PER_METRE } from '../../base/levels/level-frame.ts';
 import { cornerOf, pointOf } from '../../base/levels/floor-squares.ts';
-import type { At, Box, Mesh } from '../../base/levels/level.ts';
+import { floorOf } from '../../base/levels/floor.ts';
+import type { At, Box } from '../../base/levels/level.ts';
 import { GROUND, type TileGrid, WALL } from '../../base/tile-grid.ts';
 import { TileMap } from '../../base/tile-map.ts';
+import type { OpenLevel } from '../../world/terrain/open-level.ts';
 import type { OpenMap } from '../../world/terrain/terrain.ts';
 
 /** More tiles in a row would hold the primary up. */
@@ -19,14 +22,15 @@ interface Drawing {
   readonly tileCm: number;
 }
 
-const drawings = new WeakMap<Mesh, Drawing>();
+const drawings = new WeakMap<object, Drawing>();
 
 /** Returns a map of tiles as it is. */
 export function topViewOf(map: OpenMap): OpenMap {
   const { id, name, isInstance, hash, ground, level } = map;
   if (level === undefined) return map;
-  const drawing = drawings.get(level.floor) ?? drawingOf(level.floor);
-  drawings.set(level.floor, drawing);
+  const source = level.usedIslands ?? level.floor;
+  const drawing = drawings.get(source) ?? drawingOf(level);
+  drawings.set(source, drawing);
   const { grid, corner, tileCm } = drawing;
   const unitsPerTile = (tileCm * LEVEL_UNITS_PER_METRE) / 100;
   const tiles = new TileMap(grid, { origin: level.frame.placeAt(corner), unitsPerTile });
@@ -37,7 +41,7 @@ export function topViewOf(map: OpenMap): OpenMap {
   return { id, name, isInstance, hash, ground, level, metresPerTile: tileCm / 100, tiles, ...marks };
 }
 
-function drawingOf(floor: Mesh): Drawing {
+function drawingOf({ floor, usedIslands }: OpenLevel): Drawing {
   const points = Array.from({ length: floor.points.length / 3 }, (_, number) => pointOf(floor, number));
   const [[west, east], [north, south]] = [rangeOf(points, 'x'), rangeOf(points, 'z')];
   const tileCm =
@@ -46,6 +50,7 @@ function drawingOf(floor: Mesh): Drawing {
   const tiles = new Uint8Array(width * height).fill(WALL);
   const inTiles = ({ x, z }: At): At => ({ x: (x - west) / tileCm - 0.5, y: 0, z: (z - north) / tileCm - 0.5 });
   for (let first = 0; first < floor.corners.length; first += 3) {
+    if (usedIslands?.has(floorOf(floor).islandOf(first / 3)) === false) continue;
     const corner = (offset: number): At => inTiles(cornerOf(floor, first + offset));
     fill({ width, height, tiles }, [corner(0), corner(1), corner(2)]);
   }

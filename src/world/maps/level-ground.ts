@@ -34,6 +34,7 @@ export class LevelGround implements Ground, OpenLevel {
   readonly frame: LevelFrame;
   readonly solids: Solids;
   readonly floor: OpenLevel['floor'];
+  readonly usedIslands: ReadonlySet<number>;
   readonly body: Body;
   readonly closed: LevelDoors;
   readonly water: Barriers;
@@ -49,6 +50,7 @@ export class LevelGround implements Ground, OpenLevel {
     this.frame = new LevelFrame({ lat: lat - ORIGIN_UNITS, lon: lon + ORIGIN_UNITS });
     this.solids = known.solids;
     this.floor = known.floor;
+    this.usedIslands = footing.usedIslands;
     this.body = body;
     this.closed = new LevelDoors(map, this.frame, openings, rows);
     this.water = water;

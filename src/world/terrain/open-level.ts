@@ -11,6 +11,8 @@ export interface OpenLevel {
   readonly solids: Solids;
   /** Creatures walk on these triangles. */
   readonly floor: FloorMesh;
+  /** The islands of the floor that lead to an object. Without this set, all count. */
+  readonly usedIslands?: ReadonlySet<number>;
   readonly body: Body;
   /** The doors that are closed now. It follows the log. */
   readonly closed: Barriers;
