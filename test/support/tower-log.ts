@@ -63,7 +63,7 @@ export class TowerLog extends ChangingLog {
   }
 
   /** Rounds to decimetres. */
-  pointOf(place: Place): unknown {
+  pointOf(place: Place): object {
     const point = (this.plots.mapAt(place) ?? assert.fail()).ground.pointOf(place);
     return Object.fromEntries(Object.entries(point).map(([axis, value]) => [axis, Math.round(10 * value) / 10 + 0]));
   }
@@ -75,7 +75,7 @@ export class TowerLog extends ChangingLog {
   }
 
   /** Lists the points of a table's rows on the tower. */
-  pointsIn(table: string): readonly unknown[] {
+  pointsIn(table: string): readonly object[] {
     const { register } = this.plots;
     const rows = register.placed.standingOn(register.named('tower') ?? assert.fail(), table);
     return rows.map(({ place }) => this.pointOf(place));
