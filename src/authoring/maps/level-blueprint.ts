@@ -106,8 +106,9 @@ function spawnOf(level: Level, objects: readonly LevelObjectData[], use: MapUse)
   if (!use.isStart && !use.isInstanced) return anyGround(level, objects);
   const role = use.isStart ? 'the start map' : 'instanced';
   const byObject = use.spawns === undefined ? 'add a node of type spawn above the ground, or ' : '';
+  const unmarked = objects.length === 0 ? '. It has no marks at all. In Blender, export with Custom Properties' : '';
   throw new InvalidInputError(
-    `${file} has no spawn point, but "${use.name}" is ${role}: ${byObject}give it a point under spawns in the options of tilemaps()`,
+    `${file} has no spawn point, but "${use.name}" is ${role}: ${byObject}give it a point under spawns in the options of tilemaps()${unmarked}`,
   );
 }
 

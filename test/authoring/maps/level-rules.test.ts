@@ -234,6 +234,7 @@ test('options that fit only tiles, a wrong body and a spawn point without ground
   assert.throws(on({}, spawnAt({ x: 40, y: 0, z: 0 })), /tower.glb, object 1 \(spawn "spawn"\): no ground/);
   assert.throws(on({}, spawnAt({ x: 8.15, y: 0, z: 0 })), /it lies in a wall or a floor/);
   assert.throws(on({}, { ...tower, objects: [] }), /tower.glb has no spawn point, but "tower" is the start map/);
+  assert.throws(on({}, { ...tower, objects: [] }), /no marks at all. In Blender, export with Custom Properties/);
   assert.throws(() => tilemaps({ town: { rows: ['.'] } }, { start: 'town', body: {} }), /only levels have one/);
   const land = layer({ height: t.int(0, 9) }, { generate: () => ({ height: 0 }) });
   assert.throws(() => world({ isle: feature('regional', { maps: on({})(), land }) }), /can't lie on "tower"/);
