@@ -8,6 +8,7 @@ import { between, isWithinLevel, SOLE_CM } from '../../../base/levels/body-room.
 import { type Barriers, boxHolds } from '../../../base/levels/boxes.ts';
 import type { At, Box } from '../../../base/levels/level.ts';
 import { LEVEL_UNITS_PER_METRE } from '../../../base/levels/level-frame.ts';
+import type { Shape } from '../../../base/levels/solids.ts';
 import type { Place } from '../../../wire/calls/calls.ts';
 import { HEARTBEAT_MS, SILENT_MS } from '../../../wire/space/motion.ts';
 import type { OpenLevel } from '../../terrain/open-level.ts';
@@ -20,8 +21,8 @@ const LONG_MS = 1_200;
 const GROUND_CM = [750, 250, 50] as const;
 /** A client reports once it's 30 cm off its line. So ground within this distance of that line is the player's way. */
 const NEAR_CM = 35;
-/** A long leg may pass this far below the ground, as it does between two stairs. */
-const SUNK_CM = 25;
+/** Beside a long leg, the ground may be this much higher, as it is between two stairs. */
+const SUNK_CM = 30;
 const AIR_MS = 200;
 /** In centimetres per millisecond. */
 const JUMP_SPEED_MIN = 0.3;
@@ -35,6 +36,8 @@ const GRAZE = 0.25;
 const LEGS_MAX = 32;
 /** The search for the end of a rise or fall looks at this many legs, which cover a usual jump. */
 const END_LEGS_MAX = 4;
+/** On the ground it looks only this far ahead, because the next step usually comes sooner. */
+const END_ON_GROUND_MS = 400;
 const FEET = { half: 0, bottom: 0, height: 0 };
 const CM_PER_UNIT: number = 100 / LEVEL_UNITS_PER_METRE;
 
@@ -123,7 +126,8 @@ export class Forecast {
     const { up = 0, rise = 0 } = line;
     if (rise === 0) return line;
     let [atMs, isOver] = [meetsMs, false];
-    for (let legs = 0; !isOver && legs < END_LEGS_MAX && atMs < meetsMs + HEARTBEAT_MS; legs++) {
+    for (let legs = 0; !isOver && legs < END_LEGS_MAX; legs++) {
+      if (atMs >= meetsMs + (this.#hasWalked ? END_ON_GROUND_MS : HEARTBEAT_MS)) break;
       const { track, untilMs } = this.legAt(atMs);
       isOver = (track.rise ?? 0) * rise <= 0;
       if (!isOver) atMs = untilMs;
@@ -169,10 +173,11 @@ export class Forecast {
       const to = { x: aim.x, y: ground.y, z: aim.z };
       if (!this.#keepsToGround(from, to, speed * ms > GROUND_CM[0] / 2)) continue;
       this.#watchDoors(to);
-      const isFree = room.isFree(from, to);
-      if (!isShortest && (!isFree || this.#cutsCrest(from, to))) continue;
+      const isFree = room.share(from, to, isShortest || from.y === to.y ? room.core : toShins(room.core)) === Infinity;
+      if (!isShortest && !isFree) continue;
       this.#hasWalked = true;
-      this.#longestCm = this.#longestCm > cm && cm === GROUND_CM[1] ? cm : Infinity;
+      const wasCut = isShortest || (cm === GROUND_CM[1] && this.#longestCm > cm);
+      this.#longestCm = wasCut ? GROUND_CM[1] : Infinity;
       if (isFree) this.#y = (to.y - from.y) / ms;
       else this.#turnFromWall(0);
       this.#add(isFree ? to : from, isFree ? ms : 1);
@@ -191,12 +196,6 @@ export class Forecast {
       if (ground === undefined || (ground.kind === 'steep' && to.y > from.y)) return false;
     }
     return true;
-  }
-
-  /** The core passes over the top of a ramp or of stairs, but viewers would see the legs sink into it. */
-  #cutsCrest(from: At, to: At): boolean {
-    if (from.y === to.y) return false;
-    return this.#outset.room.share({ ...from, y: from.y + SUNK_CM }, { ...to, y: to.y + SUNK_CM }, FEET) !== Infinity;
   }
 
   #float(speed: number): void {
@@ -284,6 +283,12 @@ export class Forecast {
     if (doors.near(from, to, NEAR_CM).length > 0)
       this.#doorways.push({ from, to, closed: [...closed.near(from, to, NEAR_CM)] });
   }
+}
+
+/** The core passes over the top of a ramp or of stairs, but viewers would see the legs sink into it. This box doesn't. */
+function toShins({ half, bottom, height }: Shape): Shape {
+  const lower = 2 * Math.max(0, Math.floor((bottom - SUNK_CM) / 2));
+  return { half, bottom: bottom - lower, height: height + lower };
 }
 
 function isSameBox({ foot, height }: Box, other: Box | undefined): boolean {

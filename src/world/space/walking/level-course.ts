@@ -5,7 +5,7 @@
 // (3) a player who stops rests on something, so no correction leaves them in the air;
 // (4) one player's checks take at most `SWEEPS_PER_SECOND`, after a burst of `SWEEPS_BURST`.
 import { placeOnTrack, type Track, velocityBetween } from '../../../base/dead-reckoning.ts';
-import { hasHeight, LEVEL_UP } from '../../../base/height.ts';
+import { hasHeight, LEVEL_UP, straightMm } from '../../../base/height.ts';
 import {
   better,
   BodyRoom,
@@ -45,6 +45,8 @@ export const SWEEPS_PER_SECOND = 1_500;
 export const SWEEPS_BURST = 4_500;
 /** A client sends an update about this long after it has left its predicted line. */
 const HINTS_MS = [100, 200] as const;
+/** Viewers keep their line into the next leg, until it strays this far from the forecast. */
+const REDIRECT_MM = 30;
 /** A player who is rooted in mid-jump still flies on a little. In metres per second. */
 const SPEED_MIN = 1;
 
@@ -76,6 +78,8 @@ export class LevelCourse implements Course {
   #forecastMs: number;
   /** Viewers have this leg. It's `undefined` while they have a line between two legs. */
   #shown: Leg | undefined;
+  /** The last track that viewers were to get. */
+  #line: Track;
   #isSilent = false;
 
   /** `saved` is where the log has the player. */
@@ -88,7 +92,7 @@ export class LevelCourse implements Course {
     this.#overGround = start.place;
     this.#air = this.#airAt(level.frame.atOf(start.place), nowMs);
     this.#sweepsAtMs = this.#forecastMs = nowMs;
-    this.#reported = this.#track = standing(start.place, nowMs);
+    this.#reported = this.#track = this.#line = standing(start.place, nowMs);
     this.#forecast = this.#foresee(nowMs);
   }
 
@@ -198,7 +202,7 @@ export class LevelCourse implements Course {
     const mayLoseHold = this.#air.support?.kind !== 'firm' && this.#level.doors.near(at, at, 0).length > 0;
     const isAdrift = this.#forecast.beginsInAir || mayLoseHold || nowMs < (this.#former?.untilMs ?? -Infinity);
     this.dropsAtMs = isAdrift || !this.#standsAt(at, nowMs) ? nowMs + DROP_MS : Infinity;
-    return this.#forecast.withEnd(this.#shown.track, track.atMs);
+    return (this.#line = this.#forecast.withEnd(this.#shown.track, track.atMs));
   }
 
   predictedAt(atMs: number): Place {
@@ -222,11 +226,14 @@ export class LevelCourse implements Course {
     if (leg === this.#shown) return undefined;
     // A late frame would carry the player into the wall, so they stand there early.
     const isEnd = leg.untilMs === Infinity;
+    const ahead = forecast.shownAt(nowMs + aheadMs);
+    if (!isEnd && straightMm(placeOnTrack(this.#line, nowMs + aheadMs), ahead) < REDIRECT_MM) return undefined;
     this.#shown = isEnd || leg.track.atMs <= nowMs ? leg : undefined;
-    if (this.#shown !== undefined) return isEnd ? standing(leg.track, nowMs) : forecast.withEnd(leg.track, nowMs);
+    if (this.#shown !== undefined)
+      return (this.#line = isEnd ? standing(leg.track, nowMs) : forecast.withEnd(leg.track, nowMs));
     const place = forecast.shownAt(nowMs);
-    const velocity = velocityBetween(place, forecast.shownAt(nowMs + aheadMs), aheadMs);
-    return forecast.withEnd({ ...place, ...velocity, atMs: nowMs }, nowMs + aheadMs);
+    const velocity = velocityBetween(place, ahead, aheadMs);
+    return (this.#line = forecast.withEnd({ ...place, ...velocity, atMs: nowMs }, nowMs + aheadMs));
   }
 
   lookAgain(): void {

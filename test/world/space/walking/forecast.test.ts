@@ -142,3 +142,13 @@ test('a player who has only begun to fall is not seen far below the ledge that t
     assert.equal(ann.step([-0.5, 0, 0]), 'taken');
   }
 });
+
+test('viewers get no new line while a player runs straight over level ground', () => {
+  const ann = new LevelPrimary(SAMPLE, [2, 0, 3]);
+  ann.step([2, 0, 3], [6, 0, 0]);
+  const starts = new Set<number | undefined>();
+  ann.watch = () => void starts.add([...ann.region.people()][0]?.atMs);
+  ann.pass(2_000);
+  assert.equal(starts.size, 1);
+  assert.ok(Math.abs(ann.shown[0] - 14) < 0.1, `${ann.shown}`);
+});
