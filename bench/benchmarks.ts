@@ -24,6 +24,7 @@ import { benchItems } from './items.ts';
 import { benchLayers } from './layers.ts';
 import { benchLevelBakes } from './level-bakes.ts';
 import { benchLevelCosts } from './level-costs.ts';
+import { benchLevelGame } from './level-game.ts';
 import { benchLevelSteps } from './level-steps.ts';
 import { benchLogIns } from './log-ins.ts';
 import { benchLogTail } from './log-tail.ts';
@@ -213,6 +214,12 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
       rounds: 5,
       words: 'files of levels, or none for generated hills',
       run: asNode(benchLevelCosts),
+    },
+    'level-game': {
+      measures: 'what a player of one small game costs on a level, and on tiles with the same layout',
+      rounds: 3,
+      words: 'tiles or level; players=100 seconds=20 warm-up=20 port=8400',
+      run: benchLevelGame,
     },
     'level-steps': {
       measures: "the corrections of honest players with Rapier's physics, and a cheat's successes",
