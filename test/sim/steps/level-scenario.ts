@@ -20,6 +20,8 @@ import type { RapierBody, Wish } from '../../support/rapier-body.ts';
 const ANN = playerId(1);
 const TICK_MS = 100;
 const RUN_MS = 30_000;
+/** In a step of 100 ms, Rapier lets a body sink 20 cm into the floor. So games split long frames. */
+const PHYSICS_MS_MAX = 34;
 /** Each way takes 75 ms, give or take 30. About every 20 s, the link stalls for 0.2 to 1 s. */
 const [ONE_WAY_MS, JITTER_MS] = [75, 30];
 const USUAL: Conditions = { speed: LEVEL_SPEED, frameRates: [60, 60, 30], stallEveryMs: 20_000, stallMs: [200, 1_000] };
@@ -82,7 +84,8 @@ export function playHonestly(
     link.deliver(nowMs);
     if (nowMs >= (frames + 1) * frameMs) {
       frames += 1;
-      body.move(hands.wish(frameMs), frameMs / 1_000);
+      const [wish, steps] = [hands.wish(frameMs), Math.ceil(frameMs / PHYSICS_MS_MAX)];
+      for (let step = 0; step < steps; step++) body.move(wish, frameMs / steps / 1_000);
       lane.moveTo(FRAME.placeOf(body.feet), nowMs);
     }
     const bytes = lane.take(nowMs);
