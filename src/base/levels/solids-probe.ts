@@ -140,3 +140,23 @@ export class Probe {
     return this.#corners[index] ?? 0;
   }
 }
+
+/** As `lineShare`, for a line that leads straight down. */
+export function downShare({ points, corners }: Mesh, triangle: number, { x, y, z }: At, depthCm: number): number {
+  const a = 3 * (corners[3 * triangle] ?? 0);
+  const b = 3 * (corners[3 * triangle + 1] ?? 0);
+  const c = 3 * (corners[3 * triangle + 2] ?? 0);
+  const ax = (points[a] ?? 0) - x;
+  const az = (points[a + 2] ?? 0) - z;
+  const bx = (points[b] ?? 0) - x;
+  const bz = (points[b + 2] ?? 0) - z;
+  const cx = (points[c] ?? 0) - x;
+  const cz = (points[c + 2] ?? 0) - z;
+  const u = bz * cx - bx * cz;
+  const v = cz * ax - cx * az;
+  const w = az * bx - ax * bz;
+  if (u * v < 0 || u * w < 0 || v * w < 0) return Infinity;
+  const drop = u * (y - (points[a + 1] ?? 0)) + v * (y - (points[b + 1] ?? 0)) + w * (y - (points[c + 1] ?? 0));
+  const share = drop / ((u + v + w) * depthCm);
+  return share >= 0 && share <= 1 ? share + 0 : Infinity;
+}

@@ -3,7 +3,7 @@
 // Rules and the primary both ask. Replays depend on the results, so they must never change.
 // Invariant: a query's result and its `visits` depend only on the mesh and the arguments.
 import type { At, Mesh } from './level.ts';
-import { Probe, type Shape } from './solids-probe.ts';
+import { downShare, Probe, type Shape } from './solids-probe.ts';
 import { buildTree, COUNT, DEPTH_MAX, FIRST, NODE_SIZE, type SolidsTree } from './solids-tree.ts';
 
 export type { Shape } from './solids-probe.ts';
@@ -18,10 +18,9 @@ export class Solids {
   visits = 0;
   /** After `sweep` has hit something, this direction leads away from it. Its length is 1. */
   readonly away = { x: 0, y: 0, z: 0 };
-  /** After a line has hit something, this is the triangle's number. */
+  /** After `firstHit` has hit something, this is the triangle's number. */
   hit = 0;
   readonly #probe: Probe;
-  readonly #end = { x: 0, y: 0, z: 0 };
   /** The nodes that a query has yet to open, and the share at which its line enters each. */
   readonly #open = new Int32Array(DEPTH_MAX);
   readonly #openShares = new Float64Array(DEPTH_MAX);
@@ -45,11 +44,30 @@ export class Solids {
 
   /** Returns the height of the highest surface under a point, at most `depthCm` below it. */
   below(at: At, depthCm: number): number | undefined {
-    const end = this.#end;
-    end.x = at.x;
-    end.y = at.y - depthCm;
-    end.z = at.z;
-    const share = this.firstHit(at, end);
+    const { nodes, triangles } = this.#tree;
+    const { x, y, z } = at;
+    const open = this.#open;
+    let share = Infinity;
+    let count = triangles.length > 0 ? 1 : 0;
+    open[0] = 0;
+    // Creatures ask this for each 20 cm. An upright line needs only comparisons, which take half the time of `sweep`.
+    while (count > 0) {
+      const node = open[--count] ?? 0;
+      this.visits += 1;
+      if ((nodes[node] ?? 0) > x || (nodes[node + 3] ?? 0) < x) continue;
+      if ((nodes[node + 2] ?? 0) > z || (nodes[node + 5] ?? 0) < z) continue;
+      if ((nodes[node + 1] ?? 0) > y || (nodes[node + 4] ?? 0) < y - Math.min(1, share) * depthCm - SKIN_CM) continue;
+      const start = nodes[node + FIRST] ?? 0;
+      const end = start + (nodes[node + COUNT] ?? 0);
+      this.visits += end - start;
+      for (let each = start; each < end; each++)
+        share = Math.min(share, downShare(this.mesh, triangles[each] ?? 0, at, depthCm));
+      if (end > start) continue;
+      // The higher child is opened first, because its hit may spare the other one.
+      const isOneHigher = (nodes[start + 4] ?? 0) >= (nodes[start + NODE_SIZE + 4] ?? 0);
+      open[count++] = isOneHigher ? start + NODE_SIZE : start;
+      open[count++] = isOneHigher ? start : start + NODE_SIZE;
+    }
     return share === Infinity ? undefined : Math.round(at.y - share * depthCm) + 0;
   }
 

@@ -59,6 +59,25 @@ test('a line hits what exact arithmetic says, from a few centimetres up to the l
   }
 });
 
+test('the ground below a point is what exact arithmetic says, also on edges and under several surfaces', () => {
+  const random = new Random('ground');
+  for (const [spanCm, edgeCm] of [
+    [6, 2],
+    [14_000, 3_500],
+  ] as const) {
+    const mesh = scattered(random, 100, spanCm, edgeCm);
+    const solids = new Solids(mesh);
+    let hits = 0;
+    for (let line = 0; line < 200; line++) {
+      const [at, depthCm] = [anywhere(random, spanCm), random.integer(0, 2 * spanCm)];
+      const share = exactHit(mesh, at, { ...at, y: at.y - depthCm });
+      assert.equal(solids.below(at, depthCm), share === Infinity ? undefined : Math.round(at.y - share * depthCm) + 0);
+      if (share !== Infinity) hits += 1;
+    }
+    assert.ok(hits > 10, `${hits} hits`);
+  }
+});
+
 test('a box stops no later than any line within it, and is free just before it stops', () => {
   const random = new Random('boxes');
   const solids = new Solids(scattered(random, 200, 400, 60));
