@@ -218,7 +218,7 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
     'level-game': {
       measures: 'what a player of one small game costs on a level, and on tiles with the same layout',
       rounds: 3,
-      words: 'tiles or level; players=100 seconds=20 warm-up=20 port=8400',
+      words: 'tiles or level; players=200 seconds=20 warm-up=20 port=8400',
       run: benchLevelGame,
     },
     'level-steps': {

@@ -23,6 +23,8 @@ import { plotsWith } from './walls-terrain.ts';
 import { FRAME_MS, play, type Walks } from './walls.ts';
 
 const [PLAYERS, WAYS, SECONDS, DOORS] = [500, 100, 6, 20];
+/** The compiler needs this many rounds. After only one, the cheap side still looked twice as dear as it is. */
+const WARM_ROUNDS = 4;
 /** Physics makes this many steps in each frame. */
 const STEPS = 3;
 const STEP_MS: number = FRAME_MS / STEPS;
@@ -44,7 +46,9 @@ async function costsOf(meshes: LevelMeshes, jumps: boolean, rounds: number): Pro
   const ways = await record(meshes, jumps);
   const [tiles, level] = [onTiles(ways), onLevel(meshes, ways)];
   const fine = onLevel({ ...meshes, solids: cutInTen(meshes.solids) }, ways);
-  const steps = Array.from({ length: rounds + 1 }, () => [tiles, level, fine].map(stepMicroseconds)).slice(1);
+  const steps = Array.from({ length: WARM_ROUNDS + rounds }, () => [tiles, level, fine].map(stepMicroseconds)).slice(
+    WARM_ROUNDS,
+  );
   const [flatUs = 0, usualUs = 0, fineUs = 0] = [0, 1, 2].map((side) => median(steps.map((each) => each[side] ?? 0)));
   return {
     'updates a second': [tiles, level]
@@ -61,7 +65,7 @@ async function costsOf(meshes: LevelMeshes, jumps: boolean, rounds: number): Pro
   };
 }
 
-/** The sides take turns. The first round only warms the compiler up. */
+/** The sides take turns. */
 async function compare(
   sides: readonly Walks[],
   carry: (walks: Walks) => Promise<Carrier>,
@@ -69,10 +73,10 @@ async function compare(
 ): Promise<string> {
   const timed = [];
   for (const walks of sides) timed.push({ walks, carrier: await carry(walks), ms: [] as number[] });
-  for (let round = 0; round <= rounds; round++)
+  for (let round = 0; round < WARM_ROUNDS + rounds; round++)
     for (const { walks, carrier, ms } of timed) ms.push((await play(walks, carrier, true)).cpuMs);
   for (const { carrier } of timed) await carrier.close();
-  const [tiles = 0, level = 0] = timed.map(({ ms }) => (1_000 * median(ms.slice(1))) / PLAYERS);
+  const [tiles = 0, level = 0] = timed.map(({ ms }) => (1_000 * median(ms.slice(WARM_ROUNDS))) / PLAYERS);
   return `${tiles.toFixed(0)} → ${level.toFixed(0)} (× ${(level / tiles).toFixed(2)})`;
 }
 

@@ -14,7 +14,7 @@ import { ROOT, type Side, worldSide } from './whole-game/sides.ts';
 const GAME = join(import.meta.dirname, 'level-game');
 
 export function benchLevelGame(rounds: number, words: readonly string[]): Promise<void> {
-  const usual = { sides: ['tiles', 'level'], players: 100, seconds: 20 };
+  const usual = { sides: ['tiles', 'level'], players: 200, seconds: 20 };
   return playByTurns({ usual, sideNamed, calls: ['hunt.stone'] }, rounds, words);
 }
 

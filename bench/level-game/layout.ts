@@ -12,7 +12,7 @@ export const HOUSES: readonly { x: number; z: number }[] = Array.from({ length: 
   x: (at % ACROSS) * BLOCK + (BLOCK - HOUSE) / 2,
   z: Math.floor(at / ACROSS) * BLOCK + (BLOCK - HOUSE) / 2,
 }));
-export const HOUNDS: typeof HOUSES = HOUSES.filter((_, at) => at % 3 === 0).map(({ x, z }) => ({ x: x - 2, z: z - 2 }));
+export const HOUNDS: typeof HOUSES = HOUSES.filter((_, at) => at % 2 === 0).map(({ x, z }) => ({ x: x - 2, z: z - 2 }));
 
 /** Slopes reach about 20 degrees. */
 export function heightAt(x: number, z: number): number {

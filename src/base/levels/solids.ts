@@ -50,7 +50,7 @@ export class Solids {
     let share = Infinity;
     let count = triangles.length > 0 ? 1 : 0;
     open[0] = 0;
-    // Creatures ask this for each 20 cm. An upright line needs only comparisons, which take half the time of `sweep`.
+    // Creatures ask this for each 20 cm. An upright line needs only comparisons, which are quicker than `sweep`.
     while (count > 0) {
       const node = open[--count] ?? 0;
       this.visits += 1;
