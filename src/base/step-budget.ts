@@ -29,7 +29,8 @@ export const STEPS_OF = {
   draw: 50,
   path: 1_000,
   floorVisit: 10,
-  solidVisit: 2,
+  levelQuery: 100,
+  solidVisit: 8,
   tileRead: 50,
   tileWrite: 1_000,
 } as const;

@@ -20,7 +20,8 @@ test('every argument and option that names a local path refuses a URL', () => {
   for (const input of inputs.filter((each) => each.name() !== 'backup')) {
     for (const url of ['s3://bucket.invalid/x.cs', 'file:///x.cs', 'me@host.invalid:x.cs'])
       assert.throws(() => input.parseArg?.(url, undefined), /a path on this machine/, input.name());
-    assert.match(String(input.parseArg?.('x.cs', undefined)), /x\.cs$/);
+    const name = input.name() === 'page' ? 'x.html' : 'x.cs';
+    assert.ok(String(input.parseArg?.(name, undefined)).endsWith(name));
   }
   assert.throws(() => enginesOf(['archive=sqlite:s3://bucket.invalid/x']), /a file on this machine/);
 });

@@ -1,6 +1,6 @@
 // Finds out which objects of a level the players' spawn point can reach, and says so in lines of text.
 //
-// `draw-maps.ts` calls it. It counts only the ways that a creature can walk, with all doors open.
+// `draw-maps.ts` calls it. It counts only the ways that a creature can walk, as if each door were open.
 import { NO_BARRIERS } from '../../base/levels/boxes.ts';
 import { islandAt } from '../../base/levels/floor-connection.ts';
 import { FOOTING_CM_MAX, footingOf } from '../../base/levels/floor-footing.ts';

@@ -202,9 +202,8 @@ export class LevelGround implements Ground, OpenLevel {
     const { solids, closed } = this;
     const [solidVisits, doorVisits] = [solids.visits, closed.visits];
     const result = query();
-    addReadSteps(
-      STEPS_OF.solidVisit * (solids.visits - solidVisits) + STEPS_OF.read * (1 + closed.visits - doorVisits),
-    );
+    const visited = STEPS_OF.solidVisit * (solids.visits - solidVisits) + STEPS_OF.read * (closed.visits - doorVisits);
+    addReadSteps(STEPS_OF.levelQuery + visited);
     return result;
   }
 

@@ -186,6 +186,6 @@ test('an edit under too many rows is refused, and one beside them is not', { ski
   const refusal = log.replace(edited) ?? '';
   assert.match(refusal, /the level "tower" changes under 31001 rows.*Publish the edit in parts/);
   assert.equal(log.replace(edited, { acceptedEdits: refusal.match(/\w{6}-\w{6}/g) }), undefined);
-  const moved = log.pointsIn('test.crates').filter((point) => Reflect.get(point, 'y') === 0.3);
+  const moved = log.pointsIn('test.crates').filter((point) => Object(point).y === 0.3);
   assert.equal(moved.length, EDITED_PLACES_MAX - 1, 'the monster counts too');
 });
