@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { type Command, InvalidArgumentError } from 'commander';
 import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
-import { isNamespace } from '../codegen/spelling.ts';
+import { isNamespace } from '../codegen/csharp/spelling.ts';
 import { type AskOptions, folder, withData, withJson } from './options.ts';
 
 /** The package ships the C# client, so this folder exists in a project and in a clone. */

@@ -1,12 +1,12 @@
-// Merges the alternatives of an `either` into one form, because C# has no unions.
+// Merges the alternatives of an `either` into one form, because C# and GDScript have no unions.
 //
-// `feature-types.ts` calls it. Objects merge into one object with all their fields. A field that some of them lack
+// `shapes.ts` calls it. Objects merge into one object with all their fields. A field that some of them lack
 // becomes optional. Forms that have nothing in common become `any`.
 import type { ShownForm } from '../wire/calls/world-description.ts';
 
 const ANY: ShownForm = { kind: 'any' };
 const NOTHING: ShownForm = { kind: 'nothing' };
-/** For each kind, the widest kind that has its values and still has a C# type of its own. */
+/** For each kind, the widest kind that has its values and still has a type of its own. */
 const WIDEST: Readonly<Record<ShownForm['kind'], ShownForm['kind']>> = {
   integer: 'number',
   decimal: 'number',

@@ -8,7 +8,7 @@ import { editFaultIn } from '../../src/authoring/staff/row-edits.ts';
 import type { CsvCells } from '../../src/base/data-file.ts';
 import { Random } from '../../src/base/random.ts';
 import { readDescription } from '../../src/codegen/read-description.ts';
-import { worldSource } from '../../src/codegen/world-source.ts';
+import { worldSource } from '../../src/codegen/csharp/world-source.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import { describedWorld } from '../../src/services/calls/described-world.ts';
 import { type AnyColumn, type Column, schemaOf } from '../../src/wire/columns.ts';

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { readDescription } from '../../src/codegen/read-description.ts';
-import { worldSource } from '../../src/codegen/world-source.ts';
+import { worldSource } from '../../src/codegen/csharp/world-source.ts';
 import { compileCSharp, librarySources, runMono, withoutMono } from '../support/mono.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { readDescription } from '../../src/codegen/read-description.ts';
-import { worldSource } from '../../src/codegen/world-source.ts';
+import { worldSource } from '../../src/codegen/csharp/world-source.ts';
 import { keepCode, remembered, todaysStock } from '../../src/host/core/kept-code.ts';
 import { planChange } from '../../src/host/core/world-change.ts';
 import { readWorldFile } from '../../src/host/core/world-file.ts';

@@ -17,7 +17,7 @@ import { toType } from '../core/refusals.ts';
 import { findWorld } from '../core/world-folder.ts';
 import { describedIn, descriptionUrl, isAddress, servedAt } from './description-source.ts';
 import { type ReadDescription, readDescription } from '../../codegen/read-description.ts';
-import { GENERATED_MARK, worldSource } from '../../codegen/world-source.ts';
+import { GENERATED_MARK, worldSource } from '../../codegen/csharp/world-source.ts';
 
 /** Files that 0.4.0 and earlier releases wrote have this mark. It alone doesn't make such a file outdated. */
 const FORMER_MARK = /\/\/ Written by .bluemarble types --csharp.\./;

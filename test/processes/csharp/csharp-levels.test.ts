@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { promisify } from 'node:util';
 import { readDescription } from '../../../src/codegen/read-description.ts';
-import { worldSource } from '../../../src/codegen/world-source.ts';
+import { worldSource } from '../../../src/codegen/csharp/world-source.ts';
 import { worldFeatures } from '../../../src/presets/registry.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { describedWorld } from '../../../src/services/calls/described-world.ts';

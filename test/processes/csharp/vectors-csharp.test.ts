@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import * as fc from 'fast-check';
 import { readDescription } from '../../../src/codegen/read-description.ts';
-import { worldSource } from '../../../src/codegen/world-source.ts';
+import { worldSource } from '../../../src/codegen/csharp/world-source.ts';
 import { checkLiveLimits } from '../../support/live/limits.ts';
 import { checkLiveQueries, liveSeeds } from '../../support/live/property.ts';
 import { compileCSharp, CSHARP, librarySources, startMono, withoutMono } from '../../support/mono.ts';

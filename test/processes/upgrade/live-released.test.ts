@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { readDescription } from '../../../src/codegen/read-description.ts';
-import { worldSource } from '../../../src/codegen/world-source.ts';
+import { worldSource } from '../../../src/codegen/csharp/world-source.ts';
 import { checkLiveQueries, liveSeeds } from '../../support/live/property.ts';
 import { compileCSharp, startMono, withoutMono } from '../../support/mono.ts';
 import { untilNight } from '../../support/nightly.ts';

@@ -1,15 +1,10 @@
 // Generates the enums and classes for one feature's arguments, values, pushes and rows.
 //
-// `feature-class.ts` asks for the type of each form, and prints the declarations last. A type is named after the place
+// `feature-class.ts` asks for the type of each shape, and prints the declarations last. A type is named after the place
 // that uses it, and only rows are shared. So changing one call never renames a type of another call.
-import {
-  ANSWER_CHARACTERS_MAX,
-  type ShownFeature,
-  type ShownForm,
-  type ShownTable,
-} from '../wire/calls/world-description.ts';
-import { placesText } from '../wire/decimals.ts';
-import { grouped } from '../base/grouped.ts';
+import type { TableShape } from '../feature-shape.ts';
+import { pascalCase } from '../names.ts';
+import { type FieldShape, fieldUse, type ObjectShape, type Shape } from '../shapes.ts';
 import {
   ANY,
   FLAG,
@@ -25,11 +20,8 @@ import {
   recordOf,
   TEXT,
 } from './held-value.ts';
-import { joinedForm } from './joined-form.ts';
-import { block, docLine, indented, INHERITED, literal, pascalCase, Scope } from './spelling.ts';
+import { block, docLine, indented, INHERITED, literal, Scope } from './spelling.ts';
 import { thingClass } from './thing-class.ts';
-
-export type ObjectForm = Extract<ShownForm, { readonly kind: 'object' }>;
 
 /** A field of an object, as a property or a parameter. */
 export interface Field {
@@ -44,23 +36,18 @@ export interface Field {
   added(value: string): string;
 }
 
-/** Larger limits come from JSON or a counter, not from a rule of the game. */
-const LIMIT_MAX: number = 2 ** 51;
-
 export class FeatureTypes {
   readonly #path: string;
   readonly #scope: Scope;
-  readonly #hasDegrees: boolean;
   readonly #declarations: (readonly string[])[] = [];
   readonly #rows = new Map<string, CSharpType>();
   /** It holds the fields of each declared class, by the class's name. */
   readonly #fields = new Map<string, readonly Field[]>();
 
   /** `path` is the full name of the feature's class. `scope` holds the names of its members. */
-  constructor(path: string, scope: Scope, feature: ShownFeature) {
+  constructor(path: string, scope: Scope) {
     this.#path = path;
     this.#scope = scope;
-    this.#hasDegrees = hasDegrees(feature);
   }
 
   get declarations(): readonly (readonly string[])[] {
@@ -68,35 +55,28 @@ export class FeatureTypes {
   }
 
   /** Declare the rows first: values of calls refer to them. */
-  declareRow(feature: string, name: string, { columns, seen }: ShownTable): void {
+  declareRow({ name, fullName, row, seen }: TableShape): void {
     const asThing =
       seen === undefined
         ? ''
         : ` Thing.Row has ${seen.length === 0 ? 'none of its columns' : `only ${seen.join(', ')}`}.`;
-    const about = `A row of the table ${feature}.${name}.${asThing}`;
-    const table = [
-      docLine("The table's name, as in Thing.Of."),
-      `public const string Table = ${literal(`${feature}.${name}`)};`,
-    ];
-    this.#rows.set(name, this.#class({ kind: 'object', fields: columns }, `${pascalCase(name)}Row`, { about, table }));
+    const about = `A row of the table ${fullName}.${asThing}`;
+    const table = [docLine("The table's name, as in Thing.Of."), `public const string Table = ${literal(fullName)};`];
+    this.#rows.set(name, this.#class(row, `${pascalCase(name)}Row`, { about, table }));
   }
 
   /** Declare things last, so that they take no name from a call. */
-  declareThing(feature: string, name: string, table: ShownTable): void {
-    const fields = this.#fields.get(this.#rows.get(name)?.type ?? '');
+  declareThing(table: TableShape): void {
+    const fields = this.#fields.get(this.#rows.get(table.name)?.type ?? '');
     if (table.seen === undefined || fields === undefined) return;
-    this.#declarations.push(
-      thingClass(this.#scope.claim(`${pascalCase(name)}Thing`), `${feature}.${name}`, table, fields),
-    );
+    this.#declarations.push(thingClass(this.#scope.claim(`${pascalCase(table.name)}Thing`), table, fields));
   }
 
-  /** Returns the C# type for a form. `name` names the enum or class, if the form needs one. */
-  held(given: ShownForm, name: string, depth: number = 0): CSharpType {
-    const form = joinedForm([given]);
-    switch (form.kind) {
+  /** Returns the C# type for a shape. `name` names the enum or class, if the shape needs one. */
+  held(shape: Shape, name: string, depth: number = 0): CSharpType {
+    switch (shape.kind) {
       case 'integer':
         return INTEGER;
-      case 'decimal':
       case 'number':
         return NUMBER;
       case 'text':
@@ -105,39 +85,36 @@ export class FeatureTypes {
         return FLAG;
       case 'nothing':
         return NOTHING;
+      case 'place':
+        return PLACE;
       case 'word':
-        return this.#words(form.words, name);
+        return this.#words(shape.words, name);
       case 'list':
-        return listOf(this.held(form.of, name, depth + 1), depth);
+        return listOf(this.held(shape.of, name, depth + 1), depth);
       case 'record':
-        return recordOf(this.held(form.of, name, depth + 1), depth);
+        return recordOf(this.held(shape.of, name, depth + 1), depth);
       case 'optional':
-        return optionalOf(this.held(form.of, name, depth));
+        return optionalOf(this.held(shape.of, name, depth));
       case 'object':
-        if (Object.keys(form.fields).length === 2 && this.#hasPlace(form)) return PLACE;
-        return (form.row === undefined ? undefined : this.#rows.get(form.row)) ?? this.#class(form, name);
-      case 'either':
+        return (shape.row === undefined ? undefined : this.#rows.get(shape.row)) ?? this.#class(shape, name);
       case 'any':
         return ANY;
     }
   }
 
   /** `name` is the prefix for the names of the fields' types. */
-  fields({ fields, defaults = {} }: ObjectForm, name: string): readonly Field[] {
-    return Object.entries(fields).map(([key, given]) => {
-      const form = joinedForm([given]);
-      const plain = this.held(form, `${name}${pascalCase(key)}`);
-      const hasDefault = Object.hasOwn(defaults, key);
-      const constant = hasDefault ? plain.constant?.(defaults[key]) : undefined;
-      // Where C# has no constant for the default, null leaves the field out, and the world fills it in.
-      const isLeftOut = constant === undefined && (hasDefault || form.kind === 'optional');
-      const held = isLeftOut && form.kind !== 'optional' && form.kind !== 'nothing' ? optionalOf(plain) : plain;
-      const byDefault = isLeftOut && hasDefault ? `By default ${JSON.stringify(defaults[key])}.` : '';
+  fields(fields: readonly FieldShape[], name: string): readonly Field[] {
+    return fields.map((field) => {
+      const { key, shape, byDefault } = field;
+      const plain = this.held(shape, `${name}${pascalCase(key)}`);
+      const constant = byDefault && plain.constant?.(byDefault.json);
+      const { isLeftOut, needsNull, about } = fieldUse(field, constant !== undefined);
+      const held = needsNull ? optionalOf(plain) : plain;
       return {
         key,
         held,
         preset: isLeftOut ? (held.isValueType ? `default(${held.type})` : 'null') : constant,
-        limits: `${limitsOf(form)} ${byDefault}`.trim(),
+        limits: about,
         added: (value) => `.${isLeftOut ? 'WithOptional' : 'With'}(${literal(key)}, ${held.write(value)})`,
       };
     });
@@ -164,11 +141,6 @@ export class FeatureTypes {
     );
     const reader = this.#reader(type, members);
     return { type, read: (reason) => `${reader}(${reason})` };
-  }
-
-  /** The compiler reports whole numbers and decimals alike as `number`. A `Place` would cut the fraction off degrees. */
-  #hasPlace({ fields: { lat, lon } }: ObjectForm): boolean {
-    return [lat, lon].every((form) => form?.kind === 'integer' || (form?.kind === 'number' && !this.#hasDegrees));
   }
 
   #words(words: readonly string[], wanted: string): CSharpType {
@@ -214,7 +186,7 @@ export class FeatureTypes {
   }
 
   #class(
-    form: ObjectForm,
+    shape: ObjectShape,
     wanted: string,
     row?: { readonly about: string; readonly table: readonly string[] },
   ): CSharpType {
@@ -227,7 +199,10 @@ export class FeatureTypes {
       'ToPlace',
       ...(row === undefined ? [] : ['Table']),
     ]);
-    const fields = this.fields(form, type).map((field) => ({ ...field, name: scope.claim(pascalCase(field.key)) }));
+    const fields = this.fields(shape.fields, type).map((field) => ({
+      ...field,
+      name: scope.claim(pascalCase(field.key)),
+    }));
     this.#fields.set(type, fields);
     const properties = fields.map(({ held, name, preset = held.empty, limits }) => [
       ...(limits === '' ? [] : [docLine(limits)]),
@@ -253,9 +228,7 @@ export class FeatureTypes {
       `public ${JSON_VALUE} ToJson() => ${JSON_VALUE}.Object()`,
       ...indented(fields.map(({ added, name }) => added(`this.${name}`))),
     ]);
-    const toPlace = this.#hasPlace(form)
-      ? [`public ${LIBRARY}.Place ToPlace() => ${LIBRARY}.Place.FromJson(ToJson());`]
-      : [];
+    const toPlace = shape.hasPlace ? [`public ${LIBRARY}.Place ToPlace() => ${LIBRARY}.Place.FromJson(ToJson());`] : [];
     const toText = ['public override string ToString() => ToJson().ToString();'];
     const head = [...(row === undefined ? [] : [docLine(row.about)]), `public sealed partial class ${type}`];
     this.#declarations.push(block(head, [row?.table ?? [], ...properties, fromJson, toJson, toPlace, toText]));
@@ -277,49 +250,4 @@ export function statement(lines: readonly string[]): readonly string[] {
 
 function enumMembers(members: ReadonlyMap<string, string>): readonly string[] {
   return [...members].flatMap(([word, member]) => [docLine(word), `${member},`]);
-}
-
-/** Returns whether the feature declares a decimal `lat` or `lon` anywhere. */
-function hasDegrees({ tables = {}, calls, pushes = {} }: ShownFeature): boolean {
-  return [
-    ...Object.values(tables).map(({ columns }): ShownForm => ({ kind: 'object', fields: columns })),
-    ...Object.values(calls).flatMap(({ args, value }) => [args, value]),
-    ...Object.values(pushes),
-  ].some((form) => holdsDegrees(form, ''));
-}
-
-function holdsDegrees(form: ShownForm, field: string): boolean {
-  if (form.kind === 'object') return Object.entries(form.fields).some(([name, each]) => holdsDegrees(each, name));
-  if ('of' in form) return [form.of].flat().some((each) => holdsDegrees(each, field));
-  return form.kind === 'decimal' && (field === 'lat' || field === 'lon');
-}
-
-function limitsOf(form: ShownForm): string {
-  switch (form.kind) {
-    case 'integer':
-      if (form.max < LIMIT_MAX)
-        return form.min > -LIMIT_MAX
-          ? `From ${grouped(form.min)} to ${grouped(form.max)}.`
-          : `At most ${grouped(form.max)}.`;
-      return form.min > 1 ? `At least ${grouped(form.min)}.` : '';
-    case 'decimal':
-      return `From ${form.min} to ${form.max}, with at most ${placesText(form)}.`;
-    case 'text':
-      return form.max < ANSWER_CHARACTERS_MAX
-        ? `${form.min > 0 ? `${grouped(form.min)} to` : 'At most'} ${grouped(form.max)} characters.`
-        : '';
-    case 'list':
-      return form.max < ANSWER_CHARACTERS_MAX ? `At most ${grouped(form.max)} items.` : '';
-    case 'optional':
-      return limitsOf(form.of);
-    case 'number':
-    case 'flag':
-    case 'nothing':
-    case 'word':
-    case 'object':
-    case 'record':
-    case 'either':
-    case 'any':
-      return '';
-  }
 }

@@ -1,14 +1,14 @@
 // Generates the method and the struct by which a game reads the tiles of one layer.
 //
 // `feature-class.ts` calls it. A read allocates nothing and never throws, so a game can draw thousands of tiles in a frame.
-import type { ShownForm, ShownLayer } from '../wire/calls/world-description.ts';
+import type { LayerShape } from '../feature-shape.ts';
+import { pascalCase } from '../names.ts';
+import type { Shape } from '../shapes.ts';
 import type { FeatureTypes } from './feature-types.ts';
 import { type CSharpType, LIBRARY } from './held-value.ts';
-import { block, docLine, INHERITED, literal, pascalCase, Scope } from './spelling.ts';
+import { block, docLine, INHERITED, literal, Scope } from './spelling.ts';
 
 interface Owner {
-  /** The feature's name in the world. */
-  readonly name: string;
   readonly scope: Scope;
   readonly types: FeatureTypes;
 }
@@ -21,15 +21,15 @@ export interface LayerMembers {
   readonly members: readonly (readonly string[])[];
 }
 
-export function layerMembers({ name, scope, types }: Owner, layer: string, { columns }: ShownLayer): LayerMembers {
-  const full = `${name}.${layer}`;
+export function layerMembers(
+  { scope, types }: Owner,
+  { name: layer, fullName: full, columns }: LayerShape,
+): LayerMembers {
   const [method, type] = [scope.claim(`${pascalCase(layer)}At`), scope.claim(`${pascalCase(layer)}Tile`)];
   const names = new Scope([...INHERITED, type]);
-  const properties = Object.entries(columns).flatMap(([column, form]) => {
-    // A later release may have other kinds of columns.
-    if (form.kind !== 'word' && form.kind !== 'flag' && form.kind !== 'integer') return [];
-    const held = types.held(form, `${type}${pascalCase(column)}`);
-    return [[`public ${held.type} ${names.claim(pascalCase(column))} => ${reading(column, form, held)};`]];
+  const properties = columns.map(({ key, shape }) => {
+    const held = types.held(shape, `${type}${pascalCase(key)}`);
+    return [`public ${held.type} ${names.claim(pascalCase(key))} => ${reading(key, shape, held)};`];
   });
   const field = `_layer${method}`;
   const getter = block(
@@ -61,7 +61,7 @@ export function layerMembers({ name, scope, types }: Owner, layer: string, { col
   };
 }
 
-function reading(column: string, { kind }: ShownForm, held: CSharpType): string {
+function reading(column: string, { kind }: Shape, held: CSharpType): string {
   const key = literal(column);
   return (
     held.readWord?.(`_tile.Word(${key}, null)`) ??

@@ -3,10 +3,12 @@
 // `host/types/write-types.ts` calls it. docs/reference/description.md describes the output.
 // 1. Equal features give equal text, wherever their description came from.
 // 2. Mono compiles it as C# 7.2 without a warning, whatever names the world uses.
-import type { ShownFeature } from '../wire/calls/world-description.ts';
+import type { ShownFeature } from '../../wire/calls/world-description.ts';
+import { featureShape } from '../feature-shape.ts';
+import { pascalCase } from '../names.ts';
 import { featureClass } from './feature-class.ts';
 import { LIBRARY } from './held-value.ts';
-import { block, docLine, INHERITED, pascalCase, Scope } from './spelling.ts';
+import { block, docLine, INHERITED, Scope } from './spelling.ts';
 
 /** Marks a file that the command may replace. */
 export const GENERATED_MARK = '// Written by `bluemarble feature types --csharp`.';
@@ -32,7 +34,7 @@ export function worldSource(features: ReadonlyMap<string, ShownFeature>, namespa
     const isTaken = TAKEN_ELSEWHERE.has(wanted) || namespace.split('.').includes(wanted);
     return {
       name,
-      feature,
+      feature: featureShape(name, feature),
       type: classes.claim(isTaken ? `${wanted}Feature` : wanted),
       property: properties.claim(wanted),
     };

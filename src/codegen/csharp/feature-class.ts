@@ -1,20 +1,19 @@
 // Generates the C# class of one feature, with methods and types for its calls, watched queries, pushes, layers and pose.
 //
 // `world-source.ts` calls it for each feature.
-import type { ShownCall, ShownFeature, ShownForm } from '../wire/calls/world-description.ts';
+import type { ArgumentsShape, CallShape, FeatureShape, PushShape } from '../feature-shape.ts';
+import { pascalCase } from '../names.ts';
+import type { ObjectShape } from '../shapes.ts';
 import { FeatureTypes, type Field, statement } from './feature-types.ts';
 import { JSON_VALUE, LIBRARY } from './held-value.ts';
-import { joinedForm } from './joined-form.ts';
 import { layerMembers } from './layer-members.ts';
 import { poseReaders, unlessSamePose } from './pose-members.ts';
-import { block, camelCase, docLine, indented, INHERITED, literal, pascalCase, Scope } from './spelling.ts';
+import { block, camelCase, docLine, indented, INHERITED, literal, Scope } from './spelling.ts';
 
 const CANCEL = 'global::System.Threading.CancellationToken';
 
 export interface NamedFeature {
-  /** The feature's name in the world. */
-  readonly name: string;
-  readonly feature: ShownFeature;
+  readonly feature: FeatureShape;
   /** The name of its class. */
   readonly type: string;
 }
@@ -42,26 +41,24 @@ interface TypedCall extends TypedArguments {
 }
 
 export function featureClass(named: NamedFeature, namespace: string): readonly string[] {
-  const { name, feature, type } = named;
+  const { feature, type } = named;
   // A nested type can't have the name of one of its own members.
   const scope = new Scope([...INHERITED, type, 'FromJson', 'ToJson', 'ToPlace']);
-  const types = new FeatureTypes(`global::${namespace}.${type}`, scope, feature);
+  const types = new FeatureTypes(`global::${namespace}.${type}`, scope);
   const open = { ...named, scope, types };
-  for (const [table, shown] of Object.entries(feature.tables ?? {})) types.declareRow(name, table, shown);
-  const calls = Object.entries(feature.calls).flatMap(([call, shown]) => callMethods(open, call, shown));
-  const pushes = [
-    ...Object.entries(feature.pushes ?? {}).map(([push, value]) => pushMethod(open, push, `${name}.${push}`, value)),
-    ...Object.entries(feature.renamedPushes ?? {}).map(([push, { sentAs, value }]) =>
-      pushMethod(open, push, sentAs, value),
-    ),
-  ];
-  for (const [table, shown] of Object.entries(feature.tables ?? {})) types.declareThing(name, table, shown);
+  for (const table of feature.tables) types.declareRow(table);
+  const calls = feature.calls.flatMap((call) => callMethods(open, call));
+  const pushes = feature.pushes.map((push) => pushMethod(open, push));
+  for (const table of feature.tables) types.declareThing(table);
   // Layers and the pose come last, so that they take no name from a call.
-  const layers = Object.entries(feature.layers ?? {}).map(([layer, shown]) => layerMembers(open, layer, shown));
-  const pose = feature.pose?.kind === 'object' ? poseMembers(open, feature.pose) : [];
+  const layers = feature.layers.map((layer) => layerMembers(open, layer));
+  const pose = feature.pose === undefined ? [] : poseMembers(open, feature.pose);
   const usesClient = calls.length + pushes.length + pose.length > 0;
   return block(
-    [docLine(`The feature ${name}. Its guarantee is ${feature.guarantee}.`), `public sealed partial class ${type}`],
+    [
+      docLine(`The feature ${feature.name}. Its guarantee is ${feature.guarantee}.`),
+      `public sealed partial class ${type}`,
+    ],
     [
       usesClient ? [`private readonly ${LIBRARY}.Client _client;`] : [],
       layers.map(({ field }) => field),
@@ -78,21 +75,16 @@ export function featureClass(named: NamedFeature, namespace: string): readonly s
   );
 }
 
-function callMethods(open: OpenClass, call: string, shown: ShownCall): readonly (readonly string[])[] {
+function callMethods(open: OpenClass, shown: CallShape): readonly (readonly string[])[] {
   const {
-    feature: { guarantee },
+    feature: { guarantee, hasOptions },
     scope,
     types,
   } = open;
-  const [name, stem] = [`${open.name}.${call}`, pascalCase(call)];
+  const [name, stem] = [shown.fullName, pascalCase(shown.name)];
   const method = scope.claim(`${stem}Async`);
-  const hasOptions = guarantee === 'regional' || guarantee === 'tunable';
-  const names = new Scope([
-    'cancel',
-    ...(hasOptions ? ['options'] : []),
-    ...(shown.isWatchable === true ? ['listener'] : []),
-  ]);
-  const refusal = types.refusals(shown.refusals ?? [], `${stem}Refusal`, name);
+  const names = new Scope(['cancel', ...(hasOptions ? ['options'] : []), ...(shown.isWatchable ? ['listener'] : [])]);
+  const refusal = types.refusals(shown.refusals, `${stem}Refusal`, name);
   const value = types.held(shown.value, `${stem}Value`);
   const generics = `<${value.type}, ${refusal.type}>`;
   const typed = {
@@ -100,13 +92,12 @@ function callMethods(open: OpenClass, call: string, shown: ShownCall): readonly 
     maker: `_Call${method}`,
     outcome: `${LIBRARY}.Outcome${generics}`,
   };
-  const refused = shown.refusals?.length ? ` Refusals: ${shown.refusals.join(', ')}.` : '';
   const last = [
     ...(hasOptions ? [`${LIBRARY}.CallOptions options = null`] : []),
     `${CANCEL} cancel = default(${CANCEL})`,
   ];
   const calling = [
-    docLine(`The ${shown.kind} ${name}.${refused}`),
+    docLine(shown.about),
     ...parameterDocs(typed),
     ...signature(`global::System.Threading.Tasks.Task<${typed.outcome}> ${method}`, typed, [], last),
     ...body(typed, `_client.CallAsync(${typed.maker}(), _args, ${hasOptions ? 'options' : 'null'}, cancel)`),
@@ -120,7 +111,7 @@ function callMethods(open: OpenClass, call: string, shown: ShownCall): readonly 
       `_reason => ${refusal.read('_reason')});`,
     ]),
   ];
-  return [calling, shown.isWatchable === true ? watchMethod(scope.claim(`Watch${stem}`), name, typed) : [], making];
+  return [calling, shown.isWatchable ? watchMethod(scope.claim(`Watch${stem}`), name, typed) : [], making];
 }
 
 function watchMethod(method: string, name: string, typed: TypedCall): readonly string[] {
@@ -137,9 +128,12 @@ function watchMethod(method: string, name: string, typed: TypedCall): readonly s
   ];
 }
 
-function pushMethod({ scope, types }: OpenClass, push: string, sentAs: string, form: ShownForm): readonly string[] {
+function pushMethod(
+  { scope, types }: OpenClass,
+  { name: push, fullName: sentAs, value }: PushShape,
+): readonly string[] {
   const method = scope.claim(`On${pascalCase(push)}`);
-  const { type, read } = types.held(form, `${pascalCase(push)}Push`);
+  const { type, read } = types.held(value, `${pascalCase(push)}Push`);
   return block(
     [
       docLine(`Listens to the push ${sentAs} until you dispose the result.`),
@@ -154,9 +148,9 @@ function pushMethod({ scope, types }: OpenClass, push: string, sentAs: string, f
   );
 }
 
-function poseMembers({ scope, types }: OpenClass, form: ShownForm): readonly (readonly string[])[] {
+function poseMembers({ scope, types }: OpenClass, { fields }: ObjectShape): readonly (readonly string[])[] {
   const [setter, getter, type] = [scope.claim('SetPose'), scope.claim('PoseOf'), scope.claim('Pose')];
-  const typed = argumentsOf(types, form, type, new Scope([]));
+  const typed = argumentsOf(types, { fields, isObject: true }, type, new Scope([]));
   const setting = [
     docLine("Shows others the player's pose. Call it as often as you like: the client sends changes."),
     ...parameterDocs(typed),
@@ -166,13 +160,15 @@ function poseMembers({ scope, types }: OpenClass, form: ShownForm): readonly (re
   return [setting, ...poseReaders(getter, type, typed.parameters)];
 }
 
-/** Returns one parameter for each field. Arguments that aren't an object become one parameter, `args`. */
-function argumentsOf(types: FeatureTypes, given: ShownForm, stem: string, names: Scope): TypedArguments {
-  const form = joinedForm([given]);
-  if (form.kind === 'nothing') return { parameters: [], args: [`${JSON_VALUE}.Null`] };
-  const fields = types.fields(form.kind === 'object' ? form : { kind: 'object', fields: { args: form } }, stem);
-  const parameters = fields.map((field) => ({ ...field, name: names.claim(camelCase(field.key)) }));
-  if (form.kind !== 'object') return { parameters, args: parameters.map(({ held, name }) => held.write(name)) };
+function argumentsOf(
+  types: FeatureTypes,
+  { fields, isObject }: ArgumentsShape,
+  stem: string,
+  names: Scope,
+): TypedArguments {
+  const parameters = types.fields(fields, stem).map((field) => ({ ...field, name: names.claim(camelCase(field.key)) }));
+  const [only] = parameters;
+  if (!isObject) return { parameters, args: [only?.held.write(only.name) ?? `${JSON_VALUE}.Null`] };
   return {
     parameters,
     args: [`${JSON_VALUE}.Object()`, ...indented(parameters.map(({ added, name }) => added(name)))],

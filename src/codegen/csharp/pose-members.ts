@@ -2,9 +2,10 @@
 //
 // `feature-class.ts` calls it. A game calls both in each frame, so a pose of numbers, flags and words allocates only
 // when it changes.
+import { pascalCase } from '../names.ts';
 import type { Field } from './feature-types.ts';
 import { JSON_VALUE, LIBRARY } from './held-value.ts';
-import { block, docLine, INHERITED, literal, pascalCase, Scope } from './spelling.ts';
+import { block, docLine, INHERITED, literal, Scope } from './spelling.ts';
 
 /** Returns the method that reads a figure's pose, and the struct that it returns. */
 export function poseReaders(method: string, type: string, fields: readonly Field[]): readonly (readonly string[])[] {
