@@ -1,0 +1,102 @@
+extends RefCounted
+## Hands results to the game, once the client is in order again.
+##
+## Everything inside the client posts here, and each pump delivers. So a listener may call the
+## client, and a game can connect to a signal before it fires.
+
+const CANCELED_DETAIL := "the game canceled the call"
+const CLOSED_DETAIL := "the client is closed"
+const RETRY_AFTER_MS := 2000
+
+## Nobody pumps any more, so new calls are answered in the next frame.
+var is_closed := false
+
+var _deliveries: Array[Callable] = []
+var _next := 0
+var _depth := 0
+# This list keeps each signal alive until it has fired.
+var _waits: Dictionary[Wait, bool] = {}
+
+
+## Runs [param action] in this pump or the next. It's skipped if its object is freed by then.
+func post(action: Callable) -> void:
+	_deliveries.append(action)
+
+
+## Starts a call and returns its outcome. [param begin] gets the callable that settles the call,
+## and returns the one that gives it up. The wait also ends when the client closes.
+func run(begin: Callable, cancel: BlueMarbleCancel = null) -> BlueMarbleOutcome:
+	var wait := Wait.new()
+	if is_closed:
+		# An answer at once would let a loop of refused calls freeze the game.
+		wait.end_next_frame(BlueMarbleOutcome.unavailable(RETRY_AFTER_MS, CLOSED_DETAIL))
+	else:
+		_waits[wait] = true
+		_begin(wait, begin, cancel)
+	var outcome: BlueMarbleOutcome = await wait.ended
+	return outcome
+
+
+## Runs what was posted until now. What that posts waits for the next frame, so a loop of refused
+## calls can't freeze the game.
+func deliver() -> void:
+	var due := _deliveries.size()
+	# A listener may close the client, which delivers the rest.
+	_depth += 1
+	while _next < (_deliveries.size() if is_closed else due):
+		var action := _deliveries[_next]
+		_next += 1
+		if action.is_valid():
+			action.call()
+	_depth -= 1
+	if _depth == 0 and _next > 0:
+		_deliveries = _deliveries.slice(_next)
+		_next = 0
+
+
+## Delivers all that is left. A wait that nobody has settled ends as uncertain.
+func close() -> void:
+	is_closed = true
+	deliver()
+	for wait: Wait in _waits.keys():
+		_end(wait, BlueMarbleOutcome.in_doubt().with_detail(CLOSED_DETAIL))
+
+
+func _begin(wait: Wait, begin: Callable, cancel: BlueMarbleCancel) -> void:
+	if cancel != null and cancel.is_canceled:
+		_settle(BlueMarbleOutcome.unavailable(0, CANCELED_DETAIL), wait)
+		return
+	var give_up: Variant = begin.call(_settle.bind(wait))
+	if cancel != null and give_up is Callable:
+		wait.on_cancel = give_up
+		cancel.canceled.connect(wait.give_up)
+
+
+func _settle(outcome: BlueMarbleOutcome, wait: Wait) -> void:
+	post(_end.bind(wait, outcome))
+
+
+func _end(wait: Wait, outcome: BlueMarbleOutcome) -> void:
+	if _waits.erase(wait):
+		wait.on_cancel = Callable()
+		wait.ended.emit(outcome)
+
+
+class Wait:
+	extends RefCounted
+
+	signal ended(outcome: BlueMarbleOutcome)
+
+	var on_cancel := Callable()
+
+	func give_up() -> void:
+		if on_cancel.is_valid():
+			on_cancel.call()
+
+	func end_next_frame(outcome: BlueMarbleOutcome) -> void:
+		var tree := Engine.get_main_loop() as SceneTree
+		var end := func() -> void: ended.emit(outcome)
+		if tree == null:
+			end.call_deferred()
+		else:
+			tree.process_frame.connect(end, CONNECT_ONE_SHOT)
