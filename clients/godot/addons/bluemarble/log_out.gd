@@ -1,0 +1,69 @@
+extends RefCounted
+## Logs a player out for good.
+##
+## Each client has one. A character also keeps that of its account, whose node may be freed first.
+## The device forgets its key before the world is asked. So the next person at this computer gets
+## nothing, even if the world never answers.
+
+## The session has dropped its player.
+signal disconnected
+
+const CallFacts := preload("session/call_facts.gd")
+const DeviceKeys := preload("session/device_keys.gd")
+const MainThread := preload("main_thread.gd")
+const Remembered := preload("session/remembered.gd")
+const Session := preload("session/session.gd")
+
+var _session: Session
+var _main: MainThread
+var _keys: DeviceKeys
+
+
+func _init(session: Session, main: MainThread, keys: DeviceKeys) -> void:
+	_session = session
+	_main = main
+	_keys = keys
+
+
+## The device forgets the player even if the call can't begin.
+func run(abandon_guest: bool, cancel: BlueMarbleCancel) -> BlueMarbleOutcome:
+	var known := _remembered()
+	if _is_guest(known) and not abandon_guest:
+		return await _main.run(_refuse_guest, null)
+	var args := {"device": null}
+	if known != null:
+		_keys.forget(known)
+		args["device"] = known.device
+	var log_ins := _session.log_ins
+	# A log-in that is under way would store a key again, and a canceled call never begins.
+	if _session.is_entering or (cancel != null and cancel.is_canceled):
+		disconnect_player(log_ins)
+	var begin := func(settle: Callable) -> Callable:
+		var answered := func(outcome: BlueMarbleOutcome) -> void:
+			disconnect_player(log_ins)
+			settle.call(outcome)
+		return _session.call_with("account.logOut", CallFacts.account(), args, null, answered)
+	return await _main.run(begin, cancel)
+
+
+## Does nothing if the game has begun another log-in since the session counted [param log_ins].
+func disconnect_player(log_ins: int) -> void:
+	if _session.disconnect_player(log_ins):
+		disconnected.emit()
+
+
+func _remembered() -> Remembered:
+	if _session.last_player == 0:
+		return _keys.latest_if_readable()
+	return _keys.find_if_readable(_session.last_player)
+
+
+func _is_guest(known: Remembered) -> bool:
+	if _session.logged_in != null:
+		return _session.logged_in.is_guest
+	return known != null and known.is_guest
+
+
+func _refuse_guest(settle: Callable) -> Callable:
+	settle.call(BlueMarbleOutcome.rejected("last-proof"))
+	return Callable()
