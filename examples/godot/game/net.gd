@@ -1,0 +1,30 @@
+extends BlueMarbleClient
+## The game's connection. It's the autoload [code]Net[/code], so it outlives each scene.
+##
+## It connects to the world of [code]npm run dev[/code]. For a real world, set Gateways in net.tscn.
+
+## The world's calls, pushes and rows. [code]npm run dev[/code] writes their types to world.gd.
+var world := GameWorld.new(self)
+## Why the player is back at the title screen.
+var farewell := ""
+
+
+func _ready() -> void:
+	# Two instances share user://. Start one with "-- --second", and it has its own guest.
+	if "--second" in OS.get_cmdline_user_args():
+		device_file = "user://second_player.json"
+
+
+## Explains a call's outcome to the player. Returns an empty text if the call has worked.
+## [param sentences] has the call's usual refusals.
+func why_not(outcome: BlueMarbleOutcome, refusal := 0, sentences := {}) -> String:
+	match outcome.kind:
+		BlueMarbleOutcome.Kind.DONE:
+			return ""
+		BlueMarbleOutcome.Kind.UNAVAILABLE:
+			return "The world doesn't answer. Try again in a moment."
+		BlueMarbleOutcome.Kind.UNCERTAIN:
+			return "No answer came, but it may have worked."
+	if sentences.has(refusal):
+		return sentences[refusal]
+	return "The world refuses: %s." % (outcome.detail if outcome.detail else outcome.reason)

@@ -1,0 +1,81 @@
+extends Control
+## Lets the player in, and asks a new one for their hero's name.
+
+const LOST_GUEST := "The world no longer knows your guest. Log in, or press Play to start again."
+const ENTER_SENTENCES := {
+	BlueMarbleAccount.Refusal.UNKNOWN_DEVICE: LOST_GUEST,
+	BlueMarbleAccount.Refusal.SIGNED_OUT: LOST_GUEST,
+	BlueMarbleAccount.Refusal.WRONG_CREDENTIALS: "The account or the password is wrong.",
+	BlueMarbleAccount.Refusal.NAME_TAKEN: "That account exists. Log in, or choose another name.",
+}
+const NAME_SENTENCES := {
+	GameWorld.Names.ClaimRefusal.NAME_TAKEN: "Another hero has that name.",
+}
+
+var _options := BlueMarbleEnterOptions.new()
+
+@onready var _account: LineEdit = %Account
+@onready var _password: LineEdit = %Password
+@onready var _hero_name: LineEdit = %HeroName
+@onready var _entering: Control = %Entering
+@onready var _naming: Control = %Naming
+@onready var _notice: Label = %Notice
+
+
+func _ready() -> void:
+	_options.remember = true
+	_notice.text = Net.farewell
+
+
+## Enters as the player whom this device remembers, or else as a new guest.
+func _on_play_pressed() -> void:
+	_wait()
+	_entered(await Net.enter(_options))
+
+
+func _on_log_in_pressed() -> void:
+	_wait()
+	_entered(await Net.log_in(_account.text, _password.text, _options))
+
+
+## A guest of this device keeps their hero.
+func _on_sign_up_pressed() -> void:
+	_wait()
+	_entered(await Net.sign_up(_account.text, _password.text, _options))
+
+
+func _entered(entered: BlueMarbleAccount.Entered) -> void:
+	if not entered.is_done:
+		# Only the player may give up a lost guest. While you develop, a reset world loses yours.
+		_options.replace_lost_guest = ENTER_SENTENCES.get(entered.refusal, "") == LOST_GUEST
+		_ask(_entering, Net.why_not(entered, entered.refusal, ENTER_SENTENCES))
+		return
+	var known := await Net.world.names.of(Net.player)
+	if known.is_done and not known.value.name:
+		_ask(_naming, "")
+		_hero_name.grab_focus()
+	else:
+		_play()
+
+
+func _on_begin_pressed() -> void:
+	_wait()
+	var claimed := await Net.world.names.claim(_hero_name.text)
+	if claimed.is_done or claimed.refusal == GameWorld.Names.ClaimRefusal.HAS_A_NAME:
+		_play()
+	else:
+		_ask(_naming, Net.why_not(claimed, claimed.refusal, NAME_SENTENCES))
+
+
+func _wait() -> void:
+	_ask(null, "One moment…")
+
+
+func _ask(form: Control, notice: String) -> void:
+	_entering.visible = form == _entering
+	_naming.visible = form == _naming
+	_notice.text = notice
+
+
+func _play() -> void:
+	get_tree().change_scene_to_file("res://glade/glade.tscn")
