@@ -158,6 +158,7 @@ export const SUBJECTS: Readonly<Record<string, readonly string[]>> = {
     'src/cli/new.ts',
     'project-files',
     'bin/new-game/',
+    'examples/godot/',
     'examples/phaser/',
     'examples/three/',
     'tools/pack',

@@ -22,6 +22,14 @@ const NAME_LENGTH_MAX = 214;
 const TAKEN_NAMES: ReadonlySet<string> = new Set(['node_modules', 'favicon.ico', 'bluemarble', 'typescript']);
 const GIT_ADDRESS = /^git\+(?:https?|ssh|file):\/\/[^\s/]*\/\S+$/;
 const GIT_EXAMPLE = 'git+https://your-host/bluemarble.git';
+const NEXT = `  npm start    runs it, and prints the address of its page
+  npm test     tests it
+`;
+const NEXT_IN_GODOT = `  npm run dev    runs its world, and writes the game's types at each save
+  npm test       tests its rules
+
+While the world runs, import game/project.godot in Godot 4.6 or later, and press F5.
+`;
 
 /** As `bin/find-node.cjs` has it: returns a sentence on what hindered npm. */
 interface Npm {
@@ -38,7 +46,7 @@ export function newCommand(program: Command): void {
     .addOption(
       new Option(
         '--template <name>',
-        'waves is one small feature, quest a role-playing game, homestead a sandbox, phaser an action game, and three a game in 3D',
+        'waves is one small feature, quest a role-playing game, homestead a sandbox, phaser an action game, three a game in 3D, and godot a game in GDScript',
       )
         .choices(TEMPLATES)
         .default('waves'),
@@ -71,10 +79,18 @@ ${EXIT_HELP}`,
           `The project is in ${folder}, but its packages are not installed. Run \`npm install\` there: ${hindrance}`,
         );
       }
-      print(
-        `${name} is ready. Go to ${folder}, then\n\n  npm start    runs it, and prints the address of its page\n  npm test     tests it\n`,
-      );
+      if (template === 'godot') equipGodot(folder, note);
+      print(`${name} is ready. Go to ${folder}, then\n\n${template === 'godot' ? NEXT_IN_GODOT : NEXT}`);
     });
+}
+
+/** The installed package does this, because `--from` may name another version than ours. Throws `StartError`. */
+function equipGodot(folder: string, note: (text: string) => void): void {
+  note('Copying the add-on into the Godot project, and writing its types.\n');
+  if (npm().runNpm(['run', 'godot', '--silent'], folder) === undefined) return;
+  throw new StartError(
+    `The project is in ${folder}, but Godot's add-on or its types are missing. See the lines above, and run \`npm run godot\` there.`,
+  );
 }
 
 /** Throws `StartError` for a name that npm refuses. */

@@ -5,7 +5,7 @@ import { cpSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-export const TEMPLATES = ['waves', 'quest', 'homestead', 'phaser', 'three'] as const;
+export const TEMPLATES = ['waves', 'quest', 'homestead', 'phaser', 'three', 'godot'] as const;
 export type Template = (typeof TEMPLATES)[number];
 
 const ROOT: string = fileURLToPath(new URL('../../', import.meta.url));
@@ -49,6 +49,13 @@ const WITH_VITE: Record<'phaser' | 'three', Partial<Record<keyof Manifest, Reado
   },
 };
 
+/** Godot's project lies in `game`, so the editor scans neither `node_modules` nor a world's data. */
+const GODOT_SCRIPTS = {
+  dev: 'bluemarble dev ./world.ts --gdscript ./game/world.gd',
+  start: 'bluemarble up --world ./world.ts',
+  godot: 'node copy-addon.js && bluemarble feature types --gdscript world.ts --out game/world.gd',
+};
+
 /** Copies the template's files into a folder. Returns the project's `package.json`, which the caller completes. */
 export function copyTemplate(template: Template, folder: string): Manifest {
   // A project's own tsconfig.json covers its page.
@@ -63,6 +70,7 @@ export function copyTemplate(template: Template, folder: string): Manifest {
   insertBefore(join(folder, 'world.ts'), 'stock: [', "topology: 'small', ");
   if (template === 'phaser') insertBefore(join(folder, 'tsconfig.json'), '"strict"', '"jsx": "react-jsx",\n    ');
   if (template === 'phaser' || template === 'three') return withVite(manifest, template, folder);
+  if (template === 'godot') return withGodot(manifest, folder);
   return { ...manifest, scripts: { ...manifest.scripts, start: `${manifest.scripts.start} --bots ./bots/main.ts` } };
 }
 
@@ -75,6 +83,11 @@ function withVite(manifest: Manifest, template: keyof typeof WITH_VITE, folder: 
     dependencies,
     devDependencies: { ...manifest.devDependencies, ...devDependencies, ...VITE.devDependencies },
   };
+}
+
+function withGodot(manifest: Manifest, folder: string): Manifest {
+  insertBefore(join(folder, '.gitignore'), '.bluemarble/', '.godot/\n');
+  return { ...manifest, scripts: { ...manifest.scripts, ...GODOT_SCRIPTS } };
 }
 
 function insertBefore(file: string, mark: string, text: string): void {

@@ -1,7 +1,7 @@
 // Each template, installed from the archive and from git, passes its tests and runs with its page and its bots.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { after, type TestContext } from 'node:test';
@@ -16,7 +16,7 @@ import { allUp, end, until, upBy } from '../../support/real-world.ts';
 import { serve } from '../../support/vite-project.ts';
 
 const ROOT = join(import.meta.dirname, '../../..');
-const TESTS = { waves: 1, quest: 7, homestead: 7, three: 5 };
+const TESTS = { waves: 1, quest: 7, homestead: 7, three: 5, godot: 5 };
 const user = mkdtempSync(join(tmpdir(), 'bm-new-'));
 after(() => rmSync(user, { recursive: true, force: true }));
 /** A user's shell lacks what npm and the test runner tell their children. */
@@ -42,12 +42,27 @@ async function runProject(t: TestContext, template: keyof typeof TESTS, from: st
   const program = [join(game, 'node_modules/bluemarble/bin/bluemarble.js')];
   const world = upBy(program, t, join(game, '.bluemarble'), [...words.slice(2), '--port', `${await freeBasePort()}`]);
   await until(world, (view) => allUp(view) && view.nodes.length === 3);
-  if (template !== 'waves') await until(world, ({ regions }) => regions.some(({ players }) => players > 0));
-  const { out: page } = await runCommand(['world', 'dashboard', '--game', '--data', world.folder]);
-  for (const path of ['', 'main.ts', 'bluemarble/client/index.js', 'bluemarble/client/stores/index.js'])
-    assert.ok((await fetch(page + path)).ok, path);
+  if (words.includes('--bots')) await until(world, ({ regions }) => regions.some(({ players }) => players > 0));
+  if (template === 'godot') checkGodotProject(game);
+  else {
+    const { out: page } = await runCommand(['world', 'dashboard', '--game', '--data', world.folder]);
+    for (const path of ['', 'main.ts', 'bluemarble/client/index.js', 'bluemarble/client/stores/index.js'])
+      assert.ok((await fetch(page + path)).ok, path);
+  }
   await end(world, 'SIGINT');
   assert.match(await world.out, /No problems found/);
+}
+
+/** `godot-template.test.ts` plays it in the engine. */
+function checkGodotProject(game: string): void {
+  const filesIn = (folder: string) => readdirSync(folder, { recursive: true }).sort();
+  const [addon, packaged] = ['game', 'node_modules/bluemarble/clients/godot'].map((at) => join(game, at, 'addons')) as [string, string];
+  assert.ok(filesIn(addon).includes(join('bluemarble', 'client.gd')));
+  assert.match(readFileSync(join(game, 'game/world.gd'), 'utf8'), /^class_name GameWorld\b/m);
+  // An update leaves no script of the former version behind.
+  writeFileSync(join(addon, 'bluemarble/former.gd'), '');
+  run(game, 'npm', 'run', 'godot');
+  assert.deepEqual(filesIn(addon), filesIn(packaged));
 }
 
 /** `npm test` also checks the types of the page. `three-template.test.ts` plays it in browsers. */
