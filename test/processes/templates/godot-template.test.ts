@@ -1,0 +1,268 @@
+// A player plays the template godot in the real engine, by keys and clicks, at a ping of 150 ms. The guide's listings run too.
+//
+// SCREENSHOTS may name a folder for pictures. `templates.test.ts` installs the template from the archive and from git.
+import assert from 'node:assert/strict';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { type TestContext } from 'node:test';
+import { decode } from 'fast-png';
+import type world from '../../../examples/godot/world.ts';
+import { copyTemplate } from '../../../src/cli/project-files.ts';
+import { connect } from '../../../src/client/index.ts';
+import { withoutBrowser } from '../../support/browser.ts';
+import { devProject } from '../../support/dev-project.ts';
+import { startGodot } from '../../support/godot.ts';
+import { readPage } from '../../support/manual.ts';
+import { untilNight } from '../../support/nightly.ts';
+import { PATIENCE_MS, waitUntil } from '../../support/wait-until.ts';
+
+const WINDOW = { width: 960, height: 540 };
+const TILE_PX = 48;
+const PASSWORD = 'correct horse';
+const PROBE = readFileSync(new URL('../../support/godot/screen_probe.gd', import.meta.url));
+
+interface Screen {
+  readonly texts: readonly { readonly text: string; readonly x: number; readonly y: number }[];
+  readonly bars: readonly { readonly name: string; readonly x: number; readonly y: number; readonly health: number }[];
+  readonly frame: number;
+}
+type Game = Awaited<ReturnType<typeof openGame>>;
+type Studio = Awaited<ReturnType<typeof openStudio>>;
+
+/** Runs the template's own script `dev`. Bob plays there in TypeScript, and stands near the start. */
+async function openStudio(t: TestContext) {
+  const project = await devProject(t, '');
+  const scripts: Readonly<Record<string, string>> = copyTemplate('godot', project.folder).scripts;
+  const run = () => project.run(...(scripts['dev']?.split(' ').slice(2) ?? []), '--ping', '150');
+  const dev = run();
+  const { gateway } = await dev.next('ready');
+  const game = join(project.folder, 'game');
+  await waitUntil('dev has written the types', () => existsSync(join(game, 'world.gd')));
+
+  const entrance = connect<typeof world>(gateway, { deadlineMs: PATIENCE_MS, unavailableMs: PATIENCE_MS });
+  const bob = await entrance.enter({ name: 'bob', password: PASSWORD });
+  t.after(() => bob.session.close());
+  await bob.names.claim({ name: 'Björn' }).orThrow();
+  await bob.position.enter().orThrow();
+  await waitUntil('Bob has walked', () => bob.position.walkTo({ x: 9.5, y: 4.5 }, 50) === 'arrived');
+  return { game, gateway, dev, run, bob };
+}
+
+async function openGame(t: TestContext, { game, gateway }: Studio) {
+  const read = (name: string) => readFileSync(join(game, name), 'utf8');
+  const files = {
+    'screen_probe.gd': PROBE,
+    'project.godot': `${read('project.godot')}\n[autoload]\nProbe="*res://screen_probe.gd"\n`,
+    'net.tscn': `${read('net.tscn')}gateways = PackedStringArray("${gateway}")\n`,
+  };
+  const godot = await startGodot(t, { project: game, files, window: WINDOW });
+  const page = godot.page ?? assert.fail('a window has a page');
+  const screen = async () => (await godot.ask(null)) as Screen;
+  const find = async (text: string) => (await screen()).texts.find((each) => each.text.includes(text));
+  const shows = (text: string) => waitUntil(`the game shows "${text}"`, () => find(text));
+  /** Godot takes input once a frame, and a hidden form takes none. */
+  async function nextFrames(): Promise<void> {
+    const { frame } = await screen();
+    await waitUntil('frames pass', async () => (await screen()).frame > frame + 2);
+  }
+  async function click(text: string): Promise<void> {
+    const exactly = async () => (await screen()).texts.find((each) => each.text === text);
+    await waitUntil(`the game has "${text}"`, exactly);
+    await nextFrames();
+    const { x, y } = (await exactly()) ?? assert.fail(text);
+    await page.mouse.click(x, y);
+    await nextFrames();
+  }
+  return {
+    godot,
+    keyboard: page.keyboard,
+    screen,
+    find,
+    shows,
+    click,
+    figure: (name: string) =>
+      waitUntil(`${name} is in sight`, async () => (await screen()).bars.find((each) => each.name === name)),
+    async fill(field: string, text: string) {
+      await click(field);
+      await page.keyboard.press('Control+a');
+      await nextFrames();
+      await page.keyboard.type(text);
+      await nextFrames();
+    },
+    async photograph(name: string) {
+      const folder = process.env['SCREENSHOTS'];
+      if (folder !== undefined) await page.screenshot({ path: join(folder, `${name}.png`), timeout: PATIENCE_MS });
+    },
+  };
+}
+
+/** Holds a key until Ann has passed this tile. */
+async function walk({ keyboard, figure }: Game, axis: 'x' | 'y', to: number): Promise<void> {
+  const left = async () => to - (await figure('Ann'))[axis] / TILE_PX;
+  const sign = Math.sign(await left());
+  const key = { x: sign > 0 ? 'KeyD' : 'KeyA', y: sign > 0 ? 'ArrowDown' : 'ArrowUp' }[axis];
+  await keyboard.down(key);
+  await waitUntil(`Ann is at ${axis} = ${to}`, async () => sign * (await left()) <= 0);
+  await keyboard.up(key);
+}
+
+async function signUp(ann: Game): Promise<void> {
+  await ann.fill('Account', 'bob');
+  await ann.fill('Password', PASSWORD);
+  await ann.click('Sign up');
+  await ann.shows('That account exists.');
+  await ann.photograph('title');
+  await ann.fill('Account', 'ann');
+  await ann.click('Log in');
+  await ann.shows('The account or the password is wrong.');
+  await ann.click('Sign up');
+  await ann.fill("Your hero's name", '[b]Ann[/b]');
+  await ann.click('Begin');
+  await ann.shows('The world refuses: name');
+  await ann.photograph('naming');
+  await ann.fill("Your hero's name", 'Ann');
+  await ann.keyboard.press('Enter');
+  await ann.shows('Gold: 10');
+}
+
+async function fight(ann: Game): Promise<void> {
+  await ann.keyboard.press('Space');
+  await ann.shows('No slime is within reach.');
+  await walk(ann, 'x', 12);
+  await waitUntil('a slime bites', async () => (await ann.figure('Ann')).health < 10);
+  await ann.keyboard.press('Space');
+  await waitUntil('a slime is hurt', async () =>
+    (await ann.screen()).bars.some(({ name, health }) => name === 'slime' && health === 4),
+  );
+  await waitUntil('the slime has paid', async () => {
+    await ann.keyboard.press('Space');
+    return ann.find('Gold: 20');
+  });
+}
+
+async function shop(ann: Game): Promise<void> {
+  await walk(ann, 'x', 5.5);
+  await walk(ann, 'y', 5);
+  await ann.click('Sword for 20 gold');
+  await ann.shows('Gold: 0');
+  await ann.click('Potion for 5 gold');
+  await ann.shows('You need more gold.');
+  await ann.photograph('shop');
+  await walk(ann, 'y', 6.2);
+}
+
+async function playOnAfterRestart(ann: Game, { dev, run }: Studio): Promise<void> {
+  await dev.end();
+  await ann.shows('The connection is lost.');
+  await ann.photograph('offline');
+  await run().next('ready');
+  await waitUntil('the game is connected', async () => !(await ann.find('The connection is lost.')));
+  await walk(ann, 'x', 12);
+  await waitUntil('the sword has hurt a slime', async () => {
+    await ann.keyboard.press('Space');
+    const slimes = (await ann.screen()).bars.filter(({ name }) => name === 'slime');
+    return slimes.some(({ health }) => health === 3) || ann.find('Gold: 10');
+  });
+  await ann.photograph('fight');
+  await waitUntil('the slime has paid', async () => {
+    await ann.keyboard.press('Space');
+    return ann.find('Gold: 10');
+  });
+  await walk(ann, 'x', 5.5);
+  await walk(ann, 'y', 5);
+  await ann.click('Potion for 5 gold');
+  await ann.shows('Potions: 1');
+  await ann.keyboard.press('KeyQ');
+  await ann.shows('Potions: 0');
+  await waitUntil('Ann is healed', async () => (await ann.figure('Ann')).health === 10);
+}
+
+async function comeBack(ann: Game): Promise<void> {
+  await ann.click('Log out');
+  await ann.shows('You are logged out.');
+  await ann.fill('Account', 'ann');
+  await ann.fill('Password', PASSWORD);
+  await ann.keyboard.press('Enter');
+  await ann.shows('Gold: 5');
+  await walk(ann, 'x', 8);
+  await ann.click('Log out');
+  await ann.click('Play');
+  await ann.fill("Your hero's name", 'Ann');
+  await ann.click('Begin');
+  await ann.shows('Another hero has that name.');
+  await ann.fill("Your hero's name", 'Cid');
+  await ann.click('Begin');
+  await ann.figure('Cid');
+  await ann.shows('Gold: 10');
+  assert.equal(await ann.find('Log out'), undefined);
+}
+
+test(
+  'a player signs up, fights, buys, and plays on after a lost connection',
+  { skip: untilNight || withoutBrowser },
+  async (t) => {
+    const studio = await openStudio(t);
+    const ann = await openGame(t, studio);
+    await signUp(ann);
+    await ann.figure('Björn');
+    await fight(ann);
+    await shop(ann);
+    await waitUntil("Bob sees Ann's sword", () =>
+      studio.bob.position.figuresOf('glade.heroes').some(({ row }) => row.name === 'Ann' && row.isArmed),
+    );
+    await playOnAfterRestart(ann, studio);
+    await comeBack(ann);
+    assert.deepEqual(ann.godot.errors, []);
+  },
+);
+
+/** Returns the first listing below a heading of the guide. */
+function listing(heading: string): string {
+  const [, section = ''] = readPage('docs/build/godot.md').split(`\n## ${heading}\n`);
+  return /```gdscript\n([^]*?)```/.exec(section)?.[1] ?? assert.fail(`"${heading}" has no listing`);
+}
+
+test("the guide's listings log in, walk, show others, call, watch and listen", { skip: withoutBrowser }, async (t) => {
+  const first = listing('Log in, walk and show others');
+  assert.ok(first.split('\n').length < 30);
+  const { game, gateway, bob } = await openStudio(t);
+  const files = {
+    'world.gd': readFileSync(join(game, 'world.gd')),
+    'first.gd': [first, ...['Call the world', 'Watch a query', 'Listen to pushes'].map(listing)].join('\n\n'),
+    'slime.gd': listing('Give each figure a scene'),
+    'main.gd': `extends "res://first.gd"
+const Slime := preload("res://slime.gd")
+func _ready() -> void:
+	client.gateways = ["${gateway}"]
+	await super()
+	show_gold()
+	show_blows()
+	await claim("Björn")
+	await claim("Ann")
+`,
+    'main.tscn': `[gd_scene format=3]
+[ext_resource type="Script" path="res://main.gd" id="1"]
+[node name="Main" type="Node2D"]
+script = ExtResource("1")
+`,
+  };
+  const godot = await startGodot(t, { files, main: 'main.tscn', window: { width: 400, height: 320 } });
+  const page = godot.page ?? assert.fail('a window has a page');
+  await godot.printed('Another hero has that name.');
+  assert.deepEqual([await godot.printed('You are '), await godot.printed('Gold: ')], ['Ann', '10']);
+
+  // A wall stops the walk, so the slowest machine ends at the same point.
+  const ann = () => bob.position.figuresOf('players').find(({ isMe }) => !isMe);
+  await page.keyboard.down('ArrowDown');
+  await waitUntil('Ann has walked to the pond', () => (ann()?.y ?? 0) > 8 && !ann()?.isMoving);
+  const colorAt = async ({ x, y } = { x: 0, y: 0 }) => {
+    const clip = { x: x * 32, y: y * 32 - 8, width: 1, height: 1 };
+    return decode(await page.screenshot({ clip, timeout: PATIENCE_MS })).data.slice(0, 3).join();
+  };
+  await waitUntil('Ann is gold', async () => (await colorAt(ann())) === '255,215,0');
+  await waitUntil('Bob is white', async () => (await colorAt(bob.position.point)) === '255,255,255');
+
+  await waitUntil('Bob is at a slime', () => bob.position.walkTo({ x: 13.5, y: 6.5 }, 50) === 'arrived');
+  await waitUntil('Bob strikes', async () => (await bob.glade.strike()).kind === 'done');
+  assert.equal(await godot.printed('Player '), `${bob.session.player} deals 2 damage.`);
+});

@@ -1,0 +1,29 @@
+extends "res://tests/test_link.gd"
+## Tells a test what a game shows. It's an autoload, and changes nothing in the game.
+
+
+func _answer(_question: Variant) -> Variant:
+	var texts: Array[Dictionary] = []
+	var bars: Array[Dictionary] = []
+	for control: Control in get_tree().root.find_children("*", "Control", true, false):
+		if not control.is_visible_in_tree():
+			continue
+		var middle := control.get_global_transform_with_canvas() * (control.size / 2)
+		if control is ProgressBar:
+			bars.append(_describe_bar(control))
+		elif control is Label or control is Button or control is LineEdit:
+			var text: String = control.get("placeholder_text" if control is LineEdit else "text")
+			texts.append({"text": text, "x": middle.x, "y": middle.y})
+	return {"texts": texts, "bars": bars, "frame": Engine.get_process_frames()}
+
+
+## A figure is named by its label, or else by its scene. Its position is in pixels of the map.
+func _describe_bar(bar: ProgressBar) -> Dictionary:
+	var figure: Node2D = bar.get_parent()
+	var label: Label = figure.get_node_or_null("Name")
+	return {
+		"name": label.text if label else figure.scene_file_path.get_file().get_basename(),
+		"x": figure.position.x,
+		"y": figure.position.y,
+		"health": bar.value,
+	}
