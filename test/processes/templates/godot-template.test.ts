@@ -35,7 +35,7 @@ async function openStudio(t: TestContext) {
   const scripts: Readonly<Record<string, string>> = copyTemplate('godot', project.folder).scripts;
   const run = () => project.run(...(scripts['dev']?.split(' ').slice(2) ?? []), '--ping', '150');
   const dev = run();
-  const { gateway } = await dev.next('ready');
+  const { address: gateway } = await dev.next('ready');
   const game = join(project.folder, 'game');
   await waitUntil('dev has written the types', () => existsSync(join(game, 'world.gd')));
 
