@@ -9,6 +9,7 @@ import { GODOT_CLIENT } from '../test/support/godot/project.ts';
 
 const USAGE = `node tools/godot.ts check [FILES or FOLDERS…]   loads scripts and scenes; the default is the whole add-on
 node tools/godot.ts run [SCRIPT] [ARGS…]        runs a scene, or a script that extends a node, until it quits
+node tools/godot.ts vectors [WORDS…]            runs the vectors with one of these in their name or their file's name
 
   --project DIR   a folder with its own project.godot, which gets the add-on
   --with FILE     adds a file as res://NAME; repeat it for more files
@@ -34,6 +35,7 @@ try {
   for (const file of values.with) pathInProject(file);
   if (command === 'check') await check(words.length > 0 ? words : [join(GODOT_CLIENT, 'addons')]);
   else if (command === 'run') await run(words);
+  else if (command === 'vectors') await runVectors(words);
   else throw new Error(USAGE);
 } catch (error) {
   console.error((error as Error).message);
@@ -55,6 +57,11 @@ async function run([script, ...args]: readonly string[]): Promise<void> {
   if (values.shot === undefined) return godot.ended();
   await godot.printed('shot');
   await godot.page?.screenshot({ path: values.shot, timeout: 120_000 });
+}
+
+async function runVectors(chosen: readonly string[]): Promise<void> {
+  process.env['VECTORS'] = chosen.join('|');
+  await import('../test/processes/godot/vectors-godot.test.ts');
 }
 
 /** A file from elsewhere is added at the project's top. */

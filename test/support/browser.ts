@@ -26,10 +26,10 @@ const found: string | undefined = onPath(...NAMES);
 export const withoutBrowser: string | false = found === undefined && 'there is no Chromium on the PATH';
 
 /** It ends with the test, and its profile with it. */
-export async function openBrowser(t: Ending, words: readonly string[] = []): Promise<Browser> {
+export async function openBrowser(t: Ending, words: readonly string[] = [], program = found): Promise<Browser> {
   const isRoot = process.getuid?.() === 0;
   const args = [...WORDS, ...words, ...(isRoot ? ['--no-sandbox'] : [])];
-  const browser = await chromium.launch({ executablePath: found ?? '', args });
+  const browser = await chromium.launch({ executablePath: program ?? '', args });
   t.after(() => void browser.close());
   return browser;
 }

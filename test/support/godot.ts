@@ -32,8 +32,11 @@ export interface Godot {
   readonly page: Page | undefined;
   /** Waits for the first line that begins with `start`, and returns the rest of it. An error or the engine's end fails. */
   printed(start: string): Promise<string>;
-  /** Sends JSON to a script that extends `tests/test_link.gd`, and returns its answer. An error fails. Ask one at a time. */
-  ask(question: unknown): Promise<unknown>;
+  /**
+   * Sends JSON to a script that extends `tests/test_link.gd`, and returns its answer. Ask one question at a time.
+   * An error fails it, unless it comes from `push_error` and `onMisuse` takes it.
+   */
+  ask(question: unknown, onMisuse?: (error: string) => void): Promise<unknown>;
   /** Waits until the script quits. It must do so with exit code 0, and without errors. */
   ended(): Promise<void>;
 }
@@ -69,11 +72,11 @@ export async function startGodot(t: Ending, options: GodotOptions): Promise<Godo
     errors: output.errors,
     page: engine.page,
     printed,
-    async ask(question) {
+    async ask(question, onMisuse) {
       await (linked ??= printed(LINK_IS_READY));
       const line = JSON.stringify(question);
       engine.send(line);
-      return JSON.parse(await output.answerTo(line));
+      return JSON.parse(await output.answerTo(line, onMisuse));
     },
     ended: () => output.ended(),
   };
@@ -108,7 +111,7 @@ class Output {
     if (line.startsWith(ANSWER)) this.#answers.push(line.slice(ANSWER.length));
     else {
       if (COMPLAINT.test(line)) this.errors.push(line);
-      else if (/^\s+at: /.test(line)) this.errors.push(`${this.errors.pop() ?? ''}\n${line}`);
+      else if (/^\s+(?:at: |\[\d+\] .*res:)/.test(line)) this.errors.push(`${this.errors.pop() ?? ''}\n${line}`);
       this.lines.push(line);
       this.#onLine?.(line);
     }
@@ -121,9 +124,11 @@ class Output {
   }
 
   /** Each error fails only one question, so that a vector's error doesn't fail the later vectors. */
-  async answerTo(question: string): Promise<string> {
+  async answerTo(question: string, onMisuse: ((error: string) => void) | undefined): Promise<string> {
     const answer = await this.#wait(`the answer to ${question.slice(0, 200)}`, () => this.#answers.shift());
-    if (this.errors.length > 0) assert.fail(this.errors.splice(0).join('\n'));
+    const errors = [...new Set(this.errors.splice(0))];
+    if (errors.some((error) => onMisuse === undefined || !error.includes('at: push_error'))) assert.fail(errors.join('\n'));
+    for (const error of errors) onMisuse?.(error);
     return answer;
   }
 

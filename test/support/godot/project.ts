@@ -24,6 +24,9 @@ const SETTINGS = `config_version=5
 [application]
 config/name="BlueMarble tests"
 
+[debug]
+settings/gdscript/always_track_call_stacks=true
+
 [rendering]
 renderer/rendering_method="gl_compatibility"
 `;

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { type WebSocket, WebSocketServer } from 'ws';
-import { openBrowser } from '../browser.ts';
+import { onPath, openBrowser } from '../browser.ts';
 import type { Ending } from '../players.ts';
 import type { Engine, Launch } from './launch.ts';
 import { packed } from './project.ts';
@@ -42,7 +42,9 @@ export async function startWebEngine(t: Ending, launch: Launch): Promise<Engine>
       resolve(socket);
     }),
   );
-  const browser = await openBrowser(t, [NO_OTHER_HOSTS, ...(window === undefined ? [] : SOFTWARE_DRAWING)]);
+  const words = [NO_OTHER_HOSTS, ...(window === undefined ? [] : SOFTWARE_DRAWING)];
+  // The shell starts in half the time of the whole browser.
+  const browser = await openBrowser(t, words, onPath('chromium-headless-shell'));
   const page = await browser.newPage({ viewport: window ?? { width: 1, height: 1 } });
   await page.goto(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`, { waitUntil: 'commit', timeout: 0 });
   const socket = await connected;

@@ -51,6 +51,8 @@ export interface Conversation extends Named {
   readonly steps: readonly Step[];
 }
 
+const fileOf = new Map<Named, string>();
+
 export const motionFrames = read<BinaryVector[]>('motion-frames.json');
 export const updates = read<(Named & { update: MotionUpdate | null; hex: string })[]>('updates.json');
 export const reckonings =
@@ -86,11 +88,19 @@ export function expanded(steps: readonly Step[]): readonly Step[] {
   });
 }
 
+/** `VECTORS` may list parts of names of vectors or of their files, with `|` between them. Without it, all are chosen. */
+export function isChosen(vector: Named): boolean {
+  const words = (process.env['VECTORS'] ?? '').split('|');
+  return words.some((word) => vector.name.includes(word) || fileOf.get(vector)?.includes(word));
+}
+
 /** A whole binary frame, as hexadecimal digits without spaces. */
 export function hexOf(spaced: string, json = ''): string {
   return spaced.replaceAll(' ', '') + Buffer.from(json).toString('hex');
 }
 
 function read<Content>(file: string): Content {
-  return JSON.parse(readFileSync(join(CLIENTS, 'vectors', file), 'utf8'));
+  const content = JSON.parse(readFileSync(join(CLIENTS, 'vectors', file), 'utf8'));
+  if (Array.isArray(content)) for (const vector of content) fileOf.set(vector, file);
+  return content;
 }

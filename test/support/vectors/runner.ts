@@ -26,6 +26,7 @@ import {
   expanded,
   type Fields,
   hexOf,
+  isChosen,
   levelPoints,
   motionFrames,
   patches,
@@ -94,9 +95,11 @@ export function lineDriver(
 export async function passes<Vector extends { readonly name: string }>(
   t: TestContext,
   what: string,
-  vectors: readonly Vector[],
+  all: readonly Vector[],
   check: (vector: Vector) => Promise<void>,
 ): Promise<void> {
+  const vectors = all.filter(isChosen);
+  if (vectors.length === 0 && all.length > 0) return;
   await t.test(`${vectors.length} ${what}`, async () => {
     const failures: string[] = [];
     for (const vector of vectors)
@@ -166,10 +169,11 @@ class Judge {
     this.#drive = drive;
   }
 
-  async play({ gateways = 3, query = '', steps }: Conversation): Promise<void> {
+  async play({ name, gateways = 3, query = '', steps }: Conversation): Promise<void> {
     await this.#ask({
       do: 'start',
-      gateways: ['a', 'b', 'c'].slice(0, gateways).map((name) => `ws://${name}.invalid/v1/ws${query}`),
+      name,
+      gateways: ['a', 'b', 'c'].slice(0, gateways).map((host) => `ws://${host}.invalid/v1/ws${query}`),
     });
     for (const step of expanded(steps)) {
       try {
