@@ -47,7 +47,10 @@ export interface Window {
 export async function openWindow(browser: Browser, url: string, { isPlain = false } = {}): Promise<Window> {
   const context = await browser.newContext({ viewport: { width: 900, height: 400 }, reducedMotion: 'reduce' });
   const page = await context.newPage();
-  if (isPlain) await page.addInitScript('HTMLCanvasElement.prototype.getContext = ((known) => function (kind) { return kind === "webgl2" ? null : known.call(this, kind); })(HTMLCanvasElement.prototype.getContext)');
+  if (isPlain)
+    await page.addInitScript(
+      'HTMLCanvasElement.prototype.getContext = ((known) => function (kind) { return kind === "webgl2" ? null : known.call(this, kind); })(HTMLCanvasElement.prototype.getContext)',
+    );
   page.setDefaultTimeout(PATIENCE_MS);
   const errors: string[] = [];
   page.on('console', (message) => {

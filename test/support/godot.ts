@@ -127,7 +127,8 @@ class Output {
   async answerTo(question: string, onMisuse: ((error: string) => void) | undefined): Promise<string> {
     const answer = await this.#wait(`the answer to ${question.slice(0, 200)}`, () => this.#answers.shift());
     const errors = [...new Set(this.errors.splice(0))];
-    if (errors.some((error) => onMisuse === undefined || !error.includes('at: push_error'))) assert.fail(errors.join('\n'));
+    if (errors.some((error) => onMisuse === undefined || !error.includes('at: push_error')))
+      assert.fail(errors.join('\n'));
     for (const error of errors) onMisuse?.(error);
     return answer;
   }

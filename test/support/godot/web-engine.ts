@@ -16,6 +16,8 @@ const POLICY = `default-src ${LOOPBACK} blob: data: 'unsafe-inline' 'unsafe-eval
 const NO_OTHER_HOSTS = '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost';
 const SOFTWARE_DRAWING = ['--use-angle=swiftshader', '--enable-unsafe-swiftshader'];
 const FRAME_MS = 16;
+const FIXED = 0;
+const FILLS_WINDOW = 2;
 
 export async function startWebEngine(t: Ending, launch: Launch): Promise<Engine> {
   const { files, window, port = 0, onLine, onExit } = launch;
@@ -52,9 +54,12 @@ export async function startWebEngine(t: Ending, launch: Launch): Promise<Engine>
 }
 
 function pageOf({ words, window }: Launch): string {
+  // After a resize, Godot's web loop calls its web display server, even if it's headless and has none. It then reads stray
+  // memory, and prints errors or crashes. A fixed canvas without an area never counts as resized.
+  const [size, canvasResizePolicy] = window === undefined ? ['width="0" height="0"', FIXED] : ['', FILLS_WINDOW];
   // Without a window, the browser needn't compose frames.
   const frames = `window.requestAnimationFrame = (next) => setTimeout(() => next(performance.now()), ${FRAME_MS});`;
-  return `<!doctype html><body style="margin: 0; overflow: hidden"><canvas id="canvas" style="display: block"></canvas>
+  return `<!doctype html><body style="margin: 0; overflow: hidden"><canvas id="canvas" ${size} style="display: block"></canvas>
 <script src="index.js"></script>
 <script>
   ${window === undefined ? frames : ''}
@@ -66,7 +71,7 @@ function pageOf({ words, window }: Launch): string {
   // tests/test_link.gd sets \`hear\`.
   window.testLink = {};
   socket.onmessage = ({ data }) => testLink.hear(data);
-  const settings = { executable: 'index', args: ${JSON.stringify(words).replaceAll('<', '\\u003c')} };
+  const settings = { executable: 'index', canvasResizePolicy: ${canvasResizePolicy}, args: ${JSON.stringify(words).replaceAll('<', '\\u003c')} };
   socket.onopen = () => new Engine({ ...settings, onPrint: say, onPrintError: say, onExit: say }).startGame();
 </script>`;
 }
