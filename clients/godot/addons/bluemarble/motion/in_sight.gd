@@ -1,0 +1,52 @@
+extends RefCounted
+## The time and the map by which a list of players, things or figures answers.
+##
+## Each member works out its place only when the game asks, so an unread one costs nothing in a
+## frame. These fields change only in a pump, so all places of one frame are as of the same time.
+
+const Track := preload("track.gd")
+
+## The top speed on the Earth, in metres per second.
+const EARTH_SPEED := 12.0
+
+var now_ms := 0.0
+## The player's map, or null.
+var map: BlueMarbleMap
+## On the Earth, points count metres east and south of this place.
+var origin := BlueMarblePlace.NONE
+
+
+## The client knows no walls of a level or of the Earth, so it returns null there.
+func walls() -> BlueMarbleMap:
+	return null if map == null or map.is_level else map
+
+
+## In metres per second.
+func own_speed() -> float:
+	return EARTH_SPEED if map == null else map.metres_per_second
+
+
+func point_of(place: Vector3i) -> Vector2:
+	if map != null:
+		return map.point_of(place)
+	if origin == BlueMarblePlace.NONE:
+		return Vector2.ZERO
+	return BlueMarblePlace.metres_between(origin, place) * Vector2(1, -1)
+
+
+func level_point_of(place: Vector3i) -> Vector3:
+	return Vector3.ZERO if map == null else map.point_on_level(place)
+
+
+## In tiles per second. On the Earth, it's metres east and south.
+func velocity_of(track: Track) -> Vector2:
+	if map == null:
+		return track.velocity() * Vector2(1, -1)
+	return Vector2(track.east, -track.north) / map.units_per_tile
+
+
+func level_velocity_of(track: Track) -> Vector3:
+	if map == null or not map.is_level:
+		return Vector3.ZERO
+	var above := velocity_of(track)
+	return Vector3(above.x, track.rise_at(now_ms) / 100.0, above.y)
