@@ -278,7 +278,7 @@ export class Entrance<World> {
       const outcome = await proven(client);
       stop();
       if (outcome.kind === 'done') {
-        await Promise.all([openHoldings(client), keys.kept]);
+        await Promise.all([openHoldings(client, calls), keys.kept]);
         const me: Player<World> = playerOf<World>(client, calls, { keys, play: (player) => this.#play(me, player) });
         const store = this.#store();
         if (client.isGuest) lastGuests.set(store, (lastGuests.get(store) ?? new Map()).set(this.#urls.join(), me));
@@ -312,7 +312,7 @@ export class Entrance<World> {
       client.close();
       return outcome;
     }
-    await openHoldings(client);
+    await openHoldings(client, calls);
     return { kind: 'done', value: playerOf<World>(client, calls, { account: owner.account, session: owner.session }) };
   }
 }
@@ -441,11 +441,9 @@ async function resumed(client: Client, { inLine, atDoor }: Waiting): Promise<Out
   return reason || outcome.kind === 'rejected' ? { kind: 'rejected', reason: reason ?? 'session-over' } : outcome;
 }
 
-/**
- * Every player has something to trade with, without a call of their own. If the economy can't answer now, the next entry
- * opens them.
- */
-async function openHoldings(client: Client): Promise<void> {
+/** Only a gateway of 0.4.0 leaves this to the client. If its economy can't answer now, the next entry opens them. */
+async function openHoldings(client: Client, calls: HeardCalls): Promise<void> {
+  if (calls.opensHoldings) return;
   const held = await client.call('holdings.mine', null);
   if (held.kind === 'rejected' && held.reason === 'not-open') await client.call('holdings.open', null);
 }

@@ -165,7 +165,10 @@ export function connect(
     return {
       calls,
       client: new Client(
-        sessionOptions({ ...options, urls, stored, findGateways, heardCalls: calls, reachMs: REACH_MS }, isLatest),
+        {
+          ...sessionOptions({ ...options, urls, stored, findGateways, heardCalls: calls, reachMs: REACH_MS }, isLatest),
+          wantsHoldings: true,
+        },
         calls,
         Socket,
       ),

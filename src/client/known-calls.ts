@@ -58,6 +58,8 @@ export class HeardCalls implements KnownCalls {
   #version = '';
   /** Whether a broken limit is an outcome. A gateway of 0.4.0 may say no. */
   hasLimitOutcomes = false;
+  /** Whether the gateway opens a new player's holdings. One of 0.4.0 doesn't. */
+  opensHoldings = false;
   /** The stock world's calls count until a gateway has described its own. */
   #calls: ReadonlyMap<string, PlayedCall> = knownCalls({});
 
@@ -68,7 +70,8 @@ export class HeardCalls implements KnownCalls {
 
   /** Throws `InvalidInputError` for what no gateway sends. */
   heard(value: unknown): void {
-    const { version, calls, playerTables, hasLimitOutcomes } = readCalls(value);
+    const { version, calls, playerTables, hasLimitOutcomes, opensHoldings } = readCalls(value);
+    this.opensHoldings = opensHoldings;
     this.playerTables = playerTables;
     this.hasLimitOutcomes = hasLimitOutcomes;
     this.#version = version;

@@ -43,6 +43,7 @@ interface Attempt {
   readonly slip: string | undefined;
   readonly calls: string | undefined;
   readonly gateways?: boolean | undefined;
+  readonly holdings?: boolean | undefined;
   readonly version?: string | undefined;
 }
 
@@ -102,7 +103,7 @@ export class Login {
    * The frame to send, as text. `slip` is the latest that a gateway gave out, `calls` the description of the world's calls
    * that is known.
    */
-  attempt(frame: number, { nowMs, slip, calls, gateways, version }: Attempt): string {
+  attempt(frame: number, { nowMs, slip, calls, gateways, holdings, version }: Attempt): string {
     this.#frame = frame;
     this.#sentAtMs = nowMs;
     const { account } = this;
@@ -115,6 +116,7 @@ export class Login {
       slip: account.call === 'account.resume' ? undefined : slip,
       calls,
       gateways: gateways === true ? true : undefined,
+      holdings: holdings === true ? true : undefined,
       reads: FORMATS,
       device: account.device,
       realm: this.realm,

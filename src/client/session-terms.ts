@@ -52,6 +52,8 @@ export interface SessionOptions {
   readonly version?: string | undefined;
   /** Whether the client asks gateways to name others. */
   readonly findsGateways?: boolean;
+  /** Asks gateways to open a new player's holdings. Without it, the program calls `holdings.open`. */
+  readonly wantsHoldings?: boolean;
   /** A log-in for which no gateway could be reached in this time ends, once all were tried. */
   readonly reachMs?: number;
   /** Says whether no restore has replaced this world. */

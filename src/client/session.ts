@@ -446,11 +446,12 @@ export class ClientSession {
     if (link.stage === 'open') {
       const login = this.#login;
       if (login === undefined || login.awaiting || login.retryAtMs > nowMs) return;
-      const { heardCalls, findsGateways: gateways, version } = this.#options;
+      const { heardCalls, findsGateways: gateways, wantsHoldings: holdings, version } = this.#options;
       const text = login.attempt(++this.#frame, {
         nowMs,
         slip: this.#slip,
         calls: heardCalls?.version,
+        holdings,
         gateways,
         version,
       });

@@ -20,7 +20,7 @@ const PLAYERS_A_SECOND = 10;
 const PLAYER_CYCLE = 4_200_000_000;
 /** This margin protects a world that gains players faster than the time-based numbers rise. */
 const PLAYER_MARGIN = 10_000;
-/** The accounts log commits fewer entries than this. Sessions stay below `BOUND_SESSIONS` until the year 2248. */
+/** The accounts log commits fewer entries than this. Sessions stay below their twins (`twinOf`) until the year 2109. */
 const SESSIONS_A_MS = 32;
 const SESSION_MARGIN = 1_000_000;
 

@@ -45,6 +45,14 @@ test('the first player is in by one line, with an account, holdings and typed ca
   assert.equal(me.session.state, 'closed');
 });
 
+test('a gateway that opens holdings is asked to, and the client makes no call for them', async () => {
+  const gateway = new TinyGateway({ ...described, opensHoldings: true });
+  const me = await entranceTo(gateway).enter(ann);
+  assert.deepEqual(gateway.calls(), ['account.logIn', 'account.register']);
+  assert.equal(gateway.asked[1]?.holdings, true);
+  me.session.close();
+});
+
 test('a player who returns logs in, and their holdings stay as they are', async () => {
   const gateway = new TinyGateway(described);
   gateway.accounts.set('ann', { player: 7, password: ann.password });

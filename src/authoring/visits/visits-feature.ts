@@ -33,7 +33,7 @@ import { createMarks, type Marks, marksInSlots } from './marks-table.ts';
 export const SILENT_MS = 15_000;
 /** A silent gateway has this much longer to report. By then, clients of a dead gateway have moved to another. */
 export const DOUBT_MS = 10_000;
-/** A client opens holdings right after its log-in. This covers a failover. Then `joined` runs without them. */
+/** The gateway or the client opens holdings at the log-in. This covers a failover. Then `joined` runs without them. */
 export const OPENING_MS = 10_000;
 /** After this time, no command from an ended gateway run can still be in flight. */
 const FORGOTTEN_MS = 3_600_000;

@@ -89,8 +89,9 @@ export function describedCalls(calls: ReadonlyMap<string, GroupCall>): Described
   );
   const playerTables = [...new Set([...calls.values()].flatMap(({ feature }) => feature.playerTables ?? []))];
   const version = crc32c(new TextEncoder().encode(JSON.stringify(features) + playerTables.join())).toString(16);
-  // Clients of 0.4.0 take a broken limit for an outcome only with this flag.
-  return { version: `${version}l`, features, ...(playerTables.length > 0 && { playerTables }), limitOutcomes: true };
+  // Clients of 0.4.0 take a broken limit for an outcome only with its flag. The version's suffix names the flags.
+  const flags = { limitOutcomes: true, opensHoldings: true } as const;
+  return { version: `${version}lh`, features, ...(playerTables.length > 0 && { playerTables }), ...flags };
 }
 
 /** Why players may not make a call; `undefined` where they may. What our own services ask of each other they don't hear of. */

@@ -18,6 +18,7 @@ import { MOVED_PUSH } from '../../world/hooks/shown-rows.ts';
 import type { GatewayStatus, OutcomeCounts } from '../../wire/status/status.ts';
 import type { Subscriptions } from '../links/subscriptions.ts';
 import { type Rewind, tokenRuleOf } from '../topology/rewind.ts';
+import { HoldingsOpener } from './holdings-opener.ts';
 import { AnswerTimes } from './answer-times.ts';
 import type { AppointedRegion } from './lost-notices.ts';
 import { type GatewayParts, PlayerSession } from './player-session.ts';
@@ -47,6 +48,7 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
   readonly parts: GatewayOptions;
   readonly motionLimits: BucketLimits;
   readonly worldDoor: WorldDoor;
+  readonly opener: HoldingsOpener;
   isDraining: boolean;
   readonly #sessions = new Map<PlayerLink, PlayerSession>();
   readonly #players = new Map<PlayerId, PlayerSession>();
@@ -68,6 +70,7 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
       parts.subscriptions.regionOf = (player) => parts.regional.hears(player);
       parts.subscriptions.onMissed = () => parts.sanctions.missed();
     }
+    this.opener = new HoldingsOpener(parts.clock);
     this.worldDoor = new WorldDoor(parts);
     this.worldDoor.onBanOver = (player) => {
       if (this.#players.has(playerId(player))) this.#visited(playerId(player));
@@ -243,6 +246,7 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
   ended(session: PlayerSession): void {
     this.#players.delete(session.player);
     this.worldDoor.left(session);
+    this.opener.forget(session);
     this.parts.subscriptions?.left(session.player);
     this.parts.presences.leave(session.player);
     this.parts.live.ended(session);

@@ -10,7 +10,7 @@ import { noteLimit } from '../../base/reached-limits.ts';
 import type { PlayerLink } from '../../runtime/ports.ts';
 import { type LoggedIn, type OpenedSession, resume } from '../../wire/calls/calls.ts';
 import type { Entered } from '../../wire/space/position-calls.ts';
-import { decodeCommand, encodeCommand, encodeQuery, type GroupRefusal } from '../../wire/calls/command.ts';
+import { decodeCommand, encodeCommand, encodeQuery, type GroupRefusal, twinOf } from '../../wire/calls/command.ts';
 import { CALLS_PUSH } from '../../wire/calls/described-calls.ts';
 import { GATEWAYS_PUSH } from '../../wire/clients/gateway-list.ts';
 import { RANK_PUSH } from '../../wire/clients/world-rank.ts';
@@ -39,6 +39,7 @@ import { parsePlayersArgs, playerArgsRefusal } from '../calls/parse-args.ts';
 import type { Entrant } from '../log-ins/accounts.ts';
 import { Arrival } from './arrival.ts';
 import type { GatewayParts } from './gateway-parts.ts';
+import { type Owner, REFUSED_MS } from './holdings-opener.ts';
 import type { SessionGateway } from './session-gateway.ts';
 import { namesHome, shardIn } from '../log-ins/token.ts';
 import { type BucketLimits, CallPaces, TokenBucket } from './token-bucket.ts';
@@ -50,7 +51,7 @@ import { IN_PLACE_OF_LONG, isTooLong } from './long-answers.ts';
 import { answerPositionCall } from './position-calls.ts';
 import { NAMING_CALLS } from './profiles.ts';
 import { SeenPlaces } from '../calls/region-calls.ts';
-import { SHARD_UNKNOWN, withoutPlace } from '../calls/shard-calls.ts';
+import { SHARD_UNKNOWN, type ShardCalls, withoutPlace } from '../calls/shard-calls.ts';
 import { DEPART, TRAVEL_CALL, travelCall, type TravelRefusal } from '../../wire/accounts/travel.ts';
 import { LIST_REALMS, SENT_ON_PUSH, type SentOn } from '../../wire/clients/realm-list.ts';
 import { versionNumbers } from '../../wire/clients/door.ts';
@@ -83,8 +84,9 @@ const CODE_REQUESTS = { everyMs: 60_000, burst: 5 };
 const REALM_CALLS = { everyMs: 1_000, burst: 10 };
 
 export type { GatewayParts };
+type Settle = (outcome: Outcome<unknown>) => void;
 
-export class PlayerSession implements Viewer, Visitor {
+export class PlayerSession implements Viewer, Visitor, Owner {
   version: string | undefined;
   readonly #link: PlayerLink;
   readonly #gateway: SessionGateway<PlayerSession>;
@@ -349,10 +351,9 @@ export class PlayerSession implements Viewer, Visitor {
     if (args === undefined) return;
     const barred = call.mode === 'query' ? this.#gateway.parts.sanctions.refusalOf(identity, call) : undefined;
     if (barred !== undefined) return this.#answer(frame.id, barred);
-    const { shards: known, calls } = this.#gateway.parts;
+    const known = this.#gateway.parts.shards;
     if (known?.isAhead(this.#shard, call, this.#hasHome) === true) return this.#answer(frame.id, SHARD_UNKNOWN);
-    const goesHome = this.#hasHome && call.inHomes !== undefined;
-    const shards = !goesHome && known?.calls?.concerns(call) === true ? known.calls : undefined;
+    const shards = this.#shardsFor(call);
     const bytes = encodeWith(call.args, args.value);
     const asked =
       call.mode === 'query'
@@ -365,18 +366,53 @@ export class PlayerSession implements Viewer, Visitor {
     const tooFast = this.#tooFast(call);
     if (tooFast !== undefined) return this.#answer(frame.id, tooFast);
     const { id } = frame;
-    const isOfHomes = call.inHomes !== undefined && (goesHome || known?.calls?.hasHomes === true);
+    const isOfHomes = call.inHomes !== undefined && (this.#hasHome || known?.calls?.hasHomes === true);
     const settle = (outcome: Outcome<unknown>): void => {
       this.#settled(id, call, isOfHomes ? withoutPlace(outcome) : outcome);
       decided?.(outcome);
     };
     if (isOfStore(call)) this.#askStore(call, frame, body, settle);
-    else if (shards !== undefined) shards.ask({ call, body, shard: this.#shard, settle });
+    else if (shards !== undefined || call.group !== undefined) this.#askLog(call, body, shards, settle);
+    else this.#askRegion(call, frame, frame.step === undefined ? body : this.#fromStep(call, frame.step, body));
+  }
+
+  /** Returns the shards, if the call must travel between them. */
+  #shardsFor(call: GroupCall): ShardCalls | undefined {
+    if (this.#hasHome && call.inHomes !== undefined) return undefined;
+    const shards = this.#gateway.parts.shards?.calls;
+    return shards?.concerns(call) === true ? shards : undefined;
+  }
+
+  #askLog(call: GroupCall, body: Uint8Array, shards: ShardCalls | undefined, settle: Settle): void {
+    const { shards: known, calls } = this.#gateway.parts;
+    if (shards !== undefined) shards.ask({ call, body, shard: this.#shard, settle });
     else if (call.mode === 'query' && call.inHomes !== undefined && known !== undefined)
       known.queries.ask(calls, { call, body, home: this.homeFor(call), settle });
-    else if (goesHome) calls.ask({ call, value: call.value, body, log: this.homeFor(call), settle });
-    else if (call.group !== undefined) calls.ask({ call, value: call.value, body, settle });
-    else this.#askRegion(call, frame, frame.step === undefined ? body : this.#fromStep(call, frame.step, body));
+    else if (this.#hasHome && call.inHomes !== undefined)
+      calls.ask({ call, value: call.value, body, log: this.homeFor(call), settle });
+    else calls.ask({ call, value: call.value, body, settle });
+  }
+
+  askForPlayer(name: string, settle: Settle): void {
+    const { calls, clock, shards: known, live } = this.#gateway.parts;
+    const call = calls.find(name);
+    if (call === undefined || this.#identity === undefined) return settle(rejected('unknown-call'));
+    const barred = this.barredFrom(call);
+    if (barred !== undefined) return settle(barred);
+    if (known?.isAhead(this.#shard, call, this.#hasHome) === true) return settle(SHARD_UNKNOWN);
+    const { player, session, expiresAtMs: sessionExpiresAtMs } = this.#identity;
+    const shards = this.#shardsFor(call);
+    const asked = { player, call: name, args: encodeWith(call.args, null) };
+    if (call.mode === 'query')
+      return this.#askLog(call, encodeQuery(asked), shards, (outcome) => settle(withoutPlace(outcome)));
+    const carried = shards && { call: CARRY, args: shards.carried(call, null, asked.args) };
+    const number = 1 + Math.floor(clock.wallMs() / REFUSED_MS);
+    const head = { session: twinOf(session), sessionExpiresAtMs, number, answeredBelow: number };
+    const body = encodeCommand({ ...head, ...asked, ...carried });
+    this.#askLog(call, body, shards, (outcome) => {
+      if (live.isWatched && outcome.kind === 'done') live.decided(call);
+      settle(withoutPlace(outcome));
+    });
   }
 
   #travel(frame: PlayerFrame): void {
@@ -584,8 +620,7 @@ export class PlayerSession implements Viewer, Visitor {
         return this.close('signed-out');
       // The door may have closed meanwhile, too.
       if (outcome.kind === 'done' && this.#isKeptOut(frame, outcome.value.player, outcome.value)) return;
-      this.#loggedIn(frame, outcome);
-      if (outcome.kind === 'done') admitted?.(outcome.value);
+      this.#loggedIn(frame, outcome, admitted);
     };
     const realm = door.realm;
     if (realm === undefined || proof.kind !== 'done' || this.#isEnded) return answer(proof);
@@ -699,7 +734,8 @@ export class PlayerSession implements Viewer, Visitor {
     }
   }
 
-  #loggedIn({ id, calls }: Pick<PlayerFrame, 'id' | 'calls'>, outcome: Outcome<LoggedIn>): void {
+  #loggedIn(frame: PlayerFrame, outcome: Outcome<LoggedIn>, admitted?: (session: LoggedIn) => void): void {
+    const { id, calls } = frame;
     if (this.#isEnded) return this.#gateway.counted(outcome);
     if (outcome.kind === 'done') {
       // What an idle player does not need is not kept: the token, and the timer's closures.
@@ -713,6 +749,10 @@ export class PlayerSession implements Viewer, Visitor {
       this.#gateway.admitted(this.player, this);
       this.#describeCalls(calls);
       this.#gateway.worldDoor.admit(this, player);
+      return this.#openHoldings(frame, () => {
+        this.#answer(id, outcome);
+        admitted?.(outcome.value);
+      });
     }
     this.#answer(id, outcome);
     if (outcome.kind === 'unavailable' && outcome.place !== undefined) {
@@ -722,6 +762,15 @@ export class PlayerSession implements Viewer, Visitor {
     if (outcome.kind !== 'rejected') return;
     this.#failedLogIns += 1;
     if (this.#failedLogIns >= FAILED_LOG_INS_MAX) this.close('too-many-log-ins');
+  }
+
+  /** A resume must be quick, also without an economy. But with realms, it may be a new player's first admission. */
+  #openHoldings({ call, holdings }: PlayerFrame, answer: () => void): void {
+    const { opener, parts } = this.#gateway;
+    if (holdings !== true || this.#isEnded) return answer();
+    if (call !== RESUME || parts.door.realm !== undefined) return opener.open(this, answer);
+    opener.openLater(this);
+    answer();
   }
 
   #nameRank(): void {

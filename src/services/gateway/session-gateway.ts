@@ -4,6 +4,7 @@
 import type { Outcome } from '../../base/errors.ts';
 import type { PlayerId } from '../../base/id.ts';
 import type { GatewayParts } from './gateway-parts.ts';
+import type { HoldingsOpener } from './holdings-opener.ts';
 import type { AppointedRegion } from './lost-notices.ts';
 import type { BucketLimits } from './token-bucket.ts';
 import type { WorldDoor } from './world-door.ts';
@@ -12,6 +13,7 @@ export interface SessionGateway<Session> {
   readonly parts: GatewayParts;
   readonly motionLimits: BucketLimits;
   readonly worldDoor: WorldDoor;
+  readonly opener: HoldingsOpener;
   /** A draining gateway closes each link at its first call. */
   readonly isDraining?: boolean;
   /** Returns the region's latest known appointment, or `undefined` if the gateway has heard of none. */

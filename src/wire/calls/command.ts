@@ -104,6 +104,16 @@ export function sessionPlace(session: number): number {
   return session % BOUND_SESSIONS;
 }
 
+/**
+ * Returns the session in which a gateway opens a player's holdings, because the client owns all numbers of the real one.
+ * The twin is bound if the real session is. No log-in gets its number before the year 2109.
+ *
+ * Use it for nothing else: an unbound twin has a later `sessionPlace` than every real session, so no sign-out ends it.
+ */
+export function twinOf(session: number): number {
+  return session + (isBoundSession(session) ? BOUND_SESSIONS : BOUND_SESSIONS / 2);
+}
+
 /** Sessions of our own services, which ask each thing of a log once: beyond all that players can have. */
 export const SERVICE_SESSIONS: number = 2 ** 50;
 /**

@@ -26,6 +26,8 @@ export interface DescribedCalls {
   readonly playerTables?: readonly string[];
   /** The world wants a broken limit to reach the game as an outcome. Its refusals then have `field`. */
   readonly limitOutcomes?: true;
+  /** The gateway opens a new player's holdings if the log-in asks. A gateway of 0.4.0 doesn't. */
+  readonly opensHoldings?: true;
 }
 
 /** By name, `feature.call`. */
@@ -34,6 +36,7 @@ export interface ReadCalls {
   readonly calls: ReadonlyMap<string, PlayedCall>;
   readonly playerTables: readonly string[];
   readonly hasLimitOutcomes: boolean;
+  readonly opensHoldings: boolean;
 }
 export interface PlayedCall extends CallFacts {
   readonly kind: 'command' | 'query';
@@ -56,7 +59,7 @@ export function describedFeatures(calls: ReadonlyMap<string, PlayedCall>): Descr
  * releases.
  */
 export function readCalls(value: unknown): ReadCalls {
-  const { version, features, playerTables, limitOutcomes } = fieldsOf(value);
+  const { version, features, playerTables, limitOutcomes, opensHoldings } = fieldsOf(value);
   if (typeof version !== 'string' || version === '' || version.length > VERSION_MAX) {
     throw new InvalidInputError('calls without a version');
   }
@@ -64,7 +67,13 @@ export function readCalls(value: unknown): ReadCalls {
   if (described.length > FEATURES_MAX) throw new InvalidInputError(`calls of more than ${FEATURES_MAX} features`);
   const calls = new Map(described.flatMap(([name, feature]) => callsOf(name, fieldsOf(feature))));
   const tables = Array.isArray(playerTables) ? playerTables.map(String) : [];
-  return { version, calls, playerTables: tables, hasLimitOutcomes: limitOutcomes === true };
+  return {
+    version,
+    calls,
+    playerTables: tables,
+    hasLimitOutcomes: limitOutcomes === true,
+    opensHoldings: opensHoldings === true,
+  };
 }
 
 function callsOf(feature: string, { guarantee, commands, queries }: Fields): [string, PlayedCall][] {

@@ -153,6 +153,8 @@ export interface PlayerFrame {
   readonly calls?: string | undefined;
   /** Of any call that logs in: whether the client wants to hear of other gateways. */
   readonly gateways?: true | undefined;
+  /** A call that logs in may ask the gateway to open a new player's holdings. */
+  readonly holdings?: true | undefined;
   /** A call that logs in may name the optional formats that the client reads. */
   readonly reads?: readonly Format[] | undefined;
   /** A call that logs in may name the realm in which a new player wants to live. */
@@ -238,6 +240,7 @@ export function playerFrameOf(given: unknown): PlayerFrame {
   if (isSlip(slip)) frame.slip = slip;
   if (typeof calls === 'string') frame.calls = calls;
   if (fields['gateways'] === true) frame.gateways = true;
+  if (fields['holdings'] === true) frame.holdings = true;
   if (Array.isArray(reads)) frame.reads = FORMATS.filter((format) => reads.includes(format));
   if (typeof realm === 'string') frame.realm = realm;
   if (typeof version === 'string') frame.version = version;

@@ -41,6 +41,7 @@ class Log {
 
   readonly calls = {
     hasLimitOutcomes: false,
+    opensHoldings: false,
     find: (name: string): GroupCall => {
       const feature = { name: 'notes', promise: 'linearizable' as const };
       return {

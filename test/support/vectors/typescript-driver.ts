@@ -454,7 +454,7 @@ class Game {
     return query.watch(args, hears, ({ reason }) => this.#events.push({ result: as, kind: 'rejected', reason }));
   }
 
-  /** As `connect(urls)` makes it. That one isn't used here, because it also opens the player's holdings. */
+  /** As `connect(urls)` makes it. That one isn't used here, because it takes the vectors' gateways for ones of 0.4.0. */
   #newClient(): Client {
     const limits = { deadlineMs: 15_000, unavailableMs: 5_000, outstandingMax: 64, waitingMax: 1_024 };
     const options = {
@@ -464,6 +464,7 @@ class Game {
       limits,
       heardCalls: this.#calls,
       findsGateways: true,
+      wantsHoldings: true,
       version: this.#version,
       reachMs: 1_000,
       isLatest: rankCheck(() => this.#store),

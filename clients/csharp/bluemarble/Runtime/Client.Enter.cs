@@ -167,7 +167,7 @@ namespace BlueMarble
         public Task<Outcome<LoggedIn, EnterRefusal>> ResumeAsync(string storedSession, CancellationToken cancel, EnterOptions options) =>
             _main.Run(Enter, cancel, settle => _session.Resume(BlueMarble.StoredSession.Parse(storedSession), InLineOf(options), options != null && options.WaitAtDoor, settle));
 
-        /// <summary>Logs in and opens no holdings.</summary>
+        /// <summary>Logs in, and makes no further call at a gateway of 0.4.0.</summary>
         internal Task<Outcome<LoggedIn, EnterRefusal>> ProveAsync(Proof proof, EnterOptions options = null) =>
             _main.Run(Enter, CancellationToken.None, settle => _session.LogIn(proof, InLineOf(options), options, settle));
 
@@ -191,9 +191,14 @@ namespace BlueMarble
 
         private static Outcome NamingGuest(Outcome refused, long guest) => guest == 0 ? refused : refused.WithDetail("guest " + guest);
 
-        // If the economy can't answer now, the next entry opens them.
+        // Only a gateway of 0.4.0 leaves this to the client. If its economy can't answer now, the next entry opens them.
         private void OpenHoldings(Action then)
         {
+            if (_session.Calls.OpensHoldings)
+            {
+                then();
+                return;
+            }
             _session.CallFeature("holdings.mine", new CallFacts(CallKind.Query, Guarantee.Linearizable), null, null, held =>
             {
                 if (!held.IsRejectedFor("not-open")) then();

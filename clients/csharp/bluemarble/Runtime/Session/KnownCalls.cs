@@ -27,6 +27,9 @@ namespace BlueMarble
         /// <summary>The rows of these tables move with their players.</summary>
         public HashSet<string> PlayerTables { get; private set; } = new HashSet<string>();
 
+        /// <summary>Whether the gateway opens a new player's holdings. One of 0.4.0 doesn't.</summary>
+        public bool OpensHoldings { get; private set; }
+
         public bool IsDescribed => Version != "";
 
         public static Outcome Missing(string call) => Outcome.Rejected(Unknown, "the world has no call " + call + ": update the game, or generate its types again");
@@ -56,6 +59,7 @@ namespace BlueMarble
             }
             Version = version;
             _calls = calls;
+            OpensHoldings = described["opensHoldings"].AsBool;
             PlayerTables = new HashSet<string>(described["playerTables"].ToList(table => table.AsString));
         }
     }

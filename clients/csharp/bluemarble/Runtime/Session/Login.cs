@@ -85,7 +85,7 @@ namespace BlueMarble
             _sentAtMs = nowMs;
             return JsonValue.Object().With("id", frame).With("call", Proof.Call).With("args", args).WithOptional("commandId", Proof.Nonce)
                 .WithOptional("slip", Proof.IsResumption ? null : slip).With("calls", calls).WithOptional("device", Proof.Device).WithOptional("realm", Realm)
-                .WithOptional("version", version)
+                .WithOptional("version", version).With("holdings", true)
                 .With("reads", JsonValue.List("coded-tiles", "nested-edits", Door.Push));
         }
 
