@@ -1,8 +1,8 @@
 // `bluemarble dev`: a world that takes each saved file while players stay connected.
 //
 // `main` registers it.
-import { relative } from 'node:path';
-import type { Command } from 'commander';
+import { dirname, relative } from 'node:path';
+import { type Command, InvalidArgumentError } from 'commander';
 import { bucketAddress } from '../adapters/buckets/address.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
@@ -28,6 +28,7 @@ interface DevOptions {
   readonly reset: boolean;
   readonly port: number;
   readonly page?: string;
+  readonly types?: string;
   readonly realms?: readonly string[];
   readonly json: boolean;
   readonly ping: number;
@@ -46,6 +47,7 @@ export function devCommand(program: Command, script: string): void {
     .argument('[file]', 'a module whose default export lists your features', folder, folder('world.ts'))
     .option('--port <n>', 'the first of the 100 ports that the world uses', wholeNumber(PORT_MIN, PORT_MAX), PORT)
     .option('--page <folder>', "serve your game's web page from this folder, on --port minus 10", folder)
+    .option('--types <file>', "write your game's types to this .gd or .cs file after each save", typesFile)
     .option('--data <folder>', 'where the world stores its data', folder, folder(DEV_FOLDER))
     .option('--reset', 'delete the data of earlier runs first', false)
     .option('--realms <names>', 'run these realms: eu,asia', names)
@@ -66,6 +68,8 @@ If a file has an error, the world keeps the last version that worked.
 Data is kept for the next start.
 While it runs, commands such as \`status\`, \`feature call\` and \`player who\` find it from the same folder.
 
+--types writes all features, as \`feature types\` does. The file keeps its class name or namespace.
+
 --realms needs \`realms: true\` in tilemaps(). A stored world gains the new names, and never loses a realm.
 To see a queue, lower a realm's limit with \`realm set\`.
 
@@ -75,6 +79,7 @@ ${PAST_FOLDER}, on free ports, and calls nothing outside. To try other code in i
 Examples:
   bluemarble dev
   bluemarble dev my-world.ts --page ./page
+  bluemarble dev --types game/world.gd
   bluemarble dev --reset
   bluemarble dev --realms eu,asia
   bluemarble dev --ping 150 --jitter 30
@@ -84,6 +89,11 @@ ${EXIT_HELP}`,
     .action((file: string, options: DevOptions, command: Command) =>
       (options.at ?? options.backup) === undefined ? run(file, options) : runPast(options, command, script),
     );
+}
+
+function typesFile(text: string): string {
+  if (/\.(?:gd|cs)$/i.test(text)) return folder(text);
+  throw new InvalidArgumentError('It must be a file that ends in .gd or .cs, such as game/world.gd.');
 }
 
 async function runPast(options: DevOptions, command: Command, script: string): Promise<void> {
@@ -98,6 +108,7 @@ async function runPast(options: DevOptions, command: Command, script: string): P
   if (options.ping + options.jitter > 0)
     throw new StartError("A copy of your real world can't delay frames. Leave out --ping and --jitter, or --at.");
   refuseUnused(command, ['--realms'], 'The copy has the realms of your real world.');
+  refuseUnused(command, ['--types'], 'The copy takes no saved files. Run `bluemarble feature types` instead.');
   const isGiven = (name: string): boolean => command.getOptionValueSource(name) !== 'default';
   const copy = {
     of: { folder: isGiven('data') ? options.data : folder(DATA_FOLDER), address: options.backup },
@@ -113,7 +124,7 @@ async function runPast(options: DevOptions, command: Command, script: string): P
 }
 
 async function run(file: string, options: DevOptions): Promise<void> {
-  const { port, page, data, reset, json: isJson, ping: pingMs, jitter: jitterMs } = options;
+  const { port, page, types, data, reset, json: isJson, ping: pingMs, jitter: jitterMs } = options;
   if (jitterMs > pingMs) throw new StartError("--jitter can't be larger than --ping. Try --ping 150 --jitter 30.");
   const { Development } = await import('../dev/development.ts');
   const { endReadSkips, isRestart, skipLastHang, watchDevHangs } = await import('../dev/dev-hangs.ts');
@@ -133,6 +144,7 @@ async function run(file: string, options: DevOptions): Promise<void> {
     isAnew,
     version: version(),
     ping: pingOf(pingMs, jitterMs),
+    types: types === undefined ? undefined : { file: types, folder: dirname(types), option: '--types' },
     notify(news) {
       if (news.kind === 'ready') ({ address } = news);
       if (news.kind === 'saved') endReadSkips();
@@ -178,6 +190,8 @@ function sentenceOf(news: News): string {
       ].join('\n');
     case 'saved':
       return `${here(news.file)} is in force after ${news.tookMs} ms. Connected: ${news.players}`;
+    case 'types-written':
+      return `${here(news.file)} has the new types.`;
     case 'refused':
       return `${here(news.file)} changed nothing, and the world goes on as it was: ${news.why}`;
     case 'threw':

@@ -31,6 +31,8 @@ import { answerRelayedQuestion, isRelayedQuestion } from '../host/console/relaye
 import { type DevPage, openDevPage } from './dev-page.ts';
 import { steadyClock } from './steady-clock.ts';
 import { type DevRealm, devRealms, missingRealms, plannedTopology, type WantedRealms } from './dev-realms.ts';
+import type { TypesFile } from '../host/types/types-file.ts';
+import type { DevTypes } from './dev-types.ts';
 import { DevWorld } from './dev-world.ts';
 import { compareIfInDoubt } from './two-processes.ts';
 import { openEffectHost } from '../adapters/node/processes/effect-host.ts';
@@ -68,6 +70,8 @@ export type News =
   | { readonly kind: 'not-kept'; readonly text: string }
   /** The file is valid, but probably has a mistake. */
   | { readonly kind: 'warning'; readonly text: string }
+  /** The game's generated types have changed. */
+  | { readonly kind: 'types-written'; readonly file: string }
   | { readonly kind: 'type-error'; readonly text: string };
 
 export interface DevelopmentOptions extends WantedRealms {
@@ -80,6 +84,8 @@ export interface DevelopmentOptions extends WantedRealms {
   readonly version: string;
   /** Delays all frames between players and gateways. */
   readonly ping?: Ping | undefined;
+  /** The game's file of generated types, which follows each save. */
+  readonly types?: TypesFile | undefined;
   notify(news: News): void;
   /** The world can't go on by a fault of ours. */
   fail(cause: unknown): void;
@@ -98,6 +104,7 @@ export class Development {
   #isRefused = false;
   #digest = '';
   #types: TypeCheck | undefined;
+  #gameTypes: DevTypes | undefined;
   #comparison: AbortController | undefined;
   #isOver = false;
 
@@ -154,6 +161,7 @@ export class Development {
       () => page.close(),
       () => world.stop(),
     );
+    await this.#openGameTypes();
     notify({
       kind: 'ready',
       address: `ws://${HOST}:${basePort + GATEWAY}`,
@@ -162,6 +170,7 @@ export class Development {
       folder: folder.path,
       realms: devRealms(world.topology),
     });
+    if (isInForce && read !== undefined) this.#gameTypes?.refresh(read);
     if (isInForce) this.#checkTypes();
     else if (read !== undefined) await this.#take(world, file);
     this.#watch(world);
@@ -201,6 +210,18 @@ export class Development {
     if (!isInForce) await world.take(read);
     await world.addRealms();
     return { read, isInForce: true };
+  }
+
+  async #openGameTypes(): Promise<void> {
+    const { types: out, notify, fail } = this.#o;
+    if (out === undefined) return;
+    const types = new (await import('./dev-types.ts')).DevTypes(out, {
+      written: (file) => notify({ kind: 'types-written', file }),
+      refused: (text) => this.#showOnce(text, { kind: 'warning', text }),
+      fail,
+    });
+    this.#gameTypes = types;
+    this.#open.push(() => types.stop());
   }
 
   #worldIn(folder: DevFolder, checkout: string): DevWorld {
@@ -264,6 +285,7 @@ export class Development {
     clock.wakeAt(clock.monotonicMs() + LOOK_MS, () => {
       if (this.#isOver) return;
       const now = this.#files.look();
+      if (now !== undefined) this.#gameTypes?.abort();
       if (now !== undefined || saved === undefined) return this.#watch(world, now ?? saved);
       void this.#take(world, saved).then(() => this.#watch(world), this.#o.fail);
     });
@@ -275,13 +297,16 @@ export class Development {
     this.#types?.stop();
     try {
       const read = await this.#read();
-      if (read.digest === this.#digest && !this.#isRefused) return;
+      if (this.#isOver) return;
+      // A save may change only a type, or may have interrupted the compiler.
+      if (read.digest === this.#digest && !this.#isRefused) return this.#gameTypes?.refresh(read);
       this.#shown.clear();
       if (read.digest !== this.#digest) await world.take(read);
       if (this.#isOver) return;
       this.#isRefused = false;
       this.#digest = read.digest;
       notify({ kind: 'saved', file, tookMs: clock.monotonicMs() - beganMs, players: world.connected });
+      this.#gameTypes?.refresh(read);
       this.#checkTypes();
     } catch (cause) {
       if (!(cause instanceof StartError)) throw cause;

@@ -1,6 +1,6 @@
 // Generates one C# file with a world's features, for the client library in `clients/csharp`.
 //
-// `host/types/write-types.ts` calls it. docs/reference/description.md describes the output.
+// `host/types/languages.ts` calls it. docs/reference/description.md describes the output.
 // 1. Equal features give equal text, wherever their description came from.
 // 2. Mono compiles it as C# 7.2 without a warning, whatever names the world uses.
 import type { ShownFeature } from '../../wire/calls/world-description.ts';
@@ -62,4 +62,9 @@ export function worldSource(features: ReadonlyMap<string, ShownFeature>, namespa
     ...block([`namespace ${namespace}`], [world, ...named.map((each) => featureClass(each, namespace))]),
     '',
   ].join('\n');
+}
+
+/** Returns the `namespace` of a generated text. */
+export function namespaceIn(text: string): string | undefined {
+  return text.includes(GENERATED_MARK) ? /^namespace (\S+)$/m.exec(text)?.[1] : undefined;
 }

@@ -5,8 +5,33 @@
 import type { TableShape } from '../feature-shape.ts';
 import { pascalCase, UniqueNames } from '../names.ts';
 import { type FieldShape, fieldUse, type ObjectShape, type Shape } from '../shapes.ts';
-import { ANY, FLAG, INTEGER, isObject, isText, JSON_READER, NUMBER, optionalOf, PLACE, type ScriptType, TEXT, TYPED, written } from './script-type.ts';
-import { block, classOf, constantCase, doc, indented, type Lines, literal, Scope, snakeCase, within } from './spelling.ts';
+import {
+  ANY,
+  FLAG,
+  INTEGER,
+  isObject,
+  isText,
+  JSON_READER,
+  NUMBER,
+  optionalOf,
+  PLACE,
+  type ScriptType,
+  TEXT,
+  TYPED,
+  written,
+} from './script-type.ts';
+import {
+  block,
+  classOf,
+  constantCase,
+  doc,
+  indented,
+  type Lines,
+  literal,
+  Scope,
+  snakeCase,
+  within,
+} from './spelling.ts';
 
 /** A field of an object, as a variable or a parameter. */
 export interface Field {
@@ -29,7 +54,15 @@ export interface ClassType extends ScriptType {
   readonly fields: readonly Field[];
 }
 
-const PLAIN = { integer: INTEGER, number: NUMBER, text: TEXT, flag: FLAG, place: PLACE, nothing: ANY, any: ANY } as const;
+const PLAIN = {
+  integer: INTEGER,
+  number: NUMBER,
+  text: TEXT,
+  flag: FLAG,
+  place: PLACE,
+  nothing: ANY,
+  any: ANY,
+} as const;
 
 export class FeatureTypes {
   readonly #path: string;
@@ -113,7 +146,10 @@ export class FeatureTypes {
   class(shape: ObjectShape, wanted: string, about: string = '', constants: Lines = []): ClassType {
     const type = this.#scope.type(wanted);
     const scope = new Scope(['json', 'from_json', 'to_json', 'to_place']);
-    const fields = this.fields(shape.fields, type).map((field) => ({ ...field, name: scope.member(snakeCase(field.key)) }));
+    const fields = this.fields(shape.fields, type).map((field) => ({
+      ...field,
+      name: scope.member(snakeCase(field.key)),
+    }));
     const variables = fields.flatMap(({ held, name, preset = held.empty, about: limits }) => [
       ...doc(limits),
       `var ${name}: ${held.type}${preset === undefined || preset === 'null' ? '' : ` = ${preset}`}`,
@@ -192,7 +228,12 @@ export class FeatureTypes {
   }
 
   /** `converted` returns the body that fills a `result` with the expression `each` of every `_item`. */
-  #collection(plain: string, type: string, item: ScriptType, converted: (result: string, each: string) => Lines): ScriptType {
+  #collection(
+    plain: string,
+    type: string,
+    item: ScriptType,
+    converted: (result: string, each: string) => Lines,
+  ): ScriptType {
     const call = (verb: string, result: string, body: Lines, given: string): string =>
       `${this.#function(`${verb}_${snakeCase(type)}`, result, body)}(${given})`;
     const unlessWrong = block(`if _given is not ${plain}`, ['return _given']);
@@ -202,7 +243,8 @@ export class FeatureTypes {
       nested: plain,
       fits: (json) => `${json} is ${plain}`,
       read: (json) => call('read', type, converted(type, item.read('_item')), json),
-      write: write && ((value) => call('write', 'Variant', [...unlessWrong, ...converted(plain, write('_item'))], value)),
+      write:
+        write && ((value) => call('write', 'Variant', [...unlessWrong, ...converted(plain, write('_item'))], value)),
     };
   }
 

@@ -70,14 +70,17 @@ export async function describeFile(world: WorldFile): Promise<string> {
 }
 
 /** Returns the description that `describeFile` writes. Throws `StartError` with what the project lacks. */
-export async function fileDescription({ file, features, digest: code }: WorldFile): Promise<DescribedFile> {
+export async function fileDescription(
+  { file, features, digest: code }: WorldFile,
+  signal?: AbortSignal,
+): Promise<DescribedFile> {
   const project = projectOf(file);
   if (project === undefined) {
     throw new StartError(
       `${file} lies in no project with TypeScript: add a tsconfig.json, and run \`npm install --save-dev typescript\`.`,
     );
   }
-  const answers = await callAnswers(file, project).catch((cause: unknown) => {
+  const answers = await callAnswers(file, project, signal).catch((cause: unknown) => {
     if (!(cause instanceof InvalidInputError)) throw cause;
     throw new StartError(`${file} can't be described, because ${cause.message}`, { cause });
   });

@@ -1,13 +1,8 @@
-// `bluemarble feature types --csharp`: gets a world's description, and writes or checks the C# file for it.
+// `bluemarble feature types`: gets a world's description, has its file written or checked, and reports the result.
 //
 // `cli/types-command.ts` calls it.
-// 1. It replaces the file atomically, and only if it generated that file.
-// 2. It doesn't touch a file that is up to date, so a game engine's editor doesn't recompile.
-import { makeWithParents } from '../../adapters/node/files/process-files.ts';
-import { publishFile } from '../../adapters/node/files/publish.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
-import { readTextFile } from '../../adapters/node/files/text-files.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { playersAddress } from '../../crowd/gateways.ts';
 import type { ShownFeature } from '../../wire/calls/world-description.ts';
@@ -17,10 +12,8 @@ import { toType } from '../core/refusals.ts';
 import { findWorld } from '../core/world-folder.ts';
 import { describedIn, descriptionUrl, isAddress, servedAt } from './description-source.ts';
 import { type ReadDescription, readDescription } from '../../codegen/read-description.ts';
-import { GENERATED_MARK, worldSource } from '../../codegen/csharp/world-source.ts';
-
-/** Files that 0.4.0 and earlier releases wrote have this mark. It alone doesn't make such a file outdated. */
-const FORMER_MARK = /\/\/ Written by .bluemarble types --csharp.\./;
+import { languageOf } from './languages.ts';
+import { type TypesFile, updateTypes } from './types-file.ts';
 
 const EXIT_NOT_DONE = 1;
 
@@ -28,13 +21,11 @@ export interface TypesOptions {
   /** The source as the user typed it, and as an absolute path. `undefined` means the running world in `folder`. */
   readonly source: { readonly given: string; readonly path: string } | undefined;
   readonly folder: string;
-  /** The absolute paths of the C# file and its folder. */
-  readonly out: { readonly file: string; readonly folder: string };
-  readonly namespace: string;
+  readonly out: TypesFile;
   readonly only: readonly string[] | undefined;
   readonly isCheck: boolean;
   readonly isJson: boolean;
-  /** The folder of the C# client. The command names it when it writes a file for the first time. */
+  /** The folder of the client library. The command names it when it writes a file for the first time. */
   readonly client?: string;
 }
 
@@ -50,12 +41,8 @@ export async function writeTypes(o: TypesOptions, terminal: Terminal): Promise<n
   if (found === undefined) return EXIT_NOT_DONE;
   const { features: all, unknown } = orRefuse(found);
   const features = chosen(all, o.only);
-  const text = worldSource(features, o.namespace);
   const { file } = o.out;
-  // Git on Windows changes line endings, and some editors add a byte order mark.
-  const before = readTextFile(file)?.replaceAll('\r\n', '\n').replace(FORMER_MARK, GENERATED_MARK);
-  const state = before === text ? 'unchanged' : o.isCheck ? (before === undefined ? 'missing' : 'outdated') : 'written';
-  if (state === 'written') replaceFile(o.out, before, text);
+  const { state, wasMissing } = updateTypes(o.out, features, o.isCheck);
 
   const untyped = [...features].flatMap(([name, { calls }]) =>
     Object.values(calls).some(({ refusals }) => refusals === undefined) ? [name] : [],
@@ -63,7 +50,7 @@ export async function writeTypes(o: TypesOptions, terminal: Terminal): Promise<n
   if (untyped.length > 0) {
     terminal.note(
       `Calls of ${listed(untyped)} return plain JSON and have no typed refusals, because nobody has described their code.\n` +
-        'Run `bluemarble feature types --csharp world.ts`, or run `bluemarble feature describe` before you start or publish the world.\n',
+        `Run ${withWorldFile(o)}, or run \`bluemarble feature describe\` before you start or publish the world.\n`,
     );
   }
   if (unknown.length > 0)
@@ -77,21 +64,20 @@ export async function writeTypes(o: TypesOptions, terminal: Terminal): Promise<n
     outdated: `${file} is out of date, so the game's types differ from the world's. Run the same command without --check.`,
     missing: `There is no file ${file}. Run the same command without --check, or name your file with --out.`,
   }[state];
-  const isFirst = state === 'written' && before === undefined && o.client !== undefined;
-  const lines = isFirst ? [line, `It needs the C# client. Add this folder to your game: ${o.client}`] : [line];
+  const isFirst = state === 'written' && wasMissing && o.client !== undefined;
+  const lines = isFirst ? [line, languageOf(file).advice(o.client)] : [line];
   printResult(terminal, o.isJson, { file, state, features: [...features.keys()], calls, untyped, unknown }, lines);
   return state === 'written' || state === 'unchanged' ? 0 : EXIT_NOT_DONE;
 }
 
 /** If no gateway serves a description, it prints why and returns `undefined`. */
-async function descriptionFor({ source, folder }: TypesOptions, terminal: Terminal): Promise<Found | undefined> {
+async function descriptionFor(o: TypesOptions, terminal: Terminal): Promise<Found | undefined> {
+  const { source, folder } = o;
   if (source !== undefined && !isAddress(source.given))
     return { from: source.path, json: await describedIn(source.path, source.given) };
   // If this world has stopped, another world may be using its ports.
   if (source === undefined && (await ask({ folder, isJson: false }, { kind: 'status' }, terminal)) === undefined) {
-    terminal.note(
-      'To get types without a running world, name its file: `bluemarble feature types --csharp world.ts`.\n',
-    );
+    terminal.note(`To get types without a running world, name its file: ${withWorldFile(o)}.\n`);
     return undefined;
   }
   const addresses = source === undefined ? gatewaysIn(folder) : [source.given];
@@ -104,7 +90,7 @@ async function descriptionFor({ source, folder }: TypesOptions, terminal: Termin
   const cure =
     source === undefined
       ? `${toType('status', folder)} shows why`
-      : 'Check the address, or name your world file: `bluemarble feature types --csharp world.ts`';
+      : `Check the address, or name your world file: ${withWorldFile(o)}`;
   terminal.note(`${faults.join('')}No gateway described the world, so nothing was written. ${cure}.\n`);
   return undefined;
 }
@@ -133,19 +119,8 @@ function chosen(all: ReadDescription['features'], only: TypesOptions['only']): R
   );
 }
 
-function replaceFile({ file, folder }: TypesOptions['out'], before: string | undefined, text: string): void {
-  if (before !== undefined && before.trim() !== '' && !before.includes(GENERATED_MARK)) {
-    throw new StartError(
-      `${file} wasn't written by this command, so it stays as it is. Name another file with --out, or delete this one.`,
-    );
-  }
-  try {
-    makeWithParents(folder);
-    publishFile(file, [text]);
-  } catch (cause) {
-    if (!(cause instanceof Error && 'code' in cause)) throw cause;
-    throw new StartError(`${file} can't be written (${String(cause.code)}). Name another file with --out.`, { cause });
-  }
+function withWorldFile({ out }: TypesOptions): string {
+  return `\`bluemarble feature types ${languageOf(out.file).option} world.ts\``;
 }
 
 function listed(names: readonly string[]): string {

@@ -232,7 +232,9 @@ function typeRootsAbove(folder: string): readonly string[] {
 function run({ compiler }: Project, folder: string, signal: AbortSignal | undefined): Promise<void> {
   const limit = AbortSignal.timeout(COMPILED_MS_MAX);
   const ended = signal === undefined ? limit : AbortSignal.any([signal, limit]);
-  const child = spawn(process.execPath, [compiler, '--project', folder], { stdio: 'ignore', signal: ended });
+  // As in `checkTypes`, the compiler hears no other signal.
+  const options = { stdio: 'ignore', signal: ended, killSignal: 'SIGKILL' } as const;
+  const child = spawn(process.execPath, [compiler, '--project', folder], options);
   return new Promise((resolve) => {
     child.on('error', () => undefined);
     child.on('close', () => resolve());
