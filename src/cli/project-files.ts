@@ -51,7 +51,7 @@ const WITH_VITE: Record<'phaser' | 'three', Partial<Record<keyof Manifest, Reado
 
 /** Godot's project lies in `game`, so the editor scans neither `node_modules` nor a world's data. */
 const GODOT_SCRIPTS = {
-  dev: 'bluemarble dev ./world.ts --gdscript ./game/world.gd',
+  dev: 'bluemarble dev ./world.ts --types ./game/world.gd',
   start: 'bluemarble up --world ./world.ts',
   godot: 'node copy-addon.js && bluemarble feature types --gdscript world.ts --out game/world.gd',
 };

@@ -102,7 +102,10 @@ function watchMethod({ scope, types }: OpenClass, { call, parameters, value, ref
     ...block('if _shown.is_done', ['changed.emit(value)']),
     ...block('else', [`refused.emit(${refusal.read('_shown')})`]),
   ]);
-  types.declare(classOf(`The live result of ${call.fullName}.`, type, 'BlueMarbleWatch', [signals, variable, shown]));
+  const forget = block('func _forget() -> void', ['var _none: Variant = null', `value = ${value.read('_none')}`]);
+  types.declare(
+    classOf(`The live result of ${call.fullName}.`, type, 'BlueMarbleWatch', [signals, variable, shown, forget]),
+  );
   const declared = ['owner: Node', ...parameters.declared].join(', ');
   return [
     ...doc(`Watches ${call.fullName} until the owner leaves the tree, or until you stop the watch.`),

@@ -1,7 +1,10 @@
 // The GDScript client against the test vectors, and against the promise of live queries. One engine serves both.
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import test from 'node:test';
 import * as fc from 'fast-check';
+import { gdscriptSource } from '../../../src/codegen/gdscript/world-script.ts';
+import { readDescription } from '../../../src/codegen/read-description.ts';
 import { type Godot, startGodot, withoutGodot } from '../../support/godot.ts';
 import type { Fields } from '../../support/vectors/files.ts';
 import { type Driver, runAllVectors } from '../../support/vectors/runner.ts';
@@ -28,7 +31,9 @@ function driverOf(godot: Godot, leaks: string[]): Driver {
 
 test('the GDScript client passes the vectors', { skip: withoutGodot }, async (t) => {
   const leaks: string[] = [];
-  const drive = driverOf(await startGodot(t, { main: 'tests/vectors/driver.gd' }), leaks);
+  const world = readFileSync(new URL('../../../clients/vectors/world.json', import.meta.url), 'utf8');
+  const files = { 'vector_world.gd': gdscriptSource(readDescription(JSON.parse(world)).features, 'VectorWorld') };
+  const drive = driverOf(await startGodot(t, { main: 'tests/vectors/driver.gd', files }), leaks);
   await runAllVectors(t, drive);
   await t.test('a freed client leaves no object behind', async () => {
     if (leaks.length > 0) assert.fail(leaks.join('\n'));
