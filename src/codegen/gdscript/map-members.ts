@@ -14,11 +14,11 @@ export function declareThing({ scope, types }: OpenClass, table: TableShape, row
   const { seen, fullName } = table;
   if (seen === undefined) return;
   const type = scope.type(`${pascalCase(table.name)}Thing`);
-  const names = new Scope(['from', 'of', 'shows', 'thing', 'key']);
+  const names = new Scope(['from', 'of', 'thing_in', 'thing', 'key']);
   const keyType = row.fields.find(({ key }) => key === table.key)?.held ?? TEXT;
   const columns = row.fields
     .filter(({ key }) => seen.includes(key))
-    .map(({ key, held }) => property(names.member(snakeCase(key)), held, held.read(`_row().get(${literal(key)})`)));
+    .map(({ key, held }) => property(names.member(snakeCase(key)), held, held.read(`thing.row.get(${literal(key)})`)));
   const from = [
     ...doc('Returns null for null, and for a thing of another table.'),
     ...block(`static func from(_thing: BlueMarbleThing) -> ${type}`, [
@@ -28,13 +28,13 @@ export function declareThing({ scope, types }: OpenClass, table: TableShape, row
   const of = [
     ...doc("Reads a figure's own thing, or the row that its player has in this table. It's null if there is neither."),
     ...block(`static func of(_figure: BlueMarbleFigure) -> ${type}`, [
-      `return ${type}.new(_figure.thing, _figure, TABLE) if BlueMarbleSeenRow.shows(_figure, TABLE) else null`,
+      'return from(thing_in(_figure, TABLE))',
     ]),
   ];
   types.declare(
     classOf(`A thing of the table ${fullName}. Its columns follow the thing's changes.`, type, 'BlueMarbleSeenRow', [
       [`const TABLE := ${literal(fullName)}`],
-      [...property('key', keyType, keyType.read('_key()')), ...columns.flat()],
+      [...property('key', keyType, keyType.read('thing.key')), ...columns.flat()],
       from,
       of,
     ]),

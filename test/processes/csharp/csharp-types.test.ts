@@ -63,7 +63,7 @@ function studio(t: Ending, description: unknown = SMALL) {
   mkdirSync(folder);
   const [path, file] = [join(folder, 'world.calls.json'), join(folder, 'World.cs')];
   writeFileSync(path, JSON.stringify(description));
-  const types = async (o: Partial<TypesOptions> = {}) => {
+  const types = async ({ namespace, ...o }: Partial<TypesOptions> & { namespace?: string } = {}) => {
     const said = { out: '', err: '' };
     const terminal = {
       ...TERMINAL,
@@ -73,8 +73,7 @@ function studio(t: Ending, description: unknown = SMALL) {
     const usual = {
       source: { given: path, path },
       folder: join(folder, '.bluemarble'),
-      out: { file, folder },
-      namespace: 'Game',
+      out: { file, folder, option: '--out', name: namespace },
       only: undefined,
       isCheck: false,
       isJson: false,
