@@ -35,6 +35,7 @@ export const LONG_PROCESSES: readonly string[] = [
   'gateway/http',
   'gateway/http-calls',
   'gateway/players',
+  'godot/vectors-godot',
   'manual/traces',
   'node/built-threads',
   'node/children',

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { EventEmitter, once } from 'node:events';
 import type { Page } from 'playwright-core';
-import { withoutBrowser } from './browser.ts';
+import { onPath, withoutBrowser } from './browser.ts';
 import type { Launch } from './godot/launch.ts';
 import { nativeGodot, startNativeEngine } from './godot/native-engine.ts';
 import { type Project, projectFiles } from './godot/project.ts';
@@ -48,7 +48,7 @@ const ANSWER = 'test link: answer ';
 
 /** For `skip` of a test: why it can't run; `false` where it can. CI never skips. */
 export const withoutGodot: string | false =
-  process.env['REQUIRE_ENGINES'] === undefined && native === undefined && withoutBrowser;
+  process.env['REQUIRE_ENGINES'] === undefined && native === undefined && onPath('chromium-headless-shell') === undefined && withoutBrowser;
 
 /** The engine ends with the test at the latest. */
 export async function startGodot(t: Ending, options: GodotOptions): Promise<Godot> {
