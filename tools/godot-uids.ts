@@ -13,7 +13,9 @@ const DIGITS = 'abcdefghijklmnopqrstuvwxy012345678';
 
 /** Each `.uid` that is missing or wrong, by its path in the add-on, with its text. `undefined`: it must go. */
 export function staleUids(root: string): ReadonlyMap<string, string | undefined> {
-  const stale = new Map<string, string | undefined>(globSync('**/*.uid', { cwd: root }).map((path) => [path, undefined]));
+  const stale = new Map<string, string | undefined>(
+    globSync('**/*.uid', { cwd: root }).map((path) => [path, undefined]),
+  );
   for (const script of globSync('**/*.gd', { cwd: root })) {
     const [path, text] = [`${script}.uid`, `${uidOf(script.replaceAll('\\', '/'))}\n`];
     if (existsSync(join(root, path)) && readFileSync(join(root, path), 'utf8') === text) stale.delete(path);

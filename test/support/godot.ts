@@ -48,7 +48,10 @@ const ANSWER = 'test link: answer ';
 
 /** For `skip` of a test: why it can't run; `false` where it can. CI never skips. */
 export const withoutGodot: string | false =
-  process.env['REQUIRE_ENGINES'] === undefined && native === undefined && onPath('chromium-headless-shell') === undefined && withoutBrowser;
+  process.env['REQUIRE_ENGINES'] === undefined &&
+  native === undefined &&
+  onPath('chromium-headless-shell') === undefined &&
+  withoutBrowser;
 
 /** The engine ends with the test at the latest. */
 export async function startGodot(t: Ending, options: GodotOptions): Promise<Godot> {

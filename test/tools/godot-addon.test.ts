@@ -12,9 +12,14 @@ test('each script of the Godot add-on has its .uid: `npm run uids` writes them',
 });
 
 test("each global class of the Godot add-on begins with BlueMarble, so that it can't clash with a game's", () => {
-  const names = globSync('**/*.gd', { cwd: GODOT_ADDON }).flatMap((path) => /^class_name (\w+)/m.exec(read(path))?.[1] ?? []);
+  const names = globSync('**/*.gd', { cwd: GODOT_ADDON }).flatMap(
+    (path) => /^class_name (\w+)/m.exec(read(path))?.[1] ?? [],
+  );
   assert.ok(names.includes('BlueMarbleClient'));
-  assert.deepEqual(names.filter((name) => !name.startsWith('BlueMarble')), []);
+  assert.deepEqual(
+    names.filter((name) => !name.startsWith('BlueMarble')),
+    [],
+  );
 });
 
 test('the npm package ships the Godot add-on, with the licence of BlueMarble', () => {

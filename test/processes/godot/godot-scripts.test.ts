@@ -27,21 +27,25 @@ class Inner extends RefCounted:
 		return reference
 `;
 
-test("the add-on and its README's example load, and give the editor no cause to warn", { skip: withoutGodot }, async (t) => {
-  const readme = readFileSync(join(GODOT_CLIENT, 'addons/bluemarble/README.md'), 'utf8');
-  const files = { 'readme.gd': /```gdscript\n(.*?)```/s.exec(readme)?.[1] ?? assert.fail(), 'careless.gd': CARELESS };
-  assert.deepEqual(await editorWarnings(t, [...ADDON, ...Object.keys(files)], { files }), [
-    'careless.gd:2: damage has no type',
-    'careless.gd:3: seed shadows a global name',
-    'careless.gd:4: loose has no type',
-    'careless.gd:5: owner shadows a member of the base class',
-    'careless.gd:5: unused is never used',
-    'careless.gd:5: a function has no return type',
-    'careless.gd:6: take shadows a member of its class',
-    'careless.gd:6: the type is inferred from a Variant',
-    'careless.gd:10: reference shadows a member of the base class',
-  ]);
-});
+test(
+  "the add-on and its README's example load, and give the editor no cause to warn",
+  { skip: withoutGodot },
+  async (t) => {
+    const readme = readFileSync(join(GODOT_CLIENT, 'addons/bluemarble/README.md'), 'utf8');
+    const files = { 'readme.gd': /```gdscript\n(.*?)```/s.exec(readme)?.[1] ?? assert.fail(), 'careless.gd': CARELESS };
+    assert.deepEqual(await editorWarnings(t, [...ADDON, ...Object.keys(files)], { files }), [
+      'careless.gd:2: damage has no type',
+      'careless.gd:3: seed shadows a global name',
+      'careless.gd:4: loose has no type',
+      'careless.gd:5: owner shadows a member of the base class',
+      'careless.gd:5: unused is never used',
+      'careless.gd:5: a function has no return type',
+      'careless.gd:6: take shadows a member of its class',
+      'careless.gd:6: the type is inferred from a Variant',
+      'careless.gd:10: reference shadows a member of the base class',
+    ]);
+  },
+);
 
 test("a script that doesn't compile fails its test, with its file and line", { skip: withoutGodot }, async (t) => {
   const files = { 'wrong.gd': 'extends Node\n\nvar count: int = "three"\n' };
@@ -57,11 +61,16 @@ func _ready() -> void:
 	get_tree().quit()
 `;
   const lines = await runGodot(t, { main: 'echo.gd', files: { 'echo.gd': echo }, args });
-  assert.deepEqual(lines.filter((line) => line.startsWith('uid:')), args);
+  assert.deepEqual(
+    lines.filter((line) => line.startsWith('uid:')),
+    args,
+  );
 });
 
 test('gdlint and gdformat accept our GDScript', { skip: withoutToolkit }, async () => {
   const run = (program: string, ...words: string[]): Promise<unknown> =>
-    promisify(execFile)(program, words, { cwd: GODOT_CLIENT }).catch(({ message, stdout }) => assert.fail(message + stdout));
+    promisify(execFile)(program, words, { cwd: GODOT_CLIENT }).catch(({ message, stdout }) =>
+      assert.fail(message + stdout),
+    );
   await Promise.all([run('gdlint', '.'), run('gdformat', '--check', '.')]);
 });

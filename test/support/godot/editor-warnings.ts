@@ -29,7 +29,11 @@ const TEXT_OR_COMMENT = /"""[^]*?"""|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|#.*
 const MEMBER = /^(?:@\w+(?:\(.*?\))? )*(?:static )?(var|const|signal|func|enum|class) (\w+)/;
 
 /** Returns one sentence for each warning, with its file and line. The paths are those after `res://`. */
-export async function editorWarnings(t: Ending, paths: readonly string[], options: GodotOptions = {}): Promise<string[]> {
+export async function editorWarnings(
+  t: Ending,
+  paths: readonly string[],
+  options: GodotOptions = {},
+): Promise<string[]> {
   const files = projectFiles(options);
   const godot = await startGodot(t, { ...options, main: 'tests/members.gd' });
   const ask = async (words: readonly string[]): Promise<string[]> => (await godot.ask(words)) as string[];
@@ -50,7 +54,10 @@ export async function editorWarnings(t: Ending, paths: readonly string[], option
 }
 
 /** `block` is one member of a class. */
-function warningsIn(block: readonly Statement[], names: Record<'own' | 'inherited' | 'globals', Set<string>>): string[] {
+function warningsIn(
+  block: readonly Statement[],
+  names: Record<'own' | 'inherited' | 'globals', Set<string>>,
+): string[] {
   const words = block.flatMap(({ code }) => code.match(/(?<![.\w])\w+/g) ?? []);
   const isAbstract = block.length === 1 && !block[0]?.code.includes('):');
   return block.flatMap(({ line, code }, at) => {
@@ -66,7 +73,9 @@ function warningsIn(block: readonly Statement[], names: Record<'own' | 'inherite
         isLocal && !mayBeUnused && words.indexOf(name) === words.lastIndexOf(name) && `${name} is never used`,
       ];
     });
-    const signatures = [...code.matchAll(/\bfunc\b[ \w]*(?=\()/g)].map(({ 0: { length }, index }) => code.slice(index + length));
+    const signatures = [...code.matchAll(/\bfunc\b[ \w]*(?=\()/g)].map(({ 0: { length }, index }) =>
+      code.slice(index + length),
+    );
     const lacksResult = signatures.some((rest) => !flattened(rest).startsWith('() ->'));
     found.push(lacksResult && 'a function has no return type');
     found.push(INFERS_VARIANT.test(flattened(code)) && 'the type is inferred from a Variant');
@@ -82,7 +91,10 @@ function declaredIn(code: string): Declared[] {
   }));
   const parameters = [...code.matchAll(/\b(?:func|signal)\b[ \w]*\(/g)].flatMap(({ 0: { length }, index }) => {
     const list = flattened(code.slice(index + length));
-    return [...list.matchAll(/(?:^|,) *(?:\.\.\.)?(\w+) *(:?)/g)].map(([, name = '', colon]) => ({ name, isTyped: colon === ':' }));
+    return [...list.matchAll(/(?:^|,) *(?:\.\.\.)?(\w+) *(:?)/g)].map(([, name = '', colon]) => ({
+      name,
+      isTyped: colon === ':',
+    }));
   });
   return [...variables, ...parameters];
 }
@@ -109,7 +121,10 @@ function blocksOf(body: readonly Statement[], depth: number): Statement[][] {
 }
 
 function statementsOf(source: string): Statement[] {
-  const bare = source.replaceAll(TEXT_OR_COMMENT, (found) => (found.startsWith('#') ? '' : '""') + found.replaceAll(/./g, ''));
+  const bare = source.replaceAll(
+    TEXT_OR_COMMENT,
+    (found) => (found.startsWith('#') ? '' : '""') + found.replaceAll(/./g, ''),
+  );
   const statements: Statement[] = [];
   let open = 0;
   for (const [at, text] of bare.split('\n').entries()) {

@@ -6,6 +6,7 @@ import assert from 'node:assert/strict';
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { TestContext } from 'node:test';
+import { isDeepStrictEqual } from 'node:util';
 import { normalLon } from '../../../src/base/earth.ts';
 import { emailCalls } from '../../../src/wire/accounts/email.ts';
 import { accountCalls, newDevice } from '../../../src/wire/calls/calls.ts';
@@ -133,9 +134,10 @@ export async function runAllVectors(t: TestContext, drive: Driver): Promise<void
   await passes(t, 'lines on tiles', tileLines, async ({ is, ...line }) =>
     assert.deepEqual(await drive({ do: 'line', ...line }), is),
   );
-  await passes(t, 'points on levels', levelPoints, async ({ is, ...given }) =>
-    assert.deepEqual(await drive({ do: 'point', ...given }), is),
-  );
+  await passes(t, 'points on levels', levelPoints, async ({ is, ...given }) => {
+    const found = await drive({ do: 'point', ...given });
+    if (!isDeepStrictEqual(found, narrowed(is))) assert.deepEqual(found, is);
+  });
   await passes(t, 'text frames', textFrames, async ({ frame, text = JSON.stringify(frame), is }) => {
     const read = (await drive({ do: 'parse', text })) as Fields | null;
     assert.deepEqual(
@@ -326,7 +328,7 @@ class Judge {
       if (!this.#names.has(pattern) && !new Set(this.#names.values()).has(given)) this.#names.set(pattern, given);
       return this.#names.get(pattern) === given;
     }
-    if (typeof pattern !== 'object') return pattern === given;
+    if (typeof pattern !== 'object') return narrowed(pattern) === given || pattern === given;
     if (Array.isArray(pattern))
       return (
         Array.isArray(given) &&
@@ -340,6 +342,13 @@ class Judge {
       return name === 'atOne' && each !== null ? this.#matchesInAnyOrder(each, field) : this.#matches(each, field);
     });
   }
+}
+
+/** Returns the value with fractions of 32 bits, as in an engine's vectors. Whole numbers, such as places, stay exact. */
+function narrowed(value: unknown): unknown {
+  if (typeof value === 'number') return Number.isInteger(value) ? value : Math.fround(value);
+  if (typeof value !== 'object' || value === null) return value;
+  return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, narrowed(each)]));
 }
 
 function isName(value: unknown): value is string {
