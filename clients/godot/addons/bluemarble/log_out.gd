@@ -54,8 +54,8 @@ func disconnect_player(log_ins: int) -> void:
 
 func _remembered() -> Remembered:
 	if _session.last_player == 0:
-		return _keys.latest_if_readable()
-	return _keys.find_if_readable(_session.last_player)
+		return _keys.latest()
+	return _keys.find_player(_session.last_player)
 
 
 func _is_guest(known: Remembered) -> bool:

@@ -177,7 +177,7 @@ func _may_exist(query: Query) -> bool:
 
 func _check_known(query: Query) -> void:
 	if not _may_exist(query):
-		_refuse(query, KnownCalls.missing(query.call_name))
+		_refuse(query, _session.calls.missing(query.call_name))
 
 
 func _refuse(query: Query, refusal: BlueMarbleOutcome) -> void:
