@@ -1,0 +1,116 @@
+extends "res://tests/test_link.gd"
+## Times the frames of a client that shows a walking crowd, and checks where the nodes are.
+##
+## bench/godot.ts asks it. A question has `figures`, `frames`, `isLevel`, `areThings`, and
+## `turnsPerSecond` for each figure.
+
+const Frames := preload("frames.gd")
+const Stage := preload("stage.gd")
+
+const FRAMES_PER_TICK := 6
+const FRAME_MS := 100.0 / FRAMES_PER_TICK
+## About 4 m/s. Velocities are multiples of ten, so a tick's way is whole.
+const TENS_OF_UNITS_PER_SECOND := 36.0
+
+var _chance := RandomNumberGenerator.new()
+var _stage: Stage
+var _movers: Array[Frames.Mover]
+var _is_level: bool
+var _are_things: bool
+
+
+func _answer(question: Variant) -> Variant:
+	var asked: Dictionary = question
+	_set_up(asked)
+	var turns_per_tick := BlueMarbleJson.as_float(asked.get("turnsPerSecond")) / 10.0
+	var frames_us: Array[int] = []
+	var farthest := 0.0
+	for frame in BlueMarbleJson.as_int(asked.get("frames")):
+		var is_tick := frame % FRAMES_PER_TICK == FRAMES_PER_TICK - 1
+		if is_tick:
+			_send(_walk(frame, turns_per_tick), FRAME_MS)
+		var from_us := Time.get_ticks_usec()
+		_stage.play_frame(FRAME_MS)
+		frames_us.append(Time.get_ticks_usec() - from_us)
+		if is_tick:
+			farthest = maxf(farthest, _metres_off())
+	for mover in _movers:
+		mover.velocity = Vector3i.ZERO
+	_send(_movers, 0.0)
+	_stage.pass_ms(1500.0)
+	var report := {"framesUs": frames_us, "metresOff": farthest, "metresOffAtRest": _metres_off()}
+	report["nodes"] = _stage.nodes().size()
+	_stage.free()
+	return report
+
+
+func _set_up(asked: Dictionary) -> void:
+	_chance.seed = 1
+	_is_level = BlueMarbleJson.as_bool(asked.get("isLevel"))
+	_are_things = BlueMarbleJson.as_bool(asked.get("areThings"))
+	_stage = Stage.new(Node3D.new() as Node if _is_level else Node2D.new())
+	var scene := Stage.scene_of(MeshInstance3D.new() as Node if _is_level else Sprite2D.new())
+	_stage.figures.player_scene = scene
+	_stage.figures.scenes["wilds.beasts"] = scene
+	_stage.figures.turns = _is_level
+	_stage.map = Stage.keep() if _is_level else Stage.town()
+	add_child(_stage)
+	_stage.enter()
+	_movers = []
+	for index in BlueMarbleJson.as_int(asked.get("figures")):
+		var point := Vector2(1.5 + 2 * _chance.randi_range(0, 30), _chance.randf_range(1.0, 63.0))
+		var place := Stage.on_level(Vector3(point.x, 0, point.y)) if _is_level else Stage.on_tiles(point)
+		_movers.append(Frames.Mover.new(100 + index, place).with_row("wilds.beasts", index, {"hp": 8}))
+		_turn(_movers[-1])
+	_send(_movers, 0.0)
+	_stage.play_frame(0.0)
+	for mover in _movers:
+		mover.described = {}
+
+
+# Returns those in the next tick: all that turn, and everyone once a second.
+func _walk(frame: int, turns_per_tick: float) -> Array[Frames.Mover]:
+	var sent: Array[Frames.Mover] = []
+	for mover in _movers:
+		mover.place += mover.velocity / 10
+		var turns := _chance.randf() < turns_per_tick or not _is_free(mover)
+		if turns:
+			_turn(mover)
+		if turns or frame % (10 * FRAMES_PER_TICK) == FRAMES_PER_TICK - 1:
+			sent.append(mover)
+	return sent
+
+
+func _turn(mover: Frames.Mover) -> void:
+	for _attempt in 100:
+		var way := Vector2.from_angle(_chance.randf() * TAU) * TENS_OF_UNITS_PER_SECOND
+		mover.velocity = 10 * Vector3i(int(way.x), int(way.y), _chance.randi_range(-9, 9) if _is_level else 0)
+		if _is_free(mover):
+			return
+
+
+func _is_free(mover: Frames.Mover) -> bool:
+	var ahead := mover.place + mover.velocity / 10
+	return _is_level or _stage.client.position.map.can_step_between(mover.place, ahead)
+
+
+func _send(movers: Array[Frames.Mover], in_ms: float) -> void:
+	var time_ms := roundi(_stage.now_ms + in_ms)
+	if not movers.is_empty():
+		_stage.arrive(Frames.things(time_ms, movers) if _are_things else Frames.tick(time_ms, movers))
+
+
+# Returns how far the worst node is from its walker. The nodes came in the walkers' order.
+func _metres_off() -> float:
+	var nodes := _stage.nodes()
+	nodes.erase(_stage.figures.own_node)
+	var farthest := 0.0
+	for index in _movers.size():
+		var place := _movers[index].place
+		if _is_level:
+			var feet := (nodes[index] as Node3D).position
+			farthest = maxf(farthest, BlueMarblePlace.distance(place, Stage.on_level(feet)))
+		else:
+			var point := (nodes[index] as Node2D).position / _stage.figures.pixels_per_tile
+			farthest = maxf(farthest, BlueMarblePlace.distance(place, Stage.on_tiles(point)))
+	return farthest
