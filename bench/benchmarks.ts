@@ -16,6 +16,7 @@ import { benchElections } from './elections.ts';
 import { benchFailover } from './failover.ts';
 import { benchFanOut } from './fan-out.ts';
 import { benchGift } from './gift.ts';
+import { benchGodot } from './godot.ts';
 import { benchGreedy } from './greedy.ts';
 import { benchGrowth } from './growth.ts';
 import { benchIdle } from './idle.ts';
@@ -177,6 +178,7 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
       run: benchFanOut,
     },
     gift: { measures: 'a gift to many players', rounds: 5, words: 'numbers of players', run: asNode(benchGift) },
+    godot: { measures: 'figures in a Godot game', rounds: 3, words: 'a number of figures', run: benchGodot },
     greedy: {
       measures: 'the latency of 100 honest players beside a greedy one',
       rounds: 300,
