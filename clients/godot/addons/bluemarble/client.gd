@@ -15,11 +15,11 @@ var position: BlueMarblePosition
 ## Until the answer, one ping later, you get the device's time.
 var now: int:
 	get:
-		return position.clock.now()
+		return position._clock.now()
 ## The usual time of a round trip to the gateway. It's 0 until one ping after the first read.
 var ping_ms: int:
 	get:
-		return position.clock.ping_ms()
+		return position._clock.ping_ms()
 
 
 func _init() -> void:
@@ -29,9 +29,9 @@ func _init() -> void:
 
 
 func _is_reentering() -> bool:
-	return position.is_reentering()
+	return position._is_reentering()
 
 
 func _logged_out() -> void:
 	super()
-	position.logged_out()
+	position._logged_out()

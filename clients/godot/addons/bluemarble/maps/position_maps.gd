@@ -35,8 +35,8 @@ var _report_mistake: Callable = push_error
 
 ## In a world with maps, puts the player where the world has them. It ends once [member map] is
 ## there.
-func enter_map(cancel: BlueMarbleCancel = null) -> BlueMarbleOutcome:
-	return await _main.run(_begin_to_appear, cancel)
+func enter_map(cancel: BlueMarbleCancel = null) -> Entry:
+	return Entry.new(await _main.run(_begin_to_appear, cancel))
 
 
 ## Returns a layer by its feature and name, such as [code]"building.land"[/code].
