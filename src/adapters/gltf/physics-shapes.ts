@@ -27,6 +27,9 @@ export function physicsOf(node: GLTF.INode, json: GLTF.IGLTF, meshes: GltfMeshes
     fieldsOf(node.extensions, 'KHR_physics_rigid_bodies'),
   ];
   const body = omi ?? khr;
+  // Godot 4.6 exports each shape of an `Area3D` like this, without its size. The node is still a part of the area.
+  if (omi?.['trigger'] === null && omi['collider'] === undefined)
+    return { shape: () => [], isCollider: false, isDynamic: false };
   const used = fieldsOf(body, 'collider') ?? fieldsOf(body, 'trigger');
   const { shape, mesh, node: other, convexHull: isConvex } = fieldsOf(used, 'geometry') ?? used ?? {};
   const shapes = fieldsOf(json.extensions, omi === undefined ? 'KHR_implicit_shapes' : 'OMI_physics_shape')?.['shapes'];

@@ -103,6 +103,18 @@ test("a scaled empty fills its editor's cube, and a body of Godot fills its shap
   );
 });
 
+test("an area whose shape Godot's export has lost is a point as a portal, and refused as water", async () => {
+  const area = (name: string): TestNode => ({
+    name,
+    translation: [2, 0, 3],
+    extensions: { OMI_physics_body: { trigger: { nodes: [1] } } },
+    children: [{ name: 'CollisionShape3D', extensions: { OMI_physics_body: { trigger: null } } }],
+  });
+  const [portal] = await objectsOf(area('Portal'));
+  assert.deepEqual([portal?.type, portal?.x, portal?.z, portal?.box], ['portal', 2, 3, undefined]);
+  await assert.rejects(objectsOf(area('Water')), /has the type water, but no size/);
+});
+
 test('water that is only a surface reaches 5 m down', async () => {
   const [pond, tank] = await objectsOf(
     cube('Pond [type=water]', [0, 1, 0], [4, 0, 4]),
