@@ -17,6 +17,7 @@ import { benchFailover } from './failover.ts';
 import { benchFanOut } from './fan-out.ts';
 import { benchGift } from './gift.ts';
 import { benchGodot } from './godot.ts';
+import { benchGodotMaps } from './godot-maps.ts';
 import { benchGreedy } from './greedy.ts';
 import { benchGrowth } from './growth.ts';
 import { benchIdle } from './idle.ts';
@@ -222,6 +223,13 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
       rounds: 3,
       words: 'tiles or level; players=200 seconds=20 warm-up=20 port=8400',
       run: benchLevelGame,
+    },
+    'godot-maps': {
+      measures: "the corrections of players with Godot's physics, or how long Godot loads large maps",
+      rounds: 1,
+      unit: 'minutes on each level',
+      words: 'files of levels, none for the valley, or tiles',
+      run: benchGodotMaps,
     },
     'level-steps': {
       measures: "the corrections of honest players with Rapier's physics, and a cheat's successes",

@@ -4,21 +4,21 @@ import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { TestContext } from 'node:test';
 import { promisify } from 'node:util';
 import type { News } from '../../src/dev/development.ts';
 import { freeBasePort } from './free-base-port.ts';
+import type { Ending } from './players.ts';
 import { PROGRAM } from './program.ts';
 import { studioFolder } from './studio-folder.ts';
 import { waitUntil } from './wait-until.ts';
 
 /** `world` is the text of its world file. */
-export async function devProject(t: TestContext, world: string) {
+export async function devProject(t: Ending, world: string) {
   const folder = studioFolder(t);
   writeFileSync(join(folder, 'world.ts'), world);
   const port = await freeBasePort();
   /** As editors do that write a new file and give it the old name. */
-  const save = (name: string, source: string): void => {
+  const save = (name: string, source: string | Buffer): void => {
     writeFileSync(join(folder, `${name}.draft`), source);
     renameSync(join(folder, `${name}.draft`), join(folder, name));
   };
@@ -33,7 +33,7 @@ export async function devProject(t: TestContext, world: string) {
   };
 }
 
-function running(t: TestContext, folder: string, options: readonly string[]) {
+function running(t: Ending, folder: string, options: readonly string[]) {
   const words = [...PROGRAM, 'dev', '--json', ...options];
   const child = spawn(process.execPath, words, { cwd: folder, stdio: ['ignore', 'pipe', 'inherit'] });
   t.after(() => child.kill('SIGKILL'));

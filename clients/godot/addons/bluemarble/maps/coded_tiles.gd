@@ -27,6 +27,7 @@ var _low := 0
 var _high := _RANGE
 var _code := 0
 
+
 ## The page holds `count` values from 0 to 3, and a row has `stride` of them.
 func _init(bytes: PackedByteArray, count: int, stride: int) -> void:
 	_bytes = bytes
@@ -41,11 +42,14 @@ func _init(bytes: PackedByteArray, count: int, stride: int) -> void:
 		_code = _code << 8 | bytes[_read]
 		_read += 1
 
+
 func is_over() -> bool:
 	return is_damaged or _at == _values.size()
 
+
 func values() -> PackedByteArray:
 	return _values.slice(_stride + 1)
+
 
 ## Unpacks up to `count` more values. Locals are faster than members, and calls are slow.
 func unpack(count: int) -> void:

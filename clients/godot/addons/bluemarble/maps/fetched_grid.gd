@@ -26,6 +26,7 @@ var edges := PackedByteArray()
 var _edges_hash: String
 var _coded: CodedTiles
 
+
 func _init(of_hash: String, columns: int, rows: int, blank := false, edges_hash := "") -> void:
 	tiles_hash = of_hash
 	width = columns
@@ -34,16 +35,20 @@ func _init(of_hash: String, columns: int, rows: int, blank := false, edges_hash 
 	has_edges = not blank and edges_hash != ""
 	_edges_hash = edges_hash
 
+
 func is_complete() -> bool:
 	return is_blank or _filled().size() == _total()
+
 
 ## The bytes that it takes once it's complete.
 func size() -> int:
 	return 0 if is_blank else width * height * (1 + SIDES_PER_TILE if has_edges else 1)
 
+
 ## Returns the arguments of `position.tiles` for the next page: first of tiles, and then of edges.
 func next_page() -> Dictionary:
 	return {"hash": _edges_hash if _is_at_edges() else tiles_hash, "from": _filled().size()}
+
 
 ## Takes the answer for `next_page`. While it returns `UNPACKING`, go on with `unpack`.
 func add(page: Dictionary) -> Page:
@@ -64,6 +69,7 @@ func add(page: Dictionary) -> Page:
 	_coded = CodedTiles.new(bytes, count, stride)
 	return Page.UNPACKING
 
+
 ## Unpacks one slice of a compressed page.
 func unpack() -> Page:
 	var coded := _coded
@@ -77,13 +83,19 @@ func unpack() -> Page:
 	_filled().append_array(coded.values())
 	return Page.ADDED
 
+
 # Returns no bytes for a text that isn't base64url. `Marshalls` would print an error for it.
 static func _bytes_of(text: String) -> PackedByteArray:
 	var fits := text.length() <= _PAGE_VALUES_MAX and text.length() % 4 != 1
-	if text.is_empty() or not fits or RegEx.create_from_string("[^A-Za-z0-9_-]").search(text) != null:
+	if (
+		text.is_empty()
+		or not fits
+		or RegEx.create_from_string("[^A-Za-z0-9_-]").search(text) != null
+	):
 		return PackedByteArray()
 	var padded := text.replace("-", "+").replace("_", "/") + "=".repeat(-text.length() & 3)
 	return Marshalls.base64_to_raw(padded)
+
 
 # A byte holds four values, the first in its lowest two bits.
 static func _spread(bytes: PackedByteArray) -> PackedByteArray:
@@ -94,11 +106,14 @@ static func _spread(bytes: PackedByteArray) -> PackedByteArray:
 		fours[at] = halves * 0x41 & 0x3030303
 	return fours.to_byte_array()
 
+
 func _is_at_edges() -> bool:
 	return has_edges and tiles.size() == width * height
 
+
 func _filled() -> PackedByteArray:
 	return edges if _is_at_edges() else tiles
+
 
 func _total() -> int:
 	return width * height * (SIDES_PER_TILE if _is_at_edges() else 1)

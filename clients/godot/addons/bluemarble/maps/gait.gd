@@ -15,9 +15,11 @@ var _spare_at_ms := 0.0
 var _rest_x := 0.0
 var _rest_y := 0.0
 
+
 ## A vector's own `length` has only 32 bits.
 static func length_of(x: float, y: float) -> float:
 	return sqrt(x * x + y * y)
+
 
 ## Returns where the frame ends. A direction that is shorter than 1 walks more slowly.
 func walk(
@@ -38,6 +40,7 @@ func walk(
 		_rest_y -= south
 		place = map.slide_between(place, BlueMarblePlace.wrapped(place.x - south, place.y + east))
 	return place
+
 
 # Returns how many units the player may walk in this frame.
 func _take(map: BlueMarbleMap, elapsed_ms: float, now_ms: float) -> float:

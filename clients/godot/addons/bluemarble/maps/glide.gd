@@ -13,14 +13,17 @@ var _to: Vector3i
 var _since_ms: float
 var _over_ms: float
 
+
 func _init(from: Vector3i, to: Vector3i, since_ms: float, over_ms: float) -> void:
 	_from = from
 	_to = to
 	_since_ms = since_ms
 	_over_ms = clampf(over_ms, 0.0, MS_MAX)
 
+
 func is_over(now_ms: float) -> bool:
 	return now_ms >= _since_ms + _over_ms
+
 
 func at(now_ms: float) -> Vector3i:
 	if is_over(now_ms):

@@ -11,6 +11,7 @@ const _KEPT_BYTES_MAX := 1 << 25
 # The latest visit comes last.
 var _grids: Array[FetchedGrid] = []
 
+
 ## Returns the kept grid of the same map, which may still lack tiles. Otherwise it keeps `empty`.
 func keep(empty: FetchedGrid) -> FetchedGrid:
 	var grid := empty

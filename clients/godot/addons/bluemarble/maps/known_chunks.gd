@@ -23,12 +23,15 @@ var _map := 0
 var _hash := ""
 var _keep := Rect2i()
 
+
 func belong_to(map: int, tiles_hash: String) -> bool:
 	return _map == map and _hash == tiles_hash
+
 
 ## Returns the column and the row of each known chunk.
 func all() -> Array[Vector2i]:
 	return _chunks.keys()
+
 
 ## The tile must lie on the map. Returns -1 if its chunk is unknown.
 func value_at(plane: int, x: int, y: int) -> int:
@@ -38,6 +41,7 @@ func value_at(plane: int, x: int, y: int) -> int:
 	var codes := _chunks[key]
 	var at := plane * _TILES + y % SIDE * SIDE + x % SIDE
 	return codes[at] & _CODE_MAX if at < codes.size() else -1
+
 
 ## Takes the value of the push `position.chunks`. Returns null and changes nothing if it's damaged.
 func heard(news: Dictionary) -> Change:
@@ -57,38 +61,50 @@ func heard(news: Dictionary) -> Change:
 				change.forgotten.append(key)
 				_chunks.erase(key)
 	for packed: Dictionary in BlueMarbleJson.items(news.get("chunks")):
-		var key := Vector2i(BlueMarbleJson.as_int(packed.get("x")), BlueMarbleJson.as_int(packed.get("y")))
+		var key := Vector2i(
+			BlueMarbleJson.as_int(packed.get("x")), BlueMarbleJson.as_int(packed.get("y"))
+		)
 		if _is_kept(key):
 			_take(key, BlueMarbleJson.items(packed.get("planes")), change)
 	was_complete = was_complete or (_keep.has_area() and _chunks.size() == _keep.get_area())
 	return change
 
+
 func forget() -> void:
 	_begin({})
+
 
 static func _is_valid(news: Dictionary) -> bool:
 	var source: Variant = news.get("source")
 	if source != null and not _is_list_of(BlueMarbleJson.fields(source).get("layers"), _is_layer):
 		return false
 	var keep: Variant = news.get("keep")
-	if keep != null and not (BlueMarbleJson.items(keep).size() == 4 and _is_list_of(keep, _is_coordinate)):
+	if (
+		keep != null
+		and not (BlueMarbleJson.items(keep).size() == 4 and _is_list_of(keep, _is_coordinate))
+	):
 		return false
 	return _is_list_of(news.get("chunks"), _is_chunk)
+
 
 static func _is_list_of(value: Variant, fits: Callable) -> bool:
 	return value is Array and BlueMarbleJson.items(value).all(fits)
 
+
 static func _is_layer(layer: Variant) -> bool:
 	var is_column := func(column: Variant) -> bool: return column is Dictionary
 	return _is_list_of(BlueMarbleJson.fields(layer).get("columns"), is_column)
+
 
 static func _is_chunk(value: Variant) -> bool:
 	var chunk := BlueMarbleJson.fields(value)
 	var has_key := _is_coordinate(chunk.get("x")) and _is_coordinate(chunk.get("y"))
 	return has_key and _is_list_of(chunk.get("planes"), _is_plane)
 
+
 static func _is_coordinate(value: Variant) -> bool:
 	return BlueMarbleJson.is_count(value) and BlueMarbleJson.as_int(value) < _SIDE_CHUNKS_MAX
+
 
 static func _is_plane(plane: Variant) -> bool:
 	var tiles := 0
@@ -103,6 +119,7 @@ static func _is_plane(plane: Variant) -> bool:
 			return false
 		tiles += maxi(1, -int(number))
 	return plane is Array and tiles <= _TILES
+
 
 # A null leaves a tile as it is, and -n repeats the item before it n times.
 static func _unpack(packed: Array, codes: PackedInt32Array, first: int) -> void:
@@ -123,6 +140,7 @@ static func _unpack(packed: Array, codes: PackedInt32Array, first: int) -> void:
 				codes[at] = code
 		tile = end
 
+
 func _begin(source: Dictionary) -> void:
 	_source = source
 	_map = BlueMarbleJson.as_int(source.get("map"))
@@ -132,8 +150,10 @@ func _begin(source: Dictionary) -> void:
 	layers.assign(BlueMarbleJson.items(source.get("layers")))
 	was_complete = false
 
+
 func _is_kept(key: Vector2i) -> bool:
 	return _keep.has_area() and _keep.has_point(key)
+
 
 func _take(key: Vector2i, planes: Array, change: Change) -> void:
 	var is_new := not _chunks.has(key)
@@ -152,6 +172,7 @@ func _take(key: Vector2i, planes: Array, change: Change) -> void:
 	if not is_new:
 		change.changed.append_array(_differences(key, before, codes))
 
+
 # Compares whole rows first, which the engine does much faster than a script.
 static func _differences(
 	key: Vector2i, before: PackedInt32Array, after: PackedInt32Array
@@ -164,6 +185,7 @@ static func _differences(
 			if before[first + x] != after[first + x]:
 				tiles[key * SIDE + Vector2i(x, (first >> _SIDE_SHIFT) % SIDE)] = true
 	return tiles.keys()
+
 
 ## What one push has changed. `loaded` and `forgotten` name chunks, and `changed` names tiles.
 class Change:

@@ -17,6 +17,7 @@ var jump: float
 ## In metres per second squared.
 var gravity: float
 
+
 func _init(body := {}) -> void:
 	radius = BlueMarbleJson.as_float(body.get("radius"))
 	height = BlueMarbleJson.as_float(body.get("height"))

@@ -9,15 +9,21 @@ const _MapStay := preload("map_stay.gd")
 var _stay: _MapStay
 var _name: String
 
+
 func _init(stay: _MapStay = null, name := "") -> void:
 	_stay = stay
 	_name = name
+
 
 ## Returns the tile under a point. It's null outside [member BlueMarbleMap.areas], and on a map
 ## without this layer.
 func tile_at(point: Vector2) -> BlueMarbleLayerTile:
 	var map := _stay.map
-	if map == null or map.chunks() == null or not Rect2(0, 0, map.width, map.height).has_point(point):
+	if (
+		map == null
+		or map.chunks() == null
+		or not Rect2(0, 0, map.width, map.height).has_point(point)
+	):
 		return null
 	var layers := map.chunks().layers
 	for at in layers.size():

@@ -127,7 +127,9 @@ func heard(news: Dictionary, is_appearing: bool) -> void:
 	if not MapNews.is_valid(news):
 		return
 	var grid := _no_tiles if MapNews.names_level(news) else _kept.keep(MapNews.empty_grid(news))
-	var is_same_map := current != null and current.lines.grid == grid and MapNews.names(news, current)
+	var is_same_map := (
+		current != null and current.lines.grid == grid and MapNews.names(news, current)
+	)
 	if not is_same_map:
 		var origin := BlueMarblePlace.from_json(news.get("origin"))
 		var lines := TileLines.new(grid, origin, MapNews.units_per_tile(news))

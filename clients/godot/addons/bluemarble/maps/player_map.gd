@@ -73,7 +73,9 @@ var _boosted_until_ms := -INF
 var _base_speed := 0.0
 
 
-func _init(news: Dictionary, its_lines: _TileLines, things: Dictionary[int, BlueMarbleThing]) -> void:
+func _init(
+	news: Dictionary, its_lines: _TileLines, things: Dictionary[int, BlueMarbleThing]
+) -> void:
 	id = BlueMarbleJson.as_int(news.get("id"))
 	name = BlueMarbleJson.as_string(news.get("name"))
 	is_instance = BlueMarbleJson.as_bool(news.get("isInstance"))
@@ -159,10 +161,14 @@ static func is_on_level(point: Vector3) -> bool:
 # Returns a sentence for the game's programmer, or "" if the point fits this map.
 func mistake_about_tiles(point: Vector2) -> String:
 	if is_level:
-		return '"%s" is a level, and has no tiles. Use your physics and move_on_level() there.' % name
+		return (
+			'"%s" is a level, and has no tiles. Use your physics and move_on_level() there.' % name
+		)
 	if absf(point.x) <= _COORDINATE_MAX and absf(point.y) <= _COORDINATE_MAX:
 		return ""
-	return "A point must lie within %d tiles, but is %s. Is it in pixels?" % [_COORDINATE_MAX, point]
+	return (
+		"A point must lie within %d tiles, but is %s. Is it in pixels?" % [_COORDINATE_MAX, point]
+	)
 
 
 func mistake_about_level(point: Vector3) -> String:
@@ -184,7 +190,9 @@ func point_on_level(place: Vector3i) -> Vector3:
 func heard(news: Dictionary) -> void:
 	if is_level:
 		body = BlueMarbleLevelBody.new(BlueMarbleJson.fields(news.get("body")))
-		movement = Movement.get(BlueMarbleJson.as_string(news.get("movement")).to_upper(), Movement.WALK)
+		movement = Movement.get(
+			BlueMarbleJson.as_string(news.get("movement")).to_upper(), Movement.WALK
+		)
 	else:
 		metres_per_tile = BlueMarbleJson.as_float(news.get("metresPerTile"))
 	var new_speed := BlueMarbleJson.as_float(news.get("speed"))
@@ -237,7 +245,9 @@ func has_layers() -> bool:
 
 # It's null while the client has no chunks of this map.
 func chunks() -> _KnownChunks:
-	return lines.chunks if has_layers() and lines.chunks.belong_to(id, lines.grid.tiles_hash) else null
+	return (
+		lines.chunks if has_layers() and lines.chunks.belong_to(id, lines.grid.tiles_hash) else null
+	)
 
 
 func areas_of(keys: Array[Vector2i]) -> Array[Rect2i]:

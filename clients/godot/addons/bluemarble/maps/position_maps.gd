@@ -6,7 +6,6 @@ extends "../motion/position.gd"
 ## [param loaded] areas and the [param changed] tiles, and clear the [param forgotten] areas.
 signal tiles_changed(loaded: Array[Rect2i], changed: Array[Vector2i], forgotten: Array[Rect2i])
 
-const _AppearFacts := preload("../session/call_facts.gd")
 const _Gait := preload("gait.gd")
 
 const _DASH_METRES_MAX := 20.0
@@ -20,7 +19,9 @@ var map: BlueMarbleMap:
 ## and shoves change it too.
 var point: Vector2:
 	get:
-		return _stay.map.point_of(_stay.shown()) if _is_on_map() else Vector2.ZERO
+		return (
+			_stay.map.point_of(_stay.shown()) if _stay.map != null and is_in_world else Vector2.ZERO
+		)
 ## The player's feet on a level, and otherwise zero. It's exactly the point of your last
 ## [method move_on_level], unless a correction, a portal or a shove has changed it. So start your
 ## physics from it, and stop a fall if it differs.
@@ -29,8 +30,6 @@ var level_point: Vector3:
 		return _stay.shown_on_level()
 
 var _gait := _Gait.new()
-# Tests listen here, because any printed error fails them.
-var _report_mistake: Callable = push_error
 
 
 ## In a world with maps, puts the player where the world has them. It ends once [member map] is
@@ -48,7 +47,7 @@ func layer(layer_name: String) -> BlueMarbleLayer:
 ## A direction that is shorter than 1 walks more slowly. It does nothing without a connection.
 func walk(direction: Vector2, delta: float) -> void:
 	if is_nan(delta):
-		_report_mistake.call("walk() needs the seconds since the last frame, but got NAN.")
+		push_error("walk() needs the seconds since the last frame, but got NAN.")
 	# Without a connection, the world would put the player back to where it has them.
 	elif _can_move_on_tiles(direction) and _lane.is_in_region():
 		_step_to(_gait.walk(_stay.map, _lane.place, direction, delta * 1000.0, _session.now_ms))
@@ -80,7 +79,9 @@ func dash(direction: Vector2, metres: float, seconds: float) -> bool:
 	if not _can_move_on_tiles(direction):
 		return false
 	if not _stay.map.has_dashes:
-		return _is_right("This world has no dashes. Write dashes: true in the options of tilemaps().")
+		return _is_right(
+			"This world has no dashes. Write dashes: true in the options of tilemaps()."
+		)
 	if not _lane.is_in_region() or _stay.map.metres_per_second == 0.0 or direction == Vector2.ZERO:
 		return false
 	_stay.dash(direction, metres, seconds * 1000.0)
@@ -91,7 +92,7 @@ func dash(direction: Vector2, metres: float, seconds: float) -> bool:
 ## speed applies again when it changes, or after a second.
 func boost(times: float) -> void:
 	if not (is_finite(times) and times >= 0.0):
-		_report_mistake.call("A boost needs a factor such as 1.5, but got %s." % times)
+		push_error("A boost needs a factor such as 1.5, but got %s." % times)
 	elif _stay.map != null and _is_right(_stay.map.mistake_about_tiles(Vector2.ZERO)):
 		_stay.map.boost(times, _session.now_ms)
 
@@ -102,16 +103,12 @@ func _is_within(number: float, most: float) -> bool:
 
 func _is_right(mistake: String) -> bool:
 	if mistake != "":
-		_report_mistake.call(mistake)
+		push_error(mistake)
 	return mistake == ""
 
 
-func _is_on_map() -> bool:
-	return _stay.map != null and _lane.place != BlueMarblePlace.NONE
-
-
 func _has_entered_a_map() -> bool:
-	if _lane.place == BlueMarblePlace.NONE:
+	if not is_in_world:
 		return false
 	if _stay.current != null:
 		return true
@@ -161,7 +158,7 @@ func _call_to_appear(wish: int, settle: Callable, knows := {}) -> Callable:
 	var args: Variant = null
 	if not knows.is_empty():
 		args = knows
-	var first := _session.call_with("position.appear", _AppearFacts.position(), args, null, answered)
+	var first := _ask(answered, "position.appear", args)
 	return func() -> void:
 		var give_up := first if next.is_empty() else next[0]
 		if give_up.is_valid():

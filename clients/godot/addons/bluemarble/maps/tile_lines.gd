@@ -21,28 +21,34 @@ var chunks: KnownChunks
 ## The chunks count only while they belong to this map.
 var map_id := 0
 
+
 func _init(of_grid: FetchedGrid, at_origin: Vector3i, tile_units: int) -> void:
 	grid = of_grid
 	origin = at_origin
 	units_per_tile = tile_units
 
+
 func point_of(place: Vector3i) -> Vector2:
 	var side := float(units_per_tile)
 	return Vector2((place.y - origin.y) / side, (origin.x - place.x) / side)
+
 
 func place_of(point: Vector2) -> Vector3i:
 	var south := BlueMarblePlace.rounded(point.y * units_per_tile)
 	var east := BlueMarblePlace.rounded(point.x * units_per_tile)
 	return BlueMarblePlace.wrapped(origin.x - south, origin.y + east)
 
+
 ## Returns the number of the tile under a place, or -1 outside the map.
 func tile_at(place: Vector3i) -> int:
 	return _tile(_tiles_in(place.y - origin.y), _tiles_in(origin.x - place.x))
+
 
 func kind_of(tile: int) -> int:
 	if tile < 0:
 		return WALL
 	return GROUND if grid.is_blank else mini(grid.tiles[tile], WALL)
+
 
 ## Closes a door's tile. A gate `covers` a rectangle, whose corner counts from the gate's own tile.
 func close(place: Vector3i, covers: Variant) -> void:
@@ -60,12 +66,15 @@ func close(place: Vector3i, covers: Variant) -> void:
 func is_free(place: Vector3i) -> bool:
 	return not _stops(_tiles_in(place.y - origin.y), _tiles_in(origin.x - place.x), GROUND)
 
+
 ## The first tile doesn't count, so a player can leave a closing door.
 func can_step(from: Vector3i, to: Vector3i) -> bool:
 	return _is_clear(from, to, GROUND)
 
+
 func can_see(from: Vector3i, to: Vector3i) -> bool:
 	return _is_clear(from, to, WATER)
+
 
 ## Returns `wanted` if the step is free. Otherwise the step goes along the wall, or ends before it.
 func slide(from: Vector3i, wanted: Vector3i) -> Vector3i:
@@ -78,6 +87,7 @@ func slide(from: Vector3i, wanted: Vector3i) -> Vector3i:
 	if down != from and can_step(from, down):
 		return down
 	return reach(from, wanted)
+
 
 ## Returns `to` if the step is free, or else a place on the line just before the first obstacle.
 func reach(from: Vector3i, to: Vector3i) -> Vector3i:
@@ -100,6 +110,7 @@ func reach(from: Vector3i, to: Vector3i) -> Vector3i:
 		else:
 			blocked = middle
 	return reached
+
 
 # Visits the tiles of a line in order. Through an exact corner, both tiles beside it must be clear.
 func _is_clear(from: Vector3i, to: Vector3i, highest: int) -> bool:
@@ -138,6 +149,7 @@ func _is_clear(from: Vector3i, to: Vector3i, highest: int) -> bool:
 			return false
 	return true
 
+
 func _stops(x: int, y: int, highest: int, is_last := false) -> bool:
 	var tile := _tile(x, y)
 	if kind_of(tile) > highest or closed.has(tile):
@@ -149,7 +161,8 @@ func _stops(x: int, y: int, highest: int, is_last := false) -> bool:
 	# An unknown tile has all bits, so it stops both.
 	return stops & (KnownChunks.STOPS_STEPS if highest == GROUND else KnownChunks.STOPS_SIGHT) != 0
 
-# Returns what the edges stop on the way to a neighbour. A diagonal needs both ways round the corner.
+
+# Returns what the edges stop on the way to a neighbour. A diagonal needs both ways round.
 func _edge_stops(x: int, y: int, across: int, down: int) -> int:
 	if _tile(x, y) < 0:
 		return GROUND
@@ -160,13 +173,16 @@ func _edge_stops(x: int, y: int, across: int, down: int) -> int:
 	var across_first := maxi(_side_at(x, y, sideways), _side_at(x + across, y, upright))
 	return maxi(across_first, maxi(_side_at(x, y, upright), _side_at(x, y + down, sideways)))
 
+
 func _side_at(x: int, y: int, side: int) -> int:
 	return grid.edges[_tile(x, y) * FetchedGrid.SIDES_PER_TILE + side]
+
 
 # Rounds down, also below zero.
 func _tiles_in(units: int) -> int:
 	@warning_ignore("integer_division")
 	return (units - posmod(units, units_per_tile)) / units_per_tile
+
 
 func _tile(x: int, y: int) -> int:
 	return -1 if x < 0 or y < 0 or x >= grid.width or y >= grid.height else y * grid.width + x

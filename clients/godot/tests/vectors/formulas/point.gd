@@ -12,4 +12,6 @@ static func answer(command: Dictionary) -> Variant:
 	var lines := TileLines.new(no_tiles, origin, BlueMarbleMap.LEVEL_UNITS_PER_METRE)
 	var level := BlueMarbleMap.new({"body": {}}, lines, {})
 	var place := level.place_on_level(Words.vector3(BlueMarbleJson.fields(command.get("point"))))
-	return {"place": BlueMarblePlace.to_json(place), "point": Words.xyz(level.level_point_of(place))}
+	return {
+		"place": BlueMarblePlace.to_json(place), "point": Words.xyz(level.level_point_of(place))
+	}
