@@ -8,6 +8,8 @@ extends RefCounted
 const _FRAME_MS_MAX := 500.0
 # The server checks steps more strictly on a map with dashes.
 const _STRIDE_MS_MAX := 100.0
+# A direction has 32 bits, so a step may fall just short of a whole unit. The rest repays it.
+const _ROUNDING := 1.000001
 
 var _spare_ms := _FRAME_MS_MAX
 var _spare_at_ms := 0.0
@@ -34,8 +36,8 @@ func walk(
 	for _part in parts:
 		_rest_x += x / parts
 		_rest_y += y / parts
-		var east := int(_rest_x)
-		var south := int(_rest_y)
+		var east := int(_rest_x * _ROUNDING)
+		var south := int(_rest_y * _ROUNDING)
 		_rest_x -= east
 		_rest_y -= south
 		place = map.slide_between(place, BlueMarblePlace.wrapped(place.x - south, place.y + east))
