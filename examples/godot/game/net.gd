@@ -1,7 +1,8 @@
 extends BlueMarbleClient
 ## The game's connection. It's the autoload [code]Net[/code], so it outlives each scene.
-##
-## It connects to the world of [code]npm run dev[/code]. For a real world, set Gateways in net.tscn.
+
+## Name your real world here, such as "wss://play.example.com". Empty means the one on this machine.
+const GATEWAYS: PackedStringArray = []
 
 ## The world's calls, pushes and rows. [code]npm run dev[/code] writes their types to world.gd.
 var world := GameWorld.new(self)
@@ -10,6 +11,7 @@ var farewell := ""
 
 
 func _ready() -> void:
+	gateways = GATEWAYS
 	# Two instances share user://. Start one with "-- --second", and it has its own guest.
 	if "--second" in OS.get_cmdline_user_args():
 		device_file = "user://second_player.json"

@@ -53,7 +53,7 @@ async function openGame(t: TestContext, { game, gateway }: Studio) {
   const files = {
     'screen_probe.gd': PROBE,
     'project.godot': `${read('project.godot')}\n[autoload]\nProbe="*res://screen_probe.gd"\n`,
-    'net.tscn': `${read('net.tscn')}gateways = PackedStringArray("${gateway}")\n`,
+    'net.gd': read('net.gd').replace('PackedStringArray = []', `PackedStringArray = ["${gateway}"]`),
   };
   const godot = await startGodot(t, { project: game, files, window: WINDOW });
   const page = godot.page ?? assert.fail('a window has a page');

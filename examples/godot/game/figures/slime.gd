@@ -17,7 +17,7 @@ func _process(_delta: float) -> void:
 
 
 func _figure_changed(figure: BlueMarbleFigure) -> void:
-	var slime := GameWorld.Glade.SlimesThing.from(figure.thing)
+	var slime := GameWorld.Glade.SlimesThing.of(figure)
 	_id = slime.key
 	visible = slime.health > 0
 	_health.max_value = slime.full_health

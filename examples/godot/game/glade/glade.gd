@@ -18,7 +18,8 @@ func _ready() -> void:
 	Net.state_changed.connect(_on_state_changed)
 	Net.world.glade.fainted.connect(_on_fainted)
 	var entered := await Net.position.enter_map()
-	_hud.say(Net.why_not(entered))
+	if not entered.is_done:
+		_leave(Net.why_not(entered))
 
 
 func _process(delta: float) -> void:
@@ -48,4 +49,4 @@ func _on_state_changed(state: BlueMarbleClient.State) -> void:
 
 func _leave(farewell: String) -> void:
 	Net.farewell = farewell
-	get_tree().change_scene_to_file("res://title/title.tscn")
+	get_tree().change_scene_to_file.call_deferred("res://title/title.tscn")
