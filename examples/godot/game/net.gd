@@ -12,9 +12,6 @@ var farewell := ""
 
 func _ready() -> void:
 	gateways = GATEWAYS
-	# Two instances share user://. Start one with "-- --second", and it has its own guest.
-	if "--second" in OS.get_cmdline_user_args():
-		device_file = "user://second_player.json"
 
 
 ## Explains a call's outcome to the player. Returns an empty text if the call has worked.

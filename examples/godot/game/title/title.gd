@@ -25,6 +25,7 @@ var _options := BlueMarbleEnterOptions.new()
 func _ready() -> void:
 	_options.remember = true
 	_notice.text = Net.farewell
+	Net.queued.connect(_on_queued)
 
 
 ## Enters as the player whom this device remembers, or else as a new guest.
@@ -42,6 +43,10 @@ func _on_log_in_pressed() -> void:
 func _on_sign_up_pressed() -> void:
 	_wait()
 	_entered(await Net.sign_up(_account.text, _password.text, _options))
+
+
+func _on_queued(place: int) -> void:
+	_notice.text = "Many players are arriving. You are number %d in line." % place
 
 
 func _entered(entered: BlueMarbleAccount.Entered) -> void:
