@@ -57,7 +57,9 @@ async function openGame(t: TestContext, { game, gateway }: Studio) {
   };
   const godot = await startGodot(t, { project: game, files, window: WINDOW });
   const page = godot.page ?? assert.fail('a window has a page');
-  const screen = async () => (await godot.ask(null)) as Screen;
+  let last: Screen | undefined;
+  t.after(() => void (t.passed || t.diagnostic(`The game last showed ${JSON.stringify(last)}`)));
+  const screen = async () => (last = (await godot.ask(null)) as Screen);
   const find = async (text: string) => (await screen()).texts.find((each) => each.text.includes(text));
   const shows = (text: string) => waitUntil(`the game shows "${text}"`, () => find(text));
   /** Godot takes input once a frame, and a hidden form takes none. */

@@ -1,10 +1,8 @@
 extends Control
 ## Lets the player in, and asks a new one for their hero's name.
 
-const LOST_GUEST := "The world no longer knows your guest. Log in, or press Play to start again."
 const ENTER_SENTENCES := {
-	BlueMarbleAccount.Refusal.UNKNOWN_DEVICE: LOST_GUEST,
-	BlueMarbleAccount.Refusal.SIGNED_OUT: LOST_GUEST,
+	BlueMarbleAccount.Refusal.SIGNED_OUT: "You are signed out. Log in, or Play as a new guest.",
 	BlueMarbleAccount.Refusal.WRONG_CREDENTIALS: "The account or the password is wrong.",
 	BlueMarbleAccount.Refusal.NAME_TAKEN: "That account exists. Log in, or choose another name.",
 }
@@ -52,7 +50,7 @@ func _on_queued(place: int) -> void:
 func _entered(entered: BlueMarbleAccount.Entered) -> void:
 	if not entered.is_done:
 		# Only the player may give up a lost guest. While you develop, a reset world loses yours.
-		_options.replace_lost_guest = ENTER_SENTENCES.get(entered.refusal, "") == LOST_GUEST
+		_options.replace_lost_guest = entered.refusal == BlueMarbleAccount.Refusal.SIGNED_OUT
 		_ask(_entering, Net.why_not(entered, entered.refusal, ENTER_SENTENCES))
 		return
 	var known := await Net.world.names.of(Net.player)
