@@ -1,4 +1,4 @@
-// A description that makes it hard for a generator: names that C# can't take as they are, texts that look like code, and every form.
+// A description that makes it hard for a generator: names that C# or GDScript can't take as they are, texts that look like code, and every form.
 import type { ShownForm } from '../../src/wire/calls/world-description.ts';
 
 /** It would end a string literal, a comment or a line if it were written as it is. */

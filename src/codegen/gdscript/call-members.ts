@@ -3,6 +3,7 @@
 // `feature-class.ts` calls it. GDScript has no generics, so each call gets classes of its own.
 import type { ArgumentsShape, CallShape, FeatureShape } from '../feature-shape.ts';
 import { pascalCase } from '../names.ts';
+import type { Shape } from '../shapes.ts';
 import { dictionaryOf, type FeatureTypes, type Field, type NamedField } from './feature-types.ts';
 import { type ScriptType, written } from './script-type.ts';
 import { block, classOf, doc, type Lines, literal, Scope, snakeCase, within } from './spelling.ts';
@@ -36,7 +37,8 @@ export function callMembers(open: OpenClass, call: CallShape, method: string): r
   const stem = pascalCase(call.name);
   const refusal = types.refusals(call.refusals, `${stem}Refusal`, call.fullName);
   const value = types.held(call.value, `${stem}Value`);
-  const parameters = parametersOf(types.fields(call.args.fields, stem), call.args, [
+  const given = call.args.fields.map((field) => ({ ...field, shape: withPlainPlaces(field.shape) }));
+  const parameters = parametersOf(types.fields(given, stem), call.args, [
     'options',
     ...(call.isWatchable ? ['owner'] : []),
   ]);
@@ -70,6 +72,16 @@ export function parametersOf(
       .map(({ name, held, preset }) => `${name}: ${held.type}${preset === undefined ? '' : ` = ${preset}`}`),
     args: isObject ? dictionaryOf(named) : [only === undefined ? 'null' : written(only.held, only.name)],
   };
+}
+
+/** A `t.place` may have a way, but a game has its places as `Vector3i`, and passes them as they are. */
+function withPlainPlaces(shape: Shape): Shape {
+  if ('of' in shape) return { ...shape, of: withPlainPlaces(shape.of) };
+  if (shape.kind !== 'object' || !shape.hasPlace) return shape;
+  const isPlain = shape.fields.every(({ key, shape: { kind } }) =>
+    kind === 'optional' ? key === 'up' || key === 'way' : key === 'lat' || key === 'lon',
+  );
+  return isPlain ? { kind: 'place' } : shape;
 }
 
 function declareOutcome({ scope, types }: OpenClass, { call, value, refusal }: TypedCall): string {

@@ -145,7 +145,7 @@ export class FeatureTypes {
 
   class(shape: ObjectShape, wanted: string, about: string = '', constants: Lines = []): ClassType {
     const type = this.#scope.type(wanted);
-    const scope = new Scope(['json', 'from_json', 'to_json', 'to_place']);
+    const scope = new Scope(['json', 'from_json', 'to_json', 'from_place', 'to_place']);
     const fields = this.fields(shape.fields, type).map((field) => ({
       ...field,
       name: scope.member(snakeCase(field.key)),
@@ -162,7 +162,12 @@ export class FeatureTypes {
     ]);
     const toJson = block('func to_json() -> Dictionary', within('return ', dictionaryOf(fields)));
     const toPlace = shape.hasPlace ? block('func to_place() -> Vector3i', [`return ${PLACE.read('to_json()')}`]) : [];
-    this.declare(classOf(about, type, 'BlueMarbleValue', [constants, variables, fromJson, toJson, toPlace]));
+    const fromPlace = shape.hasPlace
+      ? block(`static func from_place(_place: Vector3i) -> ${type}`, [
+          'return from_json(BlueMarblePlace.to_json(_place))',
+        ])
+      : [];
+    this.declare(classOf(about, type, 'BlueMarbleValue', [constants, variables, fromJson, fromPlace, toJson, toPlace]));
     return {
       type,
       fields,

@@ -27,9 +27,7 @@ export function declareThing({ scope, types }: OpenClass, table: TableShape, row
   ];
   const of = [
     ...doc("Reads a figure's own thing, or the row that its player has in this table. It's null if there is neither."),
-    ...block(`static func of(_figure: BlueMarbleFigure) -> ${type}`, [
-      'return from(thing_in(_figure, TABLE))',
-    ]),
+    ...block(`static func of(_figure: BlueMarbleFigure) -> ${type}`, ['return from(thing_in(_figure, TABLE))']),
   ];
   types.declare(
     classOf(`A thing of the table ${fullName}. Its columns follow the thing's changes.`, type, 'BlueMarbleSeenRow', [
