@@ -1,6 +1,6 @@
 // Parses a world's description for the generator. The input may come from another release, or be no description at all.
 //
-// `host/types/write-types.ts` calls it. It follows "How the description grows" in docs/reference/description.md: it ignores
+// `host/types` calls it. It follows "How the description grows" in docs/reference/description.md: it ignores
 // unknown fields, and reads unknown forms as `any`.
 import { InvalidInputError } from '../base/errors.ts';
 import { isPromise } from '../wire/calls/feature-calls.ts';
