@@ -74,7 +74,7 @@ export const SUBJECTS: Readonly<Record<string, readonly string[]>> = {
   ],
   features: ['src/authoring/', 'src/stock/', '/outside/', '/hooks/', '/checks/', 'src/adapters/csv/', 'mistakes'],
   gateway: ['src/services/gateway/', '/http/', 'src/services/calls/', 'players-certificate'],
-  godot: ['clients/godot/', 'clients/vectors/', '/codegen/', 'examples/godot/', 'tools/godot'],
+  godot: ['clients/godot/', 'clients/vectors/', '/codegen/', 'src/host/types/', 'dev-types', 'types-command', 'examples/godot/', 'tools/godot'],
   growth: ['growth', '/shards/', '/homes/', '/sagas/', '/division/', 'log-division', '/topology/', '/placement'],
   history: ['/history/', 'audit', 'replay'],
   levels: ['level', '/gltf', '/recast', 'src/viewer/', 'floor-walker', 'valley'],

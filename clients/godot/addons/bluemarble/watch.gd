@@ -10,6 +10,8 @@ extends RefCounted
 ## The result is this watch's own copy, so you may change it.
 signal updated(outcome: BlueMarbleOutcome)
 
+const _Listeners := preload("listeners.gd")
+
 ## The latest outcome. It's null before the first, and again once its player has logged out.
 var outcome: BlueMarbleOutcome
 ## Whether further results can come.
@@ -29,6 +31,7 @@ func stop() -> void:
 	_end = Callable()
 	if end.is_valid():
 		end.call(self)
+		_Listeners.drop_all(self)
 
 
 # Generated code overrides this, to read the result into its types.

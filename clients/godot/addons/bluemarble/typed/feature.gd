@@ -5,6 +5,7 @@ extends RefCounted
 ## The client holds no reference to a feature, so a feature lives as long as the game keeps it.
 ## It may outlive its client. Its calls are then unavailable.
 
+const _Listeners := preload("../listeners.gd")
 const _NO_CLIENT := "the client is null, or was freed"
 
 var _client: BlueMarbleClient
@@ -38,8 +39,16 @@ func _watch(query: String, args: Variant, owner: Node, into: BlueMarbleWatch) ->
 
 
 func _listen(push: String, listener: Callable) -> void:
-	if is_instance_valid(_client):
-		_client.on(push).connect(listener)
+	if not is_instance_valid(_client):
+		return
+	_client.on(push).connect(listener)
+	if not _client.state_changed.is_connected(_follow_state):
+		_client.state_changed.connect(_follow_state)
+
+
+func _follow_state(state: BlueMarbleClient.State) -> void:
+	if state == BlueMarbleClient.State.CLOSED:
+		_Listeners.drop_all(self)
 
 
 func _set_pose(pose: Dictionary) -> void:
