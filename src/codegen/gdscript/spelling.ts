@@ -27,16 +27,17 @@ export function isClassName(name: string): boolean {
 
 /** The names in one class, enum or list of parameters. A reserved name gets `_` at its end, and a taken one a number. */
 export class Scope {
-  readonly #names = new UniqueNames([]);
+  readonly #names: UniqueNames;
   readonly #reserved: ReadonlySet<string>;
 
   /** `reserved` has the names that the generator itself uses there. */
   constructor(reserved: readonly string[] = []) {
+    this.#names = new UniqueNames(reserved);
     this.#reserved = new Set(reserved);
   }
 
   has(name: string): boolean {
-    return this.#names.has(name) || this.#reserved.has(name);
+    return this.#names.has(name);
   }
 
   /** Names a parameter, or a member of an enum. */

@@ -27,7 +27,7 @@ const scriptOf = (json: unknown, name: string): string => gdscriptSource(readDes
 function awkwardScript(): string {
   const types = ['node', 'timer', 'input', 'signal', 'color', 'error', 'key', 'JSON', 'OS', 'array', 'node2D', 'pi'];
   const ours = ['owner', 'refusal', 'thing', 'from', 'of', 'watch-node', 'set-pose', 'awkward-world', 'shop'];
-  const names = [...KEYWORDS, ...INHERITED, ...types, ...ours, 'range', 'print', 'min', '_init', 'get-feature'];
+  const names = [...KEYWORDS, ...INHERITED, ...types, ...ours, 'range', 'print', 'min', '_init', 'get-feature', 'pose', 'all-value-words'];
   const named = (each: unknown) => Object.fromEntries(names.map((name) => [name, each]));
   const [flag, text] = [{ kind: 'flag' }, { kind: 'text' }];
   const fields = { ...named(flag), words: { kind: 'word', words: names } };
