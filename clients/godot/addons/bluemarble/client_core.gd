@@ -114,7 +114,6 @@ var _side_calls: SideCalls
 var _parts: Array[RefCounted] = []
 # It has a signal for each push that the game listens to.
 var _pushes := RefCounted.new()
-var _is_pumping := false
 
 
 func _init() -> void:
@@ -177,18 +176,13 @@ func on(push: String) -> Signal:
 
 ## Reads what has arrived, repeats what is due, resumes awaits and fires signals.
 func pump() -> void:
-	if _is_pumping or _main.is_closed:
-		return
-	_is_pumping = true
 	_session.pump()
-	for part in _parts:
-		if part.has_method(&"pump"):
-			part.call(&"pump")
+	if not _main.is_closed:
+		_tell_parts(&"pump")
 	_side_calls.pump()
 	# A listener may free this node, so the rest uses none of its members.
 	var session := _session
 	var main := _main
-	_is_pumping = false
 	main.deliver()
 	session.end_pump()
 
@@ -196,16 +190,19 @@ func pump() -> void:
 ## Disconnects for good. The device still remembers the player. Calls under way end as uncertain or
 ## unavailable, and later ones as unavailable. A client that is freed or leaves the tree closes.
 func close() -> void:
-	if _main.is_closed:
-		return
-	_main.is_closed = true
-	_session.close()
-	_side_calls.close()
-	for part in _parts:
-		if part.has_method(&"close"):
-			part.call(&"close")
+	if not _main.is_closed:
+		_main.is_closed = true
+		_session.close()
+		_side_calls.close()
+		_tell_parts(&"close")
 	var main := _main
 	main.close()
+
+
+func _tell_parts(method: StringName) -> void:
+	for part in _parts:
+		if part.has_method(method):
+			part.call(method)
 
 
 func _call_feature(

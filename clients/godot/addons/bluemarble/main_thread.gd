@@ -7,8 +7,11 @@ extends RefCounted
 const CANCELED_DETAIL := "the game canceled the call"
 const CLOSED_DETAIL := "the client is closed"
 const RETRY_AFTER_MS := 2000
+# A client that is freed has no next frame. So closing also answers the calls that its listeners
+# make, but not for ever: a loop of refused calls would freeze the game.
+const CLOSING_ROUNDS_MAX := 64
 
-## Nobody pumps any more, so new calls are answered in the next frame.
+## New calls are unavailable.
 var is_closed := false
 
 var _deliveries: Array[Callable] = []
@@ -27,12 +30,8 @@ func post(action: Callable) -> void:
 ## and returns the one that gives it up. The wait also ends when the client closes.
 func run(begin: Callable, cancel: BlueMarbleCancel = null) -> BlueMarbleOutcome:
 	var wait := Wait.new()
-	if is_closed:
-		# An answer at once would let a loop of refused calls freeze the game.
-		wait.end_next_frame(BlueMarbleOutcome.unavailable(RETRY_AFTER_MS, CLOSED_DETAIL))
-	else:
-		_waits[wait] = true
-		_begin(wait, begin, cancel)
+	_waits[wait] = true
+	_begin(wait, begin, cancel)
 	var outcome: BlueMarbleOutcome = await wait.ended
 	return outcome
 
@@ -43,7 +42,7 @@ func deliver() -> void:
 	var due := _deliveries.size()
 	# A listener may close the client, which delivers the rest.
 	_depth += 1
-	while _next < (_deliveries.size() if is_closed else due):
+	while _next < due:
 		var action := _deliveries[_next]
 		_next += 1
 		if action.is_valid():
@@ -57,12 +56,19 @@ func deliver() -> void:
 ## Delivers all that is left. A wait that nobody has settled ends as uncertain.
 func close() -> void:
 	is_closed = true
+	var begun := _waits.keys()
 	deliver()
-	for wait: Wait in _waits.keys():
-		_end(wait, BlueMarbleOutcome.in_doubt().with_detail(CLOSED_DETAIL))
+	# A wait takes its first outcome, so this changes none that is settled.
+	for wait: Wait in begun:
+		_settle(BlueMarbleOutcome.in_doubt().with_detail(CLOSED_DETAIL), wait)
+	for _round in CLOSING_ROUNDS_MAX:
+		deliver()
 
 
 func _begin(wait: Wait, begin: Callable, cancel: BlueMarbleCancel) -> void:
+	if is_closed:
+		_settle(BlueMarbleOutcome.unavailable(RETRY_AFTER_MS, CLOSED_DETAIL), wait)
+		return
 	if cancel != null and cancel.is_canceled:
 		_settle(BlueMarbleOutcome.unavailable(0, CANCELED_DETAIL), wait)
 		return
@@ -92,11 +98,3 @@ class Wait:
 	func give_up() -> void:
 		if on_cancel.is_valid():
 			on_cancel.call()
-
-	func end_next_frame(outcome: BlueMarbleOutcome) -> void:
-		var tree := Engine.get_main_loop() as SceneTree
-		var end := func() -> void: ended.emit(outcome)
-		if tree == null:
-			end.call_deferred()
-		else:
-			tree.process_frame.connect(end, CONNECT_ONE_SHOT)
