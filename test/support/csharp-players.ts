@@ -19,7 +19,8 @@ import { MAP_PUSH, type MapNews } from '../../src/wire/space/map-calls.ts';
 import { formatOutcome, formatPush, parsePlayerFrame } from '../../src/wire/clients/player.ts';
 import { encodeThings } from '../../src/wire/space/things.ts';
 import { authority } from './certificates.ts';
-import { compileCSharp, CSHARP, librarySources, startMono } from './mono.ts';
+import { type CSharpRuntime, isForDotnet, MONO, startCSharp } from './csharp-runtimes.ts';
+import { CSHARP, librarySources } from './mono.ts';
 import type { Ending } from './players.ts';
 import { PROGRAM } from './program.ts';
 import { allUp, order, until, type Up } from './real-world.ts';
@@ -32,17 +33,17 @@ export interface Played {
 }
 export type Operator = (words: readonly string[]) => Promise<unknown>;
 
-export function compilePlayers(t: Ending): Promise<string> {
-  return compileCSharp(t, 'players.exe', [...librarySources(), ...globSync(join(CSHARP, 'tests/world/*.cs'))]);
+export function compilePlayers(t: Ending, runtime: CSharpRuntime = MONO): Promise<string> {
+  return runtime.compile(t, [...librarySources(), ...globSync(join(CSHARP, 'tests/world/*.cs'))]);
 }
 
-/** Runs one suite of `Program.cs`, by Mono's words. */
+/** Runs one suite of `Program.cs`. Options for Mono may stand before the program. */
 export async function play(
   t: Ending,
   [program = '', ...words]: readonly string[],
   operator: Operator = async () => {},
 ): Promise<Played> {
-  const child = startMono(t, program, ...words);
+  const child = startCSharp(t, program, ...words);
   const [errors, ended] = [text(child.stderr), once(child, 'close')];
   const tests = new Map<string, string | undefined>();
   let figures = {};
@@ -132,7 +133,8 @@ export async function garbageOf(
 ): Promise<Played['figures']> {
   const gateway = await serveSockets(t, how === 'tls');
   sendTicks(gateway);
-  const { tests, figures } = await play(t, ['--gc-params=nursery-size=64k', program, 'garbage', gateway.url, how]);
+  const options = isForDotnet(program) ? [] : ['--gc-params=nursery-size=64k'];
+  const { tests, figures } = await play(t, [...options, program, 'garbage', gateway.url, how]);
   assert.deepEqual([...tests.values()], [undefined]);
   return figures;
 }

@@ -1,4 +1,4 @@
-// The C# client on Mono: its own WebSocket, its garbage, and its promises in a real world whose gateways and leaders are killed.
+// The C# client on Mono and .NET: its own WebSocket, its garbage, and its promises in a real world whose gateways and leaders are killed.
 //
 // The tests themselves are in `clients/csharp/tests/world`.
 import assert from 'node:assert/strict';
@@ -15,8 +15,8 @@ import {
   type Played,
   serveSockets,
 } from '../../support/csharp-players.ts';
+import { type CSharpRuntime, DOTNET, MONO } from '../../support/csharp-runtimes.ts';
 import { freeBasePort } from '../../support/free-base-port.ts';
-import { withoutMono } from '../../support/mono.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { urlOf } from '../../support/players.ts';
 import { allUp, end, folderOf, reportOf, until, up, upSixNodes } from '../../support/real-world.ts';
@@ -36,8 +36,16 @@ async function report(t: TestContext, { tests }: Played): Promise<void> {
   for (const [sentence, why] of tests) await t.test(sentence, () => assert.equal(why, undefined));
 }
 
-test('the C# client', { skip: withoutMono }, async (t) => {
-  const program = await compilePlayers(t);
+for (const runtime of [MONO, DOTNET]) {
+  const { name, skip } = runtime;
+  test(`the C# client on ${name}`, { skip }, (t) => checkClient(t, runtime));
+  test(`the C# client on ${name} plays in a real world with realms`, { skip: untilNight || skip }, (t) =>
+    playInRealms(t, runtime),
+  );
+}
+
+async function checkClient(t: TestContext, runtime: CSharpRuntime): Promise<void> {
+  const program = await compilePlayers(t, runtime);
 
   await t.test('has a WebSocket of its own', async (own) => {
     const [plain, secure] = [await serveSockets(own, false), await serveSockets(own, true)];
@@ -97,7 +105,8 @@ test('the C# client', { skip: withoutMono }, async (t) => {
     assert.deepEqual({ gameThread, players, things }, { gameThread: 0, players: 50, things: 50 });
   });
 
-  await t.test('plays in a real world', async (own) => {
+  // By day, `nuget-package.test.ts` plays on .NET.
+  await t.test('plays in a real world', { skip: runtime === DOTNET && untilNight }, async (own) => {
     const { world, basePort } = await upSixNodes(own, '--world', AUCTION, '--json');
     await until(world, allUp);
     const gateways = [4, 5, 6].map((node) => urlOf(basePort + node));
@@ -113,13 +122,13 @@ test('the C# client', { skip: withoutMono }, async (t) => {
       [],
     );
   });
-});
+}
 
-test('the C# client plays in a real world with realms', { skip: untilNight || withoutMono }, async (t) => {
+async function playInRealms(t: TestContext, runtime: CSharpRuntime): Promise<void> {
   const world = up(t, folderOf(t), '--world', REALMS, '--realms', 'eu,asia', '--port', `${await freeBasePort()}`);
-  const program = await compilePlayers(t);
+  const program = await compilePlayers(t, runtime);
   const { nodes } = await until(world, (view) => allUp(view) && view.realms?.length === 2);
   const inAsia = nodes.find(({ name }) => name === 'asia-1')?.playersAt ?? assert.fail('asia has no gateway');
   await report(t, await play(t, [program, 'realms', inAsia], operatorOf(world)));
   assert.equal(await end(world, 'SIGTERM'), 0);
-});
+}

@@ -120,7 +120,7 @@ namespace BlueMarble
             Characters = new AccountCharacters(session, main);
         }
 
-        /// <summary>The account's characters. Play one with <see cref="Client.PlayAsync"/>.</summary>
+        /// <summary>The account's characters. Play one with <c>Client.PlayAsync</c>.</summary>
         public AccountCharacters Characters { get; }
 
         /// <summary>Whether only this device knows the player. Guests can't give gold or items away.</summary>

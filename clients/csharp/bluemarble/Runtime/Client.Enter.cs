@@ -101,7 +101,7 @@ namespace BlueMarble
         private static readonly Call<LoggedIn, EnterRefusal> Enter =
             new Call<LoggedIn, EnterRefusal>("enter", CallKind.Command, Guarantee.Linearizable, value => new LoggedIn(value), EnterRefusalOf);
 
-        /// <summary>The text that <see cref="ResumeAsync"/> takes, or null while nobody is logged in. Keep it as secret as a password.</summary>
+        /// <summary>The text that <see cref="ResumeAsync(string, CancellationToken)"/> takes, or null while nobody is logged in. Keep it as secret as a password.</summary>
         public string StoredSession
         {
             get { lock (_main.Gate) return _session.Stored?.ToString(); }

@@ -21,7 +21,7 @@ namespace BlueMarble
         NotUpgraded,
         /// <summary>The session had ended already, or the player has logged in elsewhere.</summary>
         NotLoggedIn,
-        /// <summary>The session is a later character's, which <see cref="Client.ResumeAsync"/> has opened. It can only play.</summary>
+        /// <summary>The session is a later character's, which <c>Client.ResumeAsync</c> has opened. It can only play.</summary>
         NotTheAccount,
     }
 

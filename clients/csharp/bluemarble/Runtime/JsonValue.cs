@@ -67,7 +67,7 @@ namespace BlueMarble
         internal bool IsWhole => Kind == JsonKind.Number && Math.Abs(_number) <= WholeMax && Math.Floor(_number) == _number;
 
         internal bool HasNotFinite =>
-            ReferenceEquals(this, NotFinite) || Items.Any(item => item.HasNotFinite) || Fields.Values.Any(field => field.HasNotFinite);
+            ReferenceEquals(this, NotFinite) || Items.Any(item => item.HasNotFinite) || Fields.Values.Any(member => member.HasNotFinite);
 
         internal bool IsCount => IsWhole && _number >= 0;
 
