@@ -16,15 +16,15 @@ var _pairs := []
 
 func _answer(question: Variant) -> Variant:
 	if question == null:
-		var names := get_method_list().map(func(method: Dictionary) -> String: return method["name"])
+		var names := get_method_list().map(
+			func(method: Dictionary) -> String: return method["name"]
+		)
 		return names.filter(func(each: String) -> bool: return each.begins_with("it_"))
-	var objects := Performance.get_monitor(Performance.OBJECT_COUNT)
+	var objects := await _count_objects()
 	_pairs = []
 	await call(str(question))
 	_stage.free()
-	await get_tree().process_frame
-	await get_tree().process_frame
-	return {"pairs": _pairs, "objectsLeft": Performance.get_monitor(Performance.OBJECT_COUNT) - objects}
+	return {"pairs": _pairs, "objectsLeft": await _count_objects() - objects}
 
 
 func it_creates_moves_and_frees_a_node_for_each_player_in_2d() -> void:
@@ -102,7 +102,10 @@ func it_tells_a_node_its_figure_and_each_new_row_or_pose() -> void:
 	_stage.pass_ms(20.0)
 	_stage.client.position.pose["aim"] = 2
 	_stage.pass_ms(20.0)
-	_expect((_stage.figures.own_node as Listener).told.slice(2), [[{}, {"aim": 1}, {}], [{}, {"aim": 2}, {}]])
+	_expect(
+		(_stage.figures.own_node as Listener).told.slice(2),
+		[[{}, {"aim": 1}, {}], [{}, {"aim": 2}, {}]]
+	)
 
 
 func it_skips_a_table_without_a_scene_until_it_gets_one() -> void:
@@ -132,7 +135,10 @@ func it_survives_nodes_that_the_game_has_freed() -> void:
 	_stage.tick([_at(5, Vector2.ONE, -EAST), _at(7, Vector2.ONE, EAST)])
 	_stage.show_things([_at(2, Vector2.ONE).with_row("$pose", 5, {"aim": 90})])
 	_stage.pass_ms(500.0)
-	_expect([_positions(), _stage.node_of_player(5), _stage.figures.own_node], [[Vector2(64, 64)], null, null])
+	_expect(
+		[_positions(), _stage.node_of_player(5), _stage.figures.own_node],
+		[[Vector2(64, 64)], null, null]
+	)
 	_stage.pass_ms(3000.0)
 	_expect(_stage.nodes(), [])
 
@@ -179,7 +185,10 @@ func it_keeps_its_nodes_through_a_reconnect_but_not_into_another_realm() -> void
 	var before := _stage.nodes()
 	_stage.cut_connection()
 	_stage.pass_ms(2500.0)
-	_expect([_stage.client.state, before.size(), _stage.nodes()], [BlueMarbleClient.State.READY, 2, before])
+	_expect(
+		[_stage.client.state, before.size(), _stage.nodes()],
+		[BlueMarbleClient.State.READY, 2, before]
+	)
 	_stage.tick([_at(5, Vector2.ONE)])
 	_stage.realm = "second"
 	_stage.cut_connection()
@@ -211,9 +220,17 @@ func it_moves_its_nodes_in_the_engines_own_frames() -> void:
 	_expect(_positions(), [Vector2(48, 48), Vector2(64, 32)])
 
 
+func _count_objects() -> int:
+	await get_tree().process_frame
+	await get_tree().process_frame
+	return int(Performance.get_monitor(Performance.OBJECT_COUNT))
+
+
 func _set_up(ground: Node) -> void:
 	_stage = Stage.new(ground)
-	_stage.figures.player_scene = Stage.scene_of(Node2D.new() as Node if ground is Node2D else Node3D.new())
+	_stage.figures.player_scene = Stage.scene_of(
+		Node2D.new() as Node if ground is Node2D else Node3D.new()
+	)
 	add_child(_stage)
 
 

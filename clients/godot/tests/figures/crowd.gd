@@ -59,8 +59,12 @@ func _set_up(asked: Dictionary) -> void:
 	_movers = []
 	for index in BlueMarbleJson.as_int(asked.get("figures")):
 		var point := Vector2(1.5 + 2 * _chance.randi_range(0, 30), _chance.randf_range(1.0, 63.0))
-		var place := Stage.on_level(Vector3(point.x, 0, point.y)) if _is_level else Stage.on_tiles(point)
-		_movers.append(Frames.Mover.new(100 + index, place).with_row("wilds.beasts", index, {"hp": 8}))
+		var place := (
+			Stage.on_level(Vector3(point.x, 0, point.y)) if _is_level else Stage.on_tiles(point)
+		)
+		_movers.append(
+			Frames.Mover.new(100 + index, place).with_row("wilds.beasts", index, {"hp": 8})
+		)
 		_turn(_movers[-1])
 	_send(_movers, 0.0)
 	_stage.play_frame(0.0)
@@ -84,7 +88,9 @@ func _walk(frame: int, turns_per_tick: float) -> Array[Frames.Mover]:
 func _turn(mover: Frames.Mover) -> void:
 	for _attempt in 100:
 		var way := Vector2.from_angle(_chance.randf() * TAU) * TENS_OF_UNITS_PER_SECOND
-		mover.velocity = 10 * Vector3i(int(way.x), int(way.y), _chance.randi_range(-9, 9) if _is_level else 0)
+		mover.velocity = (
+			10 * Vector3i(int(way.x), int(way.y), _chance.randi_range(-9, 9) if _is_level else 0)
+		)
 		if _is_free(mover):
 			return
 
@@ -97,7 +103,9 @@ func _is_free(mover: Frames.Mover) -> bool:
 func _send(movers: Array[Frames.Mover], in_ms: float) -> void:
 	var time_ms := roundi(_stage.now_ms + in_ms)
 	if not movers.is_empty():
-		_stage.arrive(Frames.things(time_ms, movers) if _are_things else Frames.tick(time_ms, movers))
+		_stage.arrive(
+			Frames.things(time_ms, movers) if _are_things else Frames.tick(time_ms, movers)
+		)
 
 
 # Returns how far the worst node is from its walker. The nodes came in the walkers' order.

@@ -38,16 +38,37 @@ func _init(parent_of_figures: Node) -> void:
 
 ## Tiles of 2 m, with a pillar at (4, 4) and on every eighth tile from there.
 static func town(id := 1, origin := TOWN) -> Dictionary:
-	return _named(id, origin, on_tiles(Vector2(1.5, 1.5), origin)).merged({
-		"width": SIDE_TILES, "height": SIDE_TILES, "unitsPerTile": UNITS_PER_TILE, "metresPerTile": 2,
-		"doors": [{"of": "keep.doors", "column": "isClosed"}],
-	})
+	return (
+		_named(id, origin, on_tiles(Vector2(1.5, 1.5), origin))
+		. merged(
+			{
+				"width": SIDE_TILES,
+				"height": SIDE_TILES,
+				"unitsPerTile": UNITS_PER_TILE,
+				"metresPerTile": 2,
+				"doors": [{"of": "keep.doors", "column": "isClosed"}],
+			}
+		)
+	)
 
 
 static func keep() -> Dictionary:
-	return _named(7, Vector3i(KEEP.x, KEEP.y, 0), on_level(Vector3(1, 2, 3))).merged({
-		"body": {"radius": 0.5, "height": 1.75, "step": 0.375, "slope": 45, "jump": 1.25, "gravity": 20},
-	})
+	return (
+		_named(7, Vector3i(KEEP.x, KEEP.y, 0), on_level(Vector3(1, 2, 3)))
+		. merged(
+			{
+				"body":
+				{
+					"radius": 0.5,
+					"height": 1.75,
+					"step": 0.375,
+					"slope": 45,
+					"jump": 1.25,
+					"gravity": 20
+				},
+			}
+		)
+	)
 
 
 static func on_tiles(point: Vector2, origin := TOWN) -> Vector3i:
@@ -68,8 +89,12 @@ static func scene_of(root: Node) -> PackedScene:
 
 static func _named(id: int, origin: Vector3i, place: Vector3i) -> Dictionary:
 	return {
-		"id": id, "name": "map %d" % id, "hash": "h", "speed": 8,
-		"origin": BlueMarblePlace.to_json(origin), "place": BlueMarblePlace.to_json(place),
+		"id": id,
+		"name": "map %d" % id,
+		"hash": "h",
+		"speed": 8,
+		"origin": BlueMarblePlace.to_json(origin),
+		"place": BlueMarblePlace.to_json(place),
 	}
 
 
@@ -112,14 +137,17 @@ func push(push_name: String, value: Variant) -> void:
 
 
 func cut_connection() -> void:
-	var closed := BlueMarbleSocket.Message.new(BlueMarbleSocket.Kind.CLOSED, PackedByteArray(), 1006)
+	var closed := BlueMarbleSocket.Message.new(
+		BlueMarbleSocket.Kind.CLOSED, PackedByteArray(), 1006
+	)
 	_gateway.arrived.append(closed)
 
 
 ## The figures' nodes that aren't about to be freed.
 func nodes() -> Array[Node]:
-	return ground.get_children().filter(func(node: Node) -> bool:
-		return node != figures and not node.is_queued_for_deletion())
+	return ground.get_children().filter(
+		func(node: Node) -> bool: return node != figures and not node.is_queued_for_deletion()
+	)
 
 
 func node_of_player(player: int) -> Node:
@@ -150,8 +178,12 @@ func _answer(call_name: String) -> Variant:
 		"account.logIn", "account.resume":
 			push("calls", {"version": "v1", "features": {}, "playerTables": ["arena.heroes"]})
 			return {
-				"player": OWN_PLAYER, "session": 40, "expiresAtMs": 1790000000000, "token": "t",
-				"region": "eu", "realm": realm,
+				"player": OWN_PLAYER,
+				"session": 40,
+				"expiresAtMs": 1790000000000,
+				"token": "t",
+				"region": "eu",
+				"realm": realm,
 			}
 		"position.appear", "position.enter":
 			if call_name == "position.appear":

@@ -131,9 +131,9 @@ class Layout:
 
 	func equals(other: Layout) -> bool:
 		return (
-				other != null
-				and origin == other.origin
-				and pixels_per_tile == other.pixels_per_tile
-				and metres_per_tile == other.metres_per_tile
-				and tiles_per_east == other.tiles_per_east
+			other != null
+			and origin == other.origin
+			and pixels_per_tile == other.pixels_per_tile
+			and metres_per_tile == other.metres_per_tile
+			and tiles_per_east == other.tiles_per_east
 		)

@@ -51,7 +51,7 @@ func _init(others: OtherPlayers, things: ThingsInSight, own_pose: OwnPose) -> vo
 ## `own` is NONE while the player isn't in the world, and while a map loads.
 ## The rows of `player_tables` are no figures.
 func update(
-		player: int, own: Vector3i, map: BlueMarbleMap, player_tables: Dictionary, now_ms: float
+	player: int, own: Vector3i, map: BlueMarbleMap, player_tables: Dictionary, now_ms: float
 ) -> void:
 	sight.now_ms = now_ms
 	if own == NONE or (me != null and me.player != player):
@@ -80,7 +80,9 @@ func step(own: Vector3i, feet: Vector3) -> void:
 		return
 	me._own_place = own
 	me._own_feet = feet
-	me._own_heading.step(Vector2(feet.x, feet.z) if own.z != 0 else sight.point_of(own), sight.now_ms)
+	me._own_heading.step(
+		Vector2(feet.x, feet.z) if own.z != 0 else sight.point_of(own), sight.now_ms
+	)
 
 
 func clear() -> void:
@@ -142,9 +144,9 @@ func _judge_player(number: int) -> void:
 func _judge_thing(number: int) -> void:
 	var thing: BlueMarbleThing = _things.all.get(-number)
 	var is_shown := (
-			thing != null
-			and not _shared.player_tables.has(thing.table)
-			and (sight.map == null or sight.map.holds(thing._track.place))
+		thing != null
+		and not _shared.player_tables.has(thing.table)
+		and (sight.map == null or sight.map.holds(thing._track.place))
 	)
 	if is_shown == all.has(number):
 		return

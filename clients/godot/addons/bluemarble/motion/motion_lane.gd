@@ -195,7 +195,7 @@ func _is_predicted(map: BlueMarbleMap, now_ms: float) -> bool:
 
 func _write(now_ms: float) -> PackedByteArray:
 	var is_at_rest := _older_anchor == null or now_ms >= _rests_at_ms()
-	var track := Track.new(place, now_ms) if is_at_rest else Track.between(_older_anchor, _step)
+	var track := Track.new(place, now_ms) if is_at_rest else _walked_since(_older_anchor)
 	if not is_at_rest and place.z != 0:
 		track.rise = _climb.rise(_older_anchor, _step)
 	_repeats_stop = _sent == null or _sent.is_moving()
@@ -205,6 +205,18 @@ func _write(now_ms: float) -> PackedByteArray:
 	_sent_at_ms = now_ms
 	_sequence = (_sequence + 1) & 0xFFFFFFFF
 	return MotionFrames.update(_sequence, track)
+
+
+# Returns the last step with the velocity on the ground that led there, if a region believes it.
+func _walked_since(from: Track) -> Track:
+	var ms := _step.at_ms - from.at_ms
+	if ms > 0.0:
+		var north := Track.per_second(place.x - from.place.x, ms)
+		var east := Track.per_second(BlueMarblePlace.normal_lon(place.y - from.place.y), ms)
+		var track := Track.new(place, _step.at_ms, north, east)
+		if track.speed() <= Track.METRES_PER_SECOND_MAX:
+			return track
+	return Track.new(place, _step.at_ms)
 
 
 func _due_at_ms() -> float:

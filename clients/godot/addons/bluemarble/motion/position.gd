@@ -256,12 +256,12 @@ func _crossed(entry: BlueMarbleEntered) -> void:
 # A frame that is unknown or damaged is as good as lost: the next tick says it again.
 func _received(bytes: PackedByteArray) -> void:
 	var now_ms := _session.now_ms
-	var tick := _TickFrame.read(bytes)
-	var scene := _ThingsFrame.read(bytes)
+	var tick := _TickFrame.new()
+	var scene := _ThingsFrame.new()
 	var correction := _MotionFrames.read_correction(bytes)
-	if tick != null:
+	if tick.read(bytes):
 		_lane.ticked(_others.saw(tick, _player, _stay.current, now_ms))
-	elif scene != null and not _is_out:
+	elif scene.read(bytes) and not _is_out:
 		_things.saw(scene, now_ms)
 	elif correction != null:
 		_heard_correction(correction, now_ms)

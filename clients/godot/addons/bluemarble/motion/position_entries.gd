@@ -133,7 +133,7 @@ func _call_to_appear(_wish: int, settle: Callable) -> Callable:
 
 
 func _answered_entry(
-		outcome: BlueMarbleOutcome, wish: int, taken: Callable, settle: Callable
+	outcome: BlueMarbleOutcome, wish: int, taken: Callable, settle: Callable
 ) -> void:
 	_entering -= 1
 	if outcome.is_done and wish > _granted_wish:

@@ -82,9 +82,10 @@ func at(now_ms: float) -> Vector3i:
 	if now_ms < _fades_until_ms:
 		var left := pow(1.0 + (now_ms - _error_at_ms) / FADE_MS, -FADE_POWER)
 		_shown = BlueMarblePlace.wrapped(
-				_shown.x + floori(_north * left + 0.5),
-				_shown.y + floori(_east * left + 0.5),
-				_shown.z + floori(_above * left + 0.5))
+			_shown.x + floori(_north * left + 0.5),
+			_shown.y + floori(_east * left + 0.5),
+			_shown.z + floori(_above * left + 0.5)
+		)
 	return _shown
 
 

@@ -2,7 +2,6 @@ extends RefCounted
 ## Reads a frame of things that came, changed or went.
 
 const MotionFrames := preload("motion_frames.gd")
-const ThingsFrame := preload("things_frame.gd")
 const Track := preload("track.gd")
 
 const HEAD_BYTES := 8
@@ -22,23 +21,22 @@ var _bytes: PackedByteArray
 var _stride: int
 
 
-## Returns null for any other frame, and for a damaged one.
-static func read(bytes: PackedByteArray) -> ThingsFrame:
+## Returns false for any other frame, and for a damaged one.
+func read(bytes: PackedByteArray) -> bool:
 	if bytes.size() < HEAD_BYTES or (bytes[0] != FLAT_KIND and bytes[0] != RISING_KIND):
-		return null
-	var frame := ThingsFrame.new()
-	frame._bytes = bytes
-	frame._stride = 24 if bytes[0] == RISING_KIND else 22
-	frame.time_ms = bytes.decode_u32(1)
-	frame.is_all = bytes[5] & 1 != 0
-	frame.is_more = bytes[5] & 2 != 0
-	frame.count = bytes.decode_u16(6)
-	var end := HEAD_BYTES + frame.count * frame._stride
+		return false
+	_bytes = bytes
+	_stride = 24 if bytes[0] == RISING_KIND else 22
+	time_ms = bytes.decode_u32(1)
+	is_all = bytes[5] & 1 != 0
+	is_more = bytes[5] & 2 != 0
+	count = bytes.decode_u16(6)
+	var end := HEAD_BYTES + count * _stride
 	if bytes.size() < end:
-		return null
-	if not MotionFrames.are_places(bytes, HEAD_BYTES + 4, frame.count, frame._stride):
-		return null
-	return frame if bytes.size() == end or frame._read_rows(bytes.slice(end)) else null
+		return false
+	if not MotionFrames.are_places(bytes, HEAD_BYTES + 4, count, _stride):
+		return false
+	return bytes.size() == end or _read_rows(bytes.slice(end))
 
 
 func number_at(index: int) -> int:

@@ -107,7 +107,9 @@ func _put_all(frame: ThingsFrame, sent_at_ms: float, now_ms: float) -> void:
 			if rows.has(number):
 				_add(number, rows[number], frame.track_at(index, sent_at_ms), frame.up_at(index))
 			continue
-		var is_changed := _move(thing, frame.track_at(index, sent_at_ms), frame.up_at(index), now_ms)
+		var is_changed := _move(
+			thing, frame.track_at(index, sent_at_ms), frame.up_at(index), now_ms
+		)
 		if rows.has(number):
 			var row := BlueMarbleJson.fields(rows[number].get("row"))
 			if row != thing.row:
@@ -136,7 +138,12 @@ func _add(number: int, described: Dictionary, track: Track, up: int) -> void:
 # Returns whether the thing takes another way.
 func _move(thing: BlueMarbleThing, track: Track, up: int, now_ms: float) -> bool:
 	var was := thing._track
-	if track.lasts_ms == 0.0 and was.lasts_ms == 0.0 and was.place == track.place and thing._up == up:
+	if (
+		track.lasts_ms == 0.0
+		and was.lasts_ms == 0.0
+		and was.place == track.place
+		and thing._up == up
+	):
 		return false
 	thing._track = track
 	thing._up = up

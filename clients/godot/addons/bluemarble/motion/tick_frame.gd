@@ -2,7 +2,6 @@ extends RefCounted
 ## Reads a tick: the players in sight, as of one time of the region's clock.
 
 const MotionFrames := preload("motion_frames.gd")
-const TickFrame := preload("tick_frame.gd")
 const Track := preload("track.gd")
 
 const HEAD_BYTES := 5
@@ -16,19 +15,18 @@ var _bytes: PackedByteArray
 var _stride: int
 
 
-## Returns null for any other frame, and for a damaged one.
-static func read(bytes: PackedByteArray) -> TickFrame:
+## Returns false for any other frame, and for a damaged one.
+func read(bytes: PackedByteArray) -> bool:
 	if bytes.size() < HEAD_BYTES or (bytes[0] != FLAT_KIND and bytes[0] != LEVEL_KIND):
-		return null
-	var frame := TickFrame.new()
-	frame._bytes = bytes
-	frame._stride = 24 if bytes[0] == LEVEL_KIND else 16
-	frame.time_ms = bytes.decode_u32(1)
+		return false
+	_bytes = bytes
+	_stride = 24 if bytes[0] == LEVEL_KIND else 16
+	time_ms = bytes.decode_u32(1)
 	@warning_ignore("integer_division")
-	frame.count = (bytes.size() - HEAD_BYTES) / frame._stride
-	if bytes.size() != HEAD_BYTES + frame.count * frame._stride:
-		return null
-	return frame if MotionFrames.are_places(bytes, HEAD_BYTES + 4, frame.count, frame._stride) else null
+	count = (bytes.size() - HEAD_BYTES) / _stride
+	if bytes.size() != HEAD_BYTES + count * _stride:
+		return false
+	return MotionFrames.are_places(bytes, HEAD_BYTES + 4, count, _stride)
 
 
 ## A player who is hidden from now on stands at the South Pole, with a speed that nobody has.
@@ -42,7 +40,9 @@ func player_at(index: int) -> int:
 
 func track_at(index: int, at_ms: float) -> Track:
 	var at := HEAD_BYTES + index * _stride
-	var place := MotionFrames.place_at(_bytes, at + 4, _bytes.decode_s32(at + 16) if _stride > 16 else 0)
+	var place := MotionFrames.place_at(
+		_bytes, at + 4, _bytes.decode_s32(at + 16) if _stride > 16 else 0
+	)
 	var track := Track.new(place, at_ms, _bytes.decode_s16(at + 12), _bytes.decode_s16(at + 14))
 	if place.z != 0:
 		track.rise = _bytes.decode_s16(at + 20)

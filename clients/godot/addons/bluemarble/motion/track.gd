@@ -3,8 +3,6 @@ extends RefCounted
 ##
 ## docs/reference/motion.md has the rule. Client and region come to the same unit.
 
-const Track := preload("track.gd")
-
 ## A region predicts a faster player to stand.
 const METRES_PER_SECOND_MAX := 15.0
 const UNITS_PER_SECOND_MAX := 32767.0
@@ -29,18 +27,6 @@ func _init(start: Vector3i, start_ms: float, northward := 0, eastward := 0) -> v
 	at_ms = start_ms
 	north = northward
 	east = eastward
-
-
-## Returns a track at `to`, with the velocity on the ground that led there, if a region believes it.
-static func between(from: Track, to: Track) -> Track:
-	var ms := to.at_ms - from.at_ms
-	if ms > 0.0:
-		var northward := per_second(to.place.x - from.place.x, ms)
-		var eastward := per_second(BlueMarblePlace.normal_lon(to.place.y - from.place.y), ms)
-		var track := Track.new(to.place, to.at_ms, northward, eastward)
-		if track.speed() <= METRES_PER_SECOND_MAX:
-			return track
-	return Track.new(to.place, to.at_ms)
 
 
 static func per_second(units: float, ms: float) -> int:

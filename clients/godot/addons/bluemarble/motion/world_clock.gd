@@ -62,7 +62,9 @@ func ping_ms() -> int:
 func pump(now_ms: float) -> void:
 	if _is_wanted and not _is_asking and _ask_at_ms <= now_ms:
 		_is_asking = true
-		_session.call_with("position.time", CallFacts.position(), null, null, _answered.bind(now_ms))
+		_session.call_with(
+			"position.time", CallFacts.position(), null, null, _answered.bind(now_ms)
+		)
 
 
 ## Another gateway has another ping.
