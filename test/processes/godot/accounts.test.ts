@@ -1,0 +1,129 @@
+// The GDScript client in real worlds: accounts, the owners of watches, settings, purchases and realms.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { type TestContext } from 'node:test';
+import { fileURLToPath } from 'node:url';
+import { run } from '../../support/backed-world.ts';
+import { openCutLink } from '../../support/cut-link.ts';
+import { devProject } from '../../support/dev-project.ts';
+import { freeBasePort } from '../../support/free-base-port.ts';
+import { startGodot, withoutGodot } from '../../support/godot.ts';
+import { untilNight } from '../../support/nightly.ts';
+import { allUp, end, folderOf, until, up } from '../../support/real-world.ts';
+
+const REALMS = fileURLToPath(new URL('../../support/door-world.ts', import.meta.url));
+const FILE = `import { feature, holdings, settings, smtpMailer, t, table, world } from 'bluemarble';
+import { purchases } from 'bluemarble/stock';
+const tuning = settings({ lootTimes: t.int(1, 5).default(1), winterFair: t.flag.default(false).seen });
+const hunt = feature('regional', { tuning }).queries({ reward: (call) => 10 * call.tuning.lootTimes });
+const bell = feature('linearizable', { holdings, strokes: table({ id: t.id }) })
+  .commands({ ring: ({ strokes }) => void strokes.insert({}) })
+  .queries({ rings: ({ strokes }) => strokes.count });
+const shop = purchases({ products: { purse: { gives: { gold: 100 } } } });
+const email = smtpMailer({ from: 'Test <accounts@example.com>' });
+export default world({ hunt, bell }, { stock: [shop], email, characters: 3, newPlayers: { gold: 10 } });
+`;
+
+/** Returns a function that calls a method of the script, and gives its result. */
+async function stepsOf(t: TestContext, script: string, gateway: string, files: Record<string, string> = {}) {
+  const godot = await startGodot(t, { main: `tests/accounts/${script}.gd`, args: [gateway], files });
+  return (...step: readonly string[]) => godot.ask(step);
+}
+
+test('a Godot game under dev', { skip: withoutGodot }, async (t) => {
+  const project = await devProject(t, FILE);
+  const dev = project.run();
+  const { address, folder } = await dev.next('ready');
+
+  await t.test('has accounts and watches', async (own) => {
+    const step = await stepsOf(own, 'accounts', address);
+    await own.test('a guest signs up and stays the same player, and a log-out ends token and key', async () => {
+      assert.deepEqual(await step('sign_up_and_log_out'), {
+        wasGuest: true,
+        guestLogOut: 'LAST_PROOF',
+        isSamePlayer: true,
+        hasToken: false,
+        proofs: ['gil', 1, true],
+        again: 'NAME_TAKEN',
+        wrong: 'WRONG_CREDENTIALS',
+        ticket: 'UNKNOWN_SERVICE',
+        code: 'WRONG_CODE',
+        resumed: 'TOKEN_EXPIRED',
+        isForgotten: true,
+      });
+    });
+    await own.test('a character outlasts a new password, and logs its account out', async () => {
+      assert.deepEqual(await step('play_characters'), {
+        own: 'BAD_ARGUMENTS',
+        stranger: 'NO_SUCH_CHARACTER',
+        plays: true,
+        gold: 10,
+        left: [1, 1, true],
+        areLoggedOut: [true, true],
+      });
+    });
+    await own.test('a player signs up with a mailed code', async () => {
+      assert.equal(await step('ask_for_code', 'no address'), 'BAD_EMAIL');
+      assert.equal(await step('ask_for_code', 'em@example.com'), 'NONE');
+      let code: string | undefined;
+      while (code === undefined) code = /\w{4}(?:-\w{4}){3}/.exec((await dev.next('printed')).text)?.[0];
+      assert.deepEqual(await step('sign_up_by_email', 'em@example.com', code), ['em@example.com', true]);
+    });
+    await own.test('a watch ends with its owner, but not if the owner gets another parent', async () => {
+      assert.deepEqual(await step('watch_with_owners'), {
+        isSynced: true,
+        kept: [1, true],
+        reparented: [1, true],
+        addedLater: [1, true],
+        removed: [0, false],
+        freed: [0, false],
+        queued: [0, false],
+        stopped: [0, false],
+        keepsResult: false,
+        leaks: 0,
+      });
+    });
+  });
+
+  await t.test('has typed settings and purchases', async (own) => {
+    await project.command('feature', 'types', '--gdscript', 'world.ts', '--out', 'world.gd');
+    const files = { 'world.gd': readFileSync(join(project.folder, 'world.gd'), 'utf8') };
+    const link = await openCutLink(own, Number(new URL(address).port));
+    const step = await stepsOf(own, 'shopper', `ws://127.0.0.1:${link.port}`, files);
+    assert.deepEqual(await step('enter_as_guest'), { mustLink: true, fair: false });
+
+    await own.test("a designer's change reaches the watch, without the values that players don't see", async () => {
+      await run(folder, 'world', 'calendar', 'plan', 'tuning.lootTimes=2', 'tuning.winterFair=true', '--why', 'a fair');
+      assert.deepEqual(await step('see_fair'), { winterFair: true });
+    });
+    await own.test('an order whose answer is lost, and which is paid offline, is delivered once', async () => {
+      await step('sign_up');
+      link.cut = 'answer';
+      await step('begin_until_cut');
+      link.cut = 'none';
+      const checkout = String(await step('checkout_address'));
+      link.cut = 'answer';
+      for (const _twice of [1, 2]) assert.equal((await fetch(`${checkout}?pay`, { method: 'POST' })).status, 200);
+      await step('wait_until_cut');
+      link.cut = 'none';
+      assert.deepEqual(await step('see_delivery'), { orders: 1, isSameOrder: true, gold: 110 });
+      assert.deepEqual(await step('redeem', 'made-up'), ['made-up', 'not-bought', 110]);
+    });
+  });
+  await dev.end();
+});
+
+test('a Godot player lists realms, travels and queues', { skip: untilNight || withoutGodot }, async (t) => {
+  const world = up(t, folderOf(t), '--world', REALMS, '--realms', 'eu,asia', '--port', `${await freeBasePort()}`);
+  const { nodes } = await until(world, (view) => allUp(view) && view.realms?.length === 2);
+  const inAsia = nodes.find(({ name }) => name === 'asia-1')?.playersAt ?? assert.fail('asia has no gateway');
+  const step = await stepsOf(t, 'realms', inAsia);
+  assert.deepEqual(await step('list_until_pinged'), ['eu', 'asia']);
+  assert.deepEqual(await step('travel'), { from: 'eu', mars: 'UNKNOWN_REALM', to: 'asia', canceled: 'UNCERTAIN' });
+  await run(world.folder, 'realm', 'set', 'eu', '--players-max', '1');
+  assert.deepEqual(await step('queue'), [1, 1]);
+  await run(world.folder, 'realm', 'set', 'eu', '--players-max', '9');
+  assert.deepEqual(await step('leave_queue'), ['eu', 0]);
+  assert.equal(await end(world, 'SIGTERM'), 0);
+});
