@@ -1,5 +1,6 @@
 // The GDScript client in real worlds: accounts, the owners of watches, settings, purchases and realms.
 import assert from 'node:assert/strict';
+import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
@@ -13,17 +14,7 @@ import { untilNight } from '../../support/nightly.ts';
 import { allUp, end, folderOf, until, up } from '../../support/real-world.ts';
 
 const REALMS = fileURLToPath(new URL('../../support/door-world.ts', import.meta.url));
-const FILE = `import { feature, holdings, settings, smtpMailer, t, table, world } from 'bluemarble';
-import { purchases } from 'bluemarble/stock';
-const tuning = settings({ lootTimes: t.int(1, 5).default(1), winterFair: t.flag.default(false).seen });
-const hunt = feature('regional', { tuning }).queries({ reward: (call) => 10 * call.tuning.lootTimes });
-const bell = feature('linearizable', { holdings, strokes: table({ id: t.id }) })
-  .commands({ ring: ({ strokes }) => void strokes.insert({}) })
-  .queries({ rings: ({ strokes }) => strokes.count });
-const shop = purchases({ products: { purse: { gives: { gold: 100 } } } });
-const email = smtpMailer({ from: 'Test <accounts@example.com>' });
-export default world({ hunt, bell }, { stock: [shop], email, characters: 3, newPlayers: { gold: 10 } });
-`;
+const FAIR = fileURLToPath(new URL('../../support/studio/fair-world.ts', import.meta.url));
 
 /** Returns a function that calls a method of the script, and gives its result. */
 async function stepsOf(t: TestContext, script: string, gateway: string, files: Record<string, string> = {}) {
@@ -32,7 +23,7 @@ async function stepsOf(t: TestContext, script: string, gateway: string, files: R
 }
 
 test('a Godot game under dev', { skip: withoutGodot }, async (t) => {
-  const project = await devProject(t, FILE);
+  const project = await devProject(t, readFileSync(FAIR, 'utf8'));
   const dev = project.run();
   const { address, folder } = await dev.next('ready');
 
@@ -63,6 +54,13 @@ test('a Godot game under dev', { skip: withoutGodot }, async (t) => {
         areLoggedOut: [true, true],
       });
     });
+    await own.test("a browser's log-in begins below the gateway's prefix, with the digest of its nonce", async () => {
+      const [page = '', nonce = ''] = (await step('browser_log_in', 'wss://127.0.0.1:9/game/v1/ws?key=1')) as string[];
+      const { origin, pathname, searchParams } = new URL(page);
+      assert.equal(origin + pathname, 'https://127.0.0.1:9/game/v1/log-in/my%20steam');
+      const digest = hash('sha256', nonce, 'base64url');
+      assert.deepEqual(Object.fromEntries(searchParams), { nonce: digest, to: 'http://127.0.0.1:9/?a=b' });
+    });
     await own.test('a player signs up with a mailed code', async () => {
       assert.equal(await step('ask_for_code', 'no address'), 'BAD_EMAIL');
       assert.equal(await step('ask_for_code', 'em@example.com'), 'NONE');
@@ -87,7 +85,7 @@ test('a Godot game under dev', { skip: withoutGodot }, async (t) => {
   });
 
   await t.test('has typed settings and purchases', async (own) => {
-    await project.command('feature', 'types', '--gdscript', 'world.ts', '--out', 'world.gd');
+    await project.command('feature', 'types', '--gdscript', FAIR, '--out', 'world.gd');
     const files = { 'world.gd': readFileSync(join(project.folder, 'world.gd'), 'utf8') };
     const link = await openCutLink(own, Number(new URL(address).port));
     const step = await stepsOf(own, 'shopper', `ws://127.0.0.1:${link.port}`, files);

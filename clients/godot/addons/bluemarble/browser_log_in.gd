@@ -20,7 +20,8 @@ func _init(gateway: String, service: String, return_to: String) -> void:
 	if socket == "":
 		push_error("A browser log-in needs a gateway's address, such as wss://play.example.com.")
 		return
-	var site := "http" + socket.trim_prefix("ws").get_slice("?", 0).trim_suffix("/v1/play")
+	var scheme := "https://" if Gateways.is_secure(socket) else "http://"
+	var site := scheme + Gateways.authority_of(socket) + Gateways.prefix_of(socket)
 	var digest := _base64_url(nonce.sha256_buffer())
 	var parts := [site, service.uri_encode(), digest, return_to.uri_encode()]
 	address = "%s/v1/log-in/%s?nonce=%s&to=%s" % parts

@@ -24,13 +24,10 @@ func _init() -> void:
 ## A character logs its account out. Before the first log-in, the device forgets the player whom it
 ## remembers. [param abandon_guest] logs a guest out, who then loses their account: ask them first.
 func log_out(abandon_guest := false, cancel: BlueMarbleCancel = null) -> BlueMarbleAccount.Result:
-	var log_ins := _session.log_ins
-	var own := _log_out
-	var whose := _account_log_out if _account_log_out != null and log_ins == _owned_log_in else own
-	var ended := BlueMarbleAccount.Result.new(await whose.run(abandon_guest, cancel))
-	if whose != own and ended.refusal != BlueMarbleAccount.Refusal.LAST_PROOF:
-		own.disconnect_player(log_ins)
-	return ended
+	if _account_log_out == null or _session.log_ins != _owned_log_in:
+		return BlueMarbleAccount.Result.new(await _log_out.run(abandon_guest, cancel))
+	var ended := await _log_out.follow(_account_log_out.run.bind(abandon_guest, cancel))
+	return BlueMarbleAccount.Result.new(ended)
 
 
 ## Logs this client in as a character of [param account_client], which is another client.

@@ -14,6 +14,8 @@ const MainThread := preload("main_thread.gd")
 const Remembered := preload("session/remembered.gd")
 const Session := preload("session/session.gd")
 
+const LAST_PROOF := "last-proof"
+
 var _session: Session
 var _main: MainThread
 var _keys: DeviceKeys
@@ -37,17 +39,35 @@ func run(abandon_guest: bool, cancel: BlueMarbleCancel) -> BlueMarbleOutcome:
 	var log_ins := _session.log_ins
 	# A log-in that is under way would store a key again, and a canceled call never begins.
 	if _session.is_entering or (cancel != null and cancel.is_canceled):
-		disconnect_player(log_ins)
+		_disconnect(log_ins)
 	var begin := func(settle: Callable) -> Callable:
 		var answered := func(outcome: BlueMarbleOutcome) -> void:
-			disconnect_player(log_ins)
+			_disconnect(log_ins)
 			settle.call(outcome)
 		return _session.call_with("account.logOut", CallFacts.account(), args, null, answered)
 	return await _main.run(begin, cancel)
 
 
-## Does nothing if the game has begun another log-in since the session counted [param log_ins].
-func disconnect_player(log_ins: int) -> void:
+## Logs a character out after its account. The wait also ends if the character's client closes.
+func follow(log_account_out: Callable) -> BlueMarbleOutcome:
+	if _main.is_closed:
+		return await log_account_out.call()
+	var begin := func(settle: Callable) -> Callable:
+		_follow(log_account_out, settle)
+		return Callable()
+	return await _main.run(begin, null)
+
+
+func _follow(log_account_out: Callable, settle: Callable) -> void:
+	var log_ins := _session.log_ins
+	var outcome: BlueMarbleOutcome = await log_account_out.call()
+	if not outcome.is_rejected_for(LAST_PROOF):
+		_disconnect(log_ins)
+	settle.call(outcome)
+
+
+# It does nothing if the game has begun another log-in since the session counted `log_ins`.
+func _disconnect(log_ins: int) -> void:
 	if _session.disconnect_player(log_ins):
 		disconnected.emit()
 
@@ -65,5 +85,5 @@ func _is_guest(known: Remembered) -> bool:
 
 
 func _refuse_guest(settle: Callable) -> Callable:
-	settle.call(BlueMarbleOutcome.rejected("last-proof"))
+	settle.call(BlueMarbleOutcome.rejected(LAST_PROOF))
 	return Callable()

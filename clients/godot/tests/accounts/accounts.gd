@@ -50,6 +50,11 @@ func play_characters() -> Dictionary:
 	return seen
 
 
+func browser_log_in(gateway: String) -> Array:
+	var log_in := BlueMarbleBrowserLogIn.new(gateway, "my steam", "http://127.0.0.1:9/?a=b")
+	return [log_in.address, log_in.nonce]
+
+
 func ask_for_code(email: String) -> String:
 	_mailed = _new_client()
 	return _refusal(await _mailed.send_code(email, BlueMarbleAccount.CodePurpose.VERIFY))

@@ -1,6 +1,8 @@
 extends "steps.gd"
 ## Settings and purchases through generated types, for test/processes/godot/accounts.test.ts.
 
+const DELIVERED := GameWorld.Purchases.MineRowState.DELIVERED
+
 var _client: BlueMarbleClient
 var _world: GameWorld
 var _tuning: GameWorld.Hunt.TuningWatch
@@ -51,7 +53,7 @@ func checkout_address() -> Variant:
 
 
 func see_delivery() -> Dictionary:
-	await _until(func() -> bool: return _orders.outcome.json[0]["state"] == "delivered")
+	await _until(func() -> bool: return _orders.value[0].state == DELIVERED)
 	_must(await _world.purchases.collect())
 	return {
 		"orders": _orders.value.size(),

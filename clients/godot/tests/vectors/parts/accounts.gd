@@ -86,8 +86,10 @@ func _entering(command: Dictionary) -> BlueMarbleEnterOptions:
 	options.realm = Words.text(command, "realm")
 	options.remember = Words.flag(command, "remember")
 	options.replace_lost_guest = Words.flag(command, "replaceLostGuest")
+	if _client.queued.is_connected(_on_place_in_line):
+		_client.queued.disconnect(_on_place_in_line)
 	if Words.flag(command, "inLine"):
-		options.in_line = _on_place_in_line
+		_client.queued.connect(_on_place_in_line)
 	return options
 
 

@@ -1,0 +1,13 @@
+// A world with settings, a shop, characters and e-mail, which Godot's tests play under `dev`.
+import { feature, holdings, settings, smtpMailer, t, table, world } from 'bluemarble';
+import { purchases } from 'bluemarble/stock';
+
+const tuning = settings({ lootTimes: t.int(1, 5).default(1), winterFair: t.flag.default(false).seen });
+const hunt = feature('regional', { tuning }).queries({ reward: (call) => 10 * call.tuning.lootTimes });
+const bell = feature('linearizable', { holdings, strokes: table({ id: t.id }) })
+  .commands({ ring: ({ strokes }) => void strokes.insert({}) })
+  .queries({ rings: ({ strokes }) => strokes.count });
+const shop = purchases({ products: { purse: { gives: { gold: 100 } } } });
+const email = smtpMailer({ from: 'Test <accounts@example.com>' });
+
+export default world({ hunt, bell }, { stock: [shop], email, characters: 3, newPlayers: { gold: 10 } });
