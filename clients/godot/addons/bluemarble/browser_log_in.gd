@@ -13,7 +13,8 @@ var address := ""
 var nonce := ""
 
 
-## [param service] is a name in `logIns` of the world file. The browser returns to [param return_to].
+## [param service] is a name in [code]logIns[/code] of the world file.
+## The browser returns to [param return_to].
 func _init(gateway: String, service: String, return_to: String) -> void:
 	nonce = _base64_url(Crypto.new().generate_random_bytes(32))
 	var socket := Gateways.parse(gateway)

@@ -48,7 +48,8 @@ func log_in(
 	return await _enter_by(Proofs.by_password(player_name, password, _keys_for(options)), options)
 
 
-## Makes a new player and logs in. To keep this device's guest, use [method BlueMarbleClient.sign_up].
+## Makes a new player and logs in.
+## To keep this device's guest, use [method BlueMarbleClient.sign_up].
 func register(
 	player_name: String, password: String, options: BlueMarbleEnterOptions = null
 ) -> BlueMarbleAccount.Entered:
@@ -57,7 +58,7 @@ func register(
 
 
 ## Enters by a ticket or an ID token of another service. A new identity makes a new player.
-## [param service] is a name in `logIns` of the world file, such as [code]steam[/code].
+## [param service] is a name in [code]logIns[/code] of the world file.
 ## [param nonce] is the text whose SHA-256 the token has, if any.
 func enter_by_ticket(
 	service: String, ticket: String, nonce := "", options: BlueMarbleEnterOptions = null
@@ -100,7 +101,8 @@ func send_code(
 ) -> BlueMarbleAccount.Result:
 	var word := "reset" if purpose == BlueMarbleAccount.CodePurpose.RESET else "verify"
 	var asking := Proofs.asking("account.sendCode", {"email": email, "purpose": word})
-	var begin := func(settle: Callable) -> Callable: return _side_calls.ask(asking, settle.unbind(1))
+	var begin := func(settle: Callable) -> Callable:
+		return _side_calls.ask(asking, settle.unbind(1))
 	return BlueMarbleAccount.Result.new(await _main.run(begin, cancel))
 
 

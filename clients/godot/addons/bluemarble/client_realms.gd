@@ -54,7 +54,8 @@ func _travel(settle: Callable, to_realm: String) -> Callable:
 		trip.until_ms = _session.now_ms + _ARRIVAL_MS_MAX
 		_session.repeat_until_true(_ends_trip.bind(trip))
 	_session.call_with("session.travel", facts, {"realm": to_realm}, null, answered)
-	return func() -> void: trip.end(BlueMarbleOutcome.in_doubt().with_detail(Session.CANCELED_DETAIL))
+	return func() -> void:
+		trip.end(BlueMarbleOutcome.in_doubt().with_detail(Session.CANCELED_DETAIL))
 
 
 # A travel whose answer was lost is done if the player arrives.

@@ -28,7 +28,8 @@ func watch(
 ## Waits until all watches have a result that includes the [param command]. Returns false if the
 ## command isn't done, if the world can't confirm it in time, or if you cancel.
 func synced(command: BlueMarbleOutcome, cancel: BlueMarbleCancel = null) -> bool:
-	var begin := func(settle: Callable) -> Callable: return _watches.catch_ups.synced(command, settle)
+	var begin := func(settle: Callable) -> Callable:
+		return _watches.catch_ups.synced(command, settle)
 	var outcome: BlueMarbleOutcome = await _main.run(begin, cancel)
 	return outcome.is_done
 

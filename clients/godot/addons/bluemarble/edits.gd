@@ -15,7 +15,7 @@ static func edited(value: Variant, edits: Variant) -> Variant:
 	return value
 
 
-## Removes the rows at [param gone], then inserts each row of [param put] at its place in the new list.
+## Removes the rows at `gone`, then inserts each row of `put` at its place in the new list.
 static func patched(rows: Variant, gone: Variant, put: Variant) -> Array:
 	var former := BlueMarbleJson.items(rows)
 	var is_gone: Dictionary[int, bool] = {}
@@ -68,7 +68,7 @@ static func _with_patch(value: Variant, patch: Variant) -> Variant:
 	return _with_rows(rows, patch) if add == null else _with_added(rows, add)
 
 
-# Fields keep the order that the query gave them, so they're patched like a list of names and values.
+# Fields keep their order, so they are patched like a list of names and values.
 static func _with_fields(fields: Dictionary, patch: Variant) -> Dictionary:
 	var staying := fields.duplicate()
 	for name: Variant in _list_at(patch, "unset"):

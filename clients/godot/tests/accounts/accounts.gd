@@ -74,12 +74,16 @@ func watch_with_owners() -> Dictionary:
 	var heard := {}
 	var owners: Dictionary[String, Node] = {}
 	var watches: Dictionary[String, BlueMarbleWatch] = {}
-	for kind: String in ["kept", "reparented", "removed", "freed", "queued", "stopped", "addedLater"]:
+	for kind: String in [
+		"kept", "reparented", "removed", "freed", "queued", "stopped", "addedLater"
+	]:
 		owners[kind] = Node.new()
 		if kind != "addedLater":
 			add_child(owners[kind])
 		watches[kind] = client.watch("bell.rings", null, owners[kind])
-		watches[kind].updated.connect(func(shown: BlueMarbleOutcome) -> void: heard[kind] = shown.json)
+		watches[kind].updated.connect(
+			func(shown: BlueMarbleOutcome) -> void: heard[kind] = shown.json
+		)
 	await _until(func() -> bool: return heard.size() == owners.size())
 	owners["reparented"].reparent(owners["kept"])
 	remove_child(owners["removed"])

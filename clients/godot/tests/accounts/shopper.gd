@@ -1,7 +1,7 @@
 extends "steps.gd"
 ## Settings and purchases through generated types, for test/processes/godot/accounts.test.ts.
 
-const DELIVERED := GameWorld.Purchases.MineRowState.DELIVERED
+const DELIVERED := GameWorld.Purchases.MineValueState.DELIVERED
 
 var _client: BlueMarbleClient
 var _world: GameWorld

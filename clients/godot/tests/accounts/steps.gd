@@ -1,5 +1,5 @@
 extends "res://tests/test_link.gd"
-## The base of a script whose methods are the steps of a test. A question is a name and its arguments.
+## The base of a script whose methods are a test's steps. A question lists a name and arguments.
 
 const PASSWORD := "long enough"
 
