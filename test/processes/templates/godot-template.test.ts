@@ -2,7 +2,7 @@
 //
 // SCREENSHOTS may name a folder for pictures. `templates.test.ts` installs the template from the archive and from git.
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { decode } from 'fast-png';
@@ -16,6 +16,7 @@ import { readPage } from '../../support/manual.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { PATIENCE_MS, waitUntil } from '../../support/wait-until.ts';
 
+const ROOT = join(import.meta.dirname, '../../..');
 const WINDOW = { width: 960, height: 540 };
 const TILE_PX = 48;
 const PASSWORD = 'correct horse';
@@ -33,11 +34,15 @@ type Studio = Awaited<ReturnType<typeof openStudio>>;
 async function openStudio(t: TestContext) {
   const project = await devProject(t, '');
   const scripts: Readonly<Record<string, string>> = copyTemplate('godot', project.folder).scripts;
+  // This clone has no declarations, so the compiler reads its sources.
+  symlinkSync(join(ROOT, 'node_modules/typescript'), join(project.folder, 'node_modules/typescript'), 'junction');
+  const compilerOptions = { module: 'nodenext', strict: true, noCheck: true, customConditions: ['bm-source'] };
+  project.save('tsconfig.json', JSON.stringify({ compilerOptions }));
   const run = () => project.run(...(scripts['dev']?.split(' ').slice(2) ?? []), '--ping', '150');
   const dev = run();
   const { address: gateway } = await dev.next('ready');
   const game = join(project.folder, 'game');
-  await waitUntil('dev has written the types', () => existsSync(join(game, 'world.gd')));
+  await dev.next('types-written');
 
   const entrance = connect<typeof world>(gateway, { deadlineMs: PATIENCE_MS, unavailableMs: PATIENCE_MS });
   const bob = await entrance.enter({ name: 'bob', password: PASSWORD });
