@@ -57,7 +57,7 @@ async function openGame(t: TestContext, { game, gateway }: Studio) {
   const read = (name: string) => readFileSync(join(game, name), 'utf8');
   const files = {
     'screen_probe.gd': PROBE,
-    'project.godot': `${read('project.godot')}\n[autoload]\nProbe="*res://screen_probe.gd"\n`,
+    'project.godot': `${read('project.godot')}\n[autoload]\nScreenProbe="*res://screen_probe.gd"\n`,
     'net.gd': read('net.gd').replace('PackedStringArray = []', `PackedStringArray = ["${gateway}"]`),
   };
   const godot = await startGodot(t, { project: game, files, window: WINDOW });
