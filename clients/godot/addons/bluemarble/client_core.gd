@@ -134,8 +134,7 @@ func _notification(what: int) -> void:
 		NOTIFICATION_APPLICATION_RESUMED:
 			_session.woke()
 		NOTIFICATION_EXIT_TREE:
-			# A node that moves to another parent is back by then.
-			_close_outside_of_tree.call_deferred()
+			_leave_tree()
 		NOTIFICATION_PREDELETE:
 			close()
 
@@ -218,11 +217,24 @@ func _follow_frames() -> void:
 	var tree := Engine.get_main_loop() as SceneTree
 	if tree != null and not tree.process_frame.is_connected(_pump_frame):
 		tree.process_frame.connect(_pump_frame)
+		tree.root.tree_exiting.connect(close)
 
 
 func _pump_frame() -> void:
 	if pumps_itself:
 		pump()
+
+
+# Closing resumes the game's awaits. That must happen before the nodes around the client are freed.
+func _leave_tree() -> void:
+	var node: Node = self
+	while node != null and not node.is_queued_for_deletion():
+		node = node.get_parent()
+	if node != null:
+		close()
+	else:
+		# A node that moves to another parent is back by then.
+		_close_outside_of_tree.call_deferred()
 
 
 func _close_outside_of_tree() -> void:

@@ -5,6 +5,7 @@ extends "proof.gd"
 ## needs no password or key.
 
 const CallFacts := preload("call_facts.gd")
+const Proof := preload("proof.gd")
 const Session := preload("session.gd")
 
 var _account: Session

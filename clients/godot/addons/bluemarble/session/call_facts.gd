@@ -1,8 +1,6 @@
 extends RefCounted
 ## How a call is repeated, and who answers it.
 
-const CallFacts := preload("call_facts.gd")
-
 var has_command_id := false
 var may_change := false
 var is_regional := false
@@ -16,22 +14,22 @@ func _init(kind: BlueMarbleCall.Kind, guarantee: BlueMarbleCall.Guarantee) -> vo
 	needs_log = is_regional or guarantee == BlueMarbleCall.Guarantee.LINEARIZABLE
 
 
-static func read() -> CallFacts:
+static func read() -> RefCounted:
 	return new(BlueMarbleCall.Kind.QUERY, BlueMarbleCall.Guarantee.LINEARIZABLE)
 
 
 ## A gateway answers it even while it's cut off, so that answer is no reason to stay there.
-static func catch_up() -> CallFacts:
+static func catch_up() -> RefCounted:
 	return new(BlueMarbleCall.Kind.QUERY, BlueMarbleCall.Guarantee.EPHEMERAL)
 
 
-static func account() -> CallFacts:
+static func account() -> RefCounted:
 	var facts := read()
-	facts.may_change = true
+	facts.set(&"may_change", true)
 	return facts
 
 
-static func position() -> CallFacts:
+static func position() -> RefCounted:
 	var facts := catch_up()
-	facts.may_change = true
+	facts.set(&"may_change", true)
 	return facts

@@ -2,6 +2,7 @@ extends "proof.gd"
 ## Proves a player by one of this device's keys, or makes a new guest.
 
 const DeviceKeys := preload("device_keys.gd")
+const Proof := preload("proof.gd")
 const Remembered := preload("remembered.gd")
 
 # Two copies of a game that log in at once need a few. A gateway closes the connection after five.

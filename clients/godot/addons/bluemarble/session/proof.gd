@@ -3,8 +3,7 @@ extends RefCounted
 ##
 ## A log-in sends it as often as it takes. A proof says what to try after a refusal, and what logs
 ## in when the session is over. `proofs.gd` makes them.
-
-const Proof := preload("proof.gd")
+## Godot never frees a script that preloads itself, so these methods can't name their own type.
 
 const RESUME := "account.resume"
 
@@ -30,7 +29,7 @@ func args() -> Variant:
 
 
 ## Returns what to try next, or null if the refusal stands.
-func refused(_outcome: BlueMarbleOutcome) -> Proof:
+func refused(_outcome: BlueMarbleOutcome) -> RefCounted:
 	return null
 
 
@@ -40,10 +39,10 @@ func is_premature(_outcome: BlueMarbleOutcome) -> bool:
 
 
 ## Returns what logs in when the session is over, or null.
-func accepted(_session: BlueMarbleLoggedIn) -> Proof:
+func accepted(_session: BlueMarbleLoggedIn) -> RefCounted:
 	return null
 
 
 ## Returns the same proof after the player has changed the password.
-func with_password(_password: String) -> Proof:
+func with_password(_password: String) -> RefCounted:
 	return null
