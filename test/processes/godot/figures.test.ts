@@ -3,10 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { startGodot, withoutGodot } from '../../support/godot.ts';
 
-interface Answer {
-  readonly pairs: readonly (readonly [found: unknown, expected: unknown])[];
-  readonly objectsLeft: number;
-}
+type Pairs = readonly (readonly [found: unknown, expected: unknown])[];
 
 test('BlueMarbleFigures', { skip: withoutGodot }, async (t) => {
   const godot = await startGodot(t, { main: 'tests/figures/cases.gd' });
@@ -17,11 +14,12 @@ test('BlueMarbleFigures', { skip: withoutGodot }, async (t) => {
   for (const name of names) {
     await t.test(name.replaceAll('_', ' '), async () => {
       const mistakes: string[] = [];
-      const { pairs, objectsLeft } = (await godot.ask(name, (error) => mistakes.push(error))) as Answer;
+      const objects = await godot.ask('objects');
+      const pairs = (await godot.ask(name, (error) => mistakes.push(error))) as Pairs;
       assert.equal(mistakes.length, name.startsWith('it_refuses') ? 1 : 0, mistakes.join('\n'));
       assert.notEqual(pairs.length, 0);
       for (const [found, expected] of pairs) assert.deepEqual(found, expected);
-      assert.ok(objectsLeft <= 0, `${objectsLeft} objects are left`);
+      assert.equal(await godot.ask('objects'), objects, 'objects are left');
     });
   }
 });

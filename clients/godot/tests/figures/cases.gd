@@ -20,11 +20,12 @@ func _answer(question: Variant) -> Variant:
 			func(method: Dictionary) -> String: return method["name"]
 		)
 		return names.filter(func(each: String) -> bool: return each.begins_with("it_"))
-	var objects := await _count_objects()
+	if question == "objects":
+		return await _count_objects()
 	_pairs = []
 	await call(str(question))
 	_stage.free()
-	return {"pairs": _pairs, "objectsLeft": await _count_objects() - objects}
+	return _pairs
 
 
 func it_creates_moves_and_frees_a_node_for_each_player_in_2d() -> void:

@@ -1,12 +1,12 @@
 extends "res://tests/test_link.gd"
 ## Times the frames of a client that shows a walking crowd, and checks where the nodes are.
 ##
-## bench/godot.ts asks it. A question has `figures`, `frames`, `isLevel`, `areThings`, and
-## `turnsPerSecond` for each figure.
+## bench/godot.ts asks it. Only `play` is measured, so `plan` writes the gateway's frames before.
 
 const Frames := preload("frames.gd")
 const Stage := preload("stage.gd")
 
+const TICKS_PER_SECOND := 10
 const FRAMES_PER_TICK := 6
 const FRAME_MS := 100.0 / FRAMES_PER_TICK
 ## About 4 m/s. Velocities are multiples of ten, so a tick's way is whole.
@@ -17,35 +17,68 @@ var _stage: Stage
 var _movers: Array[Frames.Mover]
 var _is_level: bool
 var _are_things: bool
+var _turns_per_tick: float
+var _planned: Array[PackedByteArray]
 
 
 func _answer(question: Variant) -> Variant:
 	var asked: Dictionary = question
-	_set_up(asked)
-	var turns_per_tick := BlueMarbleJson.as_float(asked.get("turnsPerSecond")) / 10.0
+	match asked.get("do"):
+		"start":
+			_set_up(asked)
+		"plan":
+			_plan_a_second()
+		"play":
+			return _play()
+		"check":
+			return _metres_off()
+		"end":
+			return _end()
+	return null
+
+
+# A tick has all that turn, and everyone once a second.
+func _plan_a_second() -> void:
+	_planned = []
+	for tick in TICKS_PER_SECOND:
+		var sent: Array[Frames.Mover] = []
+		for mover in _movers:
+			mover.place += mover.velocity / TICKS_PER_SECOND
+			var turns := _chance.randf() < _turns_per_tick or not _is_free(mover)
+			if turns:
+				_turn(mover)
+			if turns or tick == 0:
+				sent.append(mover)
+		_planned.append(_frame_of(sent, 100.0 * (tick + 1)))
+
+
+# Returns each frame's microseconds.
+func _play() -> Array[int]:
 	var frames_us: Array[int] = []
-	var farthest := 0.0
-	for frame in BlueMarbleJson.as_int(asked.get("frames")):
-		var is_tick := frame % FRAMES_PER_TICK == FRAMES_PER_TICK - 1
-		if is_tick:
-			_send(_walk(frame, turns_per_tick), FRAME_MS)
-		var from_us := Time.get_ticks_usec()
-		_stage.play_frame(FRAME_MS)
-		frames_us.append(Time.get_ticks_usec() - from_us)
-		if is_tick:
-			farthest = maxf(farthest, _metres_off())
+	for bytes in _planned:
+		for frame in FRAMES_PER_TICK:
+			if frame == FRAMES_PER_TICK - 1:
+				_stage.arrive(bytes)
+			var from_us := Time.get_ticks_usec()
+			_stage.play_frame(FRAME_MS)
+			frames_us.append(Time.get_ticks_usec() - from_us)
+	return frames_us
+
+
+func _end() -> Dictionary:
 	for mover in _movers:
 		mover.velocity = Vector3i.ZERO
-	_send(_movers, 0.0)
-	_stage.pass_ms(1500.0)
-	var report := {"framesUs": frames_us, "metresOff": farthest, "metresOffAtRest": _metres_off()}
-	report["nodes"] = _stage.nodes().size()
+	_stage.arrive(_frame_of(_movers, 0.0))
+	for _frame in 15:
+		_stage.play_frame(100.0)
+	var report := {"nodes": _stage.nodes().size(), "metresOff": _metres_off()}
 	_stage.free()
 	return report
 
 
 func _set_up(asked: Dictionary) -> void:
 	_chance.seed = 1
+	_turns_per_tick = BlueMarbleJson.as_float(asked.get("turnsPerSecond")) / TICKS_PER_SECOND
 	_is_level = BlueMarbleJson.as_bool(asked.get("isLevel"))
 	_are_things = BlueMarbleJson.as_bool(asked.get("areThings"))
 	_stage = Stage.new(Node3D.new() as Node if _is_level else Node2D.new())
@@ -66,23 +99,10 @@ func _set_up(asked: Dictionary) -> void:
 			Frames.Mover.new(100 + index, place).with_row("wilds.beasts", index, {"hp": 8})
 		)
 		_turn(_movers[-1])
-	_send(_movers, 0.0)
+	_stage.arrive(_frame_of(_movers, 0.0))
 	_stage.play_frame(0.0)
 	for mover in _movers:
 		mover.described = {}
-
-
-# Returns those in the next tick: all that turn, and everyone once a second.
-func _walk(frame: int, turns_per_tick: float) -> Array[Frames.Mover]:
-	var sent: Array[Frames.Mover] = []
-	for mover in _movers:
-		mover.place += mover.velocity / 10
-		var turns := _chance.randf() < turns_per_tick or not _is_free(mover)
-		if turns:
-			_turn(mover)
-		if turns or frame % (10 * FRAMES_PER_TICK) == FRAMES_PER_TICK - 1:
-			sent.append(mover)
-	return sent
 
 
 func _turn(mover: Frames.Mover) -> void:
@@ -96,16 +116,13 @@ func _turn(mover: Frames.Mover) -> void:
 
 
 func _is_free(mover: Frames.Mover) -> bool:
-	var ahead := mover.place + mover.velocity / 10
+	var ahead := mover.place + mover.velocity / TICKS_PER_SECOND
 	return _is_level or _stage.client.position.map.can_step_between(mover.place, ahead)
 
 
-func _send(movers: Array[Frames.Mover], in_ms: float) -> void:
+func _frame_of(movers: Array[Frames.Mover], in_ms: float) -> PackedByteArray:
 	var time_ms := roundi(_stage.now_ms + in_ms)
-	if not movers.is_empty():
-		_stage.arrive(
-			Frames.things(time_ms, movers) if _are_things else Frames.tick(time_ms, movers)
-		)
+	return Frames.things(time_ms, movers) if _are_things else Frames.tick(time_ms, movers)
 
 
 # Returns how far the worst node is from its walker. The nodes came in the walkers' order.

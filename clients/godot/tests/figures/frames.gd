@@ -3,7 +3,7 @@ extends RefCounted
 
 
 static func tick(time_ms: int, movers: Array[Mover]) -> PackedByteArray:
-	var has_height := movers[0].place.z != 0
+	var has_height := not movers.is_empty() and movers[0].place.z != 0
 	var bytes := StreamPeerBuffer.new()
 	bytes.put_u8(8 if has_height else 5)
 	bytes.put_u32(time_ms)

@@ -34,7 +34,7 @@ var _gait := _Gait.new()
 
 ## In a world with maps, puts the player where the world has them. It ends once [member map] is
 ## there.
-func enter_map(cancel: BlueMarbleCancel = null) -> Entry:
+func enter_map(cancel: BlueMarbleCancel = null) -> BlueMarbleEntry:
 	return Entry.new(await _main.run(_begin_to_appear, cancel))
 
 

@@ -5,7 +5,7 @@ extends RefCounted
 ## and stairs. But it makes a take-off look like a slope, and the world works out a whole jump from
 ## that speed. So the last moments count instead, if they show a steady and different speed.
 
-const Track := preload("track.gd")
+const _Track := preload("track.gd")
 
 ## Over a shorter time, the rounding of heights and the jitter of frames would hide the speed.
 const MARK_MS := 15.0
@@ -15,17 +15,17 @@ const REPEAT_MS := 30.0
 ## Speeds that differ by less are the same, in centimetres per second.
 const NOISE := 100
 
-var _newest: Track
-var _middle: Track
-var _oldest: Track
+var _newest: _Track
+var _middle: _Track
+var _oldest: _Track
 
 
 ## The world has put the player here, which is no movement.
-func _init(step: Track) -> void:
+func _init(step: _Track) -> void:
 	_newest = step
 
 
-func note(step: Track) -> void:
+func note(step: _Track) -> void:
 	if step.at_ms - _newest.at_ms < (REPEAT_MS if step.place == _newest.place else MARK_MS):
 		return
 	_oldest = _middle
@@ -34,7 +34,7 @@ func note(step: Track) -> void:
 
 
 ## `from` is the step of one or two ticks ago.
-func rise(from: Track, to: Track) -> int:
+func rise(from: _Track, to: _Track) -> int:
 	var mean := _between(from, to)
 	if _oldest == null:
 		return mean
@@ -46,7 +46,7 @@ func rise(from: Track, to: Track) -> int:
 	return recent if is_steady and (recent == 0 or absi(recent - mean) > NOISE) else mean
 
 
-static func _between(from: Track, to: Track) -> int:
+static func _between(from: _Track, to: _Track) -> int:
 	if to.at_ms <= from.at_ms:
 		return 0
-	return Track.per_second(to.place.z - from.place.z, to.at_ms - from.at_ms)
+	return _Track.per_second(to.place.z - from.place.z, to.at_ms - from.at_ms)

@@ -24,12 +24,12 @@ var point: Vector2
 ## The same place in metres, on a level.
 var level_point: Vector3
 ## Why the player stands there.
-var reason: Reason
+var reason: BlueMarbleCorrection.Reason
 ## The number of the update that the world has refused.
 var sequence: int
 
 
-func _init(stands_at: Vector3i, why: Reason, refused_sequence := 0) -> void:
+func _init(stands_at: Vector3i, why: BlueMarbleCorrection.Reason, refused_sequence := 0) -> void:
 	place = stands_at
 	reason = why
 	sequence = refused_sequence

@@ -8,11 +8,11 @@ extends RefCounted
 ## The figure has another [member row] or [member pose], or another result of [method row_of].
 signal changed
 
-const Heading := preload("heading.gd")
-const InSight := preload("in_sight.gd")
-const OwnPose := preload("own_pose.gd")
-const ShownPast := preload("shown_past.gd")
-const ThingsInSight := preload("things_in_sight.gd")
+const _Heading := preload("heading.gd")
+const _InSight := preload("in_sight.gd")
+const _OwnPose := preload("own_pose.gd")
+const _ShownPast := preload("shown_past.gd")
+const _ThingsInSight := preload("things_in_sight.gd")
 
 ## The player's number, or 0 for a thing.
 var player := 0
@@ -33,7 +33,7 @@ var row: Dictionary:
 ## A player's last pose. It's empty for a thing, and for a player who has set none.
 var pose: Dictionary:
 	get:
-		return _shared.own_pose.pose if is_me else _row_of_player(ThingsInSight.POSE_TABLE)
+		return _shared.own_pose.pose if is_me else _row_of_player(_ThingsInSight.POSE_TABLE)
 ## Where to draw it, in tiles. On the Earth, it's metres east and south of the player's first place.
 var point: Vector2:
 	get:
@@ -64,10 +64,10 @@ var is_moving: bool:
 	get:
 		return _own_heading.is_moving if is_me else _past.is_moving(_shared.sight.now_ms)
 
-var _shared: Shared
+var _shared: _Shared
 # The own figure has no past, and no other figure has the rest.
-var _past: ShownPast
-var _own_heading: Heading
+var _past: _ShownPast
+var _own_heading: _Heading
 var _own_place: Vector3i
 var _own_feet: Vector3
 
@@ -92,8 +92,8 @@ func _row_of_player(of_table: String) -> Dictionary:
 
 
 # All figures of a client read this. It holds no figure, so nothing forms a cycle.
-class Shared:
-	var sight := InSight.new()
-	var things: ThingsInSight
-	var own_pose: OwnPose
+class _Shared:
+	var sight := _InSight.new()
+	var things: _ThingsInSight
+	var own_pose: _OwnPose
 	var player_tables := {}

@@ -4,15 +4,15 @@ extends RefCounted
 ## `move` runs for each figure in each frame. Other objects' members are slow to read in GDScript,
 ## so this object keeps its own copy of the layout, and asks the figure's past directly.
 
-const InSight := preload("in_sight.gd")
-const ShownPast := preload("shown_past.gd")
-const Track := preload("track.gd")
+const _InSight := preload("in_sight.gd")
+const _ShownPast := preload("shown_past.gd")
+const _Track := preload("track.gd")
 
 var scene: PackedScene
 
 var _figure: BlueMarbleFigure
 # It's null for the own figure.
-var _past: ShownPast
+var _past: _ShownPast
 # One of these is set. The game may free it at any time.
 var _node_2d: Node2D
 var _node_3d: Node3D
@@ -22,7 +22,7 @@ var _per_east: float
 var _per_south: float
 var _per_tile: float
 var _shown := BlueMarblePlace.NONE
-var _heading: Track
+var _heading: _Track
 # As in 2D: 0 is right, and it grows clockwise.
 var _angle := NAN
 var _wanted_angle := PI / 2.0
@@ -49,7 +49,7 @@ func node() -> Node:
 	return null
 
 
-func lay_out(layout: Layout) -> void:
+func lay_out(layout: _Layout) -> void:
 	_origin = layout.origin
 	_per_tile = layout.pixels_per_tile if _is_2d else layout.metres_per_tile
 	_per_east = layout.tiles_per_east * _per_tile
@@ -110,14 +110,14 @@ func _turn(radians: float) -> void:
 
 
 ## How places become positions. On a level and on the Earth, a tile is a metre.
-class Layout:
+class _Layout:
 	var origin := BlueMarblePlace.NONE
 	var pixels_per_tile := 0.0
 	var metres_per_tile := 1.0
 	var tiles_per_east := 0.0
 	var tiles_per_south := 0.0
 
-	func _init(sight: InSight, pixels: float) -> void:
+	func _init(sight: _InSight, pixels: float) -> void:
 		pixels_per_tile = pixels
 		if sight.map == null:
 			origin = sight.origin
@@ -129,7 +129,7 @@ class Layout:
 			tiles_per_south = 1.0 / sight.map.units_per_tile
 			tiles_per_east = tiles_per_south
 
-	func equals(other: Layout) -> bool:
+	func equals(other: _Layout) -> bool:
 		return (
 			other != null
 			and origin == other.origin

@@ -45,7 +45,7 @@ var own_node: Node:
 var _position: BlueMarblePosition
 var _nodes: Dictionary[BlueMarbleFigure, _FigureNode] = {}
 var _own: _FigureNode
-var _layout: _FigureNode.Layout
+var _layout: _FigureNode._Layout
 # The settings by which the nodes were chosen.
 var _chosen_by := []
 var _unfit: Dictionary[PackedScene, bool] = {}
@@ -118,7 +118,7 @@ func _scene_of(figure: BlueMarbleFigure) -> PackedScene:
 
 
 func _lay_out() -> void:
-	var layout := _FigureNode.Layout.new(_position._figures.sight, pixels_per_tile)
+	var layout := _FigureNode._Layout.new(_position._figures.sight, pixels_per_tile)
 	if not layout.equals(_layout):
 		_layout = layout
 		for each: _FigureNode in _nodes.values():

@@ -8,12 +8,12 @@ signal came(figure: BlueMarbleFigure)
 signal changed(figure: BlueMarbleFigure)
 signal went(figure: BlueMarbleFigure)
 
-const Heading := preload("heading.gd")
-const InSight := preload("in_sight.gd")
-const OtherPlayers := preload("other_players.gd")
-const OwnPose := preload("own_pose.gd")
-const ShownPast := preload("shown_past.gd")
-const ThingsInSight := preload("things_in_sight.gd")
+const _Heading := preload("heading.gd")
+const _InSight := preload("in_sight.gd")
+const _OtherPlayers := preload("other_players.gd")
+const _OwnPose := preload("own_pose.gd")
+const _ShownPast := preload("shown_past.gd")
+const _ThingsInSight := preload("things_in_sight.gd")
 
 const NONE := BlueMarblePlace.NONE
 ## On the Earth, a player who is this many metres from the origin gets a new one.
@@ -21,19 +21,19 @@ const ORIGIN_METRES_MAX := 20000.0
 
 ## By the player's number, or by the thing's as a negative one.
 var all: Dictionary[int, BlueMarbleFigure] = {}
-var sight: InSight
+var sight: _InSight
 var me: BlueMarbleFigure
 
-var _shared := BlueMarbleFigure.Shared.new()
-var _others: OtherPlayers
-var _things: ThingsInSight
+var _shared := BlueMarbleFigure._Shared.new()
+var _others: _OtherPlayers
+var _things: _ThingsInSight
 var _revision := 0
 # The next update looks at these numbers: whether each has a figure, and whether that has changed.
 var _unsure: Dictionary[int, bool] = {}
 var _changed: Dictionary[int, bool] = {}
 
 
-func _init(others: OtherPlayers, things: ThingsInSight, own_pose: OwnPose) -> void:
+func _init(others: _OtherPlayers, things: _ThingsInSight, own_pose: _OwnPose) -> void:
 	sight = _shared.sight
 	_others = others
 	_things = things
@@ -107,7 +107,7 @@ func _doubt_all(player: int, map: BlueMarbleMap, player_tables: Dictionary) -> v
 	if me == null:
 		me = BlueMarbleFigure.new()
 		me.is_me = true
-		me._own_heading = Heading.new()
+		me._own_heading = _Heading.new()
 		_add(player, me)
 	for number in _others.all:
 		_unsure[number] = true
@@ -135,7 +135,7 @@ func _judge_player(number: int) -> void:
 	if figure != null and (other == null or other._past != figure._past):
 		_remove(number)
 	if other != null and not all.has(number):
-		other._past = ShownPast.new(other._track, sight, true)
+		other._past = _ShownPast.new(other._track, sight, true)
 		figure = BlueMarbleFigure.new()
 		figure._past = other._past
 		_add(number, figure)
@@ -153,7 +153,7 @@ func _judge_thing(number: int) -> void:
 	if not is_shown:
 		_remove(number)
 		return
-	thing._past = ShownPast.new(thing._track, sight, false)
+	thing._past = _ShownPast.new(thing._track, sight, false)
 	var figure := BlueMarbleFigure.new()
 	figure.thing = thing
 	figure._past = thing._past
@@ -184,7 +184,7 @@ func _saw_thing(thing: BlueMarbleThing) -> void:
 
 
 func _saw_row(thing: BlueMarbleThing) -> void:
-	if thing.table != ThingsInSight.POSE_TABLE and not _shared.player_tables.has(thing.table):
+	if thing.table != _ThingsInSight.POSE_TABLE and not _shared.player_tables.has(thing.table):
 		_changed[-thing.number] = true
 	elif BlueMarbleJson.is_count(thing.key):
 		_changed[BlueMarbleJson.as_int(thing.key)] = true

@@ -4,7 +4,7 @@ extends RefCounted
 ## Each member works out its place only when the game asks, so an unread one costs nothing in a
 ## frame. These fields change only in a pump, so all places of one frame are as of the same time.
 
-const Track := preload("track.gd")
+const _Track := preload("track.gd")
 
 ## The top speed on the Earth, in metres per second.
 const EARTH_SPEED := 12.0
@@ -39,13 +39,13 @@ func level_point_of(place: Vector3i) -> Vector3:
 
 
 ## In tiles per second. On the Earth, it's metres east and south.
-func velocity_of(track: Track) -> Vector2:
+func velocity_of(track: _Track) -> Vector2:
 	if map == null:
 		return track.velocity() * Vector2(1, -1)
 	return Vector2(track.east, -track.north) / map.units_per_tile
 
 
-func level_velocity_of(track: Track) -> Vector3:
+func level_velocity_of(track: _Track) -> Vector3:
 	if map == null or not map.is_level:
 		return Vector3.ZERO
 	var above := velocity_of(track)

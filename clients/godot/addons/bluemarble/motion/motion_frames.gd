@@ -4,7 +4,7 @@ extends RefCounted
 ## docs/reference/motion.md has every byte.
 ## Invariant: a frame that is cut, too long, or has a place that isn't on Earth is refused whole.
 
-const Track := preload("track.gd")
+const _Track := preload("track.gd")
 
 const UPDATE := 4
 const LEVEL_UPDATE := 7
@@ -12,7 +12,7 @@ const CORRECTION := 3
 const LEVEL_CORRECTION := 9
 
 
-static func update(sequence: int, track: Track) -> PackedByteArray:
+static func update(sequence: int, track: _Track) -> PackedByteArray:
 	var has_height := track.place.z != 0
 	var bytes := PackedByteArray()
 	bytes.resize(27 if has_height else 21)

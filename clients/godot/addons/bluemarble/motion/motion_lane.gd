@@ -5,10 +5,10 @@ extends RefCounted
 ## when that prediction is off by 0.3 m, and once a second during a walk.
 ## Nothing queues: an update holds the newest place.
 
-const Climb := preload("climb.gd")
-const MotionFrames := preload("motion_frames.gd")
-const RemoteClock := preload("remote_clock.gd")
-const Track := preload("track.gd")
+const _Climb := preload("climb.gd")
+const _MotionFrames := preload("motion_frames.gd")
+const _RemoteClock := preload("remote_clock.gd")
+const _Track := preload("track.gd")
 
 const NONE := BlueMarblePlace.NONE
 const NO_STEP := -1
@@ -31,17 +31,17 @@ var place := NONE
 
 # The last place that the game reported, and two earlier ones, each about a tick older.
 # The way since is the velocity.
-var _step: Track
-var _newer_anchor: Track
-var _older_anchor: Track
-var _climb: Climb
+var _step: _Track
+var _newer_anchor: _Track
+var _older_anchor: _Track
+var _climb: _Climb
 var _every_ms := 0.0
 # Where the player entered last. After a break, that can be water.
 var _last_entry := NONE
 # Where the game itself last made the player enter.
 var _start := NONE
 # The region predicts this player by it. It's null if the region needs an update.
-var _sent: Track
+var _sent: _Track
 # Since when it needs one. Frames may skip the best time to send, so a later move must not put the
 # update off.
 var _strayed_at_ms := 0.0
@@ -111,7 +111,7 @@ func move_to(to: Vector3i, map: BlueMarbleMap, now_ms: float) -> void:
 		return
 	var last := _step
 	var newest := _newer_anchor if _newer_anchor != null else last
-	_step = Track.new(to, now_ms)
+	_step = _Track.new(to, now_ms)
 	place = to
 	if to.z != 0:
 		_climb.note(_step)
@@ -140,7 +140,7 @@ func put(at: Vector3i, now_ms: float) -> void:
 
 ## Whether this update left before the last `put`.
 func is_outdated(sequence: int) -> bool:
-	return _outdated != NO_STEP and RemoteClock.signed_32(sequence - _outdated) <= 0
+	return _outdated != NO_STEP and _RemoteClock.signed_32(sequence - _outdated) <= 0
 
 
 func corrected(at: Vector3i, now_ms: float) -> void:
@@ -195,7 +195,7 @@ func _is_predicted(map: BlueMarbleMap, now_ms: float) -> bool:
 
 func _write(now_ms: float) -> PackedByteArray:
 	var is_at_rest := _older_anchor == null or now_ms >= _rests_at_ms()
-	var track := Track.new(place, now_ms) if is_at_rest else _walked_since(_older_anchor)
+	var track := _Track.new(place, now_ms) if is_at_rest else _walked_since(_older_anchor)
 	if not is_at_rest and place.z != 0:
 		track.rise = _climb.rise(_older_anchor, _step)
 	_repeats_stop = _sent == null or _sent.is_moving()
@@ -204,19 +204,19 @@ func _write(now_ms: float) -> PackedByteArray:
 	_sent = track
 	_sent_at_ms = now_ms
 	_sequence = (_sequence + 1) & 0xFFFFFFFF
-	return MotionFrames.update(_sequence, track)
+	return _MotionFrames.update(_sequence, track)
 
 
 # Returns the last step with the velocity on the ground that led there, if a region believes it.
-func _walked_since(from: Track) -> Track:
+func _walked_since(from: _Track) -> _Track:
 	var ms := _step.at_ms - from.at_ms
 	if ms > 0.0:
-		var north := Track.per_second(place.x - from.place.x, ms)
-		var east := Track.per_second(BlueMarblePlace.normal_lon(place.y - from.place.y), ms)
-		var track := Track.new(place, _step.at_ms, north, east)
-		if track.speed() <= Track.METRES_PER_SECOND_MAX:
+		var north := _Track.per_second(place.x - from.place.x, ms)
+		var east := _Track.per_second(BlueMarblePlace.normal_lon(place.y - from.place.y), ms)
+		var track := _Track.new(place, _step.at_ms, north, east)
+		if track.speed() <= _Track.METRES_PER_SECOND_MAX:
 			return track
-	return Track.new(place, _step.at_ms)
+	return _Track.new(place, _step.at_ms)
 
 
 func _due_at_ms() -> float:
@@ -229,12 +229,12 @@ func _due_at_ms() -> float:
 
 
 func _stand(at: Vector3i, at_ms: float) -> void:
-	_step = Track.new(at, at_ms)
+	_step = _Track.new(at, at_ms)
 	_sent = _step
 	place = at
 	_newer_anchor = null
 	_older_anchor = null
-	_climb = Climb.new(_step)
+	_climb = _Climb.new(_step)
 	_repeats_stop = false
 
 

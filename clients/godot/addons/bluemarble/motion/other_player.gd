@@ -5,9 +5,9 @@ extends RefCounted
 ## The same object stays until the player goes out of sight. To draw players, use
 ## [BlueMarbleFigure], which is smooth.
 
-const InSight := preload("in_sight.gd")
-const ShownPast := preload("shown_past.gd")
-const Track := preload("track.gd")
+const _InSight := preload("in_sight.gd")
+const _ShownPast := preload("shown_past.gd")
+const _Track := preload("track.gd")
 
 ## The player's number.
 var player: int
@@ -35,13 +35,13 @@ var level_velocity: Vector3:
 	get:
 		return _sight.level_velocity_of(_track)
 
-var _sight: InSight
-var _track: Track
+var _sight: _InSight
+var _track: _Track
 var _seen_at_ms: float
 # It's null unless the player has a figure.
-var _past: ShownPast
+var _past: _ShownPast
 
 
-func _init(number: int, sight: InSight) -> void:
+func _init(number: int, sight: _InSight) -> void:
 	player = number
 	_sight = sight

@@ -4,23 +4,23 @@ extends RefCounted
 signal came(other: BlueMarbleOtherPlayer)
 signal went(other: BlueMarbleOtherPlayer)
 
-const InSight := preload("in_sight.gd")
-const RemoteClock := preload("remote_clock.gd")
-const TickFrame := preload("tick_frame.gd")
+const _InSight := preload("in_sight.gd")
+const _RemoteClock := preload("remote_clock.gd")
+const _TickFrame := preload("tick_frame.gd")
 
 ## No message says that a player is out of sight.
 const FORGET_AFTER_MS := 3000.0
 
 var all: Dictionary[int, BlueMarbleOtherPlayer] = {}
-var sight := InSight.new()
+var sight := _InSight.new()
 
-var _clock := RemoteClock.new()
+var _clock := _RemoteClock.new()
 var _oldest_at_ms := INF
 
 
 ## Another region sends the ticks from now on, by a clock of its own.
 func crossed() -> void:
-	_clock = RemoteClock.new()
+	_clock = _RemoteClock.new()
 
 
 ## The next player at this device may not be allowed to see them.
@@ -30,13 +30,13 @@ func forget() -> void:
 
 
 ## Returns when the region made the frame, by the client's clock.
-func saw(frame: TickFrame, own_player: int, map: BlueMarbleMap, now_ms: float) -> float:
+func saw(frame: _TickFrame, own_player: int, map: BlueMarbleMap, now_ms: float) -> float:
 	var at_ms := _clock.local_ms(frame.time_ms, now_ms)
 	for index in frame.count:
 		var player := frame.player_at(index)
 		var track := frame.track_at(index, at_ms)
 		var other: BlueMarbleOtherPlayer = all.get(player)
-		if TickFrame.has_vanished(track) or (map != null and not map.holds(track.place)):
+		if _TickFrame.has_vanished(track) or (map != null and not map.holds(track.place)):
 			if other != null:
 				_remove(other)
 		elif other != null:

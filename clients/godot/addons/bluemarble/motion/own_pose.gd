@@ -6,16 +6,16 @@ extends RefCounted
 signal changed
 signal refused(mistake: String)
 
-const CallFacts := preload("../session/call_facts.gd")
-const Request := preload("../session/request.gd")
-const Session := preload("../session/session.gd")
+const _CallFacts := preload("../session/call_facts.gd")
+const _Request := preload("../session/request.gd")
+const _Session := preload("../session/session.gd")
 
 const EVERY_MS := 100.0
 
 ## The game gets this copy, and may change it in place.
 var pose := {}
 
-var _session: Session
+var _session: _Session
 # The last pose that can be sent.
 var _checked := {}
 var _has_pose := false
@@ -25,13 +25,13 @@ var _sent_at_ms := -INF
 var _is_reported := false
 
 
-func _init(session: Session) -> void:
+func _init(session: _Session) -> void:
 	_session = session
 
 
 ## A pose that can't be sent leaves the last one.
 func take(next: Dictionary) -> void:
-	var refusal := Request.refusal_of(next)
+	var refusal := _Request.refusal_of(next)
 	if refusal != null:
 		_answered(refusal)
 	elif not _has_pose or next != _checked:
@@ -61,7 +61,7 @@ func send_due(now_ms: float) -> void:
 	_is_sent = true
 	_sent = _checked
 	_sent_at_ms = now_ms
-	_session.call_with("position.pose", CallFacts.position(), _checked, null, _answered)
+	_session.call_with("position.pose", _CallFacts.position(), _checked, null, _answered)
 
 
 # Nobody awaits a pose, so a signal reports a mistake, once.

@@ -58,17 +58,19 @@ func _init(session: _Session, main: _MainThread) -> void:
 
 
 ## Appears at a place on the Earth. From then on, the client crosses between regions by itself.
-func enter(at: Vector3i, cancel: BlueMarbleCancel = null) -> Entry:
+func enter(at: Vector3i, cancel: BlueMarbleCancel = null) -> BlueMarbleEntry:
 	return Entry.new(await _main.run(_begin_to_enter.bind(Vector3i(at.x, at.y, 0)), cancel))
 
 
 ## Takes the player out of the world. Calls go on.
-func leave(cancel: BlueMarbleCancel = null) -> Result:
+func leave(cancel: BlueMarbleCancel = null) -> BlueMarblePositionResult:
 	return Result.new(await _main.run(_begin_to_leave, cancel))
 
 
 ## Returns what up to 100 players are called, and where they are. It may be some seconds old.
-func whereabouts(players: PackedInt64Array, cancel: BlueMarbleCancel = null) -> Found:
+func whereabouts(
+	players: PackedInt64Array, cancel: BlueMarbleCancel = null
+) -> BlueMarbleFoundPlayers:
 	return Found.new(await _main.run(_ask.bind("position.of", {"players": players}), cancel))
 
 

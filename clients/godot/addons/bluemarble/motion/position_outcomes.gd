@@ -19,9 +19,16 @@ enum Refusal {
 	NO_MAPS,
 }
 
+# A game's own class or autoload would clash with an inner class of such a short name.
+# gdlint: disable=constant-name
+const Result := BlueMarblePositionResult
+const Entry := BlueMarbleEntry
+const Found := BlueMarbleFoundPlayers
+const Whereabouts := BlueMarbleWhereabouts
+
 
 ## The outcome of a call that returns nothing.
-class Result:
+class BlueMarblePositionResult:
 	extends BlueMarbleOutcome
 
 	## Why the call was rejected.
@@ -30,13 +37,13 @@ class Result:
 	func _init(from: BlueMarbleOutcome) -> void:
 		super(from)
 		if kind == Kind.REJECTED:
-			var known: int = Refusal.get(reason.to_upper().replace("-", "_"), Refusal.OTHER)
-			refusal = maxi(known, Refusal.OTHER) as Refusal
+			var word := reason.to_upper().replace("-", "_")
+			refusal = Refusal.OTHER if word == "NONE" else Refusal.get(word, Refusal.OTHER)
 
 
 ## The outcome of entering.
-class Entry:
-	extends Result
+class BlueMarbleEntry:
+	extends BlueMarblePositionResult
 
 	## The region that has the player. It's empty unless the call is done.
 	var value: BlueMarbleEntered
@@ -47,20 +54,20 @@ class Entry:
 
 
 ## The outcome of looking players up.
-class Found:
-	extends Result
+class BlueMarbleFoundPlayers:
+	extends BlueMarblePositionResult
 
 	## It's empty unless the call is done.
-	var value: Array[Whereabouts] = []
+	var value: Array[BlueMarbleWhereabouts] = []
 
 	func _init(from: BlueMarbleOutcome) -> void:
 		super(from)
 		for each: Variant in BlueMarbleJson.items(json):
-			value.append(Whereabouts.new(BlueMarbleJson.fields(each)))
+			value.append(BlueMarbleWhereabouts.new(BlueMarbleJson.fields(each)))
 
 
 ## What a player is called, and where they are.
-class Whereabouts:
+class BlueMarbleWhereabouts:
 	## The player's number.
 	var player: int
 	## The name in the game. It's empty if they have none.

@@ -7,8 +7,8 @@ extends RefCounted
 ## So each change takes over the faded sum, which is off by at most 0.11 % of an error.
 ## Invariant: the result depends on when news was sent, and not on when the game drew its frames.
 
-const InSight := preload("in_sight.gd")
-const Track := preload("track.gd")
+const _InSight := preload("in_sight.gd")
+const _Track := preload("track.gd")
 
 ## A figure keeps its former way for this long after a change was sent. So that much jitter alters
 ## no screen.
@@ -21,13 +21,13 @@ const CHANGES_MAX := 64
 const LOOK_AHEAD_MS := 250.0
 
 ## The last track that led anywhere on the ground, or null.
-var heading: Track
+var heading: _Track
 
-var _sight: InSight
+var _sight: _InSight
 var _stops_at_walls: bool
-var _track: Track
+var _track: _Track
 # The changes that are held back, and when each one shows.
-var _held: Array[Track] = []
+var _held: Array[_Track] = []
 var _held_until_ms := PackedFloat64Array()
 var _next_ms := INF
 # In units, as of `_error_at_ms`. After `_fades_until_ms`, it rounds to nothing.
@@ -44,7 +44,7 @@ var _shown: Vector3i
 
 
 ## Walls stop a player's predictions, because the news of a stop may be late.
-func _init(track: Track, sight: InSight, stops_at_walls: bool) -> void:
+func _init(track: _Track, sight: _InSight, stops_at_walls: bool) -> void:
 	_sight = sight
 	_stops_at_walls = stops_at_walls
 	_shown = track.place
@@ -54,7 +54,7 @@ func _init(track: Track, sight: InSight, stops_at_walls: bool) -> void:
 
 
 ## A very late change fades from its arrival, so that nothing leaps.
-func note(track: Track, arrived_ms: float) -> void:
+func note(track: _Track, arrived_ms: float) -> void:
 	if track.north != 0 or track.east != 0:
 		heading = track
 	if arrived_ms >= _next_ms:
@@ -107,7 +107,7 @@ func forget_walls() -> void:
 	_follow(_track)
 
 
-func _follow(track: Track) -> void:
+func _follow(track: _Track) -> void:
 	_track = track
 	_stop = BlueMarblePlace.NONE
 	_clear_until_ms = -INF if _stops_at_walls and (track.north != 0 or track.east != 0) else INF
@@ -122,7 +122,7 @@ func _catch_up(now_ms: float) -> void:
 		_next_ms = INF if _held.is_empty() else _held_until_ms[0]
 
 
-func _change_to(track: Track, at_ms: float) -> void:
+func _change_to(track: _Track, at_ms: float) -> void:
 	var former := _track
 	var before := former.at(at_ms) if at_ms <= _clear_until_ms else _predicted(at_ms)
 	_follow(track)
@@ -171,7 +171,7 @@ func _units_to(place: Vector3i) -> int:
 	return maxi(absi(place.x - _track.place.x), absi(place.y - _track.place.y))
 
 
-func _jumps_to(track: Track, now_ms: float) -> bool:
+func _jumps_to(track: _Track, now_ms: float) -> bool:
 	var former := _track if _held.is_empty() else _held[-1]
 	var before := _predicted(now_ms) if _held.is_empty() else former.at(now_ms)
 	return _is_jump(before, track.at(now_ms), former, track)
@@ -183,6 +183,6 @@ func _may_jump(before: Vector3i, after: Vector3i) -> bool:
 	return units * BlueMarblePlace.METRES_PER_UNIT > _sight.own_speed()
 
 
-func _is_jump(before: Vector3i, after: Vector3i, former: Track, track: Track) -> bool:
+func _is_jump(before: Vector3i, after: Vector3i, former: _Track, track: _Track) -> bool:
 	var metres_max := maxf(_sight.own_speed(), maxf(former.speed(), track.speed()))
 	return BlueMarblePlace.distance(before, after) > metres_max

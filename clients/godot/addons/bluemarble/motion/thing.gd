@@ -4,9 +4,9 @@ extends RefCounted
 ##
 ## The same object stays until the thing goes out of sight.
 
-const InSight := preload("in_sight.gd")
-const ShownPast := preload("shown_past.gd")
-const Track := preload("track.gd")
+const _InSight := preload("in_sight.gd")
+const _ShownPast := preload("shown_past.gd")
+const _Track := preload("track.gd")
 
 ## This client's number for it.
 var number: int
@@ -43,15 +43,15 @@ var level_velocity: Vector3:
 	get:
 		return _sight.level_velocity_of(_track) if _is_on_its_way() else Vector3.ZERO
 
-var _sight: InSight
-var _track: Track
+var _sight: _InSight
+var _track: _Track
 var _up: int
 var _id: String
 # It's null unless the thing has a figure.
-var _past: ShownPast
+var _past: _ShownPast
 
 
-func _init(own_number: int, described: Dictionary, sight: InSight) -> void:
+func _init(own_number: int, described: Dictionary, sight: _InSight) -> void:
 	number = own_number
 	region = BlueMarbleJson.as_string(described.get("region"))
 	table = BlueMarbleJson.as_string(described.get("of"))

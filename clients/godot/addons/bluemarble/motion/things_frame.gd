@@ -1,8 +1,8 @@
 extends RefCounted
 ## Reads a frame of things that came, changed or went.
 
-const MotionFrames := preload("motion_frames.gd")
-const Track := preload("track.gd")
+const _MotionFrames := preload("motion_frames.gd")
+const _Track := preload("track.gd")
 
 const HEAD_BYTES := 8
 const FLAT_KIND := 6
@@ -34,7 +34,7 @@ func read(bytes: PackedByteArray) -> bool:
 	var end := HEAD_BYTES + count * _stride
 	if bytes.size() < end:
 		return false
-	if not MotionFrames.are_places(bytes, HEAD_BYTES + 4, count, _stride):
+	if not _MotionFrames.are_places(bytes, HEAD_BYTES + 4, count, _stride):
 		return false
 	return bytes.size() == end or _read_rows(bytes.slice(end))
 
@@ -48,10 +48,10 @@ func up_at(index: int) -> int:
 	return _bytes.decode_s32(HEAD_BYTES + index * _stride + 12)
 
 
-func track_at(index: int, at_ms: float) -> Track:
+func track_at(index: int, at_ms: float) -> _Track:
 	var at := HEAD_BYTES + index * _stride
-	var place := MotionFrames.place_at(_bytes, at + 4, _bytes.decode_s32(at + 12))
-	var track := Track.new(place, at_ms)
+	var place := _MotionFrames.place_at(_bytes, at + 4, _bytes.decode_s32(at + 12))
+	var track := _Track.new(place, at_ms)
 	var lasts_ms := _bytes.decode_u16(at + 20) * 10.0
 	track.lasts_ms = lasts_ms
 	if lasts_ms > 0.0:

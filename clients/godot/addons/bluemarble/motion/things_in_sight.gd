@@ -11,36 +11,36 @@ signal went(thing: BlueMarbleThing)
 ## A row has come, changed or gone. Only this signal also reports poses.
 signal row_changed(thing: BlueMarbleThing)
 
-const InSight := preload("in_sight.gd")
-const RemoteClock := preload("remote_clock.gd")
-const ThingsFrame := preload("things_frame.gd")
-const Track := preload("track.gd")
+const _InSight := preload("in_sight.gd")
+const _RemoteClock := preload("remote_clock.gd")
+const _ThingsFrame := preload("things_frame.gd")
+const _Track := preload("track.gd")
 
 ## Poses travel as things of this table, but a game never gets them as things.
 const POSE_TABLE := "$pose"
 
 ## By this client's numbers, without poses. The player's map shares it, so it's never replaced.
 var all: Dictionary[int, BlueMarbleThing] = {}
-var sight := InSight.new()
+var sight := _InSight.new()
 
 # By the numbers of the gateway.
 var _numbers: Dictionary[int, BlueMarbleThing] = {}
 # The things whose key is a number, which may be a player's: lists by that key, oldest first.
 var _by_key: Dictionary[int, Array] = {}
 # The first frames of everything in sight, with the times at which they were sent.
-var _coming: Array[ThingsFrame] = []
+var _coming: Array[_ThingsFrame] = []
 var _coming_at_ms: Array[float] = []
 var _last := 0
-var _clock := RemoteClock.new()
+var _clock := _RemoteClock.new()
 
 
 ## A new connection may lead to another gateway, which has a clock of its own.
 func linked() -> void:
-	_clock = RemoteClock.new()
+	_clock = _RemoteClock.new()
 
 
 ## Ways begin when their frame was sent, so jitter doesn't shift them.
-func saw(frame: ThingsFrame, now_ms: float) -> void:
+func saw(frame: _ThingsFrame, now_ms: float) -> void:
 	var sent_at_ms := _clock.local_ms(frame.time_ms, now_ms)
 	if frame.is_all:
 		_forget_coming()
@@ -98,7 +98,7 @@ func _replace(now_ms: float) -> void:
 	_forget_coming()
 
 
-func _put_all(frame: ThingsFrame, sent_at_ms: float, now_ms: float) -> void:
+func _put_all(frame: _ThingsFrame, sent_at_ms: float, now_ms: float) -> void:
 	var rows := frame.rows
 	for index in frame.count:
 		var number := frame.number_at(index)
@@ -120,7 +120,7 @@ func _put_all(frame: ThingsFrame, sent_at_ms: float, now_ms: float) -> void:
 			changed.emit(thing)
 
 
-func _add(number: int, described: Dictionary, track: Track, up: int) -> void:
+func _add(number: int, described: Dictionary, track: _Track, up: int) -> void:
 	_last += 1
 	var thing := BlueMarbleThing.new(_last, described, sight)
 	thing._track = track
@@ -136,7 +136,7 @@ func _add(number: int, described: Dictionary, track: Track, up: int) -> void:
 
 
 # Returns whether the thing takes another way.
-func _move(thing: BlueMarbleThing, track: Track, up: int, now_ms: float) -> bool:
+func _move(thing: BlueMarbleThing, track: _Track, up: int, now_ms: float) -> bool:
 	var was := thing._track
 	if (
 		track.lasts_ms == 0.0

@@ -1,8 +1,8 @@
 extends RefCounted
 ## Reads a tick: the players in sight, as of one time of the region's clock.
 
-const MotionFrames := preload("motion_frames.gd")
-const Track := preload("track.gd")
+const _MotionFrames := preload("motion_frames.gd")
+const _Track := preload("track.gd")
 
 const HEAD_BYTES := 5
 const FLAT_KIND := 5
@@ -26,11 +26,11 @@ func read(bytes: PackedByteArray) -> bool:
 	count = (bytes.size() - HEAD_BYTES) / _stride
 	if bytes.size() != HEAD_BYTES + count * _stride:
 		return false
-	return MotionFrames.are_places(bytes, HEAD_BYTES + 4, count, _stride)
+	return _MotionFrames.are_places(bytes, HEAD_BYTES + 4, count, _stride)
 
 
 ## A player who is hidden from now on stands at the South Pole, with a speed that nobody has.
-static func has_vanished(track: Track) -> bool:
+static func has_vanished(track: _Track) -> bool:
 	return track.north == -32768 and track.place.x == -BlueMarblePlace.LAT_MAX
 
 
@@ -38,12 +38,12 @@ func player_at(index: int) -> int:
 	return _bytes.decode_u32(HEAD_BYTES + index * _stride)
 
 
-func track_at(index: int, at_ms: float) -> Track:
+func track_at(index: int, at_ms: float) -> _Track:
 	var at := HEAD_BYTES + index * _stride
-	var place := MotionFrames.place_at(
+	var place := _MotionFrames.place_at(
 		_bytes, at + 4, _bytes.decode_s32(at + 16) if _stride > 16 else 0
 	)
-	var track := Track.new(place, at_ms, _bytes.decode_s16(at + 12), _bytes.decode_s16(at + 14))
+	var track := _Track.new(place, at_ms, _bytes.decode_s16(at + 12), _bytes.decode_s16(at + 14))
 	if place.z != 0:
 		track.rise = _bytes.decode_s16(at + 20)
 		track.rise_cm = _bytes.decode_u16(at + 22)

@@ -4,8 +4,8 @@ extends RefCounted
 ## The position owns one. It asks nothing until the game reads it, so other games pay nothing.
 ## The fastest round trip says the most about the difference of two clocks (Cristian 1989).
 
-const CallFacts := preload("../session/call_facts.gd")
-const Session := preload("../session/session.gd")
+const _CallFacts := preload("../session/call_facts.gd")
+const _Session := preload("../session/session.gd")
 
 ## With 30 ms of jitter, the fastest of so many answers is about 2 ms late.
 const SAMPLES_MAX := 16
@@ -18,9 +18,9 @@ const DRIFT_MS := 10.0
 ## After a smaller correction the clock waits, so that it doesn't run backwards.
 const SET_BACK_MS := 1000
 
-var _session: Session
+var _session: _Session
 # Oldest first.
-var _samples: Array[Sample] = []
+var _samples: Array[_Sample] = []
 var _ahead_ms := 0.0
 var _ping_ms := 0
 var _is_wanted := false
@@ -29,7 +29,7 @@ var _ask_at_ms := 0.0
 var _last_ms := 0
 
 
-func _init(session: Session) -> void:
+func _init(session: _Session) -> void:
 	_session = session
 
 
@@ -63,7 +63,7 @@ func pump(now_ms: float) -> void:
 	if _is_wanted and not _is_asking and _ask_at_ms <= now_ms:
 		_is_asking = true
 		_session.call_with(
-			"position.time", CallFacts.position(), null, null, _answered.bind(now_ms)
+			"position.time", _CallFacts.position(), null, null, _answered.bind(now_ms)
 		)
 
 
@@ -78,7 +78,7 @@ func _answered(outcome: BlueMarbleOutcome, asked_at_ms: float) -> void:
 	_is_asking = false
 	var now_ms := _session.now_ms
 	if outcome.is_done and BlueMarbleJson.is_number(outcome.json):
-		var sample := Sample.new()
+		var sample := _Sample.new()
 		sample.trip_ms = now_ms - asked_at_ms
 		sample.ahead_ms = BlueMarbleJson.as_float(outcome.json) + sample.trip_ms / 2.0 - now_ms
 		_add(sample)
@@ -86,7 +86,7 @@ func _answered(outcome: BlueMarbleOutcome, asked_at_ms: float) -> void:
 
 
 # If no delay explains the difference to an earlier sample, a clock was set or the device has slept.
-func _add(sample: Sample) -> void:
+func _add(sample: _Sample) -> void:
 	for index in range(_samples.size() - 1, -1, -1):
 		var earlier := _samples[index]
 		var delay_ms := (earlier.trip_ms + sample.trip_ms) / 2.0
@@ -107,7 +107,7 @@ func _keep_last(count: int) -> void:
 	_ping_ms = BlueMarblePlace.rounded(trips[trips.size() >> 1])
 
 
-class Sample:
+class _Sample:
 	var trip_ms: float
 	## The world's time minus the client's.
 	var ahead_ms: float
