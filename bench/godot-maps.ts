@@ -13,7 +13,7 @@ import { levelsIn } from './level-files.ts';
 import { mustEqual } from './proof.ts';
 import { type Row, table } from './spread.ts';
 
-const PLAYERS = 12;
+const PLAYERS = 8;
 const STARTS = 200;
 const SIDES = [256, 1024, 2048];
 
@@ -58,13 +58,14 @@ async function loadTiles(t: Ending, side: number): Promise<Row> {
 }
 
 async function romp(name: string, play: LevelPlay): Promise<Row> {
-  const { updates, corrections, falls, inexact } = await ended((t) => playLevel(t, play));
+  const { updates, corrections, falls, stalled, inexact } = await ended((t) => playLevel(t, play));
   mustEqual('the steps that came back changed', inexact, 0);
   for (const correction of corrections) process.stderr.write(`${name}: ${correction}\n`);
   return {
     level: name,
     updates: `${updates}`,
     corrections: `${corrections.length}`,
+    'more after a frame of over 0.5 s': `${stalled}`,
     'falls off the level': `${falls}`,
   };
 }

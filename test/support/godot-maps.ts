@@ -22,10 +22,12 @@ export interface LevelPlay {
 
 export interface LevelReport {
   readonly updates: number;
-  /** Each has its reason, and the steps before it. */
+  /** All other corrections. Each has its reason, and the steps before it. */
   readonly corrections: readonly string[];
   /** The corrections of players who had fallen off the level. */
   readonly falls: number;
+  /** The corrections just after a frame of over half a second, as on an overloaded machine. */
+  readonly stalled: number;
   /** The steps after which the client had another point than the body. */
   readonly inexact: number;
   /** The height at which each route ended, and that of the jump there. */

@@ -7,10 +7,13 @@ extends Node3D
 const _NOT_SOLID: Array[String] = ["spawn", "portal", "water", "door"]
 const _ROMP_SECONDS := 6.0
 const _TRAIL_STEPS := 40
+# After such a frame, Godot's physics lags behind the clock, and a jump looks like hovering.
+const _STALL_MS := 500
+const _AFTER_STALL_MS := 2000
 
 var _plan: Dictionary = JSON.parse_string(FileAccess.get_file_as_string("res://plan.json"))
 var _playing := 0
-var _report := {"updates": 0, "falls": 0, "inexact": 0, "corrections": [], "ends": []}
+var _report := {"updates": 0, "falls": 0, "stalled": 0, "inexact": 0, "corrections": [], "ends": []}
 
 
 func _ready() -> void:
@@ -76,10 +79,16 @@ class Player:
 	var _plan: Dictionary
 	var _report: Dictionary
 	var _trail: Array[Vector3] = []
+	var _frame_at_ms := 0
+	var _stalled_at_ms := 0
 
 	func _init(plan: Dictionary, report: Dictionary) -> void:
 		_plan = plan
 		_report = report
+
+	func _process(_delta: float) -> void:
+		_note_stall()
+		_frame_at_ms = Time.get_ticks_msec()
 
 	# By its priority, this runs after the hero's step.
 	func _physics_process(_delta: float) -> void:
@@ -152,6 +161,10 @@ class Player:
 		await get_tree().create_timer(0.3).timeout
 		return outcome
 
+	func _note_stall() -> void:
+		if Time.get_ticks_msec() - _frame_at_ms > _STALL_MS:
+			_stalled_at_ms = Time.get_ticks_msec()
+
 	func _expect(outcome: BlueMarbleOutcome) -> void:
 		if not outcome.is_done:
 			push_error(outcome)
@@ -167,6 +180,10 @@ class Player:
 			if _hero.velocity.y < -10.0:
 				_report["falls"] += 1
 				return
+		_note_stall()
+		if Time.get_ticks_msec() - _stalled_at_ms < _AFTER_STALL_MS:
+			_report["stalled"] += 1
+			return
 		var reason: String = BlueMarbleCorrection.Reason.find_key(correction.reason)
 		var steps := _trail.map(
 			func(at: Vector3) -> String: return "%.2f,%.2f,%.2f" % [at.x, at.y, at.z]

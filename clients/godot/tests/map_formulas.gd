@@ -18,9 +18,9 @@ func _answer(question: Variant) -> Variant:
 func _unpacked(question: Dictionary) -> Variant:
 	var grid := FetchedGrid.new("", BlueMarbleJson.as_int(question.get("count")), 1)
 	var page := grid.add(BlueMarbleJson.fields(question.get("page")))
-	while page == FetchedGrid.Page.UNPACKING:
+	while page == FetchedGrid.BlueMarblePage.UNPACKING:
 		page = grid.unpack()
-	if page == FetchedGrid.Page.DAMAGED and grid.tiles.is_empty():
+	if page == FetchedGrid.BlueMarblePage.DAMAGED and grid.tiles.is_empty():
 		return null
 	return "".join(Array(grid.tiles))
 

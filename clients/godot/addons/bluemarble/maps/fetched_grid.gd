@@ -3,9 +3,9 @@ extends RefCounted
 ##
 ## `map_stay.gd` fills it. A fetch that a portal interrupts goes on at the player's next visit.
 
-enum Page { UNPACKING, ADDED, DAMAGED }
+enum BlueMarblePage { UNPACKING, ADDED, DAMAGED }
 
-const CodedTiles := preload("coded_tiles.gd")
+const _CodedTiles := preload("coded_tiles.gd")
 
 const SIDES_PER_TILE := 4
 const _PAGE_VALUES_MAX := 131072
@@ -24,7 +24,7 @@ var tiles := PackedByteArray()
 var edges := PackedByteArray()
 
 var _edges_hash: String
-var _coded: CodedTiles
+var _coded: _CodedTiles
 
 
 func _init(of_hash: String, columns: int, rows: int, blank := false, edges_hash := "") -> void:
@@ -51,37 +51,37 @@ func next_page() -> Dictionary:
 
 
 ## Takes the answer for `next_page`. While it returns `UNPACKING`, go on with `unpack`.
-func add(page: Dictionary) -> Page:
+func add(page: Dictionary) -> BlueMarblePage:
 	var bytes := _bytes_of(BlueMarbleJson.as_string(page.get("tiles")))
 	var end := _total() if page.get("next") == null else BlueMarbleJson.as_int(page.get("next"))
 	var count := end - _filled().size()
 	if bytes.is_empty() or count <= 0 or count > _PAGE_VALUES_MAX or end > _total():
-		return Page.DAMAGED
+		return BlueMarblePage.DAMAGED
 	# Only a compressed page has a stride.
 	if page.get("stride") == null:
 		if bytes.size() != (count + 3) >> 2:
-			return Page.DAMAGED
+			return BlueMarblePage.DAMAGED
 		_filled().append_array(_spread(bytes).slice(0, count))
-		return Page.ADDED
+		return BlueMarblePage.ADDED
 	var stride := BlueMarbleJson.as_int(page.get("stride"))
 	if stride < 1 or stride > _PAGE_VALUES_MAX:
-		return Page.DAMAGED
-	_coded = CodedTiles.new(bytes, count, stride)
-	return Page.UNPACKING
+		return BlueMarblePage.DAMAGED
+	_coded = _CodedTiles.new(bytes, count, stride)
+	return BlueMarblePage.UNPACKING
 
 
 ## Unpacks one slice of a compressed page.
-func unpack() -> Page:
+func unpack() -> BlueMarblePage:
 	var coded := _coded
 	if not coded.is_over():
 		coded.unpack(_SLICE_VALUES)
 	if not coded.is_over():
-		return Page.UNPACKING
+		return BlueMarblePage.UNPACKING
 	_coded = null
 	if coded.is_damaged:
-		return Page.DAMAGED
+		return BlueMarblePage.DAMAGED
 	_filled().append_array(coded.values())
-	return Page.ADDED
+	return BlueMarblePage.ADDED
 
 
 # Returns no bytes for a text that isn't base64url. `Marshalls` would print an error for it.

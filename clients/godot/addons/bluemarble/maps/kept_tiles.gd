@@ -3,17 +3,17 @@ extends RefCounted
 ##
 ## `map_stay.gd` owns one.
 
-const FetchedGrid := preload("fetched_grid.gd")
+const _FetchedGrid := preload("fetched_grid.gd")
 
 # A tile takes a byte, or five with edges. Beyond this, the longest unvisited maps are forgotten.
 const _KEPT_BYTES_MAX := 1 << 25
 
 # The latest visit comes last.
-var _grids: Array[FetchedGrid] = []
+var _grids: Array[_FetchedGrid] = []
 
 
 ## Returns the kept grid of the same map, which may still lack tiles. Otherwise it keeps `empty`.
-func keep(empty: FetchedGrid) -> FetchedGrid:
+func keep(empty: _FetchedGrid) -> _FetchedGrid:
 	var grid := empty
 	for each in _grids:
 		var is_same_size := each.width == empty.width and each.height == empty.height

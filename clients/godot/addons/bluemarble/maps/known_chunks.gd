@@ -3,6 +3,8 @@ extends RefCounted
 ##
 ## `map_stay.gd` owns one. It ports `src/client/known-chunks.ts`.
 
+const _ChunksChange := preload("chunks_change.gd")
+
 const SIDE := 32
 const STOPS_STEPS := 1
 const STOPS_SIGHT := 2
@@ -44,10 +46,10 @@ func value_at(plane: int, x: int, y: int) -> int:
 
 
 ## Takes the value of the push `position.chunks`. Returns null and changes nothing if it's damaged.
-func heard(news: Dictionary) -> Change:
+func heard(news: Dictionary) -> _ChunksChange:
 	if not _is_valid(news):
 		return null
-	var change := Change.new()
+	var change := _ChunksChange.new()
 	# After a failover the source is the same. The player walks by the known chunks meanwhile.
 	var source := BlueMarbleJson.fields(news.get("source"))
 	change.has_other_source = news.get("source") != null and source != _source
@@ -155,7 +157,7 @@ func _is_kept(key: Vector2i) -> bool:
 	return _keep.has_area() and _keep.has_point(key)
 
 
-func _take(key: Vector2i, planes: Array, change: Change) -> void:
+func _take(key: Vector2i, planes: Array, change: _ChunksChange) -> void:
 	var is_new := not _chunks.has(key)
 	if is_new:
 		var zeros := PackedInt32Array()
@@ -185,14 +187,3 @@ static func _differences(
 			if before[first + x] != after[first + x]:
 				tiles[key * SIDE + Vector2i(x, (first >> _SIDE_SHIFT) % SIDE)] = true
 	return tiles.keys()
-
-
-## What one push has changed. `loaded` and `forgotten` name chunks, and `changed` names tiles.
-class Change:
-	var loaded: Array[Vector2i] = []
-	var changed: Array[Vector2i] = []
-	var forgotten: Array[Vector2i] = []
-	var has_other_source := false
-
-	func is_empty() -> bool:
-		return loaded.is_empty() and changed.is_empty() and forgotten.is_empty()

@@ -3,7 +3,7 @@ extends RefCounted
 ##
 ## `map_stay.gd` calls it.
 
-const FetchedGrid := preload("fetched_grid.gd")
+const _FetchedGrid := preload("fetched_grid.gd")
 
 const _SIDE_TILES_MAX := 2048
 const _BLANK_SIDE_TILES_MAX := 16384
@@ -47,8 +47,8 @@ static func units_per_tile(news: Dictionary) -> int:
 	return BlueMarbleJson.as_int(news.get("unitsPerTile"))
 
 
-static func empty_grid(news: Dictionary) -> FetchedGrid:
-	return FetchedGrid.new(
+static func empty_grid(news: Dictionary) -> _FetchedGrid:
+	return _FetchedGrid.new(
 		BlueMarbleJson.as_string(news.get("hash")),
 		BlueMarbleJson.as_int(news.get("width")),
 		BlueMarbleJson.as_int(news.get("height")),

@@ -5,16 +5,17 @@ extends RefCounted
 ## Only the latest push decides the map. The game gets a map only with all its drawn tiles and the
 ## chunks around the player, and can't move before.
 
-const FetchedGrid := preload("fetched_grid.gd")
-const Gait := preload("gait.gd")
-const Glide := preload("glide.gd")
-const KeptTiles := preload("kept_tiles.gd")
-const KnownChunks := preload("known_chunks.gd")
-const MapNews := preload("map_news.gd")
-const MotionLane := preload("../motion/motion_lane.gd")
-const Session := preload("../session/session.gd")
-const TileFetch := preload("tile_fetch.gd")
-const TileLines := preload("tile_lines.gd")
+const _ChunksChange := preload("chunks_change.gd")
+const _FetchedGrid := preload("fetched_grid.gd")
+const _Gait := preload("gait.gd")
+const _Glide := preload("glide.gd")
+const _KeptTiles := preload("kept_tiles.gd")
+const _KnownChunks := preload("known_chunks.gd")
+const _MapNews := preload("map_news.gd")
+const _MotionLane := preload("../motion/motion_lane.gd")
+const _Session := preload("../session/session.gd")
+const _TileFetch := preload("tile_fetch.gd")
+const _TileLines := preload("tile_lines.gd")
 
 # A call of `enter_map` waits this long for a map with layers.
 const _CHUNKS_WAIT_MS := 15000.0
@@ -24,15 +25,15 @@ var current: BlueMarbleMap
 ## The same map once it has all its tiles.
 var map: BlueMarbleMap
 
-var _session: Session
-var _lane: MotionLane
+var _session: _Session
+var _lane: _MotionLane
 var _things: Dictionary[int, BlueMarbleThing]
 var _show: Callable
 var _correct: Callable
-var _fetch: TileFetch
-var _kept := KeptTiles.new()
-var _chunks := KnownChunks.new()
-var _no_tiles := FetchedGrid.new("", 1, 1, true)
+var _fetch: _TileFetch
+var _kept := _KeptTiles.new()
+var _chunks := _KnownChunks.new()
+var _no_tiles := _FetchedGrid.new("", 1, 1, true)
 # Each waits for the tiles on behalf of a call of `enter_map`.
 var _waiting: Array[Callable] = []
 var _give_up_at_ms := INF
@@ -40,7 +41,7 @@ var _give_up_at_ms := INF
 var _untold_move := BlueMarblePlace.NONE
 # A correction has reported this move before its push.
 var _told_move := BlueMarblePlace.NONE
-var _glide: Glide
+var _glide: _Glide
 # The time of the last pump, so that the player has one place during a frame.
 var _glided_at_ms := 0.0
 # The game's last step on a level. Its physics starts from these numbers again, so they stay exact.
@@ -49,8 +50,8 @@ var _given_place := BlueMarblePlace.NONE
 
 
 func _init(
-	session: Session,
-	lane: MotionLane,
+	session: _Session,
+	lane: _MotionLane,
 	things: Dictionary[int, BlueMarbleThing],
 	on_shown: Callable,
 	on_corrected: Callable
@@ -60,7 +61,7 @@ func _init(
 	_things = things
 	_show = on_shown
 	_correct = on_corrected
-	_fetch = TileFetch.new(session)
+	_fetch = _TileFetch.new(session)
 	_fetch.added.connect(_show_or_fetch)
 	_fetch.failed.connect(_end_waiting.bind(false))
 
@@ -112,28 +113,28 @@ func glide_on(now_ms: float) -> void:
 func dash(direction: Vector2, metres: float, over_ms: float) -> void:
 	var from := _lane.place
 	var units := metres * map.units_per_metre()
-	var length := Gait.length_of(direction.x, direction.y)
+	var length := _Gait.length_of(direction.x, direction.y)
 	var south := int(direction.y / length * units)
 	var east := int(direction.x / length * units)
 	var to := map.reach(from, BlueMarblePlace.wrapped(from.x - south, from.y + east))
 	# An obstacle shortens the time too.
-	var share := 0.0 if units == 0.0 else Gait.length_of(to.y - from.y, to.x - from.x) / units
-	_glide = Glide.new(from, to, _session.now_ms, over_ms * share)
+	var share := 0.0 if units == 0.0 else _Gait.length_of(to.y - from.y, to.x - from.x) / units
+	_glide = _Glide.new(from, to, _session.now_ms, over_ms * share)
 	_glide.is_dash = true
 
 
 ## Takes the value of the push `position.map`. While the player appears, its place is no move.
 func heard(news: Dictionary, is_appearing: bool) -> void:
-	if not MapNews.is_valid(news):
+	if not _MapNews.is_valid(news):
 		return
-	var grid := _no_tiles if MapNews.names_level(news) else _kept.keep(MapNews.empty_grid(news))
+	var grid := _no_tiles if _MapNews.names_level(news) else _kept.keep(_MapNews.empty_grid(news))
 	var is_same_map := (
-		current != null and current.lines.grid == grid and MapNews.names(news, current)
+		current != null and current.lines.grid == grid and _MapNews.names(news, current)
 	)
 	if not is_same_map:
 		var origin := BlueMarblePlace.from_json(news.get("origin"))
-		var lines := TileLines.new(grid, origin, MapNews.units_per_tile(news))
-		lines.chunks = _chunks if MapNews.has_layers(news) else null
+		var lines := _TileLines.new(grid, origin, _MapNews.units_per_tile(news))
+		lines.chunks = _chunks if _MapNews.has_layers(news) else null
 		current = BlueMarbleMap.new(news, lines, _things)
 		_check_map()
 	if BlueMarbleJson.as_float(news.get("speed")) == 0.0 and _glide != null and _glide.is_dash:
@@ -147,7 +148,7 @@ func heard(news: Dictionary, is_appearing: bool) -> void:
 
 
 ## Takes the value of the push `position.chunks`. Returns what the game must draw again, or null.
-func heard_chunks(news: Dictionary) -> KnownChunks.Change:
+func heard_chunks(news: Dictionary) -> _ChunksChange:
 	var was_shown := map != null
 	var change := _chunks.heard(news)
 	_check_map()
@@ -164,7 +165,7 @@ func heard_chunks(news: Dictionary) -> KnownChunks.Change:
 func limit_wait(now_ms: float) -> void:
 	var is_waiting := not _waiting.is_empty() and current.has_layers()
 	# A slow device's own work doesn't count.
-	if is_waiting and _fetch.is_unpacking() and _session.state == Session.State.READY:
+	if is_waiting and _fetch.is_unpacking() and _session.state == _Session.State.READY:
 		is_waiting = false
 	_give_up_at_ms = minf(_give_up_at_ms, now_ms + _CHUNKS_WAIT_MS) if is_waiting else INF
 	if _give_up_at_ms <= now_ms:
@@ -226,7 +227,7 @@ func pump(now_ms: float) -> void:
 ## Drops all that could keep a closed client alive.
 func close() -> void:
 	forget()
-	_kept = KeptTiles.new()
+	_kept = _KeptTiles.new()
 	_show = Callable()
 	_correct = Callable()
 
@@ -239,7 +240,7 @@ func _put(place: Vector3i, glide_ms: Variant, is_appearing: bool) -> void:
 	_glided_at_ms = _session.now_ms
 	_glide = null
 	if is_shove:
-		_glide = Glide.new(from, place, _glided_at_ms, BlueMarbleJson.as_float(glide_ms))
+		_glide = _Glide.new(from, place, _glided_at_ms, BlueMarbleJson.as_float(glide_ms))
 	var is_told := is_appearing or is_shove or _told_move == place
 	_untold_move = BlueMarblePlace.NONE if is_told else place
 	_told_move = BlueMarblePlace.NONE

@@ -90,10 +90,10 @@ func _init(
 
 
 ## The tile under a point as it's drawn, without layers. Everything outside the map is a wall.
-func tile_at(point: Vector2) -> TileKind:
+func tile_at(point: Vector2) -> BlueMarbleMap.TileKind:
 	if not _takes(point):
 		return TileKind.WALL
-	return lines.kind_of(lines.tile_at(lines.place_of(point))) as TileKind
+	return lines.kind_of(lines.tile_at(lines.place_of(point))) as BlueMarbleMap.TileKind
 
 
 ## Whether a door closes the tile under a point. A door that is out of sight counts as open.

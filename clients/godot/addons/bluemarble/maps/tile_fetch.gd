@@ -8,23 +8,23 @@ signal added
 ## A page of the wanted grid didn't come, or was damaged. It's asked for again after a pause.
 signal failed
 
-const CallFacts := preload("../session/call_facts.gd")
-const FetchedGrid := preload("fetched_grid.gd")
-const Session := preload("../session/session.gd")
+const _CallFacts := preload("../session/call_facts.gd")
+const _FetchedGrid := preload("fetched_grid.gd")
+const _Session := preload("../session/session.gd")
 
 const _AGAIN_MS := 1000.0
 # A frame spends about this long on unpacking. The player can't move meanwhile, so it may be much.
 const _UNPACK_MS := 8.0
 
-var _session: Session
-var _wanted: FetchedGrid
+var _session: _Session
+var _wanted: _FetchedGrid
 # A page of this grid is under way, or being unpacked.
-var _busy: FetchedGrid
+var _busy: _FetchedGrid
 var _is_unpacking := false
 var _ask_at_ms := INF
 
 
-func _init(session: Session) -> void:
+func _init(session: _Session) -> void:
 	_session = session
 
 
@@ -33,13 +33,13 @@ func is_unpacking() -> bool:
 
 
 ## Fetches the rest of this grid, or with null, nothing more.
-func want(grid: FetchedGrid) -> void:
+func want(grid: _FetchedGrid) -> void:
 	_wanted = grid
 	_ask_at_ms = INF
 	if grid == null or grid.is_complete() or _busy != null:
 		return
 	_busy = grid
-	_session.call_with("position.tiles", CallFacts.position(), grid.next_page(), null, _answered)
+	_session.call_with("position.tiles", _CallFacts.position(), grid.next_page(), null, _answered)
 
 
 func pump(now_ms: float) -> void:
@@ -57,20 +57,20 @@ func _answered(outcome: BlueMarbleOutcome) -> void:
 func _unpack() -> void:
 	var until_ms := _session.now_ms + _UNPACK_MS
 	var page := _busy.unpack()
-	while page == FetchedGrid.Page.UNPACKING and _session.now_ms < until_ms:
+	while page == _FetchedGrid.BlueMarblePage.UNPACKING and _session.now_ms < until_ms:
 		page = _busy.unpack()
 	_go_on(page)
 
 
-func _go_on(page: FetchedGrid.Page) -> void:
-	_is_unpacking = page == FetchedGrid.Page.UNPACKING
+func _go_on(page: _FetchedGrid.BlueMarblePage) -> void:
+	_is_unpacking = page == _FetchedGrid.BlueMarblePage.UNPACKING
 	if _is_unpacking:
 		return
 	var is_wanted := _busy == _wanted
 	_busy = null
 	if not is_wanted:
 		want(_wanted)
-	elif page == FetchedGrid.Page.ADDED:
+	elif page == _FetchedGrid.BlueMarblePage.ADDED:
 		added.emit()
 	else:
 		_ask_at_ms = _session.now_ms + _AGAIN_MS

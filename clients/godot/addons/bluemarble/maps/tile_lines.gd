@@ -4,25 +4,25 @@ extends RefCounted
 ## It ports `src/base/tile-map.ts`, by which the server checks steps. Both compute in whole units,
 ## so they always agree. A place's `x` is its latitude, and its `y` its longitude.
 
-const FetchedGrid := preload("fetched_grid.gd")
-const KnownChunks := preload("known_chunks.gd")
+const _FetchedGrid := preload("fetched_grid.gd")
+const _KnownChunks := preload("known_chunks.gd")
 
 const GROUND := 0
 const WATER := 1
 const WALL := 2
 
-var grid: FetchedGrid
+var grid: _FetchedGrid
 var origin: Vector3i
 var units_per_tile: int
 ## The numbers of the tiles that doors close now, as a set.
 var closed: Dictionary[int, bool] = {}
 ## Says what the layers stop. It's null for a map without layers.
-var chunks: KnownChunks
+var chunks: _KnownChunks
 ## The chunks count only while they belong to this map.
 var map_id := 0
 
 
-func _init(of_grid: FetchedGrid, at_origin: Vector3i, tile_units: int) -> void:
+func _init(of_grid: _FetchedGrid, at_origin: Vector3i, tile_units: int) -> void:
 	grid = of_grid
 	origin = at_origin
 	units_per_tile = tile_units
@@ -159,7 +159,9 @@ func _stops(x: int, y: int, highest: int, is_last := false) -> bool:
 		return false
 	var stops := chunks.value_at(0, x, y) if chunks.belong_to(map_id, grid.tiles_hash) else -1
 	# An unknown tile has all bits, so it stops both.
-	return stops & (KnownChunks.STOPS_STEPS if highest == GROUND else KnownChunks.STOPS_SIGHT) != 0
+	return (
+		stops & (_KnownChunks.STOPS_STEPS if highest == GROUND else _KnownChunks.STOPS_SIGHT) != 0
+	)
 
 
 # Returns what the edges stop on the way to a neighbour. A diagonal needs both ways round.
@@ -175,7 +177,7 @@ func _edge_stops(x: int, y: int, across: int, down: int) -> int:
 
 
 func _side_at(x: int, y: int, side: int) -> int:
-	return grid.edges[_tile(x, y) * FetchedGrid.SIDES_PER_TILE + side]
+	return grid.edges[_tile(x, y) * _FetchedGrid.SIDES_PER_TILE + side]
 
 
 # Rounds down, also below zero.
