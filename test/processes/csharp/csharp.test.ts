@@ -92,11 +92,14 @@ async function checkClient(t: TestContext, runtime: CSharpRuntime): Promise<void
       const [clean, littering] = [await garbageOf(own, program, 'own'), await garbageOf(own, program, 'littering')];
       const { changes = 0, allThreads = NaN, ...rest } = clean;
       assert.deepEqual(rest, { gameThread: 0, players: 50, things: 50 });
-      assert.ok(allThreads < OBJECT_BYTES_MIN && changes > 50_000, JSON.stringify(clean));
       assert.ok(
-        Math.min(littering['gameThread'] ?? 0, littering['allThreads'] ?? 0) > OBJECT_BYTES_MIN,
-        JSON.stringify(littering),
+        changes > 50_000 && (littering['gameThread'] ?? 0) > OBJECT_BYTES_MIN,
+        JSON.stringify([clean, littering]),
       );
+      // On the socket's thread, .NET allocates a little whenever a read has to wait.
+      if (runtime === DOTNET) return;
+      assert.ok(allThreads < OBJECT_BYTES_MIN, JSON.stringify(clean));
+      assert.ok((littering['allThreads'] ?? 0) > OBJECT_BYTES_MIN, JSON.stringify(littering));
     },
   );
 

@@ -46,8 +46,7 @@ test("the manual's bot plays in a real world, with the package from a local fold
   await dotnet(folder, 'pack', `client/${PROJECT}`, '--output', 'packages', '-warnaserror');
 
   await dotnet(folder, 'new', 'console', '--output', 'bot', '--no-restore', '--no-update-check');
-  await dotnet(folder, 'nuget', 'add', 'source', join(folder, 'packages'), '--configfile', 'nuget.config');
-  await dotnet(folder, 'add', 'bot', 'package', 'BlueMarble.Client');
+  await dotnet(folder, 'add', 'bot', 'package', 'BlueMarble.Client', '--source', join(folder, 'packages'));
   const installed = globSync('.home/packages/bluemarble.client/*/lib/*/*', { cwd: folder });
   assert.deepEqual(
     installed.map((path) => path.split(/[\\/]/).slice(-2).join('/')).sort(),
@@ -58,7 +57,7 @@ test("the manual's bot plays in a real world, with the package from a local fold
   writeFileSync(join(folder, 'bot/Program.cs'), listingWith('static class Bot'));
   await writeTypes(join(folder, 'bot/World.cs'));
   writeFileSync(join(folder, 'bot/Awkward.cs'), worldSource(readDescription(awkwardDescription).features, 'Awkward'));
-  await dotnet(folder, 'build', 'bot', '--output', 'built', '--no-restore', '-warnaserror');
+  await dotnet(folder, 'build', 'bot', '--output', 'built', '-warnaserror');
 
   const { world, basePort } = await upSmall(t, '--world', WORLD);
   await until(world, allUp);

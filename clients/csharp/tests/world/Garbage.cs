@@ -38,7 +38,7 @@ namespace BlueMarble.Tests
             bool litters = how == "littering";
             Play(client, litters);
             GC.Collect();
-            long allBefore = AllocatedByAll();
+            int collections = GC.CollectionCount(0);
             int ticks = 0;
             // A slow moment makes a queue grow once, so the median counts.
             var own = new double[Windows];
@@ -49,17 +49,11 @@ namespace BlueMarble.Tests
                 own[window] = (double)(GC.GetAllocatedBytesForCurrentThread() - before) / played;
                 ticks += played;
             }
-            double all = (double)(AllocatedByAll() - allBefore) / ticks;
+            double all = (double)(GC.CollectionCount(0) - collections) * NurseryBytes / ticks;
             Array.Sort(own);
             Console.WriteLine("figures " + JsonValue.Object().With("gameThread", own[Windows / 2]).With("allThreads", all)
                 .With("players", client.Position.Others.Count).With("things", client.Position.Things.Count).With("changes", changes));
         });
-
-#if NET5_0_OR_GREATER
-        private static long AllocatedByAll() => GC.GetTotalAllocatedBytes(true);
-#else
-        private static long AllocatedByAll() => (long)GC.CollectionCount(0) * NurseryBytes;
-#endif
 
         // Returns how many ticks have come.
         private static int Play(Client client, bool litters)

@@ -38,7 +38,8 @@ namespace BlueMarble.Tests
                 foreach (Outcome end in ends) Equal(OutcomeKind.Unavailable, end.Kind);
                 Contains("no gateway answers at " + vacant + "/v1/ws", ends[1].Detail);
                 Contains("503", await Why(plain + "/full"));
-                Contains("CERTIFICATE_VERIFY_FAILED", await Why(secure + "/echo"));
+                // Each runtime has its own words.
+                Contains("certificate", (await Why(secure + "/echo")).ToLowerInvariant());
             });
             await Test("an address that is none is refused when the client is made", () =>
             {
