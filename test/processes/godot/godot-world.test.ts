@@ -10,7 +10,7 @@ import { allUp, end, order, reportOf, until, type Up, upSmall } from '../../supp
 import { waitUntil } from '../../support/wait-until.ts';
 
 const FIRST_GOLD = 1_000;
-const CALLS = { auction: { open: 'command', bid: 'command' } } as const;
+const CALLS = { 'auction.open': { kind: 'command', promise: 'linearizable' } } as const;
 
 interface Scene {
   readonly world: Up;

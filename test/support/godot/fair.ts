@@ -2,8 +2,9 @@
 //
 // The game is `clients/godot/tests/world/player.gd`. It does what a test asks, and says what came of it.
 import assert from 'node:assert/strict';
-import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { ROOT } from '../../sets.ts';
 import { startGodot } from '../godot.ts';
 import { SAMPLE_PLAN } from '../levels.ts';
 import { writeLevel } from '../planned-glb.ts';
@@ -44,7 +45,9 @@ export interface Game {
 export function writeFair(t: Ending): string {
   const folder = studioFolder(t);
   writeFileSync(join(folder, 'world.ts'), WORLD);
-  copyFileSync(join(import.meta.dirname, '../../../examples/auction.ts'), join(folder, 'auction.ts'));
+  writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify({ extends: join(ROOT, 'tsconfig.json'), include: ['*.ts'], exclude: [] }));
+  for (const name of ['typescript', '@types']) symlinkSync(join(ROOT, 'node_modules', name), join(folder, 'node_modules', name), 'junction');
+  copyFileSync(join(ROOT, 'examples/auction.ts'), join(folder, 'auction.ts'));
   writeLevel(join(folder, 'keep.glb'), SAMPLE_PLAN);
   return join(folder, 'world.ts');
 }
