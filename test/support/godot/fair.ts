@@ -46,7 +46,7 @@ export function writeFair(t: Ending): string {
   const folder = studioFolder(t);
   writeFileSync(join(folder, 'world.ts'), WORLD);
   writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify({ extends: join(ROOT, 'tsconfig.json'), include: ['*.ts'], exclude: [] }));
-  for (const name of ['typescript', '@types']) symlinkSync(join(ROOT, 'node_modules', name), join(folder, 'node_modules', name), 'junction');
+  symlinkSync(join(ROOT, 'node_modules/typescript'), join(folder, 'node_modules/typescript'), 'junction');
   copyFileSync(join(ROOT, 'examples/auction.ts'), join(folder, 'auction.ts'));
   writeLevel(join(folder, 'keep.glb'), SAMPLE_PLAN);
   return join(folder, 'world.ts');
