@@ -4,7 +4,7 @@ extends "../test_link.gd"
 ## A question names a method without its [code]_do_[/code], and then its arguments. The command line
 ## has the relay's port, the patience in milliseconds, and the gateways.
 
-const NetSocket := preload("../../addons/bluemarble/sockets/net_socket.gd")
+const Platform := preload("../../addons/bluemarble/platform.gd")
 const Words := preload("../vectors/words.gd")
 
 const PASSWORD: String = "long enough"
@@ -201,7 +201,7 @@ func _do_travel(realm: String) -> String:
 
 func _open_relayed(url: String) -> BlueMarbleSocket:
 	var relay: String = "ws://127.0.0.1:%s/" % OS.get_cmdline_user_args()[0]
-	return NetSocket.new(url.replace("ws://127.0.0.1:", relay), null)
+	return Platform.open_socket(url.replace("ws://127.0.0.1:", relay), null)
 
 
 func _enter(player_name: String, realm: String) -> void:
