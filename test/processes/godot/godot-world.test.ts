@@ -9,7 +9,7 @@ import { runCommand } from '../../support/program.ts';
 import { allUp, end, order, reportOf, until, type Up, upSmall } from '../../support/real-world.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
-const FIRST_GOLD = 1_000;
+const FIRST_GOLD = 100_000;
 const CALLS = { 'auction.open': { kind: 'command', promise: 'linearizable' } } as const;
 
 interface Scene {
@@ -49,6 +49,9 @@ async function tradeThroughCrash(scene: Scene): Promise<void> {
   bobs.isTrading = false;
   const gain = -(await ann.act<number>('stop_trading')) + 2 * (await trading.then(() => bobs.gifts));
   assert.deepEqual(await goldOf(scene), [FIRST_GOLD + gain, FIRST_GOLD - gain]);
+  const { nodes } = await until(world, (view) => !allUp(view));
+  await order(world, { kind: 'restart', nodes: nodes.flatMap(({ name, condition }) => (condition === 'up' ? [] : name)) });
+  await until(world, allUp);
 }
 
 async function loseAnswer(scene: Scene): Promise<void> {
@@ -97,7 +100,7 @@ async function endDuringCalls({ ann, bobsNumber, relay }: Scene, how: string): P
   assert.deepEqual(Object.fromEntries(ends), {
     command: 'uncertain',
     query: 'unavailable',
-    map: 'unavailable',
+    map: 'uncertain',
     account: 'unavailable',
     realms: 'unavailable',
     synced: 'ended',
@@ -128,6 +131,7 @@ test('a Godot game plays in a real world', { skip: withoutGodot }, async (t) => 
   const ann = await startGame(t, file, relay, ports.map(urlOf));
   await until(world, allUp);
   const bob = await player(t, { name: 'bob', ports, calls: CALLS });
+  valueOf(await bob.ask('holdings.open'));
   await enter(ann);
   const scene: Scene = { world, relay, ann, bob, bobsNumber: bob.player ?? 0 };
 
@@ -140,8 +144,6 @@ test('a Godot game plays in a real world', { skip: withoutGodot }, async (t) => 
     await t.test(`each await ends with the client, by "${how}"`, () => endDuringCalls(scene, how));
   await t.test('an outdated game gets a typed refusal', () => beOutdated(scene));
   await t.test('the books agree', async () => {
-    await order(world, { kind: 'restart', nodes: (await until(world, () => true)).nodes.filter(({ condition }) => condition !== 'up').map(({ name }) => name) });
-    await until(world, allUp);
     assert.equal(await end(world, 'SIGTERM'), 0);
     const { invariants } = await reportOf(world);
     assert.ok(invariants.length > 0 && invariants.every(({ held }) => held), JSON.stringify(invariants));
