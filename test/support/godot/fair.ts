@@ -32,7 +32,7 @@ const scroll = feature('linearizable', {}).queries({
   read: call({ takes: {}, returns: t.list(t.text(1_000), 278) }, () => Array.from({ length: 278 }, () => 'é'.repeat(500))),
 });
 
-export default world({ auction, fair, scroll }, { topology: 'small', newPlayers: { gold: 100_000 } });`;
+export default world({ auction, fair, scroll }, { topology: 'small', trade: 'gifts', newPlayers: { gold: 100_000 } });`;
 
 export interface Game {
   /** Carries out the game's method `_do_ACTION`, and returns its answer. */
