@@ -25,7 +25,10 @@ function isAt(found: unknown, point: object): boolean {
 }
 
 async function assertUncorrected(game: Game): Promise<void> {
-  assert.deepEqual((await game.act<string[]>('news')).filter((news) => news.startsWith('corrected')), []);
+  assert.deepEqual(
+    (await game.act<string[]>('news')).filter((news) => news.startsWith('corrected')),
+    [],
+  );
 }
 
 test('a Godot game plays in two realms at a ping of 150 ms', { skip: withoutGodot }, async (t) => {
@@ -89,7 +92,15 @@ test('a Godot game plays in two realms at a ping of 150 ms', { skip: withoutGodo
 
   await t.test("it shows its place in a full realm's queue, and enters once there is room", async () => {
     const limit = async (playersMax: string): Promise<void> => {
-      const { code, err } = await runCommand(['realm', 'set', 'asia', '--players-max', playersMax, '--data', world.folder]);
+      const { code, err } = await runCommand([
+        'realm',
+        'set',
+        'asia',
+        '--players-max',
+        playersMax,
+        '--data',
+        world.folder,
+      ]);
       assert.equal(code, 0, err);
     };
     await ann.act('start', '');

@@ -77,14 +77,20 @@ test('gdlint and gdformat accept our GDScript', { skip: withoutToolkit }, async 
 
 // A game's global name takes the place of a script's own constant or enum, wherever the script uses that as a type.
 for (const kind of ['class_name', 'autoload']) {
-  test(`the add-on loads in a game that has a ${kind} like each of the add-on's own names`, { skip: withoutGodot }, async (t) => {
-    const sources = ADDON.map((path) => readFileSync(join(GODOT_CLIENT, path), 'utf8')).join('\n');
-    const declared = sources.matchAll(/^\t*(?:const|class|enum) ((?!BlueMarble)[A-Z]\w*[a-z]\w*)/gm);
-    const names = [...new Set(declared.map(([, name]) => name))];
-    assert.ok(names.length > 0);
-    const head = (name = ''): string => (kind === 'class_name' ? `class_name ${name}\n` : '');
-    const files = Object.fromEntries(names.map((name) => [`game/${name}.gd`, `${head(name)}extends Node\n`]));
-    const autoloads = kind === 'autoload' ? names.map((name) => `${name}="*res://game/${name}.gd"\n`) : [];
-    await checkScripts(t, ADDON, { files: { ...files, 'project.godot': `config_version=5\n[autoload]\n${autoloads.join('')}` } });
-  });
+  test(
+    `the add-on loads in a game that has a ${kind} like each of the add-on's own names`,
+    { skip: withoutGodot },
+    async (t) => {
+      const sources = ADDON.map((path) => readFileSync(join(GODOT_CLIENT, path), 'utf8')).join('\n');
+      const declared = sources.matchAll(/^\t*(?:const|class|enum) ((?!BlueMarble)[A-Z]\w*[a-z]\w*)/gm);
+      const names = [...new Set(declared.map(([, name]) => name))];
+      assert.ok(names.length > 0);
+      const head = (name = ''): string => (kind === 'class_name' ? `class_name ${name}\n` : '');
+      const files = Object.fromEntries(names.map((name) => [`game/${name}.gd`, `${head(name)}extends Node\n`]));
+      const autoloads = kind === 'autoload' ? names.map((name) => `${name}="*res://game/${name}.gd"\n`) : [];
+      await checkScripts(t, ADDON, {
+        files: { ...files, 'project.godot': `config_version=5\n[autoload]\n${autoloads.join('')}` },
+      });
+    },
+  );
 }

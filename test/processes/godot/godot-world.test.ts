@@ -50,7 +50,10 @@ async function tradeThroughCrash(scene: Scene): Promise<void> {
   const gain = -(await ann.act<number>('stop_trading')) + 2 * (await trading.then(() => bobs.gifts));
   assert.deepEqual(await goldOf(scene), [FIRST_GOLD + gain, FIRST_GOLD - gain]);
   const { nodes } = await until(world, (view) => !allUp(view));
-  await order(world, { kind: 'restart', nodes: nodes.flatMap(({ name, condition }) => (condition === 'up' ? [] : name)) });
+  await order(world, {
+    kind: 'restart',
+    nodes: nodes.flatMap(({ name, condition }) => (condition === 'up' ? [] : name)),
+  });
   await until(world, allUp);
 }
 
@@ -78,7 +81,14 @@ async function bid({ ann, bob }: Scene): Promise<void> {
 }
 
 async function disturb({ ann, relay }: Scene): Promise<void> {
-  const damaged = ['{"id":1,"outco', '[[]]', '"\\ud83d', Buffer.from([5, 1, 2]), Buffer.alloc(0), 'x'.repeat(17 * 2 ** 20)];
+  const damaged = [
+    '{"id":1,"outco',
+    '[[]]',
+    '"\\ud83d',
+    Buffer.from([5, 1, 2]),
+    Buffer.alloc(0),
+    'x'.repeat(17 * 2 ** 20),
+  ];
   for (const message of damaged) {
     relay.inject(message);
     assert.equal(await ann.act('call', 'holdings.mine'), 'done');

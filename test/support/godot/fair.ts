@@ -45,7 +45,10 @@ export interface Game {
 export function writeFair(t: Ending): string {
   const folder = studioFolder(t);
   writeFileSync(join(folder, 'world.ts'), WORLD);
-  writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify({ extends: join(ROOT, 'tsconfig.json'), include: ['*.ts'], exclude: [] }));
+  writeFileSync(
+    join(folder, 'tsconfig.json'),
+    JSON.stringify({ extends: join(ROOT, 'tsconfig.json'), include: ['*.ts'], exclude: [] }),
+  );
   symlinkSync(join(ROOT, 'node_modules/typescript'), join(folder, 'node_modules/typescript'), 'junction');
   copyFileSync(join(ROOT, 'examples/auction.ts'), join(folder, 'auction.ts'));
   writeLevel(join(folder, 'keep.glb'), SAMPLE_PLAN);
@@ -53,12 +56,21 @@ export function writeFair(t: Ending): string {
 }
 
 /** The game reaches each gateway through the relay. */
-export async function startGame(t: Ending, worldFile: string, relay: Relay, gateways: readonly string[]): Promise<Game> {
+export async function startGame(
+  t: Ending,
+  worldFile: string,
+  relay: Relay,
+  gateways: readonly string[],
+): Promise<Game> {
   const types = join(worldFile, '..', 'world.gd');
   const { code, err } = await runCommand(['feature', 'types', worldFile, '--gdscript', '--out', types]);
   assert.equal(code, 0, err);
   const args = [String(relay.port), String(PATIENCE_MS), ...gateways];
-  const godot = await startGodot(t, { main: 'tests/world/player.gd', files: { 'world.gd': readFileSync(types) }, args });
+  const godot = await startGodot(t, {
+    main: 'tests/world/player.gd',
+    files: { 'world.gd': readFileSync(types) },
+    args,
+  });
   const act = async <Answer>(...words: unknown[]): Promise<Answer> => (await godot.ask(words)) as Answer;
   const heard: string[] = [];
   return {

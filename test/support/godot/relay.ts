@@ -57,6 +57,8 @@ function forward(from: WebSocket, to: WebSocket, opened: Promise<unknown>, delay
     const ms = delayMs();
     if (ms !== undefined) later(ms, () => to.readyState === to.OPEN && to.send(message, { binary }));
   });
-  from.on('close', (code, reason) => later(delayMs() ?? 0, () => (code >= 4_000 ? to.close(code, reason) : to.terminate())));
+  from.on('close', (code, reason) =>
+    later(delayMs() ?? 0, () => (code >= 4_000 ? to.close(code, reason) : to.terminate())),
+  );
   from.on('error', () => from.terminate());
 }

@@ -5,25 +5,27 @@ extends "account_characters.gd"
 ## [member BlueMarbleClient.account] has one. Await each method.
 ## A change of the account begins a new session, in which the player goes on.
 
-const Proof := preload("session/proof.gd")
-const ProofMakers := preload("session/proofs.gd")
+const _Proof := preload("session/proof.gd")
+const _ProofMakers := preload("session/proofs.gd")
 
 ## Whether only this device knows the player. Guests can't give gold or items away.
 var is_guest: bool:
 	get:
 		return _session.logged_in != null and _session.logged_in.is_guest
 
-var _keys: DeviceKeys
+var _keys: _DeviceKeys
 
 
-func _init(session: Session, main: MainThread, keys: DeviceKeys) -> void:
+func _init(session: _Session, main: _MainThread, keys: _DeviceKeys) -> void:
 	_session = session
 	_main = main
 	_keys = keys
 
 
 ## Gives a guest a name and a password, to play from any device.
-func link(name: String, password: String, cancel: BlueMarbleCancel = null) -> Result:
+func link(
+	name: String, password: String, cancel: BlueMarbleCancel = null
+) -> BlueMarbleAccountResult:
 	return await _change(_set_password.bind(null, name, password), cancel)
 
 
@@ -31,7 +33,7 @@ func link(name: String, password: String, cancel: BlueMarbleCancel = null) -> Re
 ## The arguments are those of [method BlueMarbleClient.enter_by_ticket].
 func link_ticket(
 	service: String, ticket: String, nonce := "", cancel: BlueMarbleCancel = null
-) -> Result:
+) -> BlueMarbleAccountResult:
 	var renew := func(next: BlueMarbleLoggedIn) -> void: _session.renew(next, Callable())
 	return await _change(_ask.bind("account.link", _ticket(service, ticket, nonce), renew), cancel)
 
@@ -41,35 +43,39 @@ func link_ticket(
 ## All other devices are signed out.
 func link_email(
 	email: String, code: String, password: String, cancel: BlueMarbleCancel = null
-) -> Result:
+) -> BlueMarbleAccountResult:
 	return await _change(_link_email.bind(email, code, password), cancel)
 
 
 ## Removes the player's e-mail address. It needs their password, and [method unlink] refuses it.
-func unlink_email(password: String, cancel: BlueMarbleCancel = null) -> Result:
+func unlink_email(password: String, cancel: BlueMarbleCancel = null) -> BlueMarbleAccountResult:
 	return await _change(_ask.bind("account.unlinkEmail", {"password": password}), cancel)
 
 
 ## Removes a service, by its name in the issuers of [method proofs]. The last way to log in stays.
-func unlink(issuer: String, cancel: BlueMarbleCancel = null) -> Result:
+func unlink(issuer: String, cancel: BlueMarbleCancel = null) -> BlueMarbleAccountResult:
 	return await _change(_ask.bind("account.unlink", {"issuer": issuer}), cancel)
 
 
 ## Changes the password. That signs all other devices out, ends all reset codes, and unlinks all
 ## services.
-func change_password(old: String, password: String, cancel: BlueMarbleCancel = null) -> Result:
+func change_password(
+	old: String, password: String, cancel: BlueMarbleCancel = null
+) -> BlueMarbleAccountResult:
 	return await _change(_set_password.bind(old, null, password), cancel)
 
 
 ## Signs one device out.
-func end_device(number: int, cancel: BlueMarbleCancel = null) -> Result:
+func end_device(number: int, cancel: BlueMarbleCancel = null) -> BlueMarbleAccountResult:
 	return await _change(_ask.bind("account.endDevice", {"number": number}), cancel)
 
 
 ## Returns the player's log-in name, services and devices.
-func proofs(cancel: BlueMarbleCancel = null) -> Proofs:
+func proofs(cancel: BlueMarbleCancel = null) -> BlueMarbleAccountProofs:
 	var args := {"device": _this_device()}
-	return Proofs.new(await _call("account.proofs", CallFacts.read(), args, cancel))
+	return BlueMarbleAccountProofs.new(
+		await _call("account.proofs", _CallFacts.read(), args, cancel)
+	)
 
 
 static func _ticket(service: String, ticket: String, nonce: String) -> Dictionary:
@@ -79,8 +85,8 @@ static func _ticket(service: String, ticket: String, nonce: String) -> Dictionar
 	return args
 
 
-func _change(begin: Callable, cancel: BlueMarbleCancel) -> Result:
-	var changed := Result.new(await _main.run(begin, cancel))
+func _change(begin: Callable, cancel: BlueMarbleCancel) -> BlueMarbleAccountResult:
+	var changed := BlueMarbleAccountResult.new(await _main.run(begin, cancel))
 	changed.json = null
 	return changed
 
@@ -96,13 +102,14 @@ func _this_device() -> Variant:
 # It settles with the new session, as does `_link_email`.
 func _set_password(settle: Callable, old: Variant, name: Variant, password: String) -> Callable:
 	var args := {"old": old, "name": name, "password": password}
-	var changed := func(former: Proof) -> Proof: return former.with_password(password)
+	var changed := func(former: _Proof) -> _Proof: return former.with_password(password)
 	return _replace_proofs(settle, "account.changePassword", args, changed)
 
 
 func _link_email(settle: Callable, email: String, code: String, password: String) -> Callable:
 	var args := {"email": email, "code": code, "password": password}
-	var changed := func(_former: Proof) -> Proof: return ProofMakers.by_email(email, password, null)
+	var changed := func(_former: _Proof) -> _Proof:
+		return _ProofMakers.by_email(email, password, null)
 	return _replace_proofs(settle, "account.linkEmail", args, changed)
 
 
@@ -110,7 +117,7 @@ func _link_email(settle: Callable, email: String, code: String, password: String
 func _replace_proofs(
 	settle: Callable, call_name: String, args: Dictionary, changed: Callable
 ) -> Callable:
-	var device := {} if _this_device() == null else DeviceKeys.new_device()
+	var device := {} if _this_device() == null else _DeviceKeys.new_device()
 	args["device"] = null
 	if not device.is_empty():
 		args["device"] = device
@@ -129,4 +136,4 @@ func _ask(settle: Callable, call_name: String, args: Dictionary, renew := Callab
 		# The new token belongs in no log of the game.
 		BlueMarbleJson.fields(outcome.json).erase("token")
 		settle.call(outcome)
-	return _session.call_with(call_name, CallFacts.account(), args, null, answered)
+	return _session.call_with(call_name, _CallFacts.account(), args, null, answered)

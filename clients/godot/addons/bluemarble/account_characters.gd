@@ -3,35 +3,41 @@ extends "account_outcomes.gd"
 ##
 ## [BlueMarbleAccount] inherits these methods.
 
-const CallFacts := preload("session/call_facts.gd")
-const DeviceKeys := preload("session/device_keys.gd")
-const MainThread := preload("main_thread.gd")
-const Session := preload("session/session.gd")
+const _CallFacts := preload("session/call_facts.gd")
+const _DeviceKeys := preload("session/device_keys.gd")
+const _MainThread := preload("main_thread.gd")
+const _Session := preload("session/session.gd")
 
-var _session: Session
-var _main: MainThread
+var _session: _Session
+var _main: _MainThread
 
 
 ## Returns the account's characters, and its free slots.
 ## Play one with [method BlueMarbleClient.play].
-func characters(cancel: BlueMarbleCancel = null) -> Characters:
-	return Characters.new(await _call("account.characters", CallFacts.read(), null, cancel))
+func characters(cancel: BlueMarbleCancel = null) -> BlueMarbleAccountCharacters:
+	return BlueMarbleAccountCharacters.new(
+		await _call("account.characters", _CallFacts.read(), null, cancel)
+	)
 
 
 ## Creates a character. If the outcome is uncertain, look at [method characters] first.
-func create_character(cancel: BlueMarbleCancel = null) -> Created:
-	var args := {"nonce": DeviceKeys.random_hex(16)}
-	return Created.new(await _call("account.createCharacter", CallFacts.account(), args, cancel))
+func create_character(cancel: BlueMarbleCancel = null) -> BlueMarbleAccountCreated:
+	var args := {"nonce": _DeviceKeys.random_hex(16)}
+	return BlueMarbleAccountCreated.new(
+		await _call("account.createCharacter", _CallFacts.account(), args, cancel)
+	)
 
 
 ## Deletes a character, and ends its session. Its slot is free after seven days.
-func delete_character(player: int, cancel: BlueMarbleCancel = null) -> Result:
+func delete_character(player: int, cancel: BlueMarbleCancel = null) -> BlueMarbleAccountResult:
 	var args := {"player": player}
-	return Result.new(await _call("account.deleteCharacter", CallFacts.account(), args, cancel))
+	return BlueMarbleAccountResult.new(
+		await _call("account.deleteCharacter", _CallFacts.account(), args, cancel)
+	)
 
 
 func _call(
-	call_name: String, facts: CallFacts, args: Variant, cancel: BlueMarbleCancel
+	call_name: String, facts: _CallFacts, args: Variant, cancel: BlueMarbleCancel
 ) -> BlueMarbleOutcome:
 	var begin := func(settle: Callable) -> Callable:
 		return _session.call_with(call_name, facts, args, null, settle)

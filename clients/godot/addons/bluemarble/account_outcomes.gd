@@ -98,9 +98,22 @@ enum CodePurpose {
 	RESET,
 }
 
+# A game's class or autoload may have a constant's name, but not an inner class's.
+const Result := BlueMarbleAccountResult
+const Entered := BlueMarbleAccountEntered
+const Proofs := BlueMarbleAccountProofs
+const Device := BlueMarbleAccountDevice
+const Characters := BlueMarbleAccountCharacters
+const Created := BlueMarbleAccountCreated
+const Realms := BlueMarbleAccountRealms
+const Realm := BlueMarbleAccountRealm
+
+# As a type, `Refusal` would mean a game's class of that name.
+const _Refusal := Refusal
+
 
 ## The outcome of a call that returns nothing.
-class Result:
+class BlueMarbleAccountResult:
 	extends BlueMarbleOutcome
 
 	## Why the call was rejected.
@@ -111,12 +124,12 @@ class Result:
 		if kind == Kind.REJECTED:
 			var key := "SIGNED_OUT" if reason == "unknown-device" else reason.to_upper()
 			var found: int = Refusal.get(key.replace("-", "_"), Refusal.OTHER)
-			refusal = maxi(found, Refusal.OTHER) as Refusal
+			refusal = maxi(found, Refusal.OTHER) as _Refusal
 
 
 ## The outcome of a log-in.
-class Entered:
-	extends Result
+class BlueMarbleAccountEntered:
+	extends BlueMarbleAccountResult
 
 	## The player's number, or 0 if the log-in isn't done.
 	var player := 0
@@ -137,8 +150,8 @@ class Entered:
 
 
 ## The ways in which a player can log in.
-class Proofs:
-	extends Result
+class BlueMarbleAccountProofs:
+	extends BlueMarbleAccountResult
 
 	## The log-in name. It's empty for a player without a password.
 	var name := ""
@@ -147,7 +160,7 @@ class Proofs:
 	## The services that are linked. An e-mail address counts as [code]mailto:[/code].
 	var issuers: Array[String] = []
 	## The devices that remember the player.
-	var devices: Array[Device] = []
+	var devices: Array[BlueMarbleAccountDevice] = []
 
 	func _init(from: BlueMarbleOutcome) -> void:
 		super(from)
@@ -159,11 +172,11 @@ class Proofs:
 			if issuer == "mailto:":
 				email = BlueMarbleJson.as_string(BlueMarbleJson.at(identity, "subject"))
 		for device: Variant in BlueMarbleJson.items(fields.get("devices")):
-			devices.append(Device.new(BlueMarbleJson.fields(device)))
+			devices.append(BlueMarbleAccountDevice.new(BlueMarbleJson.fields(device)))
 
 
 ## A device that remembers the player.
-class Device:
+class BlueMarbleAccountDevice:
 	## What [method BlueMarbleAccount.end_device] takes.
 	var number: int
 	## Such as [code]Android[/code].
@@ -181,8 +194,8 @@ class Device:
 
 
 ## The characters of an account, and its room for more.
-class Characters:
-	extends Result
+class BlueMarbleAccountCharacters:
+	extends BlueMarbleAccountResult
 
 	## The characters' player numbers, oldest first. The first is the account's own player.
 	var players: Array[int] = []
@@ -201,8 +214,8 @@ class Characters:
 
 
 ## The outcome of [method BlueMarbleAccount.create_character].
-class Created:
-	extends Result
+class BlueMarbleAccountCreated:
+	extends BlueMarbleAccountResult
 
 	## The new character's player number, or 0 if the call isn't done.
 	var player := 0
@@ -213,20 +226,20 @@ class Created:
 
 
 ## The outcome of [method BlueMarbleClient.realms].
-class Realms:
-	extends Result
+class BlueMarbleAccountRealms:
+	extends BlueMarbleAccountResult
 
 	## The world's realms. A world without realms has none.
-	var value: Array[Realm] = []
+	var value: Array[BlueMarbleAccountRealm] = []
 
 	func _init(from: BlueMarbleOutcome) -> void:
 		super(from)
 		for realm: Variant in BlueMarbleJson.items(json):
-			value.append(Realm.new(BlueMarbleJson.fields(realm)))
+			value.append(BlueMarbleAccountRealm.new(BlueMarbleJson.fields(realm)))
 
 
 ## A realm with its load, which may be some seconds old, and its ping from this device.
-class Realm:
+class BlueMarbleAccountRealm:
 	## Such as [code]asia[/code].
 	var name: String
 	## Whether further players have to queue.

@@ -6,9 +6,9 @@ extends RefCounted
 ## 2. A watch that has caught up never goes back. After a break it's held until the new gateway
 ## has caught up, too.
 
-const CallFacts := preload("session/call_facts.gd")
-const Query := preload("watched_query.gd")
-const Session := preload("session/session.gd")
+const _CallFacts := preload("session/call_facts.gd")
+const _Query := preload("watched_query.gd")
+const _Session := preload("session/session.gd")
 
 const AGAIN_MS := 250.0
 # A gateway may refuse to catch up during an upgrade. Its watches nearly always have a change
@@ -19,19 +19,19 @@ const STUCK_MS := 25000.0
 const TRIES_MAX := 6
 const CAUSES_MAX := 16
 
-var _session: Session
-var _queries: Array[Query]
+var _session: _Session
+var _queries: Array[_Query]
 var _show: Callable
-var _pauses: Array[Pause] = []
-var _next: Array[Waiter] = []
+var _pauses: Array[_Pause] = []
+var _next: Array[_Waiter] = []
 # It's empty between rounds.
-var _round: Array[Waiter] = []
+var _round: Array[_Waiter] = []
 # The gateway has confirmed the round, but a watch is still held.
 var _awaits_release := false
 
 
 ## [param show] gives the listeners the result of a watch that was held.
-func _init(session: Session, queries: Array[Query], show: Callable) -> void:
+func _init(session: _Session, queries: Array[_Query], show: Callable) -> void:
 	_session = session
 	_queries = queries
 	_show = show
@@ -42,7 +42,7 @@ func synced(command: BlueMarbleOutcome, settle: Callable) -> Callable:
 	if not command.is_done:
 		settle.call(command)
 		return Callable()
-	var waiter := Waiter.new()
+	var waiter := _Waiter.new()
 	waiter.command = command
 	waiter.settle = settle
 	_next.append(waiter)
@@ -53,7 +53,7 @@ func synced(command: BlueMarbleOutcome, settle: Callable) -> Callable:
 func state_changed() -> void:
 	if _is_over():
 		_end_pauses(INF)
-	if _session.state != Session.State.READY:
+	if _session.state != _Session.State.READY:
 		return
 	for query in _queries:
 		if query.has_caught_up and not query.is_held:
@@ -71,7 +71,7 @@ func pump() -> void:
 
 
 ## The watch has caught up, or has ended.
-func release(query: Query) -> void:
+func release(query: _Query) -> void:
 	if not query.is_held:
 		return
 	query.is_held = false
@@ -81,19 +81,19 @@ func release(query: Query) -> void:
 
 
 func _is_over() -> bool:
-	return _session.state != Session.State.READY and _session.state != Session.State.CONNECTING
+	return _session.state != _Session.State.READY and _session.state != _Session.State.CONNECTING
 
 
-func _is_stuck(query: Query) -> bool:
+func _is_stuck(query: _Query) -> bool:
 	return query.is_held and _session.now_ms - query.held_at_ms >= STUCK_MS
 
 
-func _is_wanted(query: Query) -> bool:
+func _is_wanted(query: _Query) -> bool:
 	return not query.is_refused and _queries.has(query)
 
 
-func _catch_up_held(query: Query) -> void:
-	var then := func(is_answered: bool, behind: Array[Query]) -> void:
+func _catch_up_held(query: _Query) -> void:
+	var then := func(is_answered: bool, behind: Array[_Query]) -> void:
 		if not is_answered:
 			_after(UNCONFIRMED_MS, release.bind(query))
 		elif behind.is_empty():
@@ -121,8 +121,8 @@ func _begin_round() -> void:
 		_try(_queries.duplicate(), causes, 1)
 
 
-func _try(queries: Array[Query], causes: Array, tries: int) -> void:
-	var then := func(is_answered: bool, behind: Array[Query]) -> void:
+func _try(queries: Array[_Query], causes: Array, tries: int) -> void:
+	var then := func(is_answered: bool, behind: Array[_Query]) -> void:
 		if not behind.is_empty() and tries < TRIES_MAX:
 			_after(2 * tries * AGAIN_MS, _try.bind(behind, causes, tries + 1))
 		else:
@@ -131,7 +131,7 @@ func _try(queries: Array[Query], causes: Array, tries: int) -> void:
 
 
 func _end_round(is_confirmed: bool) -> void:
-	_awaits_release = is_confirmed and _queries.any(func(each: Query) -> bool: return each.is_held)
+	_awaits_release = is_confirmed and _queries.any(func(each: _Query) -> bool: return each.is_held)
 	if _awaits_release:
 		return
 	for waiter in _round:
@@ -141,7 +141,7 @@ func _end_round(is_confirmed: bool) -> void:
 
 
 # `then` learns whether this gateway can answer, and gets the watches that are still behind.
-func _ask(queries: Array[Query], causes: Array, then: Callable) -> void:
+func _ask(queries: Array[_Query], causes: Array, then: Callable) -> void:
 	var labels := []
 	for query in queries:
 		query.has_caught_up = true
@@ -150,14 +150,14 @@ func _ask(queries: Array[Query], causes: Array, then: Callable) -> void:
 	var rest := causes.slice(CAUSES_MAX)
 	var settle := func(outcome: BlueMarbleOutcome) -> void: _answered(queries, rest, then, outcome)
 	var args := {"watches": labels, "after": causes.slice(0, CAUSES_MAX)}
-	_session.call_with("catchUp", CallFacts.catch_up(), args, null, settle)
+	_session.call_with("catchUp", _CallFacts.catch_up(), args, null, settle)
 
 
 func _answered(
-	queries: Array[Query], rest: Array, then: Callable, outcome: BlueMarbleOutcome
+	queries: Array[_Query], rest: Array, then: Callable, outcome: BlueMarbleOutcome
 ) -> void:
 	var labels := BlueMarbleJson.items(outcome.json)
-	var behind: Array[Query] = []
+	var behind: Array[_Query] = []
 	if outcome.kind == BlueMarbleOutcome.Kind.REJECTED or _is_over():
 		then.call(false, behind)
 		return
@@ -176,7 +176,7 @@ func _after(ms: float, then: Callable) -> void:
 	if _is_over():
 		then.call()
 		return
-	var pause := Pause.new()
+	var pause := _Pause.new()
 	pause.until_ms = _session.now_ms + ms
 	pause.then = then
 	_pauses.append(pause)
@@ -193,12 +193,12 @@ func _end_pauses(now_ms: float) -> void:
 			pause.then.call()
 
 
-class Pause:
+class _Pause:
 	var until_ms := 0.0
 	var then: Callable
 
 
-class Waiter:
+class _Waiter:
 	var command: BlueMarbleOutcome
 	var settle: Callable
 

@@ -5,7 +5,7 @@ extends Node
 ## resume only there, and when it closes. Use it on the main thread only.
 
 ## Fires with each new [member state].
-signal state_changed(state: State)
+signal state_changed(state: _Session.State)
 ## Fires with each new [member door].
 signal door_changed(door: BlueMarbleDoor)
 ## Fires if a failover has lost commands of this player that only one disk had.
@@ -13,14 +13,14 @@ signal region_lost(lost: BlueMarbleRegionLost)
 ## Fires for every push of the world. [method on] gives a signal for a single one.
 signal pushed(push: String, value: Variant)
 
-const CallFacts := preload("session/call_facts.gd")
-const ClientOptions := preload("client_options.gd")
-const DeviceKeys := preload("session/device_keys.gd")
-const MainThread := preload("main_thread.gd")
-const Session := preload("session/session.gd")
-const SideCalls := preload("session/side_calls.gd")
+const _CallFacts := preload("session/call_facts.gd")
+const _ClientOptions := preload("client_options.gd")
+const _DeviceKeys := preload("session/device_keys.gd")
+const _MainThread := preload("main_thread.gd")
+const _Session := preload("session/session.gd")
+const _SideCalls := preload("session/side_calls.gd")
 ## Whether calls flow: LOGGED_OUT, CONNECTING, READY, REPLACED or CLOSED.
-const State := Session.State
+const State := _Session.State
 
 ## Addresses such as [code]wss://play.example.com[/code], which the client tries in turn. Without
 ## any, it takes [code]BLUEMARBLE_URL[/code], or the web page's host, or the world on this machine.
@@ -37,7 +37,7 @@ const State := Session.State
 		_options.version = value
 ## The file in which this device remembers its player. Each name is another device. Each instance
 ## that the editor runs gets a file of its own. The web uses localStorage under this name.
-@export var device_file := ClientOptions.Platform.DEVICE_FILE:
+@export var device_file := _ClientOptions._Platform.DEVICE_FILE:
 	set(value):
 		device_file = value
 		_options.device_file = value
@@ -54,17 +54,17 @@ const State := Session.State
 		find_gateways = value
 		_options.find_gateways = value
 ## A call that is undecided for this long ends as unavailable or uncertain.
-@export var deadline_ms: int = ClientOptions.DEADLINE_MS:
+@export var deadline_ms: int = _ClientOptions.DEADLINE_MS:
 	set(value):
 		deadline_ms = value
 		_options.deadline_ms = value
 ## How long the client repeats a call that the world answers with [code]unavailable[/code].
-@export var unavailable_ms: int = ClientOptions.UNAVAILABLE_MS:
+@export var unavailable_ms: int = _ClientOptions.UNAVAILABLE_MS:
 	set(value):
 		unavailable_ms = value
 		_options.unavailable_ms = value
 ## So many calls may wait while 64 others are under way. Any further call is unavailable at once.
-@export var waiting_max: int = ClientOptions.WAITING_MAX:
+@export var waiting_max: int = _ClientOptions.WAITING_MAX:
 	set(value):
 		waiting_max = value
 		_options.waiting_max = value
@@ -88,7 +88,7 @@ var open_socket: Callable:
 ## If it's false, call [method pump] yourself.
 var pumps_itself := true
 ## Whether calls flow.
-var state: State:
+var state: _Session.State:
 	get:
 		return _session.state
 ## The number of the player who is logged in, or 0.
@@ -105,11 +105,11 @@ var door: BlueMarbleDoor:
 	get:
 		return _session.door
 
-var _options := ClientOptions.new()
-var _main := MainThread.new()
-var _keys := DeviceKeys.new(_options)
-var _session: Session
-var _side_calls: SideCalls
+var _options := _ClientOptions.new()
+var _main := _MainThread.new()
+var _keys := _DeviceKeys.new(_options)
+var _session: _Session
+var _side_calls: _SideCalls
 # Each part's `pump` runs after the session's, and its `close` at closing, if it has them.
 var _parts: Array[RefCounted] = []
 # It has a signal for each push that the game listens to.
@@ -118,9 +118,9 @@ var _pushes := RefCounted.new()
 
 func _init() -> void:
 	_options.gateways = gateways
-	var rank := Session.HighestRank.new(_options)
-	_session = Session.new(_options, rank)
-	_side_calls = SideCalls.new(_options, rank)
+	var rank := _Session._HighestRank.new(_options)
+	_session = _Session.new(_options, rank)
+	_side_calls = _SideCalls.new(_options, rank)
 	_session.state_changed.connect(_post_state)
 	_session.door_changed.connect(_post_door)
 	_session.pushed.connect(_post_push)
@@ -156,7 +156,7 @@ func call_declared(
 	args: Variant,
 	options: BlueMarbleCallOptions = null
 ) -> BlueMarbleOutcome:
-	return await _call_feature(call_name, CallFacts.new(kind, guarantee), args, options)
+	return await _call_feature(call_name, _CallFacts.new(kind, guarantee), args, options)
 
 
 ## Whether the world has this call. It's true until a gateway has described the world.
@@ -205,7 +205,7 @@ func _tell_parts(method: StringName) -> void:
 
 
 func _call_feature(
-	call_name: String, facts: CallFacts, args: Variant, options: BlueMarbleCallOptions
+	call_name: String, facts: _CallFacts, args: Variant, options: BlueMarbleCallOptions
 ) -> BlueMarbleOutcome:
 	var begin := func(settle: Callable) -> Callable:
 		return _session.call_feature(call_name, facts, args, options, settle)
@@ -242,7 +242,7 @@ func _close_outside_of_tree() -> void:
 		close()
 
 
-func _post_state(next: State) -> void:
+func _post_state(next: _Session.State) -> void:
 	_main.post(func() -> void: state_changed.emit(next))
 
 

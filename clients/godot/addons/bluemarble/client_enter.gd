@@ -8,8 +8,8 @@ extends "client_core.gd"
 ## Otherwise it's unavailable after some seconds.
 signal queued(place: int)
 
-const Proof := preload("session/proof.gd")
-const Proofs := preload("session/proofs.gd")
+const _Proof := preload("session/proof.gd")
+const _Proofs := preload("session/proofs.gd")
 
 ## How the player logs in, and the account's characters.
 var account: BlueMarbleAccount
@@ -30,14 +30,14 @@ func enter(options: BlueMarbleEnterOptions = null) -> BlueMarbleAccount.Entered:
 	var lost: Array[int] = []
 	var note := func(guest: int) -> void: lost.append(guest)
 	var replaces := options != null and options.replace_lost_guest
-	return _naming_guest(await _enter_by(Proofs.by_device(_keys, replaces, note), options), lost)
+	return _naming_guest(await _enter_by(_Proofs.by_device(_keys, replaces, note), options), lost)
 
 
 ## Logs in by name and password. If nobody has that name, it makes the account first.
 func enter_by_password(
 	player_name: String, password: String, options: BlueMarbleEnterOptions = null
 ) -> BlueMarbleAccount.Entered:
-	var proof := Proofs.by_password_or_new(player_name, password, _keys_for(options))
+	var proof := _Proofs.by_password_or_new(player_name, password, _keys_for(options))
 	return await _enter_by(proof, options)
 
 
@@ -45,7 +45,7 @@ func enter_by_password(
 func log_in(
 	player_name: String, password: String, options: BlueMarbleEnterOptions = null
 ) -> BlueMarbleAccount.Entered:
-	return await _enter_by(Proofs.by_password(player_name, password, _keys_for(options)), options)
+	return await _enter_by(_Proofs.by_password(player_name, password, _keys_for(options)), options)
 
 
 ## Makes a new player and logs in.
@@ -53,7 +53,7 @@ func log_in(
 func register(
 	player_name: String, password: String, options: BlueMarbleEnterOptions = null
 ) -> BlueMarbleAccount.Entered:
-	var proof := Proofs.by_registering(player_name, password, _keys_for(options))
+	var proof := _Proofs.by_registering(player_name, password, _keys_for(options))
 	return await _enter_by(proof, options)
 
 
@@ -64,7 +64,7 @@ func enter_by_ticket(
 	service: String, ticket: String, nonce := "", options: BlueMarbleEnterOptions = null
 ) -> BlueMarbleAccount.Entered:
 	var args := BlueMarbleAccount._ticket(service, ticket, nonce)
-	return await _enter_by(Proofs.by_ticket(args, _keys_for(options)), options)
+	return await _enter_by(_Proofs.by_ticket(args, _keys_for(options)), options)
 
 
 ## Enters by a code from support, and sets a new password. A guest also chooses a name.
@@ -74,14 +74,14 @@ func enter_by_code(
 	var args := {"code": code, "password": new_password}
 	if player_name != "":
 		args["name"] = player_name
-	return await _enter_by(Proofs.once("account.logInByCode", args, _keys_for(options)), options)
+	return await _enter_by(_Proofs.once("account.logInByCode", args, _keys_for(options)), options)
 
 
 ## Logs in by a verified e-mail address and the password.
 func log_in_by_email(
 	email: String, password: String, options: BlueMarbleEnterOptions = null
 ) -> BlueMarbleAccount.Entered:
-	return await _enter_by(Proofs.by_email(email, password, _keys_for(options)), options)
+	return await _enter_by(_Proofs.by_email(email, password, _keys_for(options)), options)
 
 
 ## Sets a new password with a mailed code, and logs in.
@@ -90,7 +90,7 @@ func reset_password(
 	email: String, code: String, new_password: String, options: BlueMarbleEnterOptions = null
 ) -> BlueMarbleAccount.Entered:
 	var keys := _keys_for(options)
-	var proof := Proofs.by_mailed_code("account.resetPassword", email, code, new_password, keys)
+	var proof := _Proofs.by_mailed_code("account.resetPassword", email, code, new_password, keys)
 	return await _enter_by(proof, options)
 
 
@@ -100,7 +100,7 @@ func send_code(
 	email: String, purpose: BlueMarbleAccount.CodePurpose, cancel: BlueMarbleCancel = null
 ) -> BlueMarbleAccount.Result:
 	var word := "reset" if purpose == BlueMarbleAccount.CodePurpose.RESET else "verify"
-	var asking := Proofs.asking("account.sendCode", {"email": email, "purpose": word})
+	var asking := _Proofs.asking("account.sendCode", {"email": email, "purpose": word})
 	var begin := func(settle: Callable) -> Callable:
 		return _side_calls.ask(asking, settle.unbind(1))
 	return BlueMarbleAccount.Result.new(await _main.run(begin, cancel))
@@ -114,7 +114,7 @@ func resume(stored: String, options: BlueMarbleEnterOptions = null) -> BlueMarbl
 	return await _run_log_in(begin, options)
 
 
-func _keys_for(options: BlueMarbleEnterOptions) -> DeviceKeys:
+func _keys_for(options: BlueMarbleEnterOptions) -> _DeviceKeys:
 	return _keys if options != null and options.remember else null
 
 
@@ -124,7 +124,7 @@ func _in_line() -> Callable:
 	return func(place: int) -> void: _main.post(queued.emit.bind(place))
 
 
-func _enter_by(proof: Proof, options: BlueMarbleEnterOptions) -> BlueMarbleAccount.Entered:
+func _enter_by(proof: _Proof, options: BlueMarbleEnterOptions) -> BlueMarbleAccount.Entered:
 	var begin := func(settle: Callable) -> Callable:
 		return _session.log_in(proof, _in_line(), options, settle)
 	return await _run_log_in(begin, options)

@@ -3,18 +3,18 @@ extends "client_sign_up.gd"
 ##
 ## [BlueMarbleClient] inherits these methods.
 
-const AccountProof := preload("session/account_proof.gd")
-const LogOut := preload("log_out.gd")
+const _AccountProof := preload("session/account_proof.gd")
+const _LogOut := preload("log_out.gd")
 
-var _log_out: LogOut
+var _log_out: _LogOut
 # That of the account whose character this client plays, while the log-ins count `_owned_log_in`.
-var _account_log_out: LogOut
+var _account_log_out: _LogOut
 var _owned_log_in := 0
 
 
 func _init() -> void:
 	super()
-	_log_out = LogOut.new(_session, _main, _keys)
+	_log_out = _LogOut.new(_session, _main, _keys)
 	_log_out.disconnected.connect(_logged_out)
 
 
@@ -43,7 +43,7 @@ func play(
 	var begin := func(settle: Callable) -> Callable:
 		_account_log_out = account_client._log_out
 		_owned_log_in = _session.log_ins + 1
-		var proof := AccountProof.new(account_client._session, character)
+		var proof := _AccountProof.new(account_client._session, character)
 		return _session.log_in(proof, _in_line(), chosen, settle)
 	return await _run_log_in(begin, options)
 

@@ -4,8 +4,8 @@ extends RefCounted
 ## The client's properties write here, and its parts read here. A scene sets those properties after
 ## the client has made its parts, so no part keeps a copy.
 
-const Gateways := preload("session/gateways.gd")
-const Platform := preload("platform.gd")
+const _Gateways := preload("session/gateways.gd")
+const _Platform := preload("platform.gd")
 
 const VERSION_MAX := 64
 const DEADLINE_MS := 15000
@@ -47,17 +47,17 @@ func draw() -> float:
 func addresses() -> PackedStringArray:
 	var all := PackedStringArray()
 	for address in _named():
-		all.append_array(Gateways.to_dial(address))
+		all.append_array(_Gateways.to_dial(address))
 	return all
 
 
 func store() -> BlueMarbleDeviceStore:
-	return device if device != null else Platform.device_store(device_file)
+	return device if device != null else _Platform.device_store(device_file)
 
 
 func open(url: String) -> BlueMarbleSocket:
 	if open_socket.is_null():
-		return Platform.open_socket(url, tls_options)
+		return _Platform.open_socket(url, tls_options)
 	var socket: Variant = open_socket.call(url) if open_socket.is_valid() else null
 	return socket if socket is BlueMarbleSocket else BlueMarbleSocket.new()
 
@@ -65,7 +65,7 @@ func open(url: String) -> BlueMarbleSocket:
 ## Returns why no log-in can work with these options, or null.
 func refusal() -> BlueMarbleOutcome:
 	for address in _named():
-		if Gateways.parse(address).is_empty():
+		if _Gateways.parse(address).is_empty():
 			var advice := "Write it as wss://play.example.com or ws://127.0.0.1:7408."
 			var sentence := '"%s" is not the address of a world. %s' % [address, advice]
 			return BlueMarbleOutcome.bad_arguments(sentence, "gateways")
@@ -78,4 +78,4 @@ func refusal() -> BlueMarbleOutcome:
 
 
 func _named() -> PackedStringArray:
-	return Gateways.named(gateways, OS.get_environment("BLUEMARBLE_URL"), Platform.page_origin())
+	return _Gateways.named(gateways, OS.get_environment("BLUEMARBLE_URL"), _Platform.page_origin())

@@ -34,10 +34,10 @@ func _list_realms(settle: Callable) -> Callable:
 			_session.add_pings(outcome.json, gateway, pinged)
 		else:
 			settle.call(outcome)
-	if _session.state != Session.State.READY:
-		return _side_calls.ask(Proofs.asking("session.realms", null), listed)
+	if _session.state != _Session.State.READY:
+		return _side_calls.ask(_Proofs.asking("session.realms", null), listed)
 	var answered := func(outcome: BlueMarbleOutcome) -> void: listed.call(outcome, _session.gateway)
-	return _session.call_with("session.realms", CallFacts.catch_up(), null, null, answered)
+	return _session.call_with("session.realms", _CallFacts.catch_up(), null, null, answered)
 
 
 func _travel(settle: Callable, to_realm: String) -> Callable:
@@ -45,28 +45,28 @@ func _travel(settle: Callable, to_realm: String) -> Callable:
 		settle.call(BlueMarbleOutcome.unavailable(1000, "another travel is under way"))
 		return Callable()
 	_is_travelling = true
-	var trip := Trip.new()
+	var trip := _Trip.new()
 	trip.realm = to_realm
 	trip.settle = settle
-	var facts := CallFacts.new(BlueMarbleCall.Kind.COMMAND, BlueMarbleCall.Guarantee.LINEARIZABLE)
+	var facts := _CallFacts.new(BlueMarbleCall.Kind.COMMAND, BlueMarbleCall.Guarantee.LINEARIZABLE)
 	var answered := func(answer: BlueMarbleOutcome) -> void:
 		trip.answer = answer
 		trip.until_ms = _session.now_ms + _ARRIVAL_MS_MAX
 		_session.repeat_until_true(_ends_trip.bind(trip))
 	_session.call_with("session.travel", facts, {"realm": to_realm}, null, answered)
 	return func() -> void:
-		trip.end(BlueMarbleOutcome.in_doubt().with_detail(Session.CANCELED_DETAIL))
+		trip.end(BlueMarbleOutcome.in_doubt().with_detail(_Session.CANCELED_DETAIL))
 
 
 # A travel whose answer was lost is done if the player arrives.
-func _ends_trip(trip: Trip) -> bool:
-	if _session.now_ms < trip.look_at_ms and _session.state != Session.State.CLOSED:
+func _ends_trip(trip: _Trip) -> bool:
+	if _session.now_ms < trip.look_at_ms and _session.state != _Session.State.CLOSED:
 		return false
 	trip.look_at_ms = _session.now_ms + _ARRIVAL_STEP_MS
 	var is_in_doubt := trip.answer.kind == BlueMarbleOutcome.Kind.UNCERTAIN
 	var is_done := trip.answer.is_done or (is_in_doubt and realm == trip.realm)
-	var waits := _session.state == Session.State.CONNECTING and (is_done or is_in_doubt)
-	if _session.state == Session.State.READY:
+	var waits := _session.state == _Session.State.CONNECTING and (is_done or is_in_doubt)
+	if _session.state == _Session.State.READY:
 		waits = is_done and (realm != trip.realm or _is_reentering())
 	if waits and _session.now_ms < trip.until_ms:
 		return false
@@ -80,7 +80,7 @@ func _is_reentering() -> bool:
 	return false
 
 
-class Trip:
+class _Trip:
 	var realm := ""
 	var settle: Callable
 	var answer: BlueMarbleOutcome

@@ -10,7 +10,7 @@ extends "client_enter.gd"
 func sign_up(
 	player_name: String, password: String, options: BlueMarbleEnterOptions = null
 ) -> BlueMarbleAccount.Entered:
-	var as_new := Proofs.by_registering(player_name, password, _keys_for(options))
+	var as_new := _Proofs.by_registering(player_name, password, _keys_for(options))
 	return await _sign_up(as_new, account._set_password.bind(null, player_name, password), options)
 
 
@@ -20,18 +20,18 @@ func sign_up_by_email(
 	email: String, code: String, password: String, options: BlueMarbleEnterOptions = null
 ) -> BlueMarbleAccount.Entered:
 	var keys := _keys_for(options)
-	var as_new := Proofs.by_mailed_code("account.registerByEmail", email, code, password, keys)
+	var as_new := _Proofs.by_mailed_code("account.registerByEmail", email, code, password, keys)
 	return await _sign_up(as_new, account._link_email.bind(email, code, password), options)
 
 
 # `as_new` creates a player, and `link` gives the account to the guest who is logged in.
 func _sign_up(
-	as_new: Proof, link: Callable, options: BlueMarbleEnterOptions
+	as_new: _Proof, link: Callable, options: BlueMarbleEnterOptions
 ) -> BlueMarbleAccount.Entered:
 	if account.is_guest:
 		return await _run_log_in(link, options)
 	# The session only has its methods, so this variable keeps it alive.
-	var steps := SignUpSteps.new()
+	var steps := _SignUpSteps.new()
 	steps.session = _session
 	steps.as_new = as_new
 	steps.link = link
@@ -41,9 +41,9 @@ func _sign_up(
 
 
 # Logs the device's guest in and links them, or else makes a new player.
-class SignUpSteps:
-	var session: Session
-	var as_new: Proof
+class _SignUpSteps:
+	var session: _Session
+	var as_new: _Proof
 	var link: Callable
 	var options: BlueMarbleEnterOptions
 	var in_line: Callable
@@ -54,9 +54,9 @@ class SignUpSteps:
 	var _is_remembered := false
 	var _log_ins := 0
 
-	func begin(settle: Callable, keys: DeviceKeys) -> Callable:
+	func begin(settle: Callable, keys: _DeviceKeys) -> Callable:
 		var replaces := options != null and options.replace_lost_guest
-		var first := Proofs.by_guest_or(as_new, keys, replaces, _note_lost, _note_found)
+		var first := _Proofs.by_guest_or(as_new, keys, replaces, _note_lost, _note_found)
 		if first == null:
 			settle.call(BlueMarbleOutcome.rejected("device-store-failed", keys.error))
 			return Callable()
@@ -64,7 +64,7 @@ class SignUpSteps:
 		_give_up_first = _log_in(first, _entered)
 		return _give_up
 
-	func _log_in(proof: Proof, then: Callable) -> Callable:
+	func _log_in(proof: _Proof, then: Callable) -> Callable:
 		_log_ins = session.log_ins + 1
 		return session.log_in(proof, in_line, options, then)
 

@@ -3,14 +3,14 @@ extends "client_realms.gd"
 ##
 ## [BlueMarbleClient] inherits these methods.
 
-const Watches := preload("watches.gd")
+const _Watches := preload("watches.gd")
 
-var _watches: Watches
+var _watches: _Watches
 
 
 func _init() -> void:
 	super()
-	_watches = Watches.new(_session, _main)
+	_watches = _Watches.new(_session, _main)
 	_parts.append(_watches)
 
 

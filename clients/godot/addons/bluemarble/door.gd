@@ -6,26 +6,31 @@ extends RefCounted
 
 ## Why the world keeps a player out.
 enum Refusal {
-	NONE, ## The door lets the player in.
-	MAINTENANCE, ## Only staff can play now.
-	CLIENT_TOO_OLD, ## The game is older than [member lowest_version].
+	NONE,  ## The door lets the player in.
+	MAINTENANCE,  ## Only staff can play now.
+	CLIENT_TOO_OLD,  ## The game is older than [member lowest_version].
 }
 
 ## The name of the push that shows the door.
 const PUSH := "door"
 
+# A game's class or autoload may have a constant's name, but not an inner class's.
+const Announcement := BlueMarbleDoorAnnouncement
+const Maintenance := BlueMarbleDoorMaintenance
+const Sanction := BlueMarbleDoorSanction
+
 ## The text that staff show to all players.
-var announcement: Announcement = null
+var announcement: BlueMarbleDoorAnnouncement = null
 ## The maintenance that is on, or planned.
-var maintenance: Maintenance = null
+var maintenance: BlueMarbleDoorMaintenance = null
 ## The world admits only games of this version or a later one.
 var lowest_version := ""
 ## Why the world keeps this player out now. A client that was logged in returns by itself.
 var refusal := Refusal.NONE
 ## A banned player stays connected, and can only read their sanctions and appeal.
-var ban: Sanction = null
+var ban: BlueMarbleDoorSanction = null
 ## A muted player can send no text that others see.
-var mute: Sanction = null
+var mute: BlueMarbleDoorSanction = null
 ## All parts as the world sent them.
 var json := {}
 
@@ -36,17 +41,17 @@ func _init(value: Variant = null) -> void:
 	lowest_version = BlueMarbleJson.as_string(json["lowestVersion"])
 	refusal = refusal_of(BlueMarbleJson.as_string(json["refusal"]))
 	if json["announcement"] != null:
-		announcement = Announcement.new(BlueMarbleJson.fields(json["announcement"]))
+		announcement = BlueMarbleDoorAnnouncement.new(BlueMarbleJson.fields(json["announcement"]))
 	if json["maintenance"] != null:
-		maintenance = Maintenance.new(BlueMarbleJson.fields(json["maintenance"]))
+		maintenance = BlueMarbleDoorMaintenance.new(BlueMarbleJson.fields(json["maintenance"]))
 	if json["ban"] != null:
-		ban = Sanction.new(BlueMarbleJson.fields(json["ban"]))
+		ban = BlueMarbleDoorSanction.new(BlueMarbleJson.fields(json["ban"]))
 	if json["mute"] != null:
-		mute = Sanction.new(BlueMarbleJson.fields(json["mute"]))
+		mute = BlueMarbleDoorSanction.new(BlueMarbleJson.fields(json["mute"]))
 
 
 ## Returns the refusal that a rejected log-in's reason stands for.
-static func refusal_of(reason: String) -> Refusal:
+static func refusal_of(reason: String) -> BlueMarbleDoor.Refusal:
 	match reason:
 		"maintenance":
 			return Refusal.MAINTENANCE
@@ -56,7 +61,7 @@ static func refusal_of(reason: String) -> Refusal:
 
 
 ## A text from staff for all players.
-class Announcement:
+class BlueMarbleDoorAnnouncement:
 	extends RefCounted
 
 	## Show it as plain text, and not as BBCode.
@@ -70,7 +75,7 @@ class Announcement:
 
 
 ## Maintenance that is on, or planned.
-class Maintenance:
+class BlueMarbleDoorMaintenance:
 	extends RefCounted
 
 	## Staff explain it with this text.
@@ -90,7 +95,7 @@ class Maintenance:
 
 
 ## A ban or mute, as its player sees it.
-class Sanction:
+class BlueMarbleDoorSanction:
 	extends RefCounted
 
 	## Staff have given this reason.

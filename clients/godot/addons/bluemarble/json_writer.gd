@@ -4,7 +4,7 @@ extends RefCounted
 ## Godot would write 3.0 for a whole float, a text for an object, and broken JSON for most control
 ## characters. A gateway closes the connection for broken JSON, again at each repeat.
 
-const Reader := preload("json_reader.gd")
+const _Reader := preload("json_reader.gd")
 
 const TOO_LARGE := "the arguments do not fit in a frame"
 # A list that holds another one twice, at each of many levels, would take hours to write.
@@ -51,14 +51,14 @@ func _plain(value: Variant) -> Variant:
 		TYPE_NIL, TYPE_BOOL, TYPE_STRING, TYPE_STRING_NAME:
 			return value
 		TYPE_INT:
-			if value > Reader.WHOLE_MAX or value < -Reader.WHOLE_MAX:
+			if value > _Reader.WHOLE_MAX or value < -_Reader.WHOLE_MAX:
 				return _refuse("an integer must be below 2^53: send a larger one as text")
 			return value
 		TYPE_FLOAT:
 			var number: float = value
 			if not is_finite(number):
 				return _refuse("a number must not be NaN or infinite")
-			if Reader.is_whole(number):
+			if _Reader.is_whole(number):
 				return int(number)
 			return number
 	# Dictionaries, arrays and packed arrays are the last types.
@@ -67,8 +67,8 @@ func _plain(value: Variant) -> Variant:
 	for holder: Variant in _holders:
 		if is_same(holder, value):
 			return _refuse("a value must not contain itself")
-	if _holders.size() >= Reader.DEPTH_MAX:
-		return _refuse("a value must have at most %d levels" % Reader.DEPTH_MAX)
+	if _holders.size() >= _Reader.DEPTH_MAX:
+		return _refuse("a value must have at most %d levels" % _Reader.DEPTH_MAX)
 	_holders.push_back(value)
 	var plain: Variant = _plain_fields(value) if value is Dictionary else _plain_items(value)
 	_holders.pop_back()

@@ -8,20 +8,20 @@ extends RefCounted
 ## The session has dropped its player.
 signal disconnected
 
-const CallFacts := preload("session/call_facts.gd")
-const DeviceKeys := preload("session/device_keys.gd")
-const MainThread := preload("main_thread.gd")
-const Remembered := preload("session/remembered.gd")
-const Session := preload("session/session.gd")
+const _CallFacts := preload("session/call_facts.gd")
+const _DeviceKeys := preload("session/device_keys.gd")
+const _MainThread := preload("main_thread.gd")
+const _Remembered := preload("session/remembered.gd")
+const _Session := preload("session/session.gd")
 
 const LAST_PROOF := "last-proof"
 
-var _session: Session
-var _main: MainThread
-var _keys: DeviceKeys
+var _session: _Session
+var _main: _MainThread
+var _keys: _DeviceKeys
 
 
-func _init(session: Session, main: MainThread, keys: DeviceKeys) -> void:
+func _init(session: _Session, main: _MainThread, keys: _DeviceKeys) -> void:
 	_session = session
 	_main = main
 	_keys = keys
@@ -44,7 +44,7 @@ func run(abandon_guest: bool, cancel: BlueMarbleCancel) -> BlueMarbleOutcome:
 		var answered := func(outcome: BlueMarbleOutcome) -> void:
 			_disconnect(log_ins)
 			settle.call(outcome)
-		return _session.call_with("account.logOut", CallFacts.account(), args, null, answered)
+		return _session.call_with("account.logOut", _CallFacts.account(), args, null, answered)
 	return await _main.run(begin, cancel)
 
 
@@ -72,13 +72,13 @@ func _disconnect(log_ins: int) -> void:
 		disconnected.emit()
 
 
-func _remembered() -> Remembered:
+func _remembered() -> _Remembered:
 	if _session.last_player == 0:
 		return _keys.latest()
 	return _keys.find_player(_session.last_player)
 
 
-func _is_guest(known: Remembered) -> bool:
+func _is_guest(known: _Remembered) -> bool:
 	if _session.logged_in != null:
 		return _session.logged_in.is_guest
 	return known != null and known.is_guest

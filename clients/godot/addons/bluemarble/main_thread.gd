@@ -18,7 +18,7 @@ var _deliveries: Array[Callable] = []
 var _next := 0
 var _depth := 0
 # This list keeps each signal alive until it has fired.
-var _waits: Dictionary[Wait, bool] = {}
+var _waits: Dictionary[_Wait, bool] = {}
 
 
 ## Runs [param action] in this pump or the next. It's skipped if its object is freed by then.
@@ -29,7 +29,7 @@ func post(action: Callable) -> void:
 ## Starts a call and returns its outcome. [param begin] gets the callable that settles the call,
 ## and returns the one that gives it up. The wait also ends when the client closes.
 func run(begin: Callable, cancel: BlueMarbleCancel = null) -> BlueMarbleOutcome:
-	var wait := Wait.new()
+	var wait := _Wait.new()
 	_waits[wait] = true
 	_begin(wait, begin, cancel)
 	var outcome: BlueMarbleOutcome = await wait.ended
@@ -59,13 +59,13 @@ func close() -> void:
 	var begun := _waits.keys()
 	deliver()
 	# A wait takes its first outcome, so this changes none that is settled.
-	for wait: Wait in begun:
+	for wait: _Wait in begun:
 		_settle(BlueMarbleOutcome.in_doubt().with_detail(CLOSED_DETAIL), wait)
 	for _round in CLOSING_ROUNDS_MAX:
 		deliver()
 
 
-func _begin(wait: Wait, begin: Callable, cancel: BlueMarbleCancel) -> void:
+func _begin(wait: _Wait, begin: Callable, cancel: BlueMarbleCancel) -> void:
 	if is_closed:
 		_settle(BlueMarbleOutcome.unavailable(RETRY_AFTER_MS, CLOSED_DETAIL), wait)
 		return
@@ -78,17 +78,17 @@ func _begin(wait: Wait, begin: Callable, cancel: BlueMarbleCancel) -> void:
 		cancel.canceled.connect(wait.give_up)
 
 
-func _settle(outcome: BlueMarbleOutcome, wait: Wait) -> void:
+func _settle(outcome: BlueMarbleOutcome, wait: _Wait) -> void:
 	post(_end.bind(wait, outcome))
 
 
-func _end(wait: Wait, outcome: BlueMarbleOutcome) -> void:
+func _end(wait: _Wait, outcome: BlueMarbleOutcome) -> void:
 	if _waits.erase(wait):
 		wait.on_cancel = Callable()
 		wait.ended.emit(outcome)
 
 
-class Wait:
+class _Wait:
 	extends RefCounted
 
 	signal ended(outcome: BlueMarbleOutcome)

@@ -1,19 +1,19 @@
 extends RefCounted
 ## Everything that differs between the web, the editor and native exports.
 
-const BrowserSocket := preload("sockets/browser_socket.gd")
-const BrowserStore := preload("session/browser_store.gd")
-const InstanceSlot := preload("session/instance_slot.gd")
-const NetSocket := preload("sockets/net_socket.gd")
-const NetStream := preload("sockets/net_stream.gd")
+const _BrowserSocket := preload("sockets/browser_socket.gd")
+const _BrowserStore := preload("session/browser_store.gd")
+const _InstanceSlot := preload("session/instance_slot.gd")
+const _NetSocket := preload("sockets/net_socket.gd")
+const _NetStream := preload("sockets/net_stream.gd")
 
 const DEVICE_FILE := "user://bluemarble-player.json"
 
 
 static func open_socket(url: String, tls_options: TLSOptions) -> BlueMarbleSocket:
 	if OS.has_feature("web"):
-		return BrowserSocket.new(url)
-	return NetSocket.new(url, NetStream.new(url, tls_options))
+		return _BrowserSocket.new(url)
+	return _NetSocket.new(url, _NetStream.new(url, tls_options))
 
 
 static func device_store(file: String) -> BlueMarbleDeviceStore:
@@ -22,9 +22,9 @@ static func device_store(file: String) -> BlueMarbleDeviceStore:
 		path = "user://" + path
 	if OS.has_feature("web"):
 		var game := str(ProjectSettings.get_setting("application/config/name", ""))
-		return BrowserStore.new("bluemarble.player/%s/%s" % [game, path.trim_prefix("user://")])
+		return _BrowserStore.new("bluemarble.player/%s/%s" % [game, path.trim_prefix("user://")])
 	if OS.has_feature("editor"):
-		path = InstanceSlot.path_in(InstanceSlot.own(), path)
+		path = _InstanceSlot.path_in(_InstanceSlot.own(), path)
 	return BlueMarbleFileDeviceStore.new(path)
 
 

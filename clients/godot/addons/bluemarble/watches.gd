@@ -5,45 +5,45 @@ extends RefCounted
 ## A new connection gets each query again with the name of the result that is here, so that the
 ## gateway sends only what has changed. Each listener gets a copy of its own, and may change it.
 
-const CallFacts := preload("session/call_facts.gd")
-const CatchUps := preload("catch_ups.gd")
-const Edits := preload("edits.gd")
-const KnownCalls := preload("session/known_calls.gd")
-const MainThread := preload("main_thread.gd")
-const Query := preload("watched_query.gd")
-const Request := preload("session/request.gd")
-const Session := preload("session/session.gd")
+const _CallFacts := preload("session/call_facts.gd")
+const _CatchUps := preload("catch_ups.gd")
+const _Edits := preload("edits.gd")
+const _KnownCalls := preload("session/known_calls.gd")
+const _MainThread := preload("main_thread.gd")
+const _Query := preload("watched_query.gd")
+const _Request := preload("session/request.gd")
+const _Session := preload("session/session.gd")
 
 # The client waits this long before it repeats a watch that the gateway couldn't begin.
 const AGAIN_MS := 2000.0
 
-var catch_ups: CatchUps
+var catch_ups: _CatchUps
 
-var _session: Session
-var _main: MainThread
-var _queries: Array[Query] = []
+var _session: _Session
+var _main: _MainThread
+var _queries: Array[_Query] = []
 # By the numbers of the gateway that is connected now.
-var _numbers: Dictionary[int, Query] = {}
+var _numbers: Dictionary[int, _Query] = {}
 # It also has the watches whose arguments can't be sent.
-var _query_of: Dictionary[BlueMarbleWatch, Query] = {}
+var _query_of: Dictionary[BlueMarbleWatch, _Query] = {}
 var _count := 0
 var _player := 0
 
 
-func _init(session: Session, main: MainThread) -> void:
+func _init(session: _Session, main: _MainThread) -> void:
 	_session = session
 	_main = main
-	catch_ups = CatchUps.new(session, _queries, _show_released)
+	catch_ups = _CatchUps.new(session, _queries, _show_released)
 	session.pushed.connect(_on_pushed)
 	session.state_changed.connect(_on_state_changed)
 
 
 func add(call_name: String, args: Variant, owner: Node, watch: BlueMarbleWatch) -> void:
-	if _session.state == Session.State.CLOSED:
+	if _session.state == _Session.State.CLOSED:
 		return
 	watch._begin(owner, _remove)
-	var refusal := Request.refusal_of(args)
-	var query := Query.new() if refusal != null else _query_for(call_name, args)
+	var refusal := _Request.refusal_of(args)
+	var query := _Query.new() if refusal != null else _query_for(call_name, args)
 	_query_of[watch] = query
 	query.listeners.append(watch)
 	if refusal != null:
@@ -72,7 +72,7 @@ func pump() -> void:
 	for watch: BlueMarbleWatch in _query_of.keys():
 		if not watch.is_active:
 			watch.stop()
-	for query: Query in _queries.duplicate():
+	for query: _Query in _queries.duplicate():
 		if query.ask_at_ms <= _session.now_ms:
 			_ask(query)
 	catch_ups.pump()
@@ -83,12 +83,12 @@ func close() -> void:
 		watch.stop()
 
 
-func _query_for(call_name: String, args: Variant) -> Query:
+func _query_for(call_name: String, args: Variant) -> _Query:
 	var text := BlueMarbleJson.stringify(args)
 	for each in _queries:
 		if each.call_name == call_name and each.args == text:
 			return each
-	var query := Query.new()
+	var query := _Query.new()
 	_count += 1
 	query.label = _count
 	query.call_name = call_name
@@ -113,8 +113,8 @@ func _remove(watch: BlueMarbleWatch) -> void:
 func _on_pushed(push: String, value: Variant) -> void:
 	if push == "watched":
 		_receive(BlueMarbleJson.fields(value))
-	elif push == KnownCalls.PUSH:
-		for query: Query in _queries.duplicate():
+	elif push == _KnownCalls.PUSH:
+		for query: _Query in _queries.duplicate():
 			_follow_calls(query)
 
 
@@ -125,16 +125,16 @@ func _on_state_changed(state: int) -> void:
 	_player = _session.last_player
 	# The next pump asks, after the player has entered again. Otherwise the gateway would show
 	# its own region first.
-	if state == Session.State.READY:
+	if state == _Session.State.READY:
 		for query in _queries:
 			query.ask_at_ms = -INF
 	catch_ups.state_changed()
 
 
-func _ask(query: Query) -> void:
+func _ask(query: _Query) -> void:
 	query.ask_at_ms = INF
 	# The session repeats what is under way on a new connection by itself.
-	if query.is_under_way or _session.state == Session.State.CLOSED:
+	if query.is_under_way or _session.state == _Session.State.CLOSED:
 		return
 	query.is_under_way = true
 	var args := {
@@ -145,15 +145,15 @@ func _ask(query: Query) -> void:
 		"edits": true,
 	}
 	var settle := func(outcome: BlueMarbleOutcome) -> void: _answered(query, outcome)
-	_session.call_with("watch", CallFacts.read(), args, null, settle)
+	_session.call_with("watch", _CallFacts.read(), args, null, settle)
 
 
-func _answered(query: Query, outcome: BlueMarbleOutcome) -> void:
+func _answered(query: _Query, outcome: BlueMarbleOutcome) -> void:
 	query.is_under_way = false
 	query.is_refused = outcome.kind == BlueMarbleOutcome.Kind.REJECTED
 	if outcome.is_done:
 		return
-	if query.is_refused and outcome.reason not in [KnownCalls.UNKNOWN, Session.NOT_LOGGED_IN]:
+	if query.is_refused and outcome.reason not in [_KnownCalls.UNKNOWN, _Session.NOT_LOGGED_IN]:
 		_refuse(query, outcome)
 	else:
 		query.ask_at_ms = _session.now_ms + AGAIN_MS
@@ -161,26 +161,26 @@ func _answered(query: Query, outcome: BlueMarbleOutcome) -> void:
 
 func _unwatch(label: int) -> void:
 	var ignore := func(_outcome: BlueMarbleOutcome) -> void: pass
-	_session.call_with("unwatch", CallFacts.read(), {"as": label}, null, ignore)
+	_session.call_with("unwatch", _CallFacts.read(), {"as": label}, null, ignore)
 
 
 # A published file may take the query out, bring it, or take the arguments that were refused.
-func _follow_calls(query: Query) -> void:
+func _follow_calls(query: _Query) -> void:
 	_check_known(query)
 	if (query.is_refused or query.shown != query.result) and _may_exist(query):
 		_ask(query)
 
 
-func _may_exist(query: Query) -> bool:
+func _may_exist(query: _Query) -> bool:
 	return _session.calls.may_have(query.call_name)
 
 
-func _check_known(query: Query) -> void:
+func _check_known(query: _Query) -> void:
 	if not _may_exist(query):
 		_refuse(query, _session.calls.missing(query.call_name))
 
 
-func _refuse(query: Query, refusal: BlueMarbleOutcome) -> void:
+func _refuse(query: _Query, refusal: BlueMarbleOutcome) -> void:
 	if query.shown == null or not query.shown.is_rejected_for(refusal.reason):
 		_show(query, refusal)
 
@@ -221,18 +221,18 @@ static func _result_after(before: BlueMarbleOutcome, frame: Dictionary) -> BlueM
 	if before == null or not before.is_done:
 		return before
 	if frame.get("edits") != null:
-		return BlueMarbleOutcome.done(Edits.edited(before.json, frame["edits"]))
+		return BlueMarbleOutcome.done(_Edits.edited(before.json, frame["edits"]))
 	if frame.get("gone") != null and frame.get("put") != null and before.json is Array:
-		return BlueMarbleOutcome.done(Edits.patched(before.json, frame["gone"], frame["put"]))
+		return BlueMarbleOutcome.done(_Edits.patched(before.json, frame["gone"], frame["put"]))
 	return before
 
 
-func _show_released(query: Query) -> void:
+func _show_released(query: _Query) -> void:
 	if not query.is_refused:
 		_show_result(query)
 
 
-func _show_result(query: Query) -> void:
+func _show_result(query: _Query) -> void:
 	if query.is_held or query.result == null or query.result == query.shown:
 		return
 	# The listeners of a query that the world lacks have heard that already.
@@ -240,13 +240,13 @@ func _show_result(query: Query) -> void:
 		_show(query, query.result)
 
 
-func _show(query: Query, shown: BlueMarbleOutcome) -> void:
+func _show(query: _Query, shown: BlueMarbleOutcome) -> void:
 	query.shown = shown
 	for watch in query.listeners:
 		_post(query, watch)
 
 
-func _post(query: Query, watch: BlueMarbleWatch) -> void:
+func _post(query: _Query, watch: BlueMarbleWatch) -> void:
 	var shown := query.shown
 	var forgotten := query.forgotten
 	_main.post(

@@ -233,7 +233,9 @@ func _shown(result: Variant) -> String:
 	if result is not BlueMarbleOutcome:
 		return str(result)
 	var outcome: BlueMarbleOutcome = result
-	return ("%s %s" % [Words.word(BlueMarbleOutcome.Kind, outcome.kind), outcome.reason]).strip_edges()
+	return (
+		("%s %s" % [Words.word(BlueMarbleOutcome.Kind, outcome.kind), outcome.reason]).strip_edges()
+	)
 
 
 func _on_outbid(push: GameWorld.Auction.OutbidPush) -> void:

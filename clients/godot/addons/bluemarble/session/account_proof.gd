@@ -4,11 +4,11 @@ extends "proof.gd"
 ## [method BlueMarbleClient.play] makes one. It sends the account's current token, so a character
 ## needs no password or key.
 
-const CallFacts := preload("call_facts.gd")
-const Proof := preload("proof.gd")
-const Session := preload("session.gd")
+const _CallFacts := preload("call_facts.gd")
+const _Proof := preload("proof.gd")
+const _Session := preload("session.gd")
 
-var _account: Session
+var _account: _Session
 var _player: int
 # The world refuses this token with a typed answer.
 var _token := "none"
@@ -17,7 +17,7 @@ var _is_asking := false
 var _checked_token := ""
 
 
-func _init(account: Session, player: int) -> void:
+func _init(account: _Session, player: int) -> void:
 	call_name = "account.play"
 	_account = account
 	_player = player
@@ -28,14 +28,14 @@ func args() -> Variant:
 	return {"token": _token, "player": _player}
 
 
-func accepted(_session: BlueMarbleLoggedIn) -> Proof:
+func accepted(_session: BlueMarbleLoggedIn) -> _Proof:
 	return self
 
 
 func is_premature(outcome: BlueMarbleOutcome) -> bool:
 	if outcome.reason not in ["token-expired", "token-invalid"]:
 		return false
-	if _account.state not in [Session.State.READY, Session.State.CONNECTING]:
+	if _account.state not in [_Session.State.READY, _Session.State.CONNECTING]:
 		return false
 	if _is_asking:
 		return true
@@ -48,7 +48,7 @@ func is_premature(outcome: BlueMarbleOutcome) -> bool:
 		if answer.is_done or answer.kind == BlueMarbleOutcome.Kind.REJECTED:
 			_checked_token = token
 	_is_asking = true
-	_account.call_with("account.characters", CallFacts.read(), null, null, settle)
+	_account.call_with("account.characters", _CallFacts.read(), null, null, settle)
 	return true
 
 

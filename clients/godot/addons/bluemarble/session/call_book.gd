@@ -7,11 +7,11 @@ extends RefCounted
 ## B3. Only a call that can't have happened ends as unavailable. Any other doubt is uncertain.
 ## B4. After a break, calls for the player's region wait until the player has entered again.
 
-const ClientOptions := preload("../client_options.gd")
-const Dialer := preload("dialer.gd")
-const KnownCalls := preload("known_calls.gd")
-const Link := preload("link.gd")
-const Request := preload("request.gd")
+const _ClientOptions := preload("../client_options.gd")
+const _Dialer := preload("dialer.gd")
+const _KnownCalls := preload("known_calls.gd")
+const _Link := preload("link.gd")
+const _Request := preload("request.gd")
 
 const SESSION_OVER := "session-expired"
 const RETRY_MS_MIN := 20
@@ -29,18 +29,18 @@ var home := ""
 var awaits_entry := false
 var next_number := 1
 
-var _options: ClientOptions
+var _options: _ClientOptions
 var _next_frame: Callable
 var _settle_later: Callable
 # These calls have had their turn, oldest first.
-var _active: Array[Request] = []
-var _waiting: Array[Request] = []
+var _active: Array[_Request] = []
+var _waiting: Array[_Request] = []
 # Oldest first. A call that was settled meanwhile stays until its answer comes.
-var _in_flight: Array[Request] = []
+var _in_flight: Array[_Request] = []
 var _session := 0
 
 
-func _init(options: ClientOptions, next_frame: Callable, settle_later: Callable) -> void:
+func _init(options: _ClientOptions, next_frame: Callable, settle_later: Callable) -> void:
 	_options = options
 	_next_frame = next_frame
 	_settle_later = settle_later
@@ -54,7 +54,7 @@ func awaiting_since_ms() -> float:
 	return INF if _in_flight.is_empty() else _in_flight[0].sent_at_ms
 
 
-func add(request: Request, now_ms: float) -> void:
+func add(request: _Request, now_ms: float) -> void:
 	request.made_at_ms = now_ms
 	if _waiting.size() < _options.waiting_max:
 		_waiting.append(request)
@@ -62,7 +62,7 @@ func add(request: Request, now_ms: float) -> void:
 		_settle(request, _unavailable("%d calls are waiting already" % _waiting.size()))
 
 
-func send_due(link: Link, now_ms: float) -> void:
+func send_due(link: _Link, now_ms: float) -> void:
 	for request in _active:
 		if request.frame == 0 and request.retry_at_ms <= now_ms and not _is_held(request):
 			_attempt(request, link, now_ms)
@@ -147,7 +147,7 @@ func follow_home() -> void:
 
 ## No log that gets the next commands knows the earlier ones.
 func forget_numbers() -> void:
-	for request: Request in _active.duplicate():
+	for request: _Request in _active.duplicate():
 		if request.number > 0:
 			_forget_number(request)
 
@@ -160,7 +160,7 @@ func expire(now_ms: float) -> void:
 		_give_up(_waiting[0], _unavailable())
 
 
-func cancel(request: Request, detail: String) -> void:
+func cancel(request: _Request, detail: String) -> void:
 	if not request.is_settled:
 		var outcome := BlueMarbleOutcome.in_doubt() if request.is_in_doubt() else _unavailable()
 		_settle(request, outcome.with_detail(detail))
@@ -169,7 +169,7 @@ func cancel(request: Request, detail: String) -> void:
 ## Settles everything: as `unsent` what can't have happened, and the rest as uncertain.
 func abandon(unsent: BlueMarbleOutcome) -> void:
 	stands_in = ""
-	for request: Request in _active + _waiting:
+	for request: _Request in _active + _waiting:
 		_give_up(request, BlueMarbleOutcome.new(unsent))
 
 
@@ -179,12 +179,12 @@ static func _unavailable(detail := "") -> BlueMarbleOutcome:
 
 # A gateway doesn't know what became of an earlier attempt, and the world may have changed since.
 static func _is_of_gateway(outcome: BlueMarbleOutcome) -> bool:
-	var reasons := [KnownCalls.UNKNOWN, "not-allowed", "bad-arguments"]
+	var reasons := [_KnownCalls.UNKNOWN, "not-allowed", "bad-arguments"]
 	return outcome.order < 0 and outcome.reason in reasons
 
 
 # Held calls may fill all the room. The entry that they wait for then borrows the place of one.
-func _next_in_turn() -> Request:
+func _next_in_turn() -> _Request:
 	if _waiting.is_empty():
 		return null
 	var has_room := maxi(_active.size(), _in_flight.size()) < OUTSTANDING_MAX
@@ -198,11 +198,11 @@ func _next_in_turn() -> Request:
 	return null
 
 
-func _is_held(request: Request) -> bool:
+func _is_held(request: _Request) -> bool:
 	return awaits_entry and request.facts.is_regional and request.region == stands_in
 
 
-func _find_in_flight(frame: int) -> Request:
+func _find_in_flight(frame: int) -> _Request:
 	for request in _in_flight:
 		if request.frame == frame:
 			return request
@@ -217,7 +217,7 @@ func _answered_below() -> int:
 	return lowest
 
 
-func _attempt(request: Request, link: Link, now_ms: float) -> void:
+func _attempt(request: _Request, link: _Link, now_ms: float) -> void:
 	if request.facts.has_command_id and request.number == 0:
 		request.number = next_number
 		next_number += 1
@@ -227,13 +227,13 @@ func _attempt(request: Request, link: Link, now_ms: float) -> void:
 	link.send(request.to_frame(_session, _answered_below()))
 
 
-func _weigh(request: Request, answer: BlueMarbleOutcome, now_ms: float) -> void:
+func _weigh(request: _Request, answer: BlueMarbleOutcome, now_ms: float) -> void:
 	# A log that is full may still apply the very same command later.
 	var is_full := answer.reason in ["too-many-outstanding", "too-many-sessions"]
 	var outcome := _unavailable() if is_full else answer
 	if outcome.kind == BlueMarbleOutcome.Kind.UNCERTAIN:
 		request.may_have_happened = request.facts.may_change
-		request.retry_at_ms = now_ms + Dialer.backoff_ms(request.doubts, _options.draw)
+		request.retry_at_ms = now_ms + _Dialer.backoff_ms(request.doubts, _options.draw)
 		request.doubts += 1
 	elif outcome.kind == BlueMarbleOutcome.Kind.UNAVAILABLE:
 		request.retry_at_ms = now_ms + maxi(outcome.retry_after_ms, RETRY_MS_MIN)
@@ -246,18 +246,18 @@ func _weigh(request: Request, answer: BlueMarbleOutcome, now_ms: float) -> void:
 		_settle(request, outcome)
 
 
-func _forget_number(request: Request) -> void:
+func _forget_number(request: _Request) -> void:
 	request.number = 0
 	request.retry_at_ms = 0
 	if request.may_have_happened:
 		_settle(request, BlueMarbleOutcome.in_doubt())
 
 
-func _give_up(request: Request, unsent: BlueMarbleOutcome) -> void:
+func _give_up(request: _Request, unsent: BlueMarbleOutcome) -> void:
 	_settle(request, BlueMarbleOutcome.in_doubt() if request.is_in_doubt() else unsent)
 
 
-func _settle(request: Request, outcome: BlueMarbleOutcome) -> void:
+func _settle(request: _Request, outcome: BlueMarbleOutcome) -> void:
 	_active.erase(request)
 	_waiting.erase(request)
 	request.is_settled = true

@@ -6,10 +6,10 @@ extends RefCounted
 ## 2. Older keys stay for a while: a world that went back to a backup says which one it knows.
 ## 3. A world has many addresses, and they change. So addresses only say which key to try first.
 
-const ClientOptions := preload("../client_options.gd")
-const Gateways := preload("gateways.gd")
-const Remembered := preload("remembered.gd")
-const RememberedPlayers := preload("remembered_players.gd")
+const _ClientOptions := preload("../client_options.gd")
+const _Gateways := preload("gateways.gd")
+const _Remembered := preload("remembered.gd")
+const _RememberedPlayers := preload("remembered_players.gd")
 
 ## The reason of a log-in whose store has failed.
 const STORE_FAILED := "device-store-failed"
@@ -26,13 +26,13 @@ var error: String:
 ## Whether the world runs on this machine, where many worlds take turns at one address.
 var is_local: bool:
 	get:
-		return Array(_addresses()).all(Gateways.is_on_this_machine)
+		return Array(_addresses()).all(_Gateways.is_on_this_machine)
 
-var _options: ClientOptions
-var _stored: RememberedPlayers = null
+var _options: _ClientOptions
+var _stored: _RememberedPlayers = null
 
 
-func _init(options: ClientOptions) -> void:
+func _init(options: _ClientOptions) -> void:
 	_options = options
 
 
@@ -55,9 +55,9 @@ func failure() -> BlueMarbleOutcome:
 
 
 ## Returns the players whom this world may know, the likeliest first.
-func players() -> Array[Remembered]:
-	var of_here: Array[Remembered] = []
-	var others: Array[Remembered] = []
+func players() -> Array[_Remembered]:
+	var of_here: Array[_Remembered] = []
+	var others: Array[_Remembered] = []
 	for known in _read():
 		if known.player != 0:
 			(of_here if is_of_here(known) else others).append(known)
@@ -66,13 +66,13 @@ func players() -> Array[Remembered]:
 
 
 ## Returns null if the store doesn't have this device.
-func find_device(device: String) -> Remembered:
+func find_device(device: String) -> _Remembered:
 	_read()
 	return _stored.find(device)
 
 
 ## Returns null if the device doesn't remember this player of this world.
-func find_player(player: int) -> Remembered:
+func find_player(player: int) -> _Remembered:
 	for known in players():
 		if known.player == player and _may_be_of_here(known):
 			return known
@@ -80,7 +80,7 @@ func find_player(player: int) -> Remembered:
 
 
 ## Returns the player who has entered this world last on this device, or null.
-func latest() -> Remembered:
+func latest() -> _Remembered:
 	var all := players()
 	return all[0] if not all.is_empty() and is_of_here(all[0]) else null
 
@@ -92,7 +92,7 @@ func id_for(player: int) -> String:
 
 
 ## It saves the device at once, so that a repeat finds the same guest. Null if the store fails.
-func new_guest() -> Remembered:
+func new_guest() -> _Remembered:
 	for known in _read():
 		if known.player == 0 and _may_be_of_here(known):
 			return known
@@ -100,15 +100,15 @@ func new_guest() -> Remembered:
 
 
 ## Whether the key has worked at one of this world's addresses.
-func is_of_here(known: Remembered) -> bool:
+func is_of_here(known: _Remembered) -> bool:
 	return _elsewhere(known).size() < known.addresses.size()
 
 
 ## Remembers the player in place of this world's former one. A guest stays behind them.
 ## Returns null if the store fails.
-func adopt(device: Dictionary, session: BlueMarbleLoggedIn) -> Remembered:
+func adopt(device: Dictionary, session: BlueMarbleLoggedIn) -> _Remembered:
 	_read()
-	_remove(func(each: Remembered) -> bool: return not each.is_guest and _may_be_of_here(each))
+	_remove(func(each: _Remembered) -> bool: return not each.is_guest and _may_be_of_here(each))
 	return _add(device, session.player, session.is_guest)
 
 
@@ -154,10 +154,10 @@ func set_aside(device: String) -> void:
 
 
 ## The world has signed the device out. The key that the player had as a guest ended before.
-func forget(known: Remembered) -> void:
+func forget(known: _Remembered) -> void:
 	var before := _read().size()
 	_remove(
-		func(each: Remembered) -> bool:
+		func(each: _Remembered) -> bool:
 			return each.device == known.device or (each.player == known.player and is_of_here(each))
 	)
 	if _stored.all.size() < before:
@@ -165,24 +165,24 @@ func forget(known: Remembered) -> void:
 
 
 # The next key becomes the present one.
-static func _advance(known: Remembered) -> void:
+static func _advance(known: _Remembered) -> void:
 	known.older = (PackedStringArray([known.key]) + known.older).slice(0, OLDER_MAX)
 	known.key_number += 1
 	known.key = known.next
 	known.next = random_hex(KEY_BYTES)
 
 
-func _read() -> Array[Remembered]:
-	_stored = RememberedPlayers.new(_options.store())
+func _read() -> Array[_Remembered]:
+	_stored = _RememberedPlayers.new(_options.store())
 	return _stored.all
 
 
 func _addresses() -> PackedStringArray:
-	return PackedStringArray(Array(_options.addresses()).map(Gateways.stored_address))
+	return PackedStringArray(Array(_options.addresses()).map(_Gateways.stored_address))
 
 
 # Returns the player's addresses that aren't this world's.
-func _elsewhere(known: Remembered) -> PackedStringArray:
+func _elsewhere(known: _Remembered) -> PackedStringArray:
 	var here := _addresses()
 	var others := PackedStringArray()
 	for address in known.addresses:
@@ -191,12 +191,12 @@ func _elsewhere(known: Remembered) -> PackedStringArray:
 	return others
 
 
-func _may_be_of_here(known: Remembered) -> bool:
+func _may_be_of_here(known: _Remembered) -> bool:
 	return known.addresses.is_empty() or is_of_here(known)
 
 
-func _add(device: Dictionary, player: int, is_guest: bool) -> Remembered:
-	var known := Remembered.new(device)
+func _add(device: Dictionary, player: int, is_guest: bool) -> _Remembered:
+	var known := _Remembered.new(device)
 	known.player = player
 	known.key_number = 1
 	known.next = random_hex(KEY_BYTES)
@@ -206,11 +206,11 @@ func _add(device: Dictionary, player: int, is_guest: bool) -> Remembered:
 
 
 func _remove(is_gone: Callable) -> void:
-	for known: Remembered in _stored.all.filter(is_gone):
+	for known: _Remembered in _stored.all.filter(is_gone):
 		_stored.all.erase(known)
 
 
-func _make_latest(known: Remembered) -> bool:
+func _make_latest(known: _Remembered) -> bool:
 	_stored.all.erase(known)
 	_stored.all.push_front(known)
 	return _stored.write()

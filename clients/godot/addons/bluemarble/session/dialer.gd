@@ -4,8 +4,8 @@ extends RefCounted
 ## The session reports how each connection ended. A gateway whose connection held for a while is
 ## tried once more first.
 
-const Link := preload("link.gd")
-const NamedGateways := preload("named_gateways.gd")
+const _Link := preload("link.gd")
+const _NamedGateways := preload("named_gateways.gd")
 
 const BACKOFF_MS_MIN := 50
 const BACKOFF_MS_MAX := 2000
@@ -85,7 +85,7 @@ func hurry(now_ms: float) -> void:
 
 ## The gateway in use has named others, which come next. True if a newcomer should go there now.
 func learn(list: Variant, now_ms: float) -> bool:
-	var named := NamedGateways.usable(list, gateway())
+	var named := _NamedGateways.usable(list, gateway())
 	_gateways = _distinct(PackedStringArray([gateway()]) + named + given)
 	_at = 0
 	var is_full := BlueMarbleJson.as_bool(BlueMarbleJson.at(list, "isFull"))
@@ -111,9 +111,9 @@ func reached() -> void:
 	last_error = ""
 
 
-func ended(link: Link, goes_elsewhere: bool, now_ms: float) -> void:
+func ended(link: _Link, goes_elsewhere: bool, now_ms: float) -> void:
 	var has_held := now_ms - link.proven_at_ms >= BACKOFF_MS_MAX
-	if link.stage == Link.Stage.OPENING:
+	if link.stage == _Link._Stage.OPENING:
 		_unopened += 1
 		if link.dead_at_ms(now_ms) <= now_ms:
 			_timed_out += 1
@@ -134,7 +134,7 @@ static func _distinct(urls: PackedStringArray) -> PackedStringArray:
 
 ## When to leave a gateway that answers but gets nothing decided: it may be cut off from its world.
 ## If the fault isn't the gateway's, another one does no better, so each further change waits longer.
-class Patience:
+class _Patience:
 	extends RefCounted
 
 	# Longer than an election, and shorter than an unavailable call is repeated.

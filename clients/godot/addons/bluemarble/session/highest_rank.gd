@@ -3,24 +3,24 @@ extends RefCounted
 ##
 ## The session asks at each log-in. A world that was never restored writes nothing.
 
-const ClientOptions := preload("../client_options.gd")
-const RememberedPlayers := preload("remembered_players.gd")
+const _ClientOptions := preload("../client_options.gd")
+const _RememberedPlayers := preload("remembered_players.gd")
 
 const PUSH := "world-rank"
 const REPLACED := "a restore has replaced the world at this gateway"
 
-var _options: ClientOptions
+var _options: _ClientOptions
 var _unsaved: Variant = null
 
 
-func _init(options: ClientOptions) -> void:
+func _init(options: _ClientOptions) -> void:
 	_options = options
 
 
 ## Whether the world that has sent this push is still the latest one.
 func admits(world: Variant) -> bool:
 	var rank := _rank_of(world, world)
-	var stored := RememberedPlayers.new(_options.store())
+	var stored := _RememberedPlayers.new(_options.store())
 	if maxi(_rank_of(_unsaved, world), _rank_of(stored.world, world)) > rank:
 		return false
 	if _rank_of(stored.world, world) < rank:

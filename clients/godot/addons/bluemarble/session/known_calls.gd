@@ -4,7 +4,7 @@ extends RefCounted
 ## The session asks here before each call, so a game that is older or newer than its world gets a
 ## clear answer. A world that changes its calls describes them again.
 
-const CallFacts := preload("call_facts.gd")
+const _CallFacts := preload("call_facts.gd")
 
 const PUSH := "calls"
 const UNKNOWN := "unknown-call"
@@ -17,14 +17,14 @@ var version := ""
 ## The rows of these tables move with their players.
 var player_tables: Dictionary[String, bool] = {}
 
-var _calls: Dictionary[String, CallFacts] = {}
+var _calls: Dictionary[String, _CallFacts] = {}
 
 
 func is_described() -> bool:
 	return not version.is_empty()
 
 
-func find(name: String) -> CallFacts:
+func find(name: String) -> _CallFacts:
 	return _calls.get(name)
 
 
@@ -72,7 +72,7 @@ func _read_feature(feature: String, described: Dictionary) -> void:
 	if guarantee < 0:
 		return
 	for kind: BlueMarbleCall.Kind in BlueMarbleCall.Kind.values():
-		var facts := CallFacts.new(kind, guarantee as BlueMarbleCall.Guarantee)
+		var facts := _CallFacts.new(kind, guarantee as BlueMarbleCall.Guarantee)
 		var names: Variant = described.get("commands" if facts.has_command_id else "queries")
 		for name: Variant in BlueMarbleJson.items(names):
 			_calls[feature + "." + BlueMarbleJson.as_string(name)] = facts

@@ -4,7 +4,7 @@ extends RefCounted
 ## The session has at most one. Once the gateway has sent a list of frames, text frames wait for
 ## `flush` and leave as one list.
 
-enum Stage { OPENING, OPEN, PROVEN }
+enum _Stage { OPENING, OPEN, PROVEN }
 
 const LIST_FRAMES_MAX := 256
 # A gateway closes the connection for a longer message.
@@ -17,7 +17,7 @@ const HEARTBEAT_AFTER_MS := 10000
 const BYTES_PER_MS_MIN := 10.0
 
 var socket: BlueMarbleSocket
-var stage := Stage.OPENING
+var stage := _Stage.OPENING
 var proven_at_ms := INF
 ## The gateway has sent a list. Only then may the client send one.
 var takes_lists := false
@@ -65,7 +65,7 @@ func flush() -> int:
 
 
 func proven(now_ms: float) -> void:
-	stage = Stage.PROVEN
+	stage = _Stage.PROVEN
 	proven_at_ms = now_ms
 
 
@@ -98,9 +98,9 @@ func heartbeat_due_at_ms(awaiting_since_ms: float) -> float:
 
 ## Returns when the client gives it up, if nothing arrives until then.
 func dead_at_ms(awaiting_since_ms: float) -> float:
-	if stage == Stage.OPENING:
+	if stage == _Stage.OPENING:
 		return _opens_by_ms
-	if stage == Stage.OPEN:
+	if stage == _Stage.OPEN:
 		return awaiting_since_ms + LOGIN_ANSWER_MS_MAX
 	var asked_at_ms := minf(awaiting_since_ms, _heartbeat_at_ms)
 	return maxf(asked_at_ms, maxf(_heard_at_ms, _arrives_by_ms)) + ANSWER_MS_MAX

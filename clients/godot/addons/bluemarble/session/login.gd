@@ -4,10 +4,10 @@ extends RefCounted
 ## The session holds at most one. One that the game asked for ends in time. One that the client
 ## makes by itself, after a connection broke or a session ended, is repeated until it's decided.
 
-const ClientOptions := preload("../client_options.gd")
-const Dialer := preload("dialer.gd")
-const NamedGateways := preload("named_gateways.gd")
-const Proof := preload("proof.gd")
+const _ClientOptions := preload("../client_options.gd")
+const _Dialer := preload("dialer.gd")
+const _NamedGateways := preload("named_gateways.gd")
+const _Proof := preload("proof.gd")
 
 const RETRY_MS_MIN := 50
 const PREMATURE_MS := 250
@@ -19,14 +19,14 @@ const FIRST_PLACE_MS := 30000
 const REACH_MS := 1000
 const READS: Array[String] = ["coded-tiles", "nested-edits", BlueMarbleDoor.PUSH]
 
-var proof: Proof
+var proof: _Proof
 ## A new player wants to live in this realm.
 var realm := ""
 ## It's null if nobody waits for this log-in.
-var asker: Asker
+var asker: _Asker
 var retry_at_ms := 0.0
 
-var _options: ClientOptions
+var _options: _ClientOptions
 var _asked_at_ms := INF
 var _tried := {}
 var _deadline_ms: float
@@ -37,7 +37,7 @@ var _may_have_happened := false
 var _doubts := 0
 
 
-func _init(first: Proof, options: ClientOptions, waiting: Asker = null) -> void:
+func _init(first: _Proof, options: _ClientOptions, waiting: _Asker = null) -> void:
 	proof = first
 	asker = waiting
 	_options = options
@@ -81,7 +81,7 @@ func attempt(frame: int, args: Variant, now_ms: float, slip: String, calls: Stri
 		"device": proof.device,
 		"realm": realm,
 		"version": _options.version,
-		NamedGateways.PUSH: _options.find_gateways,
+		_NamedGateways.PUSH: _options.find_gateways,
 	}
 	for field: String in optional:
 		if optional[field]:
@@ -102,7 +102,7 @@ func is_decided_by(frame: int, outcome: BlueMarbleOutcome, now_ms: float) -> boo
 			return true
 		BlueMarbleOutcome.Kind.UNCERTAIN:
 			_may_have_happened = true
-			retry_at_ms = now_ms + Dialer.backoff_ms(_doubts, _options.draw)
+			retry_at_ms = now_ms + _Dialer.backoff_ms(_doubts, _options.draw)
 			_doubts += 1
 			return false
 	retry_at_ms = now_ms + maxi(outcome.retry_after_ms, RETRY_MS_MIN)
@@ -117,7 +117,10 @@ func waits_at_door(frame: int, outcome: BlueMarbleOutcome, again_at_ms: float) -
 	var refusal := BlueMarbleDoor.refusal_of(outcome.reason)
 	if frame != _frame or refusal == BlueMarbleDoor.Refusal.NONE:
 		return false
-	if asker != null and not (asker.waits_at_door and refusal == BlueMarbleDoor.Refusal.MAINTENANCE):
+	if (
+		asker != null
+		and not (asker.waits_at_door and refusal == BlueMarbleDoor.Refusal.MAINTENANCE)
+	):
 		return false
 	_frame = 0
 	retry_at_ms = again_at_ms
@@ -141,7 +144,7 @@ func next_address(gateway: String, given: PackedStringArray) -> String:
 
 ## The session is open, and goes on by `resumption`. A registration has happened, so it can't end as
 ## unavailable.
-func sent_on(resumption: Proof, now_ms: float) -> void:
+func sent_on(resumption: _Proof, now_ms: float) -> void:
 	_may_have_happened = _may_have_happened or not proof.nonce.is_empty()
 	_unavailable_at_ms = maxf(_unavailable_at_ms, now_ms + _options.unavailable_ms)
 	_frame = 0
@@ -159,7 +162,7 @@ func _waits() -> bool:
 
 
 ## The game, while it waits for a log-in.
-class Asker:
+class _Asker:
 	extends RefCounted
 
 	var at_ms := 0.0

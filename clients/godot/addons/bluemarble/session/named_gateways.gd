@@ -3,7 +3,7 @@ extends RefCounted
 ##
 ## The client will send its token there, so a named address must be as safe as the one in use.
 
-const Gateways := preload("gateways.gd")
+const _Gateways := preload("gateways.gd")
 
 const PUSH := "gateways"
 
@@ -14,19 +14,19 @@ static func usable(list: Variant, dialled: String) -> PackedStringArray:
 	# Behind a proxy or a tunnel, the world's 127.0.0.1 may be another machine than the client's.
 	var is_direct := (
 		not here.is_empty()
-		and Gateways.port_of(here) == Gateways.port_of(dialled)
-		and Gateways.is_loopback(dialled)
+		and _Gateways.port_of(here) == _Gateways.port_of(dialled)
+		and _Gateways.is_loopback(dialled)
 	)
 	var all := PackedStringArray()
 	for other: Variant in BlueMarbleJson.items(BlueMarbleJson.at(list, "others")):
 		var url := _read(other)
-		if url.is_empty() or (Gateways.is_secure(dialled) and not Gateways.is_secure(url)):
+		if url.is_empty() or (_Gateways.is_secure(dialled) and not _Gateways.is_secure(url)):
 			continue
-		if is_direct or not Gateways.is_loopback(url):
-			all.append_array(Gateways.to_dial(url))
+		if is_direct or not _Gateways.is_loopback(url):
+			all.append_array(_Gateways.to_dial(url))
 	return all
 
 
 static func _read(value: Variant) -> String:
 	var address := BlueMarbleJson.as_string(value)
-	return Gateways.parse(address) if address.to_lower().begins_with("ws") else ""
+	return _Gateways.parse(address) if address.to_lower().begins_with("ws") else ""

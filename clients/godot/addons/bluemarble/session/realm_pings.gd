@@ -3,7 +3,7 @@ extends RefCounted
 ##
 ## The session pumps it, so a ping is exact only to one frame of the game.
 
-const NamedGateways := preload("named_gateways.gd")
+const _NamedGateways := preload("named_gateways.gd")
 
 # Further addresses get no ping.
 const PINGS_MAX := 32
@@ -14,7 +14,7 @@ const NEARER_MS := 20.0
 const FRAME := '{"id":1,"call":"position.of","args":{"players":[]}}'
 
 var _realms := []
-var _probes: Dictionary[String, Probe] = {}
+var _probes: Dictionary[String, _Probe] = {}
 var _until_ms: float
 
 
@@ -26,9 +26,9 @@ func _init(list: Variant, dialled: String, open: Callable, now_ms: float) -> voi
 	for realm: Dictionary in _realms:
 		var address := _address_of(realm)
 		var named := {"here": BlueMarbleJson.at(list, "here"), "others": [address]}
-		var usable := NamedGateways.usable(named, dialled)
+		var usable := _NamedGateways.usable(named, dialled)
 		if not usable.is_empty() and not _probes.has(address) and _probes.size() < PINGS_MAX:
-			var probe := Probe.new()
+			var probe := _Probe.new()
 			probe.socket = open.call(usable[0])
 			_probes[address] = probe
 
@@ -47,7 +47,7 @@ static func nearest(listed: Array) -> String:
 ## Returns true once all connections have ended.
 func pump(now_ms: float, must_end: bool) -> bool:
 	var is_over := true
-	for probe: Probe in _probes.values():
+	for probe: _Probe in _probes.values():
 		probe.pump(now_ms)
 		if must_end or now_ms >= _until_ms:
 			probe.end()
@@ -58,7 +58,7 @@ func pump(now_ms: float, must_end: bool) -> bool:
 ## Returns the realms of the list. Those that have answered have a `pingMs`.
 func realms() -> Array:
 	for realm: Dictionary in _realms:
-		var probe: Probe = _probes.get(_address_of(realm))
+		var probe: _Probe = _probes.get(_address_of(realm))
 		if probe != null and probe.ping_ms >= 0:
 			realm["pingMs"] = probe.ping_ms
 	return _realms
@@ -72,7 +72,7 @@ static func _address_of(realm: Dictionary) -> String:
 	return BlueMarbleJson.as_string(realm.get("pingUrl"))
 
 
-class Probe:
+class _Probe:
 	var socket: BlueMarbleSocket
 	var ping_ms := -1
 	var _sent_at_ms := 0.0

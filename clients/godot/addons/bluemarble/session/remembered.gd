@@ -1,7 +1,7 @@
 extends RefCounted
 ## One player whom this device remembers, with their keys.
 
-const Gateways := preload("gateways.gd")
+const _Gateways := preload("gateways.gd")
 
 ## It's 0 before the world has let the guest in.
 var player := 0
@@ -35,7 +35,7 @@ func is_complete() -> bool:
 
 
 func is_dispensable() -> bool:
-	var is_local := not addresses.is_empty() and Array(addresses).all(Gateways.is_on_this_machine)
+	var is_local := not addresses.is_empty() and Array(addresses).all(_Gateways.is_on_this_machine)
 	return player == 0 or not is_guest or is_local
 
 

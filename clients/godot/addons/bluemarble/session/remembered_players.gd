@@ -7,13 +7,13 @@ extends RefCounted
 ## 3. A store that can't be read never counts as empty: a new guest would overwrite the player.
 ## 4. `world` has the highest rank that the device has met.
 
-const Remembered := preload("remembered.gd")
+const _Remembered := preload("remembered.gd")
 
 # The device keeps this many players whom it may forget. Each costs a question in an unknown world.
 const DISPENSABLE_MAX := 8
 
 ## The latest player comes first.
-var all: Array[Remembered] = []
+var all: Array[_Remembered] = []
 var world: Variant = null
 ## Why the store has failed, or empty.
 var error := ""
@@ -30,13 +30,13 @@ func _init(store: BlueMarbleDeviceStore) -> void:
 	var stored := BlueMarbleJson.fields(BlueMarbleJson.parse(BlueMarbleJson.as_string(text)))
 	world = stored.get("world")
 	for each: Variant in [stored] + BlueMarbleJson.items(stored.get("others")):
-		var known := Remembered.new(each)
+		var known := _Remembered.new(each)
 		if known.is_complete():
 			all.append(known)
 
 
 ## Returns null if the store doesn't have this device.
-func find(device: String) -> Remembered:
+func find(device: String) -> _Remembered:
 	for known in all:
 		if known.device == device:
 			return known

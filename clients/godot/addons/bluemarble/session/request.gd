@@ -3,18 +3,20 @@ extends RefCounted
 ##
 ## The call book keeps them.
 
-const CallFacts := preload("call_facts.gd")
-const JsonWriter := preload("../json_writer.gd")
+const _CallFacts := preload("call_facts.gd")
+const _JsonWriter := preload("../json_writer.gd")
 
 # Leaves room in a frame of 16 KiB for the other fields.
 const ARGS_BYTES_MAX := 16 * 1024 - 512
 const NAME_MAX := 64
 const MS_OLD_MAX := 60000
 const ACKS := {
-	BlueMarbleCall.Ack.ONE: "one", BlueMarbleCall.Ack.QUORUM: "quorum", BlueMarbleCall.Ack.ALL: "all"
+	BlueMarbleCall.Ack.ONE: "one",
+	BlueMarbleCall.Ack.QUORUM: "quorum",
+	BlueMarbleCall.Ack.ALL: "all"
 }
 
-var facts: CallFacts
+var facts: _CallFacts
 ## Set for a call at which a gateway would close the connection, again at each repeat.
 var refusal: BlueMarbleOutcome = null
 var made_at_ms := 0.0
@@ -41,12 +43,12 @@ var _fixed := {}
 
 
 func _init(
-	name: String, known: CallFacts, args: Variant, options: BlueMarbleCallOptions, settle: Callable
+	name: String, known: _CallFacts, args: Variant, options: BlueMarbleCallOptions, settle: Callable
 ) -> void:
 	_name = name
 	facts = known
 	_settle = settle
-	var writer := JsonWriter.new()
+	var writer := _JsonWriter.new()
 	_args = writer.write(args, ARGS_BYTES_MAX)
 	refusal = _refusal_of_text(_args, writer)
 	if options != null:
@@ -59,7 +61,7 @@ func _init(
 
 ## Returns why no frame can carry these arguments, or null.
 static func refusal_of(args: Variant) -> BlueMarbleOutcome:
-	var writer := JsonWriter.new()
+	var writer := _JsonWriter.new()
 	return _refusal_of_text(writer.write(args, ARGS_BYTES_MAX), writer)
 
 
@@ -94,11 +96,11 @@ func to_frame(session: int, answered_below: int) -> String:
 	return BlueMarbleJson.stringify(fields).left(-1) + ',"args":' + _args + "}"
 
 
-static func _refusal_of_text(text: String, writer: JsonWriter) -> BlueMarbleOutcome:
+static func _refusal_of_text(text: String, writer: _JsonWriter) -> BlueMarbleOutcome:
 	if text.is_empty():
 		return BlueMarbleOutcome.bad_arguments(writer.error, writer.field)
 	if text.to_utf8_buffer().size() > ARGS_BYTES_MAX:
-		return BlueMarbleOutcome.bad_arguments(JsonWriter.TOO_LARGE)
+		return BlueMarbleOutcome.bad_arguments(_JsonWriter.TOO_LARGE)
 	return null
 
 

@@ -3,12 +3,12 @@ extends RefCounted
 ##
 ## The session reads each one. It ignores unknown fields, since a later release may add some.
 
-enum Kind { DAMAGED, ANSWER, PUSH, ERROR }
+enum _Kind { DAMAGED, ANSWER, PUSH, ERROR }
 
 const RETRY_AFTER_MS_MAX := 60000
 const SLIP_MAX := 256
 
-var kind := Kind.DAMAGED
+var kind := _Kind.DAMAGED
 var id := 0
 var outcome: BlueMarbleOutcome = null
 ## Where a region decided the command, if a single disk had it: `region`, `epoch` and `order`.
@@ -23,13 +23,13 @@ var error := ""
 func _init(json: Variant) -> void:
 	var given := BlueMarbleJson.fields(json)
 	if given.get("push") is String:
-		kind = Kind.PUSH
+		kind = _Kind.PUSH
 		push = given["push"]
 		value = given.get("value")
 	elif given.get("w") is Array:
 		# This is the short form of the push `watched`.
 		var list: Array = given["w"]
-		kind = Kind.PUSH
+		kind = _Kind.PUSH
 		push = "watched"
 		value = {
 			"watch": BlueMarbleJson.at(list, 0),
@@ -37,11 +37,11 @@ func _init(json: Variant) -> void:
 			"edits": list.slice(2) if list.size() > 2 else [],
 		}
 	elif given.get("error") is String:
-		kind = Kind.ERROR
+		kind = _Kind.ERROR
 		error = given["error"]
 	else:
 		error = _read_answer(given)
-		kind = Kind.ANSWER if error.is_empty() else Kind.DAMAGED
+		kind = _Kind.ANSWER if error.is_empty() else _Kind.DAMAGED
 
 
 static func _count_in(json: Variant) -> int:

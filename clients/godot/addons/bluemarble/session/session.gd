@@ -11,9 +11,9 @@ extends "session_realms.gd"
 signal pushed(push: String, value: Variant)
 signal motion_received(bytes: PackedByteArray)
 
-const CallFacts := preload("call_facts.gd")
-const HighestRank := preload("highest_rank.gd")
-const JsonReader := preload("../json_reader.gd")
+const _CallFacts := preload("call_facts.gd")
+const _HighestRank := preload("highest_rank.gd")
+const _JsonReader := preload("../json_reader.gd")
 
 # A gateway that floods can't freeze the game. Each frame of a list counts, and a pump finishes the
 # list that it has begun.
@@ -36,14 +36,14 @@ var stands_in: String:
 	set(region):
 		_book.stands_in = region
 
-var _rank: HighestRank
-var _patience := Dialer.Patience.new()
+var _rank: _HighestRank
+var _patience := _Dialer._Patience.new()
 # During a pump, frames wait for its end and leave as one list.
 var _is_pumping := false
 var _frames_in_pump := 0
 
 
-func _init(options: ClientOptions, rank: HighestRank) -> void:
+func _init(options: _ClientOptions, rank: _HighestRank) -> void:
 	super(options)
 	_rank = rank
 
@@ -51,7 +51,11 @@ func _init(options: ClientOptions, rank: HighestRank) -> void:
 ## Makes a call of a feature. `declared` holds until a gateway has described the world, and may be
 ## null. Returns what gives the call up.
 func call_feature(
-	name: String, declared: CallFacts, args: Variant, options: BlueMarbleCallOptions, settle: Callable
+	name: String,
+	declared: _CallFacts,
+	args: Variant,
+	options: BlueMarbleCallOptions,
+	settle: Callable
 ) -> Callable:
 	var facts := calls.find(name) if calls.is_described() else declared
 	if facts == null and _is_wanted():
@@ -61,13 +65,13 @@ func call_feature(
 
 ## Makes a call, or has it wait. Returns what gives it up, which is null if it's refused at once.
 func call_with(
-	name: String, facts: CallFacts, args: Variant, options: BlueMarbleCallOptions, settle: Callable
+	name: String, facts: _CallFacts, args: Variant, options: BlueMarbleCallOptions, settle: Callable
 ) -> Callable:
 	if state == State.CLOSED:
 		return _refuse(settle, closed_outcome())
 	if not _is_wanted():
 		return _refuse(settle, BlueMarbleOutcome.rejected(NOT_LOGGED_IN))
-	var request := Request.new(name, facts, args, options, settle)
+	var request := _Request.new(name, facts, args, options, settle)
 	if request.refusal != null:
 		return _refuse(settle, request.refusal)
 	if facts.is_regional and facts.has_command_id and flush_steps.is_valid():
@@ -147,7 +151,7 @@ func _awaiting_since_ms() -> float:
 
 func _explain(answer: BlueMarbleOutcome, name: String, settle: Callable) -> void:
 	var outcome := answer
-	if answer.is_rejected_for(KnownCalls.UNKNOWN):
+	if answer.is_rejected_for(_KnownCalls.UNKNOWN):
 		outcome = calls.why_not(name)
 	elif answer.is_rejected_for("too-many-events-wait"):
 		outcome = BlueMarbleOutcome.unavailable(RETRY_AFTER_MS, "the call's log is busy")
@@ -155,16 +159,16 @@ func _explain(answer: BlueMarbleOutcome, name: String, settle: Callable) -> void
 		settle.call(outcome)
 
 
-func _cancel_call(request: Request) -> void:
+func _cancel_call(request: _Request) -> void:
 	_book.cancel(request, CANCELED_DETAIL)
 	_advance()
 
 
-func _receive(link: Link, message: BlueMarbleSocket.Message) -> void:
+func _receive(link: _Link, message: BlueMarbleSocket.Message) -> void:
 	link.heard(now_ms)
 	match message.kind:
 		BlueMarbleSocket.Kind.OPENED:
-			link.stage = Link.Stage.OPEN
+			link.stage = _Link._Stage.OPEN
 			_dialer.reached()
 		BlueMarbleSocket.Kind.TEXT:
 			_receive_text(link, message.bytes.get_string_from_utf8())
@@ -189,26 +193,26 @@ func _closed(code: int) -> void:
 		state = State.REPLACED
 
 
-func _receive_text(link: Link, text: String) -> void:
+func _receive_text(link: _Link, text: String) -> void:
 	# A frame may be as deep in a list as it may be alone.
-	var depth_max := JsonReader.DEPTH_MAX + int(text.begins_with("["))
-	var message: Variant = JsonReader.read(text, depth_max)
+	var depth_max := _JsonReader.DEPTH_MAX + int(text.begins_with("["))
+	var message: Variant = _JsonReader.read(text, depth_max)
 	var frames: Array = message if message is Array else [message]
-	if message == null or frames.is_empty() or frames.size() > Link.LIST_FRAMES_MAX:
+	if message == null or frames.is_empty() or frames.size() > _Link.LIST_FRAMES_MAX:
 		_leave_for("A gateway sent a text that is neither a frame nor a list of frames.")
 		return
 	link.takes_lists = link.takes_lists or message is Array
 	# `pump` counts the first frame.
 	_frames_in_pump += frames.size() - 1
 	for given: Variant in frames:
-		var frame := ServerFrame.new(given)
+		var frame := _ServerFrame.new(given)
 		# After an error frame the connection ends, and its code says why.
 		match frame.kind:
-			ServerFrame.Kind.PUSH:
+			_ServerFrame._Kind.PUSH:
 				_receive_push(link, frame.push, frame.value)
-			ServerFrame.Kind.ANSWER:
+			_ServerFrame._Kind.ANSWER:
 				_receive_outcome(frame)
-			ServerFrame.Kind.DAMAGED:
+			_ServerFrame._Kind.DAMAGED:
 				_leave_for(frame.error)
 		# Each frame counts as if it had come alone.
 		_run_callbacks()
@@ -216,14 +220,14 @@ func _receive_text(link: Link, text: String) -> void:
 			return
 
 
-func _receive_push(link: Link, push: String, value: Variant) -> void:
+func _receive_push(link: _Link, push: String, value: Variant) -> void:
 	match push:
-		NamedGateways.PUSH:
-			if _dialer.learn(value, now_ms) and link.stage == Link.Stage.OPEN:
+		_NamedGateways.PUSH:
+			if _dialer.learn(value, now_ms) and link.stage == _Link._Stage.OPEN:
 				_drop_link()
-		HighestRank.PUSH:
+		_HighestRank.PUSH:
 			if not _rank.admits(value):
-				_leave_for(HighestRank.REPLACED)
+				_leave_for(_HighestRank.REPLACED)
 		SENT_ON_PUSH:
 			_sent_on(value)
 		BlueMarbleDoor.PUSH:
@@ -233,7 +237,7 @@ func _receive_push(link: Link, push: String, value: Variant) -> void:
 				realm = BlueMarbleJson.as_string(value)
 		"long-answer":
 			link.announced(BlueMarbleJson.as_int(BlueMarbleJson.at(value, "bytes")), now_ms)
-		KnownCalls.PUSH when not calls.read(value):
+		_KnownCalls.PUSH when not calls.read(value):
 			_leave_for("A gateway sent a description of calls that is none.")
 		_:
 			if push == BlueMarbleRegionLost.PUSH:
@@ -241,11 +245,14 @@ func _receive_push(link: Link, push: String, value: Variant) -> void:
 			_callbacks.append(func() -> void: pushed.emit(push, value))
 
 
-func _receive_outcome(frame: ServerFrame) -> void:
+func _receive_outcome(frame: _ServerFrame) -> void:
 	var outcome := frame.outcome
 	if not frame.at_one.is_empty():
 		_at_one.note(frame.at_one)
-	if outcome.detail == "signed-out" and outcome.reason in [CallBook.SESSION_OVER, "token-expired"]:
+	if (
+		outcome.detail == "signed-out"
+		and outcome.reason in [_CallBook.SESSION_OVER, "token-expired"]
+	):
 		_is_signed_out = true
 	var asked_at_ms := INF
 	if _is_proven():
@@ -288,7 +295,7 @@ func _advance() -> void:
 		if _link != null:
 			_send_what_is_due(_link, at_ms)
 		elif _is_wanted() and _dialer.dial_at_ms <= at_ms:
-			_link = Link.new(_open(gateway), at_ms, _dialer.opening_ms())
+			_link = _Link.new(_open(gateway), at_ms, _dialer.opening_ms())
 		if proven_socket != null:
 			state = State.READY
 		elif _is_wanted():
@@ -306,8 +313,8 @@ func _flush() -> void:
 		_book.flushed(count, now_ms)
 
 
-func _send_what_is_due(link: Link, at_ms: float) -> void:
-	if link.stage == Link.Stage.OPEN:
+func _send_what_is_due(link: _Link, at_ms: float) -> void:
+	if link.stage == _Link._Stage.OPEN:
 		_send_login(link, at_ms)
 	if proven_socket == null:
 		return

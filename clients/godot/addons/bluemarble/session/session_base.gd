@@ -4,37 +4,40 @@ extends RefCounted
 ## The session is a chain: this script, `session_log_in.gd`, `session_realms.gd` and `session.gd`.
 ## Its signals fire inside the pump, so only the client's own parts listen to them.
 
-signal state_changed(state: State)
+signal state_changed(state: _State)
 signal door_changed(door: BlueMarbleDoor)
 
 ## Whether calls flow.
 enum State {
-	LOGGED_OUT, ## Nobody is logged in. Calls are rejected as [code]not-logged-in[/code].
-	CONNECTING, ## The client looks for a gateway. Calls wait.
-	READY, ## Calls flow.
-	REPLACED, ## The player has logged in elsewhere. Enter again only if the player asks for it.
-	CLOSED, ## The client is closed.
+	LOGGED_OUT,  ## Nobody is logged in. Calls are rejected as [code]not-logged-in[/code].
+	CONNECTING,  ## The client looks for a gateway. Calls wait.
+	READY,  ## Calls flow.
+	REPLACED,  ## The player has logged in elsewhere. Enter again only if the player asks for it.
+	CLOSED,  ## The client is closed.
 }
 
-const CallBook := preload("call_book.gd")
-const ClientOptions := preload("../client_options.gd")
-const Dialer := preload("dialer.gd")
-const Gateways := preload("gateways.gd")
-const KnownCalls := preload("known_calls.gd")
-const Link := preload("link.gd")
-const Login := preload("login.gd")
-const MainThread := preload("../main_thread.gd")
-const Proof := preload("proof.gd")
-const Proofs := preload("proofs.gd")
-const StoredSession := preload("stored_session.gd")
+const _CallBook := preload("call_book.gd")
+const _ClientOptions := preload("../client_options.gd")
+const _Dialer := preload("dialer.gd")
+const _Gateways := preload("gateways.gd")
+const _KnownCalls := preload("known_calls.gd")
+const _Link := preload("link.gd")
+const _Login := preload("login.gd")
+const _MainThread := preload("../main_thread.gd")
+const _Proof := preload("proof.gd")
+const _Proofs := preload("proofs.gd")
+const _StoredSession := preload("stored_session.gd")
 
 const NOT_LOGGED_IN := "not-logged-in"
-const CANCELED_DETAIL := MainThread.CANCELED_DETAIL
-const RETRY_AFTER_MS := MainThread.RETRY_AFTER_MS
+const CANCELED_DETAIL := _MainThread.CANCELED_DETAIL
+const RETRY_AFTER_MS := _MainThread.RETRY_AFTER_MS
 const DOOR_PAUSE_MS_MAX := 60000
 
+# As a type, `State` would mean a game's class of that name.
+const _State := State
+
 var state := State.LOGGED_OUT
-var calls := KnownCalls.new()
+var calls := _KnownCalls.new()
 ## The door, as the latest gateway has shown it.
 var door := BlueMarbleDoor.new()
 var logged_in: BlueMarbleLoggedIn = null
@@ -49,15 +52,15 @@ var proven_socket: BlueMarbleSocket:
 	get:
 		return _link.socket if _is_proven() and not _is_over else null
 
-var _options: ClientOptions
-var _book: CallBook
-var _dialer: Dialer
-var _link: Link = null
+var _options: _ClientOptions
+var _book: _CallBook
+var _dialer: _Dialer
+var _link: _Link = null
 # It proves the player on the connection, and is null once that is done.
-var _login: Login = null
+var _login: _Login = null
 # The session that takes the place of this one.
 var _renewed: BlueMarbleLoggedIn = null
-var _at_one := StoredSession.AckedAtOne.new()
+var _at_one := _StoredSession._AckedAtOne.new()
 var _first_number := 1
 var _frame := 0
 # The session is over: the client awaits the answers under way, and then gives the connection up.
@@ -65,7 +68,7 @@ var _is_over := false
 # Somebody has ended the session before its time: a password in memory logs nobody in again.
 var _is_signed_out := false
 # The last connection on which a gateway has shown the door, and the pause that it has asked for.
-var _door_link: Link = null
+var _door_link: _Link = null
 var _door_pause_ms := RETRY_AFTER_MS
 # Callbacks run once the session is in order again, since they may make calls.
 var _callbacks: Array[Callable] = []
@@ -73,14 +76,14 @@ var _is_calling_back := false
 var _reported_state := State.LOGGED_OUT
 
 
-func _init(options: ClientOptions) -> void:
+func _init(options: _ClientOptions) -> void:
 	_options = options
-	_book = CallBook.new(options, _next_frame, _settle)
-	_dialer = Dialer.new(PackedStringArray(), options.draw)
+	_book = _CallBook.new(options, _next_frame, _settle)
+	_dialer = _Dialer.new(PackedStringArray(), options.draw)
 
 
 static func closed_outcome() -> BlueMarbleOutcome:
-	return BlueMarbleOutcome.unavailable(RETRY_AFTER_MS, MainThread.CLOSED_DETAIL)
+	return BlueMarbleOutcome.unavailable(RETRY_AFTER_MS, _MainThread.CLOSED_DETAIL)
 
 
 # Sends and dials what is due. All inputs end here. `session.gd` has its body.
@@ -94,11 +97,11 @@ func _next_frame() -> int:
 
 
 func _is_proven() -> bool:
-	return _link != null and _link.stage == Link.Stage.PROVEN
+	return _link != null and _link.stage == _Link._Stage.PROVEN
 
 
 func _open(url: String) -> BlueMarbleSocket:
-	return _options.open(Gateways.asking_for_lists(url))
+	return _options.open(_Gateways.asking_for_lists(url))
 
 
 # No gateway sends that, so the client repeats the commands under way at another one.
@@ -119,7 +122,7 @@ func _drop_link(goes_elsewhere := true) -> void:
 		_login.link_lost()
 	_take_renewed()
 	if logged_in != null and _login == null:
-		_login = Login.new(Proofs.by_token(logged_in.token, _at_one), _options)
+		_login = _Login.new(_Proofs.by_token(logged_in.token, _at_one), _options)
 	_dialer.ended(link, goes_elsewhere, now_ms)
 	# All players are sent out at the same moment, and nodes often restart during maintenance.
 	if door.refusal != BlueMarbleDoor.Refusal.NONE:
@@ -130,7 +133,7 @@ func _take_renewed() -> void:
 	if _renewed == null:
 		return
 	logged_in = _renewed
-	_login = Login.new(Proofs.by_token(_renewed.token, _at_one), _options)
+	_login = _Login.new(_Proofs.by_token(_renewed.token, _at_one), _options)
 	_renewed = null
 	_first_number = 1
 	_is_over = false

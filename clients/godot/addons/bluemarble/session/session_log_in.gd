@@ -4,8 +4,8 @@ extends "session_base.gd"
 ##
 ## `login.gd` has the repeats of one attempt, and `proof.gd` what is sent.
 
-const Request := preload("request.gd")
-const ServerFrame := preload("server_frame.gd")
+const _Request := preload("request.gd")
+const _ServerFrame := preload("server_frame.gd")
 
 const NO_SESSION := "A gateway sent a log-in without its session."
 const REALM_MAX := 64
@@ -28,10 +28,10 @@ var stored: String:
 	get:
 		if logged_in == null:
 			return ""
-		return StoredSession.text_of(logged_in.token, _at_one, _book.next_number)
+		return _StoredSession.text_of(logged_in.token, _at_one, _book.next_number)
 
 # It logs in when the session is over.
-var _again: Proof = null
+var _again: _Proof = null
 # It keeps the place in the line of log-ins, at whichever gateway.
 var _slip := ""
 var _place_in_line := 0
@@ -40,7 +40,7 @@ var _place_in_line := 0
 ## Ends what went on before, and logs in. With `in_line` it waits for its turn. Returns what gives
 ## it up.
 func log_in(
-	proof: Proof, in_line: Callable, options: BlueMarbleEnterOptions, settle: Callable
+	proof: _Proof, in_line: Callable, options: BlueMarbleEnterOptions, settle: Callable
 ) -> Callable:
 	var asker := _asker(in_line, options != null and options.wait_at_door, settle)
 	asker.realm = "" if options == null else options.realm
@@ -52,7 +52,7 @@ func log_in(
 
 
 func resume(text: String, in_line: Callable, waits_at_door: bool, settle: Callable) -> Callable:
-	var kept := StoredSession.new(text)
+	var kept := _StoredSession.new(text)
 	var asker := _asker(in_line, waits_at_door, settle)
 	var refusal := _why_not(asker)
 	if kept.token.is_empty():
@@ -62,7 +62,7 @@ func resume(text: String, in_line: Callable, waits_at_door: bool, settle: Callab
 	_leave()
 	_at_one = kept.at_one
 	_first_number = kept.next_number
-	return _begin(Proofs.by_token(kept.token, _at_one), asker)
+	return _begin(_Proofs.by_token(kept.token, _at_one), asker)
 
 
 ## The account has changed: the player goes on as `next` once all answers under way have come.
@@ -91,8 +91,8 @@ func disconnect_player(former_log_ins: int) -> bool:
 	return true
 
 
-func _asker(in_line: Callable, waits_at_door: bool, settle: Callable) -> Login.Asker:
-	var asker := Login.Asker.new()
+func _asker(in_line: Callable, waits_at_door: bool, settle: Callable) -> _Login._Asker:
+	var asker := _Login._Asker.new()
 	asker.at_ms = now_ms
 	asker.in_line = in_line
 	asker.waits_at_door = waits_at_door
@@ -100,7 +100,7 @@ func _asker(in_line: Callable, waits_at_door: bool, settle: Callable) -> Login.A
 	return asker
 
 
-func _why_not(asker: Login.Asker) -> BlueMarbleOutcome:
+func _why_not(asker: _Login._Asker) -> BlueMarbleOutcome:
 	if state == State.CLOSED:
 		return closed_outcome()
 	# A gateway would close the connection, again at each repeat.
@@ -120,12 +120,12 @@ func _leave() -> void:
 	if has_spoken or addresses != _dialer.given:
 		_drop_link()
 	if addresses != _dialer.given:
-		_dialer = Dialer.new(addresses, _options.draw)
+		_dialer = _Dialer.new(addresses, _options.draw)
 
 
-func _begin(proof: Proof, asker: Login.Asker) -> Callable:
+func _begin(proof: _Proof, asker: _Login._Asker) -> Callable:
 	log_ins += 1
-	_login = Login.new(proof, _options, asker)
+	_login = _Login.new(proof, _options, asker)
 	_place_in_line = 0
 	_dialer.hurry(now_ms)
 	var give_up := _cancel_login.bind(log_ins)
@@ -139,20 +139,20 @@ func _cancel_login(number: int) -> void:
 	_advance()
 
 
-func _send_login(link: Link, at_ms: float) -> void:
+func _send_login(link: _Link, at_ms: float) -> void:
 	if _login == null or _login.is_awaiting() or _login.retry_at_ms > at_ms:
 		return
 	var args: Variant = _login.proof.args()
 	var refusal := _login.proof.failure
 	if refusal == null:
-		refusal = Request.refusal_of(args)
+		refusal = _Request.refusal_of(args)
 	if refusal == null:
 		link.send_now(_login.attempt(_next_frame(), args, at_ms, _slip, calls.version))
 	else:
 		_fail_login(refusal)
 
 
-func _login_answered(frame: ServerFrame) -> void:
+func _login_answered(frame: _ServerFrame) -> void:
 	var login := _login
 	var outcome := frame.outcome
 	if login == null or login.waits_at_door(frame.id, outcome, now_ms + _door_pause_ms):
@@ -178,7 +178,7 @@ func _login_answered(frame: ServerFrame) -> void:
 
 
 # The gateway's whole realm may be cut off, and it names only its neighbours.
-func _tries_next_address(login: Login, outcome: BlueMarbleOutcome) -> bool:
+func _tries_next_address(login: _Login, outcome: BlueMarbleOutcome) -> bool:
 	if not _is_undecided(outcome) or outcome.place_in_line > 0 or login.proof.is_resumption():
 		return false
 	var other := login.next_address(gateway, _dialer.given)
@@ -194,7 +194,7 @@ func _is_undecided(outcome: BlueMarbleOutcome) -> bool:
 	return not outcome.is_done and outcome.kind != BlueMarbleOutcome.Kind.REJECTED
 
 
-func _accept(proof: Proof, admitted: BlueMarbleLoggedIn) -> void:
+func _accept(proof: _Proof, admitted: BlueMarbleLoggedIn) -> void:
 	logged_in = admitted
 	last_player = admitted.player
 	_place_in_line = 0
@@ -207,7 +207,7 @@ func _accept(proof: Proof, admitted: BlueMarbleLoggedIn) -> void:
 		_is_signed_out = false
 
 
-func _admit(proof: Proof, admitted: BlueMarbleLoggedIn, outcome: BlueMarbleOutcome) -> void:
+func _admit(proof: _Proof, admitted: BlueMarbleLoggedIn, outcome: BlueMarbleOutcome) -> void:
 	_accept(proof, admitted)
 	_book.home = admitted.region
 	if not realm.is_empty() and admitted.realm != realm:
@@ -223,8 +223,10 @@ func _admit(proof: Proof, admitted: BlueMarbleLoggedIn, outcome: BlueMarbleOutco
 	_settle_login(outcome)
 
 
-func _refused(login: Login, outcome: BlueMarbleOutcome) -> void:
-	var next: Proof = _next_proof() if login.proof.is_resumption() and login.asker == null else null
+func _refused(login: _Login, outcome: BlueMarbleOutcome) -> void:
+	var next: _Proof = (
+		_next_proof() if login.proof.is_resumption() and login.asker == null else null
+	)
 	if next != null:
 		logged_in = null
 	elif outcome.kind == BlueMarbleOutcome.Kind.REJECTED:
@@ -235,11 +237,11 @@ func _refused(login: Login, outcome: BlueMarbleOutcome) -> void:
 	# The next try's time begins now, since the former one may have stood in line for long.
 	if login.asker != null:
 		login.asker.at_ms = now_ms
-	_login = Login.new(next, _options, login.asker)
+	_login = _Login.new(next, _options, login.asker)
 
 
 # The world itself knows whether a device was signed out.
-func _next_proof() -> Proof:
+func _next_proof() -> _Proof:
 	return null if _is_signed_out and _again != null and _again.has_password else _again
 
 
@@ -273,7 +275,7 @@ func _end_session() -> void:
 	elif _next_proof() == null:
 		_forget_player(BlueMarbleOutcome.rejected(NOT_LOGGED_IN))
 	else:
-		_login = Login.new(_next_proof(), _options)
+		_login = _Login.new(_next_proof(), _options)
 
 
 # Nothing is left to prove a player with. Calls that never left end as `unsent`.
@@ -286,4 +288,4 @@ func _forget_player(unsent: BlueMarbleOutcome) -> void:
 	_renewed = null
 	_is_over = false
 	_first_number = 1
-	_at_one = StoredSession.AckedAtOne.new()
+	_at_one = _StoredSession._AckedAtOne.new()

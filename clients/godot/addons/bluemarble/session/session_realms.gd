@@ -2,8 +2,8 @@ extends "session_log_in.gd"
 ## The part of the session that follows a gateway to the player's realm, and chooses one for a new
 ## player.
 
-const NamedGateways := preload("named_gateways.gd")
-const RealmPings := preload("realm_pings.gd")
+const _NamedGateways := preload("named_gateways.gd")
+const _RealmPings := preload("realm_pings.gd")
 
 const SENT_ON_PUSH := "sent-on"
 const REALM_PUSH := "realm"
@@ -19,7 +19,7 @@ func repeat_until_true(step: Callable) -> void:
 
 ## `then` gets the realms of a list that the gateway `dialled` has sent.
 func add_pings(list: Variant, dialled: String, then: Callable) -> void:
-	var pings := RealmPings.new(BlueMarbleJson.fields(list), dialled, _open, now_ms)
+	var pings := _RealmPings.new(BlueMarbleJson.fields(list), dialled, _open, now_ms)
 	repeat_until_true(
 		func() -> bool:
 			var is_over := pings.pump(now_ms, state == State.CLOSED)
@@ -51,13 +51,13 @@ func _sent_on(list: Variant) -> void:
 	if logged_in == null or admitted.token != logged_in.token:
 		_book.forget_numbers()
 	_accept(login.proof, admitted)
-	login.sent_on(Proofs.by_token(admitted.token, _at_one), now_ms)
+	login.sent_on(_Proofs.by_token(admitted.token, _at_one), now_ms)
 	_drop_link()
-	_dialer.lead(NamedGateways.usable(list, dialled))
+	_dialer.lead(_NamedGateways.usable(list, dialled))
 	if BlueMarbleJson.items(BlueMarbleJson.at(list, "realms")).is_empty():
 		return
 	_dialer.hurry(INF)
 	var choose := func(realms: Array) -> void:
-		login.realm = RealmPings.nearest(realms)
+		login.realm = _RealmPings.nearest(realms)
 		_dialer.hurry(now_ms)
 	add_pings(list, dialled, choose)

@@ -3,21 +3,21 @@ extends RefCounted
 ##
 ## The client owns one. Each call has its own connection, so it works in any state.
 
-const Session := preload("session.gd")
+const _Session := preload("session.gd")
 
-var _options: Session.ClientOptions
-var _rank: Session.HighestRank
-var _asking: Array[Session] = []
+var _options: _Session._ClientOptions
+var _rank: _Session._HighestRank
+var _asking: Array[_Session] = []
 
 
-func _init(options: Session.ClientOptions, rank: Session.HighestRank) -> void:
+func _init(options: _Session._ClientOptions, rank: _Session._HighestRank) -> void:
 	_options = options
 	_rank = rank
 
 
 ## `settle` also gets the gateway that has answered.
-func ask(proof: Session.Proof, settle: Callable) -> Callable:
-	var session := Session.new(_options, _rank)
+func ask(proof: _Session._Proof, settle: Callable) -> Callable:
+	var session := _Session.new(_options, _rank)
 	_asking.append(session)
 	var answered := func(outcome: BlueMarbleOutcome) -> void:
 		var gateway := session.gateway
@@ -33,11 +33,11 @@ func ask(proof: Session.Proof, settle: Callable) -> Callable:
 
 func pump() -> void:
 	# A session that gets its answer leaves the list.
-	for session: Session in _asking.duplicate():
+	for session: _Session in _asking.duplicate():
 		session.pump()
 		session.end_pump()
 
 
 func close() -> void:
-	for session: Session in _asking.duplicate():
+	for session: _Session in _asking.duplicate():
 		session.close()

@@ -6,7 +6,7 @@ extends RefCounted
 
 ## It's empty if the text was no stored session.
 var token := ""
-var at_one := AckedAtOne.new()
+var at_one := _AckedAtOne.new()
 ## Lower command numbers are used up.
 var next_number := 1
 
@@ -15,23 +15,28 @@ func _init(text: String) -> void:
 	var given := BlueMarbleJson.fields(BlueMarbleJson.parse(text))
 	token = BlueMarbleJson.as_string(given.get("token"))
 	for each: Variant in BlueMarbleJson.items(given.get("atOne")):
-		at_one.note({
-			"region": BlueMarbleJson.as_string(BlueMarbleJson.at(each, "region")),
-			"epoch": BlueMarbleJson.as_int(BlueMarbleJson.at(each, "epoch")),
-			"order": BlueMarbleJson.as_int(BlueMarbleJson.at(each, "order")),
-		})
+		(
+			at_one
+			. note(
+				{
+					"region": BlueMarbleJson.as_string(BlueMarbleJson.at(each, "region")),
+					"epoch": BlueMarbleJson.as_int(BlueMarbleJson.at(each, "epoch")),
+					"order": BlueMarbleJson.as_int(BlueMarbleJson.at(each, "order")),
+				}
+			)
+		)
 	# A phone ends a game without notice, so the text may be older than the last command. A number
 	# that is used again would get that command's answer. The clock's microseconds lie above all.
 	var microseconds := int(Time.get_unix_time_from_system() * 1e6)
 	next_number = maxi(BlueMarbleJson.as_int(given.get("nextNumber")), microseconds)
 
 
-static func text_of(secret: String, acked: AckedAtOne, number: int) -> String:
+static func text_of(secret: String, acked: _AckedAtOne, number: int) -> String:
 	return BlueMarbleJson.stringify(acked.beside(secret).merged({"nextNumber": number}))
 
 
 ## The highest position of each region and epoch.
-class AckedAtOne:
+class _AckedAtOne:
 	extends RefCounted
 
 	# A gateway takes no more. Beyond, the client forgets the oldest.
@@ -56,7 +61,9 @@ class AckedAtOne:
 
 	## Returns the arguments of `account.resume`.
 	func beside(secret: String) -> Dictionary:
-		return {"token": secret} if _positions.is_empty() else {"token": secret, "atOne": _positions}
+		return (
+			{"token": secret} if _positions.is_empty() else {"token": secret, "atOne": _positions}
+		)
 
 	func _find(region: Variant, epoch: Variant) -> int:
 		for at in _positions.size():

@@ -15,7 +15,7 @@ var _socket: JavaScriptObject = null
 var _bytes_class := JavaScriptBridge.get_interface("Uint8Array")
 # The browser may call it only as long as this reference lives.
 var _listener := JavaScriptBridge.create_callback(_hear)
-var _unread: Array[Message] = []
+var _unread: Array[BlueMarbleSocketMessage] = []
 var _unread_bytes := 0
 var _is_open := false
 
@@ -45,8 +45,8 @@ func send_binary(bytes: PackedByteArray) -> void:
 		_socket.call("send", _bytes_class.callv("of", Array(bytes)))
 
 
-func receive() -> Message:
-	var message: Message = _unread.pop_front()
+func receive() -> BlueMarbleSocketMessage:
+	var message: BlueMarbleSocketMessage = _unread.pop_front()
 	if message != null:
 		_unread_bytes -= message.bytes.size()
 	return message
@@ -74,18 +74,20 @@ func _hear(arguments: Array) -> void:
 			_add(event.get("data"))
 		"open":
 			_is_open = true
-			_unread.append(Message.new(Kind.OPENED))
+			_unread.append(BlueMarbleSocketMessage.new(Kind.OPENED))
 		_:
 			_end(BlueMarbleJson.as_int(event.get("code"), BROKEN), "")
 
 
 func _add(data: Variant) -> void:
-	var message: Message
+	var message: BlueMarbleSocketMessage
 	if data is JavaScriptObject:
 		var buffer: JavaScriptObject = data
-		message = Message.new(Kind.BINARY, JavaScriptBridge.js_buffer_to_packed_byte_array(buffer))
+		message = BlueMarbleSocketMessage.new(
+			Kind.BINARY, JavaScriptBridge.js_buffer_to_packed_byte_array(buffer)
+		)
 	else:
-		message = Message.new(Kind.TEXT, str(data).to_utf8_buffer())
+		message = BlueMarbleSocketMessage.new(Kind.TEXT, str(data).to_utf8_buffer())
 	_unread_bytes += message.bytes.size()
 	if _unread.size() >= UNREAD_MAX or _unread_bytes > UNREAD_BYTES_MAX:
 		_end(BROKEN, "the gateway has sent more than the game can hold")
@@ -95,4 +97,4 @@ func _add(data: Variant) -> void:
 
 func _end(code: int, why: String) -> void:
 	close()
-	_unread.append(Message.new(Kind.CLOSED, why.to_utf8_buffer(), code))
+	_unread.append(BlueMarbleSocketMessage.new(Kind.CLOSED, why.to_utf8_buffer(), code))

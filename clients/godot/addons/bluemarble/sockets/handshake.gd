@@ -1,7 +1,7 @@
 extends RefCounted
 ## The upgrade from HTTP to WebSocket (RFC 6455, section 4.1).
 
-const Gateways := preload("../session/gateways.gd")
+const _Gateways := preload("../session/gateways.gd")
 
 const HEAD_BYTES_MAX := 16 * 1024
 const MAGIC := "258EAFA5-E914-47DA-95CA-C5AB0DC85B11"
@@ -20,14 +20,16 @@ static func head_length(bytes: PackedByteArray) -> int:
 
 
 func request(url: String) -> PackedByteArray:
-	var lines := PackedStringArray([
-		"GET %s HTTP/1.1" % Gateways.target_of(url),
-		"Host: " + Gateways.authority_of(url),
-		"Upgrade: websocket",
-		"Connection: Upgrade",
-		"Sec-WebSocket-Key: " + _key,
-		"Sec-WebSocket-Version: 13",
-	])
+	var lines := PackedStringArray(
+		[
+			"GET %s HTTP/1.1" % _Gateways.target_of(url),
+			"Host: " + _Gateways.authority_of(url),
+			"Upgrade: websocket",
+			"Connection: Upgrade",
+			"Sec-WebSocket-Key: " + _key,
+			"Sec-WebSocket-Version: 13",
+		]
+	)
 	return ("\r\n".join(lines) + "\r\n\r\n").to_utf8_buffer()
 
 

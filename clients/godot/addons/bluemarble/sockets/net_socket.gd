@@ -4,8 +4,8 @@ extends BlueMarbleSocket
 ## Godot's WebSocketPeer throws away the messages that arrive in the same frame as a close. A gateway
 ## sends its last answers, the door and a player's realm exactly then. This socket keeps their order.
 
-const Handshake := preload("handshake.gd")
-const NetStream := preload("net_stream.gd")
+const _Handshake := preload("handshake.gd")
+const _NetStream := preload("net_stream.gd")
 
 # A gateway's longest answer has 1 MB.
 const MESSAGE_BYTES_MAX := 16 * 1024 * 1024
@@ -24,9 +24,9 @@ const OP_CLOSE := 8
 const OP_PING := 9
 const OP_PONG := 10
 
-var _stream: NetStream
+var _stream: _NetStream
 # It's null once the server has accepted the upgrade.
-var _handshake := Handshake.new()
+var _handshake := _Handshake.new()
 var _chance := Crypto.new()
 var _unsent: PackedByteArray
 var _unread := PackedByteArray()
@@ -34,11 +34,11 @@ var _read_at := 0
 # The fragments of a message so far, and its opcode or `OP_MORE`.
 var _parts := PackedByteArray()
 var _parts_opcode := OP_MORE
-var _ready: Message = null
+var _ready: BlueMarbleSocketMessage = null
 var _is_ended := false
 
 
-func _init(url: String, stream: NetStream) -> void:
+func _init(url: String, stream: _NetStream) -> void:
 	_stream = stream
 	_unsent = _handshake.request(url)
 
@@ -56,7 +56,7 @@ func send_binary(bytes: PackedByteArray) -> void:
 
 
 # It reads from the stream only when it has no whole frame left, so a backlog waits in TCP.
-func receive() -> Message:
+func receive() -> BlueMarbleSocketMessage:
 	for _step in STEPS_PER_RECEIVE_MAX:
 		if _ready != null or _is_ended:
 			break
@@ -124,15 +124,15 @@ func _fill() -> bool:
 
 
 func _take_head() -> bool:
-	_read_at = Handshake.head_length(_unread)
+	_read_at = _Handshake.head_length(_unread)
 	if _read_at == 0:
-		if _unread.size() > Handshake.HEAD_BYTES_MAX:
+		if _unread.size() > _Handshake.HEAD_BYTES_MAX:
 			_end(BROKEN, "the server speaks no WebSocket")
 		return _is_ended
 	var refusal := _handshake.refusal_in(_unread.slice(0, _read_at))
 	if refusal.is_empty():
 		_handshake = null
-		_ready = Message.new(Kind.OPENED)
+		_ready = BlueMarbleSocketMessage.new(Kind.OPENED)
 	else:
 		_end(BROKEN, refusal)
 	return true
@@ -188,11 +188,13 @@ func _take(opcode: int, is_final: bool, payload: PackedByteArray) -> void:
 		_parts.append_array(payload)
 		_parts_opcode = maxi(_parts_opcode, opcode)
 		if is_final:
-			_ready = Message.new(Kind.TEXT if _parts_opcode == OP_TEXT else Kind.BINARY, _parts)
+			_ready = BlueMarbleSocketMessage.new(
+				Kind.TEXT if _parts_opcode == OP_TEXT else Kind.BINARY, _parts
+			)
 			_parts = PackedByteArray()
 			_parts_opcode = OP_MORE
 
 
 func _end(code: int, why: String) -> void:
 	close()
-	_ready = Message.new(Kind.CLOSED, why.to_utf8_buffer(), code)
+	_ready = BlueMarbleSocketMessage.new(Kind.CLOSED, why.to_utf8_buffer(), code)

@@ -3,7 +3,7 @@ extends RefCounted
 ##
 ## `net_socket.gd` speaks WebSocket on it. The web has no such streams.
 
-const Gateways := preload("../session/gateways.gd")
+const _Gateways := preload("../session/gateways.gd")
 
 # A host's next address gets its turn after this time, since IPv6 is often announced and broken.
 const ADDRESS_MS_MAX := 1200
@@ -23,9 +23,9 @@ var _tls: StreamPeerTLS = null
 
 
 func _init(url: String, tls_options: TLSOptions) -> void:
-	_host = Gateways.host_of(url)
-	_port = Gateways.port_of(url)
-	if Gateways.is_secure(url):
+	_host = _Gateways.host_of(url)
+	_port = _Gateways.port_of(url)
+	if _Gateways.is_secure(url):
 		# These default options verify the certificate and the host's name.
 		_tls_options = TLSOptions.client() if tls_options == null else tls_options
 	if _host.is_valid_ip_address():

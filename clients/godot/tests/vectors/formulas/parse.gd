@@ -8,11 +8,11 @@ const Words := preload("../words.gd")
 static func answer(command: Dictionary) -> Variant:
 	var frame := ServerFrame.new(BlueMarbleJson.parse(BlueMarbleJson.as_string(command["text"])))
 	match frame.kind:
-		ServerFrame.Kind.PUSH:
+		ServerFrame._Kind.PUSH:
 			return {"push": frame.push, "value": frame.value}
-		ServerFrame.Kind.ERROR:
+		ServerFrame._Kind.ERROR:
 			return {"error": frame.error}
-		ServerFrame.Kind.DAMAGED:
+		ServerFrame._Kind.DAMAGED:
 			return null
 	var fields := Words.outcome(frame.outcome).merged({"id": frame.id})
 	if not frame.slip.is_empty():
