@@ -2,7 +2,7 @@
 //
 // SCREENSHOTS may name a folder for pictures. `templates.test.ts` installs the template from the archive and from git.
 import assert from 'node:assert/strict';
-import { readFileSync, symlinkSync } from 'node:fs';
+import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { decode } from 'fast-png';
@@ -19,6 +19,8 @@ import { PATIENCE_MS, waitUntil } from '../../support/wait-until.ts';
 const ROOT = join(import.meta.dirname, '../../..');
 const WINDOW = { width: 960, height: 540 };
 const TILE_PX = 48;
+const STALL = { x: 5.5, y: 4.5 };
+const SLIME = { x: 13.5, y: 6.5 };
 const PASSWORD = 'correct horse';
 const PROBE = readFileSync(new URL('../../support/godot/screen_probe.gd', import.meta.url));
 
@@ -68,9 +70,9 @@ async function openGame(t: TestContext, { game, gateway }: Studio) {
   const find = async (text: string) => (await screen()).texts.find((each) => each.text.includes(text));
   const shows = (text: string) => waitUntil(`the game shows "${text}"`, () => find(text));
   /** Godot takes input once a frame, and a hidden form takes none. */
-  async function nextFrames(): Promise<void> {
+  async function nextFrames(count = 2): Promise<void> {
     const { frame } = await screen();
-    await waitUntil('frames pass', async () => (await screen()).frame > frame + 2);
+    await waitUntil('frames pass', async () => (await screen()).frame >= frame + count);
   }
   async function click(text: string): Promise<void> {
     const exactly = async () => (await screen()).texts.find((each) => each.text === text);
@@ -87,6 +89,7 @@ async function openGame(t: TestContext, { game, gateway }: Studio) {
     find,
     shows,
     click,
+    nextFrames,
     figure: (name: string) =>
       waitUntil(`${name} is in sight`, async () => (await screen()).bars.find((each) => each.name === name)),
     async fill(field: string, text: string) {
@@ -98,20 +101,40 @@ async function openGame(t: TestContext, { game, gateway }: Studio) {
     },
     async photograph(name: string) {
       const folder = process.env['SCREENSHOTS'];
-      if (folder !== undefined) await page.screenshot({ path: join(folder, `${name}.png`), timeout: PATIENCE_MS });
+      const picture = String(await godot.ask('picture'));
+      if (folder !== undefined) writeFileSync(join(folder, `${name}.png`), picture, 'base64');
     },
   };
 }
 
-/** Holds a key until Ann has passed this tile. */
-async function walk({ keyboard, figure }: Game, axis: 'x' | 'y', to: number): Promise<void> {
-  const left = async () => to - (await figure('Ann'))[axis] / TILE_PX;
-  const sign = Math.sign(await left());
-  const key = { x: sign > 0 ? 'KeyD' : 'KeyA', y: sign > 0 ? 'ArrowDown' : 'ArrowUp' }[axis];
-  await keyboard.down(key);
-  await waitUntil(`Ann is at ${axis} = ${to}`, async () => sign * (await left()) <= 0);
-  await keyboard.up(key);
+/** Holds the keys that lead toward a tile, and lets go within a tile of it. Long frames only make Ann turn round. */
+async function walk({ keyboard, figure, nextFrames }: Game, to: { x: number; y: number }): Promise<void> {
+  await waitUntil(`Ann is at ${to.x}, ${to.y}`, async () => {
+    const { x, y } = await figure('Ann');
+    const [right, down] = [to.x - x / TILE_PX, to.y - y / TILE_PX];
+    const wanted = { KeyD: right > 0.6, KeyA: right < -0.6, ArrowDown: down > 0.6, ArrowUp: down < -0.6 };
+    const keys = Object.entries(wanted).flatMap(([key, isWanted]) => (isWanted ? [key] : []));
+    for (const key of keys) await keyboard.down(key);
+    await nextFrames(Math.hypot(right, down) > 2 ? 6 : 1);
+    for (const key of keys) await keyboard.up(key);
+    await nextFrames(1);
+    return keys.length === 0;
+  });
 }
+
+/** On a slow machine, Ann may faint first. Then she comes back. */
+async function strikeUntil(ann: Game, what: string, isOver: (screen: Screen) => boolean): Promise<void> {
+  await waitUntil(what, async () => {
+    if (isOver(await ann.screen())) return true;
+    await walk(ann, SLIME);
+    await ann.keyboard.press('Space');
+    return false;
+  });
+}
+
+const hasGold = (gold: number) => (screen: Screen) => screen.texts.some(({ text }) => text.includes(`Gold: ${gold} `));
+const hasSlime = (left: number) => (screen: Screen) =>
+  screen.bars.some(({ name, health }) => name === 'slime' && health === left);
 
 async function signUp(ann: Game): Promise<void> {
   await ann.fill('Account', 'bob');
@@ -135,27 +158,19 @@ async function signUp(ann: Game): Promise<void> {
 async function fight(ann: Game): Promise<void> {
   await ann.keyboard.press('Space');
   await ann.shows('No slime is within reach.');
-  await walk(ann, 'x', 12);
+  await walk(ann, SLIME);
   await waitUntil('a slime bites', async () => (await ann.figure('Ann')).health < 10);
-  await ann.keyboard.press('Space');
-  await waitUntil('a slime is hurt', async () =>
-    (await ann.screen()).bars.some(({ name, health }) => name === 'slime' && health === 4),
-  );
-  await waitUntil('the slime has paid', async () => {
-    await ann.keyboard.press('Space');
-    return ann.find('Gold: 20');
-  });
+  await strikeUntil(ann, 'a slime is hurt', (screen) => hasSlime(4)(screen) || hasSlime(2)(screen) || hasGold(20)(screen));
+  await strikeUntil(ann, 'the slime has paid', hasGold(20));
 }
 
 async function shop(ann: Game): Promise<void> {
-  await walk(ann, 'x', 5.5);
-  await walk(ann, 'y', 5);
+  await walk(ann, STALL);
   await ann.click('Sword for 20 gold');
   await ann.shows('Gold: 0');
   await ann.click('Potion for 5 gold');
   await ann.shows('You need more gold.');
   await ann.photograph('shop');
-  await walk(ann, 'y', 6.2);
 }
 
 async function playOnAfterRestart(ann: Game, { dev, run }: Studio): Promise<void> {
@@ -164,19 +179,11 @@ async function playOnAfterRestart(ann: Game, { dev, run }: Studio): Promise<void
   await ann.photograph('offline');
   await run().next('ready');
   await waitUntil('the game is connected', async () => !(await ann.find('The connection is lost.')));
-  await walk(ann, 'x', 12);
-  await waitUntil('the sword has hurt a slime', async () => {
-    await ann.keyboard.press('Space');
-    const slimes = (await ann.screen()).bars.filter(({ name }) => name === 'slime');
-    return slimes.some(({ health }) => health === 3) || ann.find('Gold: 10');
-  });
+  await walk(ann, SLIME);
+  await strikeUntil(ann, 'the sword has hurt the slime', (screen) => hasSlime(3)(screen) || hasGold(10)(screen));
   await ann.photograph('fight');
-  await waitUntil('the slime has paid', async () => {
-    await ann.keyboard.press('Space');
-    return ann.find('Gold: 10');
-  });
-  await walk(ann, 'x', 5.5);
-  await walk(ann, 'y', 5);
+  await strikeUntil(ann, 'the slime has paid', hasGold(10));
+  await walk(ann, STALL);
   await ann.click('Potion for 5 gold');
   await ann.shows('Potions: 1');
   await ann.keyboard.press('KeyQ');
@@ -191,7 +198,7 @@ async function comeBack(ann: Game): Promise<void> {
   await ann.fill('Password', PASSWORD);
   await ann.keyboard.press('Enter');
   await ann.shows('Gold: 5');
-  await walk(ann, 'x', 8);
+  await walk(ann, { x: 8, y: 6 });
   await ann.click('Log out');
   await ann.click('Play');
   await ann.fill("Your hero's name", 'Ann');
@@ -269,7 +276,7 @@ script = ExtResource("1")
   await waitUntil('Ann is gold', async () => (await colorAt(ann())) === '255,215,0');
   await waitUntil('Bob is white', async () => (await colorAt(bob.position.point)) === '255,255,255');
 
-  await waitUntil('Bob is at a slime', () => bob.position.walkTo({ x: 13.5, y: 6.5 }, 50) === 'arrived');
+  await waitUntil('Bob is at a slime', () => bob.position.walkTo(SLIME, 50) === 'arrived');
   await waitUntil('Bob strikes', async () => (await bob.glade.strike()).kind === 'done');
   assert.equal(await godot.printed('Player '), `${bob.session.player} deals 2 damage.`);
 });

@@ -1,8 +1,20 @@
 extends "res://tests/test_link.gd"
 ## Tells a test what a game shows. It's an autoload, and changes nothing in the game.
+##
+## Drawing is slow without a graphics card, so the game draws only for the question "picture".
 
 
-func _answer(_question: Variant) -> Variant:
+func _init() -> void:
+	RenderingServer.render_loop_enabled = false
+
+
+func _answer(question: Variant) -> Variant:
+	if question is String:
+		RenderingServer.render_loop_enabled = true
+		await RenderingServer.frame_post_draw
+		RenderingServer.render_loop_enabled = false
+		var picture := get_viewport().get_texture().get_image()
+		return Marshalls.raw_to_base64(picture.save_png_to_buffer())
 	var texts: Array[Dictionary] = []
 	var bars: Array[Dictionary] = []
 	for control: Control in get_tree().root.find_children("*", "Control", true, false):
