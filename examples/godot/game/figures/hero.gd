@@ -12,7 +12,6 @@ var _swing := 0.0
 @onready var _health: ProgressBar = $Health
 ## A Label shows a name as it is. A RichTextLabel with BBCode would let players style your game.
 @onready var _name: Label = $Name
-@onready var _camera: Camera2D = $Camera
 
 
 func _ready() -> void:
@@ -26,7 +25,6 @@ func _process(_delta: float) -> void:
 ## Figures calls this when the hero comes into sight, and whenever their row changes.
 func _figure_changed(figure: BlueMarbleFigure) -> void:
 	_figure = figure
-	_camera.enabled = figure.is_me
 	var hero := GameWorld.Glade.HeroesThing.of(figure)
 	_health.visible = hero != null
 	if hero:

@@ -10,12 +10,14 @@ const DRINK_SENTENCES := {
 }
 
 @onready var _figures: BlueMarbleFigures = $Figures
+@onready var _camera: Camera2D = $Camera
 @onready var _hud: Hud = $Hud
 
 
 func _ready() -> void:
 	_figures.client = Net
 	Net.state_changed.connect(_on_state_changed)
+	Net.position.map_changed.connect(_on_map_changed)
 	Net.world.glade.fainted.connect(_on_fainted)
 	var entered := await Net.position.enter_map()
 	if not entered.is_done:
@@ -24,6 +26,8 @@ func _ready() -> void:
 
 func _process(delta: float) -> void:
 	Net.position.walk(Input.get_vector("left", "right", "up", "down"), delta)
+	if Net.position.map:
+		_camera.position = Net.position.point * _figures.pixels_per_tile
 
 
 func _unhandled_input(event: InputEvent) -> void:
@@ -33,6 +37,11 @@ func _unhandled_input(event: InputEvent) -> void:
 	elif event.is_action_pressed("drink"):
 		var drank := await Net.world.shop.drink()
 		_hud.say(Net.why_not(drank, drank.refusal, DRINK_SENTENCES))
+
+
+func _on_map_changed(map: BlueMarbleMap) -> void:
+	_camera.limit_right = int(map.width * _figures.pixels_per_tile)
+	_camera.limit_bottom = int(map.height * _figures.pixels_per_tile)
 
 
 func _on_fainted(_push: GameWorld.Glade.FaintedPush) -> void:
