@@ -58,6 +58,8 @@ func _godot_names(_given: Variant) -> Dictionary:
 
 # Returns how many objects are left of a client and a world whose listeners hold them.
 func _left_objects(_given: Variant) -> int:
+	# Each of the first two awaits adds an object of its own.
+	await get_tree().process_frame
 	_use_and_free()
 	await get_tree().process_frame
 	var before := Performance.get_monitor(Performance.OBJECT_COUNT)
