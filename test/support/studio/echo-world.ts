@@ -3,7 +3,7 @@ import { feature, push, reject, settings, t, table, takes, world } from 'bluemar
 
 const columns = {
   title: t.text(40),
-  count: t.int(-9, 2 ** 53 - 1),
+  count: t.int,
   share: t.decimal(-1, 1),
   isOld: t.flag,
   mood: t.word('calm', 'very-angry'),
