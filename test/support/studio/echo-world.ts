@@ -4,7 +4,7 @@ import { feature, push, reject, settings, t, table, takes, world } from 'bluemar
 const columns = {
   title: t.text(40),
   count: t.int,
-  share: t.decimal(-1, 1),
+  share: t.decimal(2, -1, 1),
   isOld: t.flag,
   mood: t.word('calm', 'very-angry'),
   moods: t.list(t.word('calm', 'very-angry'), 3),
