@@ -84,8 +84,8 @@ function withPlainPlaces(shape: Shape): Shape {
   return isPlain ? { kind: 'place' } : shape;
 }
 
-function declareOutcome({ scope, types }: OpenClass, { call, value, refusal }: TypedCall): string {
-  const type = scope.type(`${pascalCase(call.name)}Outcome`);
+function declareOutcome({ types }: OpenClass, { call, value, refusal }: TypedCall): string {
+  const type = types.className(`${pascalCase(call.name)}Outcome`);
   const hasValue = call.value.kind !== 'nothing';
   const variables = [
     ...(hasValue ? valueVariable("What the call returned. It's empty unless the call is done.", value) : []),
@@ -101,7 +101,7 @@ function declareOutcome({ scope, types }: OpenClass, { call, value, refusal }: T
 }
 
 function watchMethod({ scope, types }: OpenClass, { call, parameters, value, refusal }: TypedCall): Lines {
-  const type = scope.type(`${pascalCase(call.name)}Watch`);
+  const type = types.className(`${pascalCase(call.name)}Watch`);
   const signals = [
     ...doc('Fires with the first result, and after each change.'),
     `signal changed(value: ${value.type})`,

@@ -31,6 +31,7 @@ export function featureClass(feature: FeatureShape, type: string, outer: readonl
   const listening = pushes.map(({ listens }) => listens);
   return classOf(`The feature ${feature.name}. Its guarantee is ${feature.guarantee}.`, type, 'BlueMarbleFeature', [
     pushes.flatMap(({ signal }) => signal),
+    types.aliases,
     pushes.length === 0 ? [] : block('func _init(client: BlueMarbleClient) -> void', ['super(client)', ...listening]),
     ...calls,
     ...layers,

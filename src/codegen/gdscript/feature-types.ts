@@ -69,6 +69,7 @@ export class FeatureTypes {
   readonly #scope: Scope;
   readonly #privateNames = new UniqueNames([]);
   readonly #declarations: Lines[] = [];
+  readonly #aliases: string[] = [];
   readonly #rows = new Map<string, ClassType>();
   /** The names of the private functions, by their text. */
   readonly #functions = new Map<string, string>();
@@ -79,12 +80,28 @@ export class FeatureTypes {
     this.#scope = scope;
   }
 
+  /** The constants by which games name the classes. */
+  get aliases(): Lines {
+    return this.#aliases;
+  }
+
   get declarations(): readonly Lines[] {
     return this.#declarations;
   }
 
   declare(lines: Lines): void {
     this.#declarations.push(lines);
+  }
+
+  /**
+   * Claims a class's name for games, and returns the name under which to declare the class. Godot refuses an inner class
+   * that has the name of a game's class or autoload, but allows such a constant.
+   */
+  className(wanted: string): string {
+    const name = this.#scope.type(wanted);
+    const type = `_${this.#privateNames.claim(name, '_')}`;
+    this.#aliases.push(`const ${name} := ${type}`);
+    return type;
   }
 
   /** Declare the rows first: values of calls refer to them. */
@@ -144,9 +161,9 @@ export class FeatureTypes {
   }
 
   class(shape: ObjectShape, wanted: string, about: string = '', constants: Lines = []): ClassType {
-    const type = this.#scope.type(wanted);
+    const type = this.className(wanted);
     const scope = new Scope(['json', 'from_json', 'to_json', 'from_place', 'to_place']);
-    const fields = this.fields(shape.fields, type).map((field) => ({
+    const fields = this.fields(shape.fields, type.slice(1)).map((field) => ({
       ...field,
       name: scope.member(snakeCase(field.key)),
     }));
@@ -204,7 +221,8 @@ export class FeatureTypes {
     const words = `_${this.#privateNames.claim(`WORDS_OF_${constantCase(type)}`)}`;
     const list = `const ${words}: Array[String] = [${all.map(literal).join(', ')}]`;
     this.declare([...doc(about), `enum ${type} {`, ...indented(members), '}', list]);
-    return { type, words };
+    // A game's class would hide the short name.
+    return { type: `${this.#path}.${type}`, words };
   }
 
   #list(item: ScriptType): ScriptType {

@@ -10,10 +10,10 @@ import { type ScriptType, TEXT } from './script-type.ts';
 import { block, classOf, doc, type Lines, literal, Scope, snakeCase, within } from './spelling.ts';
 
 /** The class has only the key and the `.seen` columns. They share their types with the table's `row`. */
-export function declareThing({ scope, types }: OpenClass, table: TableShape, row: ClassType): void {
+export function declareThing({ types }: OpenClass, table: TableShape, row: ClassType): void {
   const { seen, fullName } = table;
   if (seen === undefined) return;
-  const type = scope.type(`${pascalCase(table.name)}Thing`);
+  const type = types.className(`${pascalCase(table.name)}Thing`);
   const names = new Scope(['from', 'of', 'thing_in', 'thing', 'key']);
   const keyType = row.fields.find(({ key }) => key === table.key)?.held ?? TEXT;
   const columns = row.fields
@@ -40,10 +40,10 @@ export function declareThing({ scope, types }: OpenClass, table: TableShape, row
 }
 
 export function layerMethod({ scope, types }: OpenClass, { name, fullName, columns }: LayerShape): Lines {
-  const type = scope.type(`${pascalCase(name)}Tile`);
+  const type = types.className(`${pascalCase(name)}Tile`);
   const names = new Scope();
   const properties = columns.flatMap(({ key, shape }) => {
-    const held = types.held(shape, `${type}${pascalCase(key)}`);
+    const held = types.held(shape, `${type.slice(1)}${pascalCase(key)}`);
     return property(names.member(snakeCase(key)), held, columnOf(key, shape, held));
   });
   types.declare(

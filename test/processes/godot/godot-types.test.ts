@@ -18,6 +18,8 @@ const ECHO_WORLD = readFileSync(join(ROOT, 'test/support/studio/echo-world.ts'),
 const EXAMPLES = globSync(['examples/*.ts', 'examples/*/world.ts'], { cwd: ROOT })
   .filter((path) => /^export default world\(/m.test(readFileSync(join(ROOT, path), 'utf8')))
   .sort();
+/** The awkward world has a feature, a class or an enum with each of these names. */
+const GAME_CLASSES = ['Shop', 'Pose', 'AllRow', 'AllThing', 'NodeTile', 'CountOutcome', 'CountRefusal', 'AllRowMood'];
 /** A string of Godot can hold it, and it would end a literal, a comment or a line if it were written as it is. */
 const TEXT = '"; \\ \'\'\' """ [url] # \n\tfunc\r\u2028\u202e %s {x} 🐉';
 
@@ -27,7 +29,19 @@ const scriptOf = (json: unknown, name: string): string => gdscriptSource(readDes
 function awkwardScript(): string {
   const types = ['node', 'timer', 'input', 'signal', 'color', 'error', 'key', 'JSON', 'OS', 'array', 'node2D', 'pi'];
   const ours = ['owner', 'refusal', 'thing', 'from', 'of', 'watch-node', 'set-pose', 'awkward-world', 'shop'];
-  const names = [...KEYWORDS, ...INHERITED, ...types, ...ours, 'range', 'print', 'min', '_init', 'get-feature', 'pose', 'all-value-words'];
+  const names = [
+    ...KEYWORDS,
+    ...INHERITED,
+    ...types,
+    ...ours,
+    'range',
+    'print',
+    'min',
+    '_init',
+    'get-feature',
+    'pose',
+    'all-value-words',
+  ];
   const named = (each: unknown) => Object.fromEntries(names.map((name) => [name, each]));
   const [flag, text] = [{ kind: 'flag' }, { kind: 'text' }];
   const fields = { ...named(flag), words: { kind: 'word', words: names } };
@@ -64,7 +78,7 @@ test('generated types in Godot', { skip: withoutGodot }, async (t) => {
   ]);
   const files: Record<string, string> = {
     'awkward.gd': awkwardScript(),
-    'shop.gd': 'class_name Shop\nextends Node\n',
+    ...Object.fromEntries(GAME_CLASSES.map((name) => [`own_${name}.gd`, `class_name ${name}\nextends Node\n`])),
     'right.gd': gameWith('var _count: int = (await world.forms.count(1)).value'),
     ...Object.fromEntries([...mistakes.keys()].map((each, place) => [`wrong_${place}.gd`, gameWith(each)])),
   };
