@@ -260,9 +260,14 @@ func areas_of(keys: Array[Vector2i]) -> Array[Rect2i]:
 
 # Whether a place lies on this map, and not on another plot.
 func holds(place: Vector3i) -> bool:
+	# It runs for each player of each tick, so it calls nothing.
+	var east := place.y - origin.y
+	var south := origin.x - place.x
 	if is_level:
-		return place.z != 0 and is_on_level(point_on_level(place))
-	return lines.tile_at(place) >= 0
+		var is_near := maxi(absi(east), absi(south)) <= LEVEL_METRES_MAX * LEVEL_UNITS_PER_METRE
+		return is_near and absi(place.z - BlueMarblePlace.LEVEL_UP) <= LEVEL_METRES_MAX * 100.0
+	var side := units_per_tile
+	return east >= 0 and south >= 0 and east < width * side and south < height * side
 
 
 func can_step_between(from: Vector3i, to: Vector3i) -> bool:

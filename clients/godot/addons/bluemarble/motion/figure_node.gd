@@ -3,6 +3,7 @@ extends RefCounted
 ##
 ## `move` runs for each figure in each frame. Other objects' members are slow to read in GDScript,
 ## so this object keeps its own copy of the layout, and asks the figure's past directly.
+## The engine's setters are faster than its properties, which it looks up by name.
 
 const _InSight := preload("in_sight.gd")
 const _ShownPast := preload("shown_past.gd")
@@ -71,10 +72,10 @@ func move(now_ms: float, radians: float) -> void:
 		var z := (_origin.x - place.x) * _per_south
 		if _is_2d:
 			if is_instance_valid(_node_2d):
-				_node_2d.position = Vector2(east * _per_east, z)
+				_node_2d.set_position(Vector2(east * _per_east, z))
 		elif is_instance_valid(_node_3d):
 			var y := 0.0 if place.z == 0 else (place.z - BlueMarblePlace.LEVEL_UP) / 100.0
-			_node_3d.position = Vector3(east * _per_east, y, z)
+			_node_3d.set_position(Vector3(east * _per_east, y, z))
 	if radians > 0.0:
 		if _past.heading != _heading:
 			_heading = _past.heading
@@ -104,7 +105,7 @@ func _turn(radians: float) -> void:
 	_angle = _angle + signf(rest) * radians if absf(rest) > radians else _wanted_angle
 	if _is_2d:
 		if is_instance_valid(_node_2d):
-			_node_2d.rotation = _angle
+			_node_2d.set_rotation(_angle)
 	elif is_instance_valid(_node_3d):
 		_node_3d.rotation.y = PI / 2.0 - _angle
 

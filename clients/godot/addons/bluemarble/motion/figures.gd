@@ -61,7 +61,8 @@ func update(
 	if map == null and _is_far_from_origin(own):
 		sight.origin = own
 	if me == null or map != sight.map or player_tables != _shared.player_tables:
-		_doubt_all(player, map, player_tables)
+		_doubt_all(player, player_tables)
+	sight.map = map
 	if map != null and map.revision != _revision:
 		_revision = map.revision
 		_forget_walls()
@@ -97,8 +98,7 @@ func _is_far_from_origin(own: Vector3i) -> bool:
 	return sight.origin == NONE or BlueMarblePlace.distance(sight.origin, own) > ORIGIN_METRES_MAX
 
 
-func _doubt_all(player: int, map: BlueMarbleMap, player_tables: Dictionary) -> void:
-	sight.map = map
+func _doubt_all(player: int, player_tables: Dictionary) -> void:
 	_forget_walls()
 	if player_tables != _shared.player_tables:
 		_shared.player_tables = player_tables.duplicate()

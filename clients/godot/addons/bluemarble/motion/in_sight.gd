@@ -11,19 +11,17 @@ const EARTH_SPEED := 12.0
 
 var now_ms := 0.0
 ## The player's map, or null.
-var map: BlueMarbleMap
+var map: BlueMarbleMap:
+	set(next):
+		map = next
+		walls = null if next == null or next.is_level else next
+		own_speed = EARTH_SPEED if next == null else next.metres_per_second
+## The same map if it has tiles. The client knows no walls of a level or of the Earth.
+var walls: BlueMarbleMap
+## In metres per second, as of when `map` was last set.
+var own_speed := EARTH_SPEED
 ## On the Earth, points count metres east and south of this place.
 var origin := BlueMarblePlace.NONE
-
-
-## The client knows no walls of a level or of the Earth, so it returns null there.
-func walls() -> BlueMarbleMap:
-	return null if map == null or map.is_level else map
-
-
-## In metres per second.
-func own_speed() -> float:
-	return EARTH_SPEED if map == null else map.metres_per_second
 
 
 func point_of(place: Vector3i) -> Vector2:

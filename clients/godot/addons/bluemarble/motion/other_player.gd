@@ -14,7 +14,7 @@ var player: int
 ## Where the player is in this frame. On a map, the prediction stops at the first obstacle.
 var place: Vector3i:
 	get:
-		var walls := _sight.walls()
+		var walls := _sight.walls
 		var ahead := _track.at(_sight.now_ms)
 		return ahead if walls == null else walls.reach(_track.place, ahead)
 ## The same place in tiles, on a map.

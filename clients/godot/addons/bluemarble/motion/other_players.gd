@@ -36,7 +36,8 @@ func saw(frame: _TickFrame, own_player: int, map: BlueMarbleMap, now_ms: float) 
 		var player := frame.player_at(index)
 		var track := frame.track_at(index, at_ms)
 		var other: BlueMarbleOtherPlayer = all.get(player)
-		if _TickFrame.has_vanished(track) or (map != null and not map.holds(track.place)):
+		# No map lies at the South Pole, where a vanished player stands.
+		if _TickFrame.has_vanished(track) if map == null else not map.holds(track.place):
 			if other != null:
 				_remove(other)
 		elif other != null:

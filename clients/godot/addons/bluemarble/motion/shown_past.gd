@@ -81,11 +81,11 @@ func at(now_ms: float) -> Vector3i:
 	_shown = _track.at(now_ms) if now_ms <= _clear_until_ms else _predicted(now_ms)
 	if now_ms < _fades_until_ms:
 		var left := pow(1.0 + (now_ms - _error_at_ms) / FADE_MS, -FADE_POWER)
-		_shown = BlueMarblePlace.wrapped(
-			_shown.x + floori(_north * left + 0.5),
-			_shown.y + floori(_east * left + 0.5),
-			_shown.z + floori(_above * left + 0.5)
+		_shown += Vector3i(
+			floori(_north * left + 0.5), floori(_east * left + 0.5), floori(_above * left + 0.5)
 		)
+		if absi(_shown.x) > BlueMarblePlace.LAT_MAX or absi(_shown.y) >= BlueMarblePlace.HALF_TURN:
+			_shown = BlueMarblePlace.wrapped(_shown.x, _shown.y, _shown.z)
 	return _shown
 
 
@@ -98,7 +98,7 @@ func is_moving(now_ms: float) -> bool:
 		return false
 	if newest == _track:
 		return now_ms <= _clear_until_ms or _predicted(now_ms) == _track.at(now_ms)
-	var walls := _sight.walls() if _stops_at_walls else null
+	var walls := _sight.walls if _stops_at_walls else null
 	return walls == null or walls.can_step_between(newest.place, newest.at(now_ms))
 
 
@@ -110,7 +110,8 @@ func forget_walls() -> void:
 func _follow(track: _Track) -> void:
 	_track = track
 	_stop = BlueMarblePlace.NONE
-	_clear_until_ms = -INF if _stops_at_walls and (track.north != 0 or track.east != 0) else INF
+	var may_stop := _stops_at_walls and (track.north != 0 or track.east != 0)
+	_clear_until_ms = -INF if may_stop else INF
 
 
 func _catch_up(now_ms: float) -> void:
@@ -139,9 +140,9 @@ func _change_to(track: _Track, at_ms: float) -> void:
 	_east = _east * left + BlueMarblePlace.normal_lon(before.y - after.y)
 	_above = _above * left + (before.z - after.z)
 	_error_at_ms = at_ms
-	# Below a hundredth of a unit, the rest no longer matters to a later sum either.
+	# A rest of a tenth of a unit shows on no screen.
 	var largest := maxf(absf(_north), maxf(absf(_east), absf(_above)))
-	_fades_until_ms = at_ms + FADE_MS * (pow(100.0 * largest, 1.0 / FADE_POWER) - 1.0)
+	_fades_until_ms = at_ms + FADE_MS * (pow(10.0 * largest, 1.0 / FADE_POWER) - 1.0)
 
 
 func _predicted(at_ms: float) -> Vector3i:
@@ -154,16 +155,15 @@ func _predicted(at_ms: float) -> Vector3i:
 
 
 func _look_until(until_ms: float) -> void:
-	var walls := _sight.walls()
+	var walls := _sight.walls
 	if walls == null:
 		_clear_until_ms = INF
 		return
 	var ahead := _track.at(until_ms)
-	var reached := walls.reach(_track.place, ahead)
-	if reached == ahead:
+	if walls.can_step_between(_track.place, ahead):
 		_clear_until_ms = until_ms
 	else:
-		_stop = reached
+		_stop = walls.reach(_track.place, ahead)
 
 
 # Counts along the longer side of the line, as the map's `reach` does.
@@ -180,9 +180,9 @@ func _jumps_to(track: _Track, now_ms: float) -> bool:
 # A bound without trigonometry: most changes are far smaller than a jump.
 func _may_jump(before: Vector3i, after: Vector3i) -> bool:
 	var units := absi(before.x - after.x) + absi(before.y - after.y) + absi(before.z - after.z)
-	return units * BlueMarblePlace.METRES_PER_UNIT > _sight.own_speed()
+	return units * BlueMarblePlace.METRES_PER_UNIT > _sight.own_speed
 
 
 func _is_jump(before: Vector3i, after: Vector3i, former: _Track, track: _Track) -> bool:
-	var metres_max := maxf(_sight.own_speed(), maxf(former.speed(), track.speed()))
+	var metres_max := maxf(_sight.own_speed, maxf(former.speed(), track.speed()))
 	return BlueMarblePlace.distance(before, after) > metres_max
