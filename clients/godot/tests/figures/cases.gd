@@ -2,7 +2,7 @@ extends "res://tests/test_link.gd"
 ## The tests of `BlueMarbleFigures`. Each method that begins with `it_` is one.
 ##
 ## test/processes/godot/figures.test.ts asks for their names with null, and then for each by name.
-## It compares the pairs of found and expected values that a test has noted.
+## It compares the pairs of found and expected values that a test has noted. It also sends lists of ticks.
 
 const Frames := preload("frames.gd")
 const Listener := preload("listener.gd")
@@ -20,6 +20,8 @@ func _answer(question: Variant) -> Variant:
 			func(method: Dictionary) -> String: return method["name"]
 		)
 		return names.filter(func(each: String) -> bool: return each.begins_with("it_"))
+	if question is Array:
+		return _draw_news(BlueMarbleJson.items(question))
 	if question == "objects":
 		return await _count_objects()
 	_pairs = []
@@ -219,6 +221,19 @@ func it_moves_its_nodes_in_the_engines_own_frames() -> void:
 	await get_tree().process_frame
 	await get_tree().process_frame
 	_expect(_positions(), [Vector2(48, 48), Vector2(64, 32)])
+
+
+# Plays one player's ticks on a level. Returns where the figure is just before each next tick.
+func _draw_news(ticks: Array) -> Array:
+	var places := []
+	_enter(Node3D.new(), Stage.keep())
+	for tick: Dictionary in ticks:
+		var velocity := Vector3i(tick["north"] as int, tick["east"] as int, tick["rise"] as int)
+		_stage.tick([Frames.Mover.new(5, BlueMarblePlace.from_json(tick), velocity)])
+		_stage.pass_ms(tick["lastsMs"] as float)
+		places.append(BlueMarblePlace.to_json(_stage.client.position.figure_of(5).place))
+	_stage.free()
+	return places
 
 
 func _count_objects() -> int:
