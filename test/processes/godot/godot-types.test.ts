@@ -11,6 +11,8 @@ import { describedIn } from '../../../src/host/types/description-source.ts';
 import { awkwardDescription } from '../../support/awkward-description.ts';
 import { devProject } from '../../support/dev-project.ts';
 import { startGodot, withoutGodot } from '../../support/godot.ts';
+import { editorWarnings } from '../../support/godot/editor-warnings.ts';
+import { untilNight } from '../../support/nightly.ts';
 import { sampleOf } from '../../support/sample.ts';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
@@ -137,6 +139,10 @@ test('generated types in Godot', { skip: withoutGodot }, async (t) => {
     });
   });
 
+  await t.test("a thing's class follows its row, and is null for another table", async () => {
+    assert.deepEqual(await ask('thing'), ['a', false, true, null, null]);
+  });
+
   await t.test('a new object has its defaults, and texts stay text', async () => {
     const preset = { count: -3, title: 'a', mood: 'angry', tags: ['a'], maybe: 2, flag: true, number: 1e21 };
     assert.partialDeepStrictEqual(await ask('defaults'), preset);
@@ -156,6 +162,16 @@ test('generated types in Godot', { skip: withoutGodot }, async (t) => {
     for (const [place, error] of [...mistakes.values()].entries())
       await assert.rejects(ask('loads', `wrong_${place}.gd`), error);
   });
+});
+
+test('generated code has no warning but those that it turns off', { skip: withoutGodot || untilNight }, async (t) => {
+  const { forms, still } = awkwardDescription.features;
+  const files = { 'world.gd': scriptOf({ format: 1, features: { forms, still } }, 'GameWorld') };
+  const warnings = await editorWarnings(t, ['world.gd'], { files });
+  assert.deepEqual(
+    warnings.filter((warning) => !warning.includes(' shadows ')),
+    [],
+  );
 });
 
 async function typedProject(t: TestContext) {

@@ -8,7 +8,7 @@ const columns = {
   isOld: t.flag,
   mood: t.word('calm', 'very-angry'),
   moods: t.list(t.word('calm', 'very-angry'), 3),
-  soil: t.object({ depth: t.int(-9, 9), 'is-wet': t.flag.default(true) }),
+  soil: t.object({ depth: t.int(-9, 9), 'is-wet': t.flag }),
   luck: t.int.optional,
   colour: t.word('red', 'blue').default('blue'),
 };

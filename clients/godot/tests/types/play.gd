@@ -4,7 +4,7 @@ extends "res://tests/test_link.gd"
 ## [code]bluemarble dev[/code] generates [code]GameWorld[/code] from test/support/studio/echo-world.ts.
 
 const Notes := GameWorld.TimerFeature
-const TITLE := "\"größe\" \\ 🐉"
+const TITLE := '"größe" \\ 🐉'
 
 var _client := BlueMarbleClient.new()
 var _world := GameWorld.new(_client)
@@ -64,6 +64,7 @@ func _shapes() -> Dictionary:
 func _note(title: String, luck: Variant) -> Notes.SetOutcome:
 	var soil := Notes.SetSoil.new()
 	soil.depth = -3
+	soil.is_wet = true
 	var moods: Array[Notes.SetMoods] = [Notes.SetMoods.VERY_ANGRY, Notes.SetMoods.CALM]
 	var mood := Notes.SetMood.VERY_ANGRY
 	return await _world.timer.set_(title, 9007199254740991, -0.07, true, mood, moods, soil, luck)

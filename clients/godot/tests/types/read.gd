@@ -35,6 +35,17 @@ func _newer(json: Variant) -> Dictionary:
 	}
 
 
+func _thing(_given: Variant) -> Array:
+	var thing := BlueMarbleThing.new()
+	thing.table = "get.all"
+	thing.key = "a"
+	var typed := AwkwardWorld.Get.AllThing.from(thing)
+	var before := typed.free_
+	thing.row = {"free": true}
+	var other := AwkwardWorld.Get.NodeThing.from(thing)
+	return [typed.key, before, typed.free_, other, AwkwardWorld.Get.AllThing.of(null)]
+
+
 func _defaults(_given: Variant) -> Dictionary:
 	return Forms.PresetsValue.new().to_json()
 
