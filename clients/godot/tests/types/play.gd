@@ -1,8 +1,9 @@
 extends "res://tests/test_link.gd"
 ## Sends values of every form through a real world, and returns what comes back.
 ##
-## [code]bluemarble dev[/code] generates [code]GameWorld[/code] from test/support/studio/echo-world.ts.
+## The test generates [code]GameWorld[/code] from test/support/studio/echo-world.ts.
 
+# gdlint:ignore = constant-name
 const Notes := GameWorld.TimerFeature
 const TITLE := '"größe" \\ 🐉'
 

@@ -1,8 +1,9 @@
 extends "res://tests/test_link.gd"
 ## Answers questions about generated types that need no world.
 ##
-## test/processes/godot/godot-types.test.ts generates [code]AwkwardWorld[/code] and the other scripts.
+## godot-types.test.ts generates [code]AwkwardWorld[/code] and the other scripts.
 
+# gdlint:ignore = constant-name
 const Forms := AwkwardWorld.FormsFeature
 
 
@@ -36,7 +37,7 @@ func _newer(json: Variant) -> Dictionary:
 
 
 func _thing(_given: Variant) -> Array:
-	var thing := BlueMarbleThing.new()
+	var thing := BlueMarbleThing.new(1, {}, null)
 	thing.table = "get.all"
 	thing.key = "a"
 	var typed := AwkwardWorld.Get.AllThing.from(thing)

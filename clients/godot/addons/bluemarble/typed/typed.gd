@@ -19,7 +19,7 @@ static func word_in(words: Array[String], member: Variant) -> Variant:
 	return words[index] if index >= 0 and index < words.size() else member
 
 
-## Returns the member of a call's refusals. They begin with [code]NONE[/code] and [code]OTHER[/code].
+## Returns a call's refusal. Its enum begins with [code]NONE[/code] and [code]OTHER[/code].
 static func refusal_in(reasons: Array[String], outcome: BlueMarbleOutcome) -> int:
 	if outcome.kind != BlueMarbleOutcome.Kind.REJECTED:
 		return 0
