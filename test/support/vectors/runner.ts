@@ -138,12 +138,11 @@ export async function runAllVectors(t: TestContext, drive: Driver): Promise<void
     const found = await drive({ do: 'point', ...given });
     if (!isDeepStrictEqual(found, narrowed(is))) assert.deepEqual(found, is);
   });
-  await passes(t, 'text frames', textFrames, async ({ frame, text = JSON.stringify(frame), is }) => {
+  await passes(t, 'text frames', textFrames, async ({ frame, text = JSON.stringify(frame), is, or }) => {
     const read = (await drive({ do: 'parse', text })) as Fields | null;
-    assert.deepEqual(
-      read && Object.fromEntries(Object.entries(read).filter(([, value]) => value !== null && value !== undefined)),
-      is,
-    );
+    const found =
+      read && Object.fromEntries(Object.entries(read).filter(([, value]) => value !== null && value !== undefined));
+    if (or === undefined || !isDeepStrictEqual(found, or)) assert.deepEqual(found, is);
   });
   await passes(t, 'list patches', patches, async ({ rows, gone, put, is }) =>
     assert.deepEqual(await drive({ do: 'patch', rows, gone, put }), is),

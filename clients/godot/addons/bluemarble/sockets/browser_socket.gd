@@ -5,8 +5,8 @@ extends BlueMarbleSocket
 ## into its buffers, stays open, and doesn't report it. This socket closes instead, and the session
 ## resumes when the tab returns.
 
-# The game reads a backlog within a few frames. A longer one is older than a new connection's state.
-const UNREAD_MAX := 4096
+# A longer backlog would freeze the game for seconds when the tab returns.
+const UNREAD_MAX := 2048
 # A gateway's longest answer has 1 MB.
 const UNREAD_BYTES_MAX := 16 * 1024 * 1024
 const HANDLERS: Array[String] = ["onopen", "onmessage", "onclose"]
@@ -90,6 +90,8 @@ func _add(data: Variant) -> void:
 		message = BlueMarbleSocketMessage.new(Kind.TEXT, str(data).to_utf8_buffer())
 	_unread_bytes += message.bytes.size()
 	if _unread.size() >= UNREAD_MAX or _unread_bytes > UNREAD_BYTES_MAX:
+		# The next connection shows who is in sight, so old motion would only cost time.
+		_unread = _unread.filter(_is_no_motion)
 		_end(BROKEN, "the gateway has sent more than the game can hold")
 	else:
 		_unread.append(message)
@@ -98,3 +100,7 @@ func _add(data: Variant) -> void:
 func _end(code: int, why: String) -> void:
 	close()
 	_unread.append(BlueMarbleSocketMessage.new(Kind.CLOSED, why.to_utf8_buffer(), code))
+
+
+func _is_no_motion(message: BlueMarbleSocketMessage) -> bool:
+	return message.kind != Kind.BINARY
