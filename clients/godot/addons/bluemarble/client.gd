@@ -9,6 +9,10 @@ extends "client_watches.gd"
 ## [/codeblock]
 ## It reconnects by itself, and each command runs once. It closes when it leaves the tree.
 
+# No base script may name this class: Godot 4.6 would report leaks when the game quits.
+
+const _AccountProof := preload("session/account_proof.gd")
+
 ## Where the player is, and what is in sight.
 var position: BlueMarblePosition
 ## The world's time in Unix milliseconds, as rules have it. The first read starts the measuring.
@@ -26,6 +30,30 @@ func _init() -> void:
 	super()
 	position = BlueMarblePosition.new(_session, _main)
 	_parts.push_front(position)
+
+
+## Logs this client in as a character of [param account_client], which is another client.
+## It logs in again through that client, so keep both. The account's own client plays the first
+## character. By default, a new character lives in its account's realm.
+func play(
+	account_client: BlueMarbleClient, character: int, options: BlueMarbleEnterOptions = null
+) -> BlueMarbleAccount.Entered:
+	if account_client == null or account_client._session == _session:
+		return await _run_log_in(_refuse_own_account, null)
+	var chosen := BlueMarbleEnterOptions.new()
+	chosen.realm = account_client.realm if options == null or options.realm == "" else options.realm
+	var begin := func(settle: Callable) -> Callable:
+		_account_log_out = account_client._log_out
+		_owned_log_in = _session.log_ins + 1
+		var proof := _AccountProof.new(account_client._session, character)
+		return _session.log_in(proof, _in_line(), chosen, settle)
+	return await _run_log_in(begin, options)
+
+
+func _refuse_own_account(settle: Callable) -> Callable:
+	var detail := "a character needs a client of its own: make one, and pass it the account's"
+	settle.call(BlueMarbleOutcome.bad_arguments(detail, "account_client"))
+	return Callable()
 
 
 func _is_reentering() -> bool:

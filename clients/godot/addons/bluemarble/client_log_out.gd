@@ -1,9 +1,8 @@
 extends "client_sign_up.gd"
-## Logs a player out, and plays an account's character, whose log-out is the account's.
+## Logs a player out. A character's log-out is its account's.
 ##
 ## [BlueMarbleClient] inherits these methods.
 
-const _AccountProof := preload("session/account_proof.gd")
 const _LogOut := preload("log_out.gd")
 
 var _log_out: _LogOut
@@ -28,30 +27,6 @@ func log_out(abandon_guest := false, cancel: BlueMarbleCancel = null) -> BlueMar
 		return BlueMarbleAccount.Result.new(await _log_out.run(abandon_guest, cancel))
 	var ended := await _log_out.follow(_account_log_out.run.bind(abandon_guest, cancel))
 	return BlueMarbleAccount.Result.new(ended)
-
-
-## Logs this client in as a character of [param account_client], which is another client.
-## It logs in again through that client, so keep both. The account's own client plays the first
-## character. By default, a new character lives in its account's realm.
-func play(
-	account_client: BlueMarbleClient, character: int, options: BlueMarbleEnterOptions = null
-) -> BlueMarbleAccount.Entered:
-	if account_client == null or account_client._session == _session:
-		return await _run_log_in(_refuse_own_account, null)
-	var chosen := BlueMarbleEnterOptions.new()
-	chosen.realm = account_client.realm if options == null or options.realm == "" else options.realm
-	var begin := func(settle: Callable) -> Callable:
-		_account_log_out = account_client._log_out
-		_owned_log_in = _session.log_ins + 1
-		var proof := _AccountProof.new(account_client._session, character)
-		return _session.log_in(proof, _in_line(), chosen, settle)
-	return await _run_log_in(begin, options)
-
-
-func _refuse_own_account(settle: Callable) -> Callable:
-	var detail := "a character needs a client of its own: make one, and pass it the account's"
-	settle.call(BlueMarbleOutcome.bad_arguments(detail, "account_client"))
-	return Callable()
 
 
 # Later scripts of the chain override this, to drop all that they know of the player.

@@ -3,7 +3,7 @@ extends RefCounted
 ##
 ## A log-in sends it as often as it takes. A proof says what to try after a refusal, and what logs
 ## in when the session is over. `proofs.gd` makes them.
-## Godot never frees a script that preloads itself, so these methods can't name their own type.
+## Godot 4.6 may leak a script that preloads itself, so these methods don't name their own type.
 
 const RESUME := "account.resume"
 
