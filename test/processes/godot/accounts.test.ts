@@ -10,6 +10,7 @@ import { openCutLink } from '../../support/cut-link.ts';
 import { devProject } from '../../support/dev-project.ts';
 import { freeBasePort } from '../../support/free-base-port.ts';
 import { startGodot, withoutGodot } from '../../support/godot.ts';
+import { readPage } from '../../support/manual.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { allUp, end, folderOf, until, up } from '../../support/real-world.ts';
 
@@ -20,6 +21,11 @@ const FAIR = fileURLToPath(new URL('../../support/studio/fair-world.ts', import.
 async function stepsOf(t: TestContext, script: string, gateway: string, files: Record<string, string> = {}) {
   const godot = await startGodot(t, { main: `tests/accounts/${script}.gd`, args: [gateway], files });
   return (...step: readonly string[]) => godot.ask(step);
+}
+
+function listing(file: string): string {
+  const blocks = readPage('docs/build/godot.md').split(/```(?:gdscript)?\n/);
+  return blocks.find((block) => block.startsWith(`# ${file}\n`)) ?? assert.fail(`the guide lacks ${file}`);
 }
 
 test('a Godot game under dev', { skip: withoutGodot }, async (t) => {
@@ -84,9 +90,10 @@ test('a Godot game under dev', { skip: withoutGodot }, async (t) => {
     });
   });
 
-  await t.test('has typed settings and purchases', async (own) => {
+  await t.test("has typed settings and purchases, by the guide's listings", async (own) => {
     await project.command('feature', 'types', '--gdscript', FAIR, '--out', 'world.gd');
-    const files = { 'world.gd': readFileSync(join(project.folder, 'world.gd'), 'utf8') };
+    const types = readFileSync(join(project.folder, 'world.gd'), 'utf8');
+    const files = { 'world.gd': types, 'fair.gd': listing('fair.gd'), 'shop.gd': listing('shop.gd') };
     const link = await openCutLink(own, Number(new URL(address).port));
     const step = await stepsOf(own, 'shopper', `ws://127.0.0.1:${link.port}`, files);
     assert.deepEqual(await step('enter_as_guest'), { mustLink: true, fair: false });
@@ -105,7 +112,7 @@ test('a Godot game under dev', { skip: withoutGodot }, async (t) => {
       for (const _twice of [1, 2]) assert.equal((await fetch(`${checkout}?pay`, { method: 'POST' })).status, 200);
       await step('wait_until_cut');
       link.cut = 'none';
-      assert.deepEqual(await step('see_delivery'), { orders: 1, isSameOrder: true, gold: 110 });
+      assert.deepEqual(await step('see_delivery'), { orders: 1, hasTag: true, gold: 110 });
       assert.deepEqual(await step('redeem', 'made-up'), ['made-up', 'not-bought', 110]);
     });
   });

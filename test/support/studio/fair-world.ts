@@ -1,5 +1,5 @@
 // A world with settings, a shop, characters and e-mail, which Godot's tests play under `dev`.
-import { feature, holdings, settings, smtpMailer, t, table, world } from 'bluemarble';
+import { feature, googleStore, holdings, settings, smtpMailer, t, table, world } from 'bluemarble';
 import { purchases } from 'bluemarble/stock';
 
 const tuning = settings({ lootTimes: t.int(1, 5).default(1), winterFair: t.flag.default(false).seen });
@@ -7,7 +7,9 @@ const hunt = feature('regional', { tuning }).queries({ reward: (call) => 10 * ca
 const bell = feature('linearizable', { holdings, strokes: table({ id: t.id }) })
   .commands({ ring: ({ strokes }) => void strokes.insert({}) })
   .queries({ rings: ({ strokes }) => strokes.count });
-const shop = purchases({ products: { purse: { gives: { gold: 100 } } } });
+// Without its secrets, the pretend store answers for Google.
+const stores = { google: googleStore({ packageName: 'com.example.game' }) };
+const shop = purchases({ stores, products: { purse: { gives: { gold: 100 }, google: 'purse' } } });
 const email = smtpMailer({ from: 'Test <accounts@example.com>' });
 
 export default world({ hunt, bell }, { stock: [shop], email, characters: 3, newPlayers: { gold: 10 } });

@@ -1,13 +1,16 @@
 extends "steps.gd"
-## Settings and purchases through generated types, for test/processes/godot/accounts.test.ts.
+## Runs the guide's listings of settings and purchases, for test/processes/godot/accounts.test.ts.
 
+const Fair := preload("res://fair.gd")
+const Shop := preload("res://shop.gd")
 const DELIVERED := GameWorld.Purchases.MineValueState.DELIVERED
 
 var _client: BlueMarbleClient
 var _world: GameWorld
-var _tuning: GameWorld.Hunt.TuningWatch
+var _fair := Fair.new()
+var _shop := Shop.new()
 var _orders: GameWorld.Purchases.MineWatch
-var _begun: GameWorld.Purchases.BeginOutcome
+var _tags: Array[String] = []
 
 
 func enter_as_guest() -> Dictionary:
@@ -15,17 +18,20 @@ func enter_as_guest() -> Dictionary:
 	# Other gateways would lead around the link that the test cuts.
 	_client.find_gateways = false
 	_world = GameWorld.new(_client)
+	_fair.world = _world
+	_shop.world = _world
+	add_child(_fair)
+	add_child(_shop)
 	_must(await _client.enter())
-	_tuning = _world.hunt.watch_tuning(self)
-	await _tuning.changed
-	await _begin()
-	var is_refused := _begun.refusal == GameWorld.Purchases.BeginRefusal.LINK_FIRST
-	return {"mustLink": is_refused, "fair": _tuning.value.winter_fair}
+	await _until(func() -> bool: return not _fair.visible)
+	var refused := await _world.purchases.redeem(GameWorld.Purchases.RedeemStore.GOOGLE, "a token")
+	var must_link := refused.refusal == GameWorld.Purchases.RedeemRefusal.LINK_FIRST
+	return {"mustLink": must_link, "fair": _fair.visible}
 
 
 func see_fair() -> Variant:
-	await _until(func() -> bool: return _tuning.value.winter_fair)
-	return _tuning.outcome.json
+	await _until(func() -> bool: return _fair.visible)
+	return (await _world.hunt.tuning()).json
 
 
 func sign_up() -> void:
@@ -35,7 +41,6 @@ func sign_up() -> void:
 
 
 func begin_until_cut() -> void:
-	_begun = null
 	_begin()
 	await wait_until_cut()
 
@@ -46,30 +51,26 @@ func wait_until_cut() -> void:
 
 ## The push with the address may be lost, so the watch brings it.
 func checkout_address() -> Variant:
-	await _until(func() -> bool: return _begun != null)
-	_must(_begun)
-	await _until(func() -> bool: return not _orders.value.is_empty() and _orders.value[0].address)
+	await _until(func() -> bool: return not _tags.is_empty() and not _orders.value.is_empty())
+	await _until(func() -> bool: return _orders.value[0].address != null)
 	return _orders.value[0].address
 
 
 func see_delivery() -> Dictionary:
 	await _until(func() -> bool: return _orders.value[0].state == DELIVERED)
 	_must(await _world.purchases.collect())
-	return {
-		"orders": _orders.value.size(),
-		"isSameOrder": _orders.value[0].order == _begun.value.order,
-		"gold": (await _world.holdings.mine()).value.gold,
-	}
+	return {"orders": _orders.value.size(), "hasTag": _tags[0] != "", "gold": await _gold()}
 
 
 func redeem(receipt: String) -> Array:
-	var pushes: Array[GameWorld.Purchases.RedeemedPush] = []
-	_world.purchases.redeemed.connect(pushes.append)
-	_must(await _world.purchases.redeem(GameWorld.Purchases.RedeemStore.PRETEND, receipt))
-	await _until(func() -> bool: return not pushes.is_empty())
-	return [pushes[0].receipt, pushes[0].result, (await _world.holdings.mine()).value.gold]
+	_shop.hand_over(receipt)
+	var answer: Array = await _shop.answered
+	return answer + [await _gold()]
 
 
 func _begin() -> void:
-	var purse := GameWorld.Purchases.BeginProduct.PURSE
-	_begun = await _world.purchases.begin(purse, GameWorld.Purchases.BeginStore.PRETEND)
+	_tags.append(await _shop.begin_purse())
+
+
+func _gold() -> int:
+	return (await _world.holdings.mine()).value.gold
