@@ -24,7 +24,7 @@ func enter_as_guest() -> Dictionary:
 	add_child(_shop)
 	_must(await _client.enter())
 	await _until(func() -> bool: return not _fair.visible)
-	var refused := await _world.purchases.redeem(GameWorld.Purchases.RedeemStore.GOOGLE, "a token")
+	var refused := await _world.purchases.redeem(GameWorld.Purchases.RedeemStore.GOOGLE, "a-token")
 	var must_link := refused.refusal == GameWorld.Purchases.RedeemRefusal.LINK_FIRST
 	return {"mustLink": must_link, "fair": _fair.visible}
 
