@@ -96,7 +96,7 @@ test('a Godot game under dev', { skip: withoutGodot }, async (t) => {
     const files = { 'world.gd': types, 'fair.gd': listing('fair.gd'), 'shop.gd': listing('shop.gd') };
     const link = await openCutLink(own, Number(new URL(address).port));
     const step = await stepsOf(own, 'shopper', `ws://127.0.0.1:${link.port}`, files);
-    assert.deepEqual(await step('enter_as_guest'), { mustLink: true, fair: false });
+    assert.deepEqual(await step('enter_as_guest'), { redeem: ['LINK_FIRST', 'link-first'], fair: false });
 
     await own.test("a designer's change reaches the watch, without the values that players don't see", async () => {
       await run(folder, 'world', 'calendar', 'plan', 'tuning.lootTimes=2', 'tuning.winterFair=true', '--why', 'a fair');

@@ -25,8 +25,8 @@ func enter_as_guest() -> Dictionary:
 	_must(await _client.enter())
 	await _until(func() -> bool: return not _fair.visible)
 	var refused := await _world.purchases.redeem(GameWorld.Purchases.RedeemStore.GOOGLE, "a-token")
-	var must_link := refused.refusal == GameWorld.Purchases.RedeemRefusal.LINK_FIRST
-	return {"mustLink": must_link, "fair": _fair.visible}
+	var refusal: String = GameWorld.Purchases.RedeemRefusal.find_key(refused.refusal)
+	return {"redeem": [refusal, refused.reason], "fair": _fair.visible}
 
 
 func see_fair() -> Variant:
