@@ -2,7 +2,8 @@ extends "res://tests/test_link.gd"
 ## The tests of `BlueMarbleFigures`. Each method that begins with `it_` is one.
 ##
 ## test/processes/godot/figures.test.ts asks for their names with null, and then for each by name.
-## It compares the pairs of found and expected values that a test has noted. It also sends lists of ticks.
+## It compares the pairs of found and expected values that a test has noted.
+## It also sends lists of ticks.
 
 const Frames := preload("frames.gd")
 const Listener := preload("listener.gd")
@@ -167,6 +168,34 @@ func it_stops_a_walker_at_a_door_that_closes_and_lets_them_on_when_it_opens() ->
 	_expect([figure.point, figure.is_moving], [Vector2(3.5, 2.5), true])
 
 
+func it_walks_the_own_node_around_a_gate_at_its_speed_until_no_way_is_left() -> void:
+	_enter(Node2D.new())
+	var gate := {"isClosed": true, "$covers": [0, -2, 1, 12]}
+	_stage.show_things([_at(1, Vector2(3.5, 2.5)).with_row("keep.doors", 1, gate)])
+	var walked := _walk_to(Vector2(6.25, 1.25))
+	_expect([walked[0], _positions()], [BlueMarbleRoute.Progress.ARRIVED, [Vector2(200, 40)]])
+	# The shortest way has 18.7 tiles, and the player walks 4 in a second.
+	_expect(walked[1] > 4650 and walked[1] < 5300, true)
+	for blocked: Vector2 in [Vector2(4.5, 4.5), Vector2(-1, 1), Vector2(3.5, 2.5)]:
+		_expect(_walk_to(blocked), [BlueMarbleRoute.Progress.NO_WAY, 0])
+	_stage.client.position.walk_to(Vector2(1.5, 1.5), 0.02)
+	gate["$covers"] = [0, -2, 1, 64]
+	_stage.show_things([_at(1, Vector2(3.5, 2.5)).with_row("keep.doors", 1, gate)])
+	_expect(_walk_to(Vector2(1.5, 1.5)), [BlueMarbleRoute.Progress.NO_WAY, 0])
+
+
+func it_walks_to_any_free_point_among_pillars() -> void:
+	_enter(Node2D.new())
+	var chance := RandomNumberGenerator.new()
+	chance.seed = 1
+	for _walk in 30:
+		# These points lie around one pillar, so many lines touch its corners.
+		var target := Vector2(chance.randi_range(12, 24), chance.randi_range(12, 24)) / 4.0
+		if _stage.client.position.map.is_free(target):
+			_expect(_walk_to(target)[0], BlueMarbleRoute.Progress.ARRIVED)
+			_expect(_positions(), [target * 32.0])
+
+
 func it_drops_the_figures_of_a_former_map() -> void:
 	_enter(Node3D.new())
 	_stage.figures.scenes["wilds.beasts"] = _stage.figures.player_scene
@@ -234,6 +263,18 @@ func _draw_news(ticks: Array) -> Array:
 		places.append(BlueMarblePlace.to_json(_stage.client.position.figure_of(5).place))
 	_stage.free()
 	return places
+
+
+# Returns the last progress, and the milliseconds until then.
+func _walk_to(target: Vector2) -> Array[int]:
+	var ms := 0
+	var progress := _stage.client.position.walk_to(target, 0.02)
+	while progress == BlueMarbleRoute.Progress.WALKING and ms < 10000:
+		ms += 20
+		_stage.play_frame(20.0)
+		progress = _stage.client.position.walk_to(target, 0.02)
+	_stage.play_frame(0.0)
+	return [progress, ms]
 
 
 func _count_objects() -> int:

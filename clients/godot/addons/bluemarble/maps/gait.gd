@@ -27,10 +27,12 @@ static func length_of(x: float, y: float) -> float:
 func walk(
 	map: BlueMarbleMap, from: Vector3i, direction: Vector2, elapsed_ms: float, now_ms: float
 ) -> Vector3i:
-	var units := _take(map, elapsed_ms, now_ms) / maxf(1.0, length_of(direction.x, direction.y))
-	var x := direction.x * units
-	var y := direction.y * units
-	# A long frame slides in parts of half a tile, so that it ends where short frames would.
+	var units := take(map, elapsed_ms, now_ms) / maxf(1.0, length_of(direction.x, direction.y))
+	return slide(map, from, direction.x * units, direction.y * units)
+
+
+## A long frame slides in parts of half a tile, so that it ends where short frames would.
+func slide(map: BlueMarbleMap, from: Vector3i, x: float, y: float) -> Vector3i:
 	var parts := ceili(2.0 * maxf(absf(x), absf(y)) / map.units_per_tile)
 	var place := from
 	for _part in parts:
@@ -44,8 +46,8 @@ func walk(
 	return place
 
 
-# Returns how many units the player may walk in this frame.
-func _take(map: BlueMarbleMap, elapsed_ms: float, now_ms: float) -> float:
+## Returns how many units the player may walk in this frame.
+func take(map: BlueMarbleMap, elapsed_ms: float, now_ms: float) -> float:
 	var most_ms := _STRIDE_MS_MAX if map.has_dashes else _FRAME_MS_MAX
 	var spare_ms := minf(most_ms, _spare_ms + now_ms - _spare_at_ms)
 	var ms := maxf(0.0, minf(elapsed_ms, spare_ms))

@@ -30,6 +30,7 @@ var level_point: Vector3:
 		return _stay.shown_on_level()
 
 var _gait := _Gait.new()
+var _route := BlueMarbleRoute.new()
 
 
 ## In a world with maps, puts the player where the world has them. It ends once [member map] is
@@ -51,6 +52,23 @@ func walk(direction: Vector2, delta: float) -> void:
 	# Without a connection, the world would put the player back to where it has them.
 	elif _can_move_on_tiles(direction) and _lane.is_in_region():
 		_step_to(_gait.walk(_stay.map, _lane.place, direction, delta * 1000.0, _session.now_ms))
+
+
+## Walks towards a point for a frame of [param delta] seconds, around walls and closed doors.
+## Call it in each frame while it returns [constant BlueMarbleRoute.WALKING].
+func walk_to(target: Vector2, delta: float) -> BlueMarbleRoute.Progress:
+	if not _has_entered_a_map():
+		return BlueMarbleRoute.Progress.NO_WAY
+	if _stay.map != null and not _is_right(_stay.map.mistake_about_tiles(target)):
+		return BlueMarbleRoute.Progress.NO_WAY
+	if _stay.map == null or _stay.is_gliding() or not _lane.is_in_region() or is_nan(delta):
+		return BlueMarbleRoute.Progress.WALKING
+	var goal := _stay.map.place_of(target)
+	var to := _route._walk(_stay.map, _gait, _lane.place, goal, delta * 1000.0, _session.now_ms)
+	if to == BlueMarblePlace.NONE:
+		return BlueMarbleRoute.Progress.NO_WAY
+	_step_to(to)
+	return BlueMarbleRoute.Progress.ARRIVED if to == goal else BlueMarbleRoute.Progress.WALKING
 
 
 ## Reports where the player is on the map, in tiles. It checks neither walls nor speed:

@@ -13,7 +13,7 @@ extends Node
 ## A figure has got its node, which is in the tree and in its place.
 signal spawned(node: Node, figure: BlueMarbleFigure)
 ## A figure has gone, and its node is about to be freed. To keep the node, such as for a last
-## animation, give it another parent now.
+## animation, give it another parent now. It doesn't fire when this node leaves the tree.
 signal despawning(node: Node, figure: BlueMarbleFigure)
 
 const _FigureNode := preload("figure_node.gd")
@@ -72,7 +72,11 @@ func _process(delta: float) -> void:
 		each.move(now_ms, radians)
 
 
+# The parent may be leaving too, and then no listener could take a node from it.
 func _exit_tree() -> void:
+	for each: _FigureNode in _nodes.values():
+		if each.node() != null:
+			each.node().queue_free()
 	_follow(null)
 
 

@@ -38,7 +38,8 @@ func take(next: Dictionary) -> void:
 		_has_pose = true
 		_checked = next.duplicate(true)
 		changed.emit()
-	pose = _checked.duplicate(true)
+	if pose != _checked:
+		pose = _checked.duplicate(true)
 
 
 func forget() -> void:

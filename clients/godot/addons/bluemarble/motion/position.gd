@@ -72,6 +72,8 @@ func move_to_place(to: Vector3i) -> void:
 		push_error("%s is no place on Earth. Make one with BlueMarblePlace." % to)
 	elif _stay.map == null or not _stay.map.is_level:
 		_step_to(to)
+	elif to.z == 0:
+		push_error("This place has no height, but the player is on a level. Use move_on_level().")
 	elif _stay.step_on_level(_stay.map.level_point_of(to)):
 		_stepped()
 
