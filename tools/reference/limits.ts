@@ -35,9 +35,9 @@ const SOURCED = new RegExp(`\\d[\\d,.]*( (?:${Object.keys(UNITS).join('|')}))?(<
 const CONSTANT = /(?<!\w|\w\.)(?!Math\.|Number\.)[A-Z]\w*/g;
 
 export function sourcesIn(root: string): Sources {
-  const paths = ['src', 'clients/csharp/bluemarble'].flatMap((folder) =>
+  const paths = ['src', 'clients/csharp/bluemarble', 'clients/godot/addons'].flatMap((folder) =>
     readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
-      .filter((name) => /\.(?:tsx?|cs|jslib)$/.test(name))
+      .filter((name) => /\.(?:tsx?|cs|jslib|gd)$/.test(name))
       .map((name) => `${folder}/${name.replaceAll('\\', '/')}`),
   );
   return { paths, read: (path) => readFileSync(join(root, path), 'utf8') };
@@ -70,7 +70,7 @@ function fileOf(end: string, expression: string, sources: Sources): string {
   return path;
 }
 
-/** Most limits aren't exported, and some are C#. So this reads their text, and imports nothing. */
+/** Most limits aren't exported, and some are C# or GDScript. So this reads their text, and imports nothing. */
 function evaluate(expression: string, path: string, sources: Sources): unknown {
   const code = expression.replace(/\/\/.*/g, '');
   const constants = (code.match(CONSTANT) ?? []).map((name) => [name, constant(name, path, sources)]);
@@ -86,8 +86,13 @@ function constant(name: string, path: string, sources: Sources): unknown {
   return constant(name, posix.join(posix.dirname(path), from), sources);
 }
 
-/** Finds a constant of TypeScript or C#, or a field of Unity's JavaScript plug-in. */
+/** Finds a constant of TypeScript, C# or GDScript, or a field of Unity's JavaScript plug-in. */
 function declaration(name: string, source: string): string | undefined {
   const asConstant = new RegExp(`\\bconst (?:int )?${name}\\b[^=\\n]*= ([^]*?)(?: as const)?;`);
-  return (asConstant.exec(source) ?? new RegExp(`^ +${name}: (\\d+),$`, 'm').exec(source))?.[1];
+  const inGdscript = new RegExp(`^const ${name} := (.+)$`, 'm');
+  return (
+    inGdscript.exec(source) ??
+    asConstant.exec(source) ??
+    new RegExp(`^ +${name}: (\\d+),$`, 'm').exec(source)
+  )?.[1];
 }

@@ -22,8 +22,9 @@ test("the GDScript client's core", { skip: withoutGodot }, async (t) => {
       godot.ask([name, ...words]);
   await testJson(t, probe('value'));
   await testSurroundings(t, probe('value'));
-  await testSocket(t, probe('socket'), server, "the platform's socket", '');
-  await testSocket(t, probe('socket'), server, 'the native socket', `${server.url}/tunnel`);
+  await testSocket(t, probe('socket'), server, '');
+  await testSocket(t, probe('socket'), server, `${server.url}/tunnel`);
+  await testHiddenTab(t, probe('socket'), server, godot);
   await godot.ask(['client', 'aim', server.url]);
   await testNode(t, probe('client'), server);
   await testEntering(t, probe('client'), godot);
@@ -35,7 +36,10 @@ async function testJson(t: TestContext, ask: Probe): Promise<void> {
   await t.test('floats keep every bit on their way in and out', async () => {
     const random = new Random('floats');
     const fraction = (): number => random.integer(1, 2 ** 31) / random.integer(1, 2 ** 31);
-    const numbers = Array.from({ length: 3_000 }, (_, at) => -fraction() * 10 ** (at % 3 ? (at % 9) - 6 : at / 6 - 250));
+    const numbers = Array.from(
+      { length: 3_000 },
+      (_, at) => -fraction() * 10 ** (at % 3 ? (at % 9) - 6 : at / 6 - 250),
+    );
     numbers.push(0.1 + 0.2, 1e21, 1e23, 2 ** 53, 2 ** 53 - 1, 4503599627370495.5, 1e-7);
     assert.deepEqual(await rewritten(JSON.stringify(numbers)), numbers);
   });
@@ -73,7 +77,10 @@ async function testSurroundings(t: TestContext, ask: Probe): Promise<void> {
     assert.deepEqual(await ask('dialled', [], 'ws://a, ws://b:81', ''), ['ws://a/v1/ws', 'ws://b:81/v1/ws']);
     assert.deepEqual(await ask('dialled', [], '', 'https://game.example'), ['wss://game.example/v1/ws']);
     assert.deepEqual(await ask('dialled', [], '', 'http://localhost:8060'), [...LOCAL, 'ws://localhost:8060/v1/ws']);
-    assert.deepEqual(await ask('dialled', ['/w/?k=1'], 'ws://a', 'https://B:443'), ['wss://b/w/v1/ws?k=1', 'wss://b/w/?k=1']);
+    assert.deepEqual(await ask('dialled', ['/w/?k=1'], 'ws://a', 'https://B:443'), [
+      'wss://b/w/v1/ws?k=1',
+      'wss://b/w/?k=1',
+    ]);
     assert.deepEqual(await ask('dialled', ['a', 'ws://a:70000', 'ws://a/x\r\nHost: b', 'ftp://a'], '', ''), []);
   });
 
@@ -88,7 +95,8 @@ async function testSurroundings(t: TestContext, ask: Probe): Promise<void> {
   });
 }
 
-async function testSocket(t: TestContext, ask: Probe, server: ProbeServer, name: string, tunnel: string): Promise<void> {
+async function testSocket(t: TestContext, ask: Probe, server: ProbeServer, tunnel: string): Promise<void> {
+  const name = tunnel === '' ? "the platform's socket" : 'the native socket';
   const open = async (): Promise<WebSocket> => {
     await ask('open', `${server.url}/socket`, tunnel);
     assert.deepEqual(await ask('receive', 1), ['OPENED']);
@@ -134,6 +142,17 @@ async function testSocket(t: TestContext, ask: Probe, server: ProbeServer, name:
   await t.test(`${name} reports a refused upgrade`, async () => {
     await ask('open', `${server.url}/full`, tunnel);
     assert.deepEqual(await ask('receive', 9), ['CLOSED 1006 the server answered with HTTP status 503']);
+  });
+}
+
+async function testHiddenTab(t: TestContext, ask: Probe, server: ProbeServer, { page }: Godot): Promise<void> {
+  await t.test('a tab that reads nothing closes its socket, and keeps its texts', { skip: !page }, async () => {
+    await ask('open', `${server.url}/socket`, '');
+    await ask('receive', 1);
+    const socket = server.latest ?? assert.fail();
+    for (let sent = 0; sent < 2_100; sent++) socket.send(sent === 1_000 ? 'answer' : Uint8Array.of(1));
+    await until(() => socket.readyState === socket.CLOSED);
+    assert.match(String(await ask('receive', 9)), /^TEXT answer,CLOSED 1006/);
   });
 }
 

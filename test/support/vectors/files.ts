@@ -61,7 +61,8 @@ export const clocks =
   read<(Named & { ticks: { timeMs: number; arrivesMs: number; is: number }[] })[]>('remote-clock.json');
 export const tileLines = read<(Named & { is: Fields })[]>('tile-lines.json');
 export const levelPoints = read<(Named & { is: Fields })[]>('level-points.json');
-export const textFrames = read<(Named & { frame?: unknown; text?: string; is: Fields | null; or?: Fields })[]>('text-frames.json');
+export const textFrames =
+  read<(Named & { frame?: unknown; text?: string; is: Fields | null; or?: Fields })[]>('text-frames.json');
 export const patches =
   read<(Named & { rows: unknown[]; gone: number[]; put: [number, unknown][]; is: unknown[] })[]>('list-patches.json');
 export const valueEdits = read<(Named & { value: unknown; edits: unknown[]; is: unknown })[]>('edits.json');

@@ -7,10 +7,10 @@ extends RefCounted
 
 ## The four ways in which a call ends.
 enum Kind {
-	DONE, ## It happened, exactly once.
-	REJECTED, ## It didn't happen. [member reason] says why.
-	UNAVAILABLE, ## It didn't happen. You can try again later.
-	UNCERTAIN, ## It may have happened. Read the state before you try again.
+	DONE,  ## It happened, exactly once.
+	REJECTED,  ## It didn't happen. [member reason] says why.
+	UNAVAILABLE,  ## It didn't happen. You can try again later.
+	UNCERTAIN,  ## It may have happened. Read the state before you try again.
 }
 
 ## How the call ended.

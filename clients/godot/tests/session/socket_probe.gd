@@ -34,7 +34,9 @@ func receive(count: int) -> Array:
 			seen.append(("CLOSED %d %s" % [message.close_code, text]).strip_edges())
 			break
 		var kind: String = BlueMarbleSocket.Kind.find_key(message.kind)
-		seen.append(("%s %s" % [kind, text.md5_text() if text.length() > 40 else text]).strip_edges())
+		seen.append(
+			("%s %s" % [kind, text.md5_text() if text.length() > 40 else text]).strip_edges()
+		)
 	return seen
 
 

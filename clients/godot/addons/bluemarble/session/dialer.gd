@@ -133,7 +133,7 @@ static func _distinct(urls: PackedStringArray) -> PackedStringArray:
 
 
 ## When to leave a gateway that answers but gets nothing decided: it may be cut off from its world.
-## If the fault isn't the gateway's, another one does no better, so each further change waits longer.
+## If the fault isn't the gateway's, another one does no better, so each change waits longer.
 class _Patience:
 	extends RefCounted
 

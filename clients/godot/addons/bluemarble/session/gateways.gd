@@ -10,8 +10,10 @@ const LOCAL: Array[String] = [
 
 # It takes no space and no line break, so an address can't add a header to the handshake.
 static var _address := RegEx.create_from_string(
-	r"(?i)^(?<scheme>wss?|https?)://(?<host>\[[\da-f:.]+\]|[\w.-]+)(?::(?<port>\d{1,5}))?"
-	+ r'(?<path>/[!"$->@-~]*)?(?<query>\?[!"$-~]*)?(?:#.*)?\z'
+	(
+		r"(?i)^(?<scheme>wss?|https?)://(?<host>\[[\da-f:.]+\]|[\w.-]+)(?::(?<port>\d{1,5}))?"
+		+ r'(?<path>/[!"$->@-~]*)?(?<query>\?[!"$-~]*)?(?:#.*)?\z'
+	)
 )
 
 
@@ -46,7 +48,13 @@ static func parse(address: String) -> String:
 			return ""
 		authority += ":%d" % port.to_int()
 	var path := found.get_string("path")
-	return scheme + "://" + authority + (PATH if path.length() <= 1 else path) + found.get_string("query")
+	return (
+		scheme
+		+ "://"
+		+ authority
+		+ (PATH if path.length() <= 1 else path)
+		+ found.get_string("query")
+	)
 
 
 ## A path that ends in a slash is a prefix. A proxy may serve the gateway at that very path, so that

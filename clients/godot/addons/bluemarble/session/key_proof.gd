@@ -19,8 +19,8 @@ var _is_new := false
 var _sent: _Remembered = null
 
 
-## `choose` returns null for a new guest. `ended` returns what to try after the world has refused the
-## device. It gets this proof, the key, and whether the world doesn't know the device at all.
+## `choose` returns null for a new guest. `ended` returns what to try after the world has refused
+## the device. It gets this proof, the key, and whether the world doesn't know the device at all.
 func _init(keys: _DeviceKeys, choose: Callable, ended := Callable()) -> void:
 	_keys = keys
 	_choose = choose

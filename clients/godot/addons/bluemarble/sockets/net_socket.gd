@@ -1,8 +1,8 @@
 extends BlueMarbleSocket
 ## A WebSocket (RFC 6455) for the editor and native exports.
 ##
-## Godot's WebSocketPeer throws away the messages that arrive in the same frame as a close. A gateway
-## sends its last answers, the door and a player's realm exactly then. This socket keeps their order.
+## Godot's WebSocketPeer drops the messages that arrive in the same frame as a close. A gateway
+## sends its last answers, the door and a player's realm exactly then. This socket delivers them.
 
 const _Handshake := preload("handshake.gd")
 const _NetStream := preload("net_stream.gd")

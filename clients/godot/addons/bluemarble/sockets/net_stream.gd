@@ -18,6 +18,8 @@ var _tls_options: TLSOptions = null
 var _lookup := IP.RESOLVER_INVALID_ID
 var _addresses := []
 var _dialled_at_ms := 0
+# TLS must get exactly these bytes again. Otherwise it would report later ones as sent.
+var _untaken := 0
 var _tcp := StreamPeerTCP.new()
 var _tls: StreamPeerTLS = null
 
@@ -63,15 +65,18 @@ func read() -> PackedByteArray:
 	return bytes + _read(waiting) if waiting > 0 else bytes
 
 
-## Returns how many of the bytes it has taken.
+## Returns how many of the bytes it has taken. The next write must begin with the rest.
 func write(bytes: PackedByteArray) -> int:
 	if not is_open:
 		return 0
-	var result := _peer().put_partial_data(bytes)
+	var offered := bytes if _untaken == 0 else bytes.slice(0, _untaken)
+	var result := _peer().put_partial_data(offered)
 	if result[0] != OK:
 		_fail("the connection broke")
 		return 0
-	return result[1]
+	var taken: int = result[1]
+	_untaken = offered.size() - taken
+	return taken
 
 
 func close() -> void:
