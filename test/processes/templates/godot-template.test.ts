@@ -2,7 +2,7 @@
 //
 // SCREENSHOTS may name a folder for pictures. `templates.test.ts` installs the template from the archive and from git.
 import assert from 'node:assert/strict';
-import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { globSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { decode } from 'fast-png';
@@ -12,25 +12,23 @@ import { connect } from '../../../src/client/index.ts';
 import { withoutBrowser } from '../../support/browser.ts';
 import { devProject } from '../../support/dev-project.ts';
 import { startGodot } from '../../support/godot.ts';
+import { editorWarnings } from '../../support/godot/editor-warnings.ts';
+import { openScreen, type Screen } from '../../support/godot/screen.ts';
 import { readPage } from '../../support/manual.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { PATIENCE_MS, waitUntil } from '../../support/wait-until.ts';
 
 const ROOT = join(import.meta.dirname, '../../..');
-const WINDOW = { width: 960, height: 540 };
 const TILE_PX = 48;
 const STALL = { x: 5.5, y: 4.5 };
 const SLIME = { x: 13.5, y: 6.5 };
 const PASSWORD = 'correct horse';
-const PROBE = readFileSync(new URL('../../support/godot/screen_probe.gd', import.meta.url));
 
-interface Screen {
-  readonly texts: readonly { readonly text: string; readonly x: number; readonly y: number }[];
-  readonly bars: readonly { readonly name: string; readonly x: number; readonly y: number; readonly health: number }[];
-  readonly frame: number;
-}
 type Game = Awaited<ReturnType<typeof openGame>>;
 type Studio = Awaited<ReturnType<typeof openStudio>>;
+
+const entranceTo = (gateway: string) =>
+  connect<typeof world>(gateway, { deadlineMs: PATIENCE_MS, unavailableMs: PATIENCE_MS });
 
 /** Runs the template's own script `dev`. Bob plays there in TypeScript, and stands near the start. */
 async function openStudio(t: TestContext) {
@@ -46,8 +44,7 @@ async function openStudio(t: TestContext) {
   const game = join(project.folder, 'game');
   await dev.next('types-written');
 
-  const entrance = connect<typeof world>(gateway, { deadlineMs: PATIENCE_MS, unavailableMs: PATIENCE_MS });
-  const bob = await entrance.enter({ name: 'bob', password: PASSWORD });
+  const bob = await entranceTo(gateway).enter({ name: 'bob', password: PASSWORD });
   t.after(() => bob.session.close());
   await bob.names.claim({ name: 'Björn' }).orThrow();
   await bob.position.enter().orThrow();
@@ -55,56 +52,10 @@ async function openStudio(t: TestContext) {
   return { game, gateway, dev, run, bob };
 }
 
-async function openGame(t: TestContext, { game, gateway }: Studio) {
-  const read = (name: string) => readFileSync(join(game, name), 'utf8');
-  const files = {
-    'screen_probe.gd': PROBE,
-    'project.godot': `${read('project.godot')}\n[autoload]\nScreenProbe="*res://screen_probe.gd"\n`,
-    'net.gd': read('net.gd').replace('PackedStringArray = []', `PackedStringArray = ["${gateway}"]`),
-  };
-  const godot = await startGodot(t, { project: game, files, window: WINDOW });
-  const page = godot.page ?? assert.fail('a window has a page');
-  let last: Screen | undefined;
-  t.after(() => void (t.passed || t.diagnostic(`The game last showed ${JSON.stringify(last)}`)));
-  const screen = async () => (last = (await godot.ask(null)) as Screen);
-  const find = async (text: string) => (await screen()).texts.find((each) => each.text.includes(text));
-  const shows = (text: string) => waitUntil(`the game shows "${text}"`, () => find(text));
-  /** Godot takes input once a frame, and a hidden form takes none. */
-  async function nextFrames(count = 2): Promise<void> {
-    const { frame } = await screen();
-    await waitUntil('frames pass', async () => (await screen()).frame >= frame + count);
-  }
-  async function click(text: string): Promise<void> {
-    const exactly = async () => (await screen()).texts.find((each) => each.text === text);
-    await waitUntil(`the game has "${text}"`, exactly);
-    await nextFrames();
-    const { x, y } = (await exactly()) ?? assert.fail(text);
-    await page.mouse.click(x, y);
-    await nextFrames();
-  }
-  return {
-    godot,
-    keyboard: page.keyboard,
-    screen,
-    find,
-    shows,
-    click,
-    nextFrames,
-    figure: (name: string) =>
-      waitUntil(`${name} is in sight`, async () => (await screen()).bars.find((each) => each.name === name)),
-    async fill(field: string, text: string) {
-      await click(field);
-      await page.keyboard.press('Control+a');
-      await nextFrames();
-      await page.keyboard.type(text);
-      await nextFrames();
-    },
-    async photograph(name: string) {
-      const folder = process.env['SCREENSHOTS'];
-      const picture = String(await godot.ask('picture'));
-      if (folder !== undefined) writeFileSync(join(folder, `${name}.png`), picture, 'base64');
-    },
-  };
+/** Names the world's address, as a studio would. */
+function openGame(t: TestContext, { game, gateway }: Studio) {
+  const net = readFileSync(join(game, 'net.gd'), 'utf8');
+  return openScreen(t, game, { 'net.gd': net.replace('PackedStringArray = []', `PackedStringArray = ["${gateway}"]`) });
 }
 
 /** Holds the keys that lead toward a tile, and lets go within a tile of it. Long frames only make Ann turn round. */
@@ -160,7 +111,11 @@ async function fight(ann: Game): Promise<void> {
   await ann.shows('No slime is within reach.');
   await walk(ann, SLIME);
   await waitUntil('a slime bites', async () => (await ann.figure('Ann')).health < 10);
-  await strikeUntil(ann, 'a slime is hurt', (screen) => hasSlime(4)(screen) || hasSlime(2)(screen) || hasGold(20)(screen));
+  await strikeUntil(
+    ann,
+    'a slime is hurt',
+    (screen) => hasSlime(4)(screen) || hasSlime(2)(screen) || hasGold(20)(screen),
+  );
   await strikeUntil(ann, 'the slime has paid', hasGold(20));
 }
 
@@ -171,6 +126,7 @@ async function shop(ann: Game): Promise<void> {
   await ann.click('Potion for 5 gold');
   await ann.shows('You need more gold.');
   await ann.photograph('shop');
+  await waitUntil('the notice has gone', async () => !(await ann.find('You need more gold.')));
 }
 
 async function playOnAfterRestart(ann: Game, { dev, run }: Studio): Promise<void> {
@@ -191,14 +147,23 @@ async function playOnAfterRestart(ann: Game, { dev, run }: Studio): Promise<void
   await waitUntil('Ann is healed', async () => (await ann.figure('Ann')).health === 10);
 }
 
-async function comeBack(ann: Game): Promise<void> {
+async function comeBack(t: TestContext, ann: Game, { gateway }: Studio): Promise<void> {
+  const elsewhere = await entranceTo(gateway).logIn({ name: 'ann', password: PASSWORD });
+  t.after(() => elsewhere.session.close());
+  await elsewhere.position.enter().orThrow();
+  await ann.shows('You are playing in another window.');
+  await ann.click('Play');
+  await ann.figure('Björn');
+  await walk(ann, { x: 8, y: 6 });
+
   await ann.click('Log out');
   await ann.shows('You are logged out.');
   await ann.fill('Account', 'ann');
   await ann.fill('Password', PASSWORD);
   await ann.keyboard.press('Enter');
   await ann.shows('Gold: 5');
-  await walk(ann, { x: 8, y: 6 });
+  await walk(ann, STALL);
+
   await ann.click('Log out');
   await ann.click('Play');
   await ann.fill("Your hero's name", 'Ann');
@@ -225,7 +190,7 @@ test(
       studio.bob.position.figuresOf('glade.heroes').some(({ row }) => row.name === 'Ann' && row.isArmed),
     );
     await playOnAfterRestart(ann, studio);
-    await comeBack(ann);
+    await comeBack(t, ann, studio);
     assert.deepEqual(ann.godot.errors, []);
   },
 );
@@ -260,6 +225,10 @@ func _ready() -> void:
 script = ExtResource("1")
 `,
   };
+  await t.test("they and the template's scripts give the editor nothing to warn of", async (inner) => {
+    const scripts = ['first.gd', 'slime.gd', ...globSync('**/*.gd', { cwd: game, exclude: ['world.gd'] })];
+    assert.deepEqual(await editorWarnings(inner, scripts, { project: game, files }), []);
+  });
   const godot = await startGodot(t, { files, main: 'main.tscn', window: { width: 400, height: 320 } });
   const page = godot.page ?? assert.fail('a window has a page');
   await godot.printed('Another hero has that name.');
@@ -271,7 +240,9 @@ script = ExtResource("1")
   await waitUntil('Ann has walked to the pond', () => (ann()?.y ?? 0) > 8 && !ann()?.isMoving);
   const colorAt = async ({ x, y } = { x: 0, y: 0 }) => {
     const clip = { x: x * 32, y: y * 32 - 8, width: 1, height: 1 };
-    return decode(await page.screenshot({ clip, timeout: PATIENCE_MS })).data.slice(0, 3).join();
+    return decode(await page.screenshot({ clip, timeout: PATIENCE_MS }))
+      .data.slice(0, 3)
+      .join();
   };
   await waitUntil('Ann is gold', async () => (await colorAt(ann())) === '255,215,0');
   await waitUntil('Bob is white', async () => (await colorAt(bob.position.point)) === '255,255,255');

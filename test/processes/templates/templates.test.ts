@@ -56,7 +56,10 @@ async function runProject(t: TestContext, template: keyof typeof TESTS, from: st
 /** `godot-template.test.ts` plays it in the engine. */
 function checkGodotProject(game: string): void {
   const filesIn = (folder: string) => readdirSync(folder, { recursive: true }).sort();
-  const [addon, packaged] = ['game', 'node_modules/bluemarble/clients/godot'].map((at) => join(game, at, 'addons')) as [string, string];
+  const [addon, packaged] = ['game', 'node_modules/bluemarble/clients/godot'].map((at) => join(game, at, 'addons')) as [
+    string,
+    string,
+  ];
   assert.ok(filesIn(addon).includes(join('bluemarble', 'client.gd')));
   assert.match(readFileSync(join(game, 'game/world.gd'), 'utf8'), /^class_name GameWorld\b/m);
   // An update leaves no script of the former version behind.

@@ -3,7 +3,7 @@ extends Node2D
 
 const STRIKE_SENTENCES := {
 	GameWorld.Glade.StrikeRefusal.NO_SLIME_NEAR: "No slime is within reach.",
-	GameWorld.Glade.StrikeRefusal.TIRED: "Not so fast!",
+	GameWorld.Glade.StrikeRefusal.TIRED: "",
 }
 const DRINK_SENTENCES := {
 	GameWorld.Shop.DrinkRefusal.NOT_ENOUGH_ITEMS: "You have no potion. The stall sells them.",
