@@ -174,8 +174,8 @@ func it_walks_the_own_node_around_a_gate_at_its_speed_until_no_way_is_left() -> 
 	_stage.show_things([_at(1, Vector2(3.5, 2.5)).with_row("keep.doors", 1, gate)])
 	var walked := _walk_to(Vector2(6.25, 1.25))
 	_expect([walked[0], _positions()], [BlueMarbleRoute.Progress.ARRIVED, [Vector2(200, 40)]])
-	# The shortest way has 18.7 tiles, and the player walks 4 in a second.
-	_expect(walked[1], clampi(walked[1], 4650, 5300))
+	# The shortest way past the gate and a pillar has 24.8 tiles. The player walks 4 in a second.
+	_expect(walked[1], clampi(walked[1], 6200, 6600))
 	for blocked: Vector2 in [Vector2(4.5, 4.5), Vector2(-1, 1), Vector2(3.5, 2.5)]:
 		_expect(_walk_to(blocked), [BlueMarbleRoute.Progress.NO_WAY, 0])
 	_stage.client.position.walk_to(Vector2(1.5, 1.5), 0.02)
