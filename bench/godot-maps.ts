@@ -72,7 +72,7 @@ async function romp(name: string, play: LevelPlay): Promise<Row> {
 
 /** Public files lack a spawn point, and Godot reads no Draco. So both sides get only the file's solids. */
 function plainLevel(solids: Mesh, [{ x, y, z } = { x: 0, y: 0, z: 0 }]: readonly Point3[]): Buffer {
-  const file = new TestGltf();
+  const file = new TestGltf().with({ scene: 0 });
   const points = [...solids.corners].flatMap((corner) => pointOf(solids, corner));
   const spawn = { name: 'Spawn', translation: [x, y + 0.5, z] };
   return file.add({ name: 'Solids', mesh: file.mesh(points) }, spawn, { name: 'Measures [type=body]' }).glb();
