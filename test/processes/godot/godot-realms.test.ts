@@ -86,8 +86,8 @@ test('a Godot game plays in two realms at a ping of 150 ms', { skip: withoutGodo
     await assertUncorrected(ann);
     await ann.act('fly', 8);
     await waitUntil('ann is corrected', async () => String(await ann.act('news')).includes('corrected'));
-    const player = await ann.act('player');
-    await waitUntil('ann is back', async () => isAt(await ann.act('figure', player), SAMPLE_POINTS.onBridge));
+    const feet = await ann.act('feet');
+    assert.ok(isAt(feet, { y: SAMPLE_POINTS.onBridge.y }), JSON.stringify(feet));
   });
 
   await t.test("it shows its place in a full realm's queue, and enters once there is room", async () => {

@@ -9,6 +9,7 @@ const GAME: String = "res://tests/vectors/game.gd"
 
 var _formulas: Dictionary[String, GDScript] = {}
 var _game_script: GDScript
+var _typed_script: GDScript
 var _game: RefCounted
 var _objects_before: int = 0
 
@@ -41,6 +42,8 @@ func _answer(question: Variant) -> Variant:
 func _start() -> void:
 	if _game_script == null:
 		_game_script = load(GAME)
+		# Its inner classes would count as objects of the first conversation with types.
+		_typed_script = load("res://tests/vectors/typed.gd")
 	_objects_before = _objects()
 	if _game_script != null and _game_script.can_instantiate():
 		_game = _game_script.new()

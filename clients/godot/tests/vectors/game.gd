@@ -1,7 +1,7 @@
 extends RefCounted
 ## A game on one device, as the conversations need it: a clock that stands still, a scripted socket.
 ##
-## Its actions are in parts/. While time passes, it pumps the client every millisecond.
+## Its actions are in parts/. While time passes, it pumps the client once a frame.
 
 const Part := preload("part.gd")
 const ScriptedSocket := preload("scripted_socket.gd")
@@ -10,6 +10,7 @@ const Words := preload("words.gd")
 const PARTS: String = "res://tests/vectors/parts/"
 ## What a listener starts is delivered by the next pump.
 const PUMPS_PER_STEP: int = 3
+const FRAME_MS: float = 20.0
 
 static var _part_scripts: Array[GDScript] = []
 
@@ -86,7 +87,8 @@ func _do_restart(command: Dictionary) -> void:
 func _do_wait(command: Dictionary) -> void:
 	var until_ms: float = _now_ms + Words.number(command, "ms")
 	while _events.is_empty() and _now_ms < until_ms:
-		_now_ms += 1.0
+		# The millisecond before the end gets a pump, so that an early event shows.
+		_now_ms += clampf(until_ms - _now_ms - 1.0, 1.0, FRAME_MS)
 		_client.pump()
 
 

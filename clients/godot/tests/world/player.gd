@@ -156,6 +156,10 @@ func _do_fly(metres: float) -> void:
 	_client.position.move_on_level(_client.position.level_point + Vector3.UP * metres)
 
 
+func _do_feet() -> Dictionary:
+	return Words.xyz(_client.position.level_point)
+
+
 ## Returns where the game would draw a player, or null.
 func _do_figure(player: int) -> Variant:
 	var figure: BlueMarbleFigure = _client.position.figure_of(player)
