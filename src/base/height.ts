@@ -30,6 +30,12 @@ export function withoutHeights<Result>(work: () => Result): Result {
   }
 }
 
+/** A time limit ends work without its `finally`. The returned function then undoes that work's `withoutHeights`. */
+export function markHeights(): () => void {
+  const marked = flatUpMax;
+  return () => void (flatUpMax = marked);
+}
+
 export function hasHeight<Place extends LatLon>(place: Place): place is Place & HighPlace {
   return place.up !== undefined && place.up > flatUpMax;
 }

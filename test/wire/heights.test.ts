@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { ByteWriter, joined } from '../../src/base/bytes.ts';
 import { InvalidInputError } from '../../src/base/errors.ts';
+import { endsWithin } from '../../src/adapters/node/processes/time-limit.ts';
 import { LEVEL_UP, LEVEL_UP_SPAN, straightMm, withoutHeights } from '../../src/base/height.ts';
 import { decodeCommand, decodeQuery, encodeCommand, encodeQuery, OF_A_SERVICE } from '../../src/wire/calls/command.ts';
 import { withHeight } from '../../src/wire/heights.ts';
@@ -96,6 +97,17 @@ test('a saved place keeps its height and its rise, and a flat one has no rise', 
   assert.throws(() => spot.parse({ ...HIGH, way: { ...way, rise: 20_000 } }, 'at'), /a way of 800 metres/);
   const forged = encodeWith(spot, CLIMBING).fill(0, 9, 13);
   assert.throws(() => decodeWith(spot, forged), /a place of form 3/);
+});
+
+test('heights count again after a time limit has ended work without them', () => {
+  const hang = (): void => {
+    for (;;);
+  };
+  assert.equal(
+    endsWithin(20, () => withoutHeights(hang)),
+    false,
+  );
+  assert.deepEqual(spot.parse(HIGH, 'at'), HIGH);
 });
 
 test('without heights, a place of a level is refused with the sentences of earlier releases', () => {

@@ -3,14 +3,18 @@
 // `all.ts` lists them.
 import type { PlantedFault } from './fault.ts';
 
-const WALKER = 'world/space/walking/walker.ts';
+const TILE_COURSE = 'world/space/walking/tile-course.ts';
 
 export const inWalls: readonly PlantedFault[] = [
   {
     name: 'closed-doors-let-pass',
     what: 'a step passes a closed door',
     changes: [
-      { file: WALKER, from: `isPlain || tiles.canStep(from, to, closed)`, to: `tiles.canStep(from, to, new Set())` },
+      {
+        file: TILE_COURSE,
+        from: `isPlain || tiles.canStep(from, to, closed)`,
+        to: `tiles.canStep(from, to, new Set())`,
+      },
     ],
   },
   {
@@ -23,9 +27,9 @@ export const inWalls: readonly PlantedFault[] = [
     what: 'rules see a silent player drift through a wall',
     changes: [
       {
-        file: 'world/space/walking/map-follower.ts',
-        from: `untilLedge(map, track, placeOn(track, predictedMs))`,
-        to: `placeOn(track, predictedMs)`,
+        file: TILE_COURSE,
+        from: `untilLedge(this.#player.map, track, placeOnTrack(track, atMs))`,
+        to: `placeOnTrack(track, atMs)`,
       },
     ],
   },

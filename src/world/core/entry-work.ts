@@ -391,13 +391,13 @@ export class EntryWork {
     this.#contexts.emittedTo = undefined;
   }
 
-  /** Runs the step once. It throws if work fails that has no rollback mark of its own. */
   /** Nodes of the previous release may decide this step too, and they know no heights. */
   #attemptAtRevision(scope: RollbackScope, step: Step): Uint8Array {
     if (isRevised(this.#o.here, 'heights') || this.#o.hasLevels()) return this.#attempt(scope, step);
     return withoutHeights(() => this.#attempt(scope, step));
   }
 
+  /** Runs the step once. It throws if work fails that has no rollback mark of its own. */
   #attempt(scope: RollbackScope, step: Step): Uint8Array {
     this.#begin(step);
     this.#division.enter(scope, step);

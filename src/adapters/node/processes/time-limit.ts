@@ -2,6 +2,7 @@
 //
 // `region restore` replays entries under it, and `query-limit.ts` runs queries, because a studio's rule may hang.
 import { type Context, createContext, Script } from 'node:vm';
+import { markHeights } from '../../../base/height.ts';
 import { abandonRule } from '../../../base/rule-guard.ts';
 import { runDepth } from '../../../base/running-rule.ts';
 import { markBudget } from '../../../base/step-budget.ts';
@@ -18,7 +19,7 @@ export function endsWithin(limitMs: number, work: () => void): boolean {
 /** Like `endsWithin`, but returns how far the work came before it was ended, or `undefined` if it finished. */
 export function progressAtLimit(limitMs: number, work: () => void): number | undefined {
   const depth = runDepth;
-  const abandonBudget = markBudget();
+  const [abandonBudget, restoreHeights] = [markBudget(), markHeights()];
   context ??= createContext();
   context['work'] = work;
   try {
@@ -29,6 +30,7 @@ export function progressAtLimit(limitMs: number, work: () => void): number | und
     const code = typeof cause === 'object' && cause !== null && 'code' in cause ? cause.code : undefined;
     if (code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw cause;
     abandonRule(depth);
+    restoreHeights();
     return abandonBudget();
   } finally {
     context['work'] = undefined;
