@@ -5,7 +5,7 @@ extends RefCounted
 ## all count. Godot's `AStarGrid2D` knows no edges, and needs a copy of the whole map.
 
 ## A search gives up after so many tiles, so that a click on an island doesn't freeze the game.
-const _TILES_MAX := 4096
+const TILES_MAX := 4096
 const _SIDES: Array[Vector2i] = [Vector2i.RIGHT, Vector2i.DOWN, Vector2i.LEFT, Vector2i.UP]
 # An entry of the queue has three numbers of so many bits: the estimate, the rest and the visit.
 const _BITS := 20
@@ -21,7 +21,7 @@ static func between(map: BlueMarbleMap, from: Vector3i, to: Vector3i) -> Array[V
 	var ways: Dictionary[Vector2i, Vector3i] = {visits[0]: Vector3i.ZERO}
 	# The entries are negated, so that the best one is the last.
 	var queue := PackedInt64Array([0])
-	while not queue.is_empty() and ways.size() <= _TILES_MAX:
+	while not queue.is_empty() and ways.size() <= TILES_MAX:
 		var tile := visits[-queue[-1] % (1 << _BITS)]
 		queue.remove_at(queue.size() - 1)
 		if tile == goal:
