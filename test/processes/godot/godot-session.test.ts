@@ -30,6 +30,15 @@ test("the GDScript client's core", { skip: withoutGodot }, async (t) => {
   await testEntering(t, probe('client'), godot);
 });
 
+/** The client has no negative zero. */
+function parsedOrNull(text: string): unknown {
+  try {
+    return JSON.parse(JSON.stringify(JSON.parse(text)));
+  } catch {
+    return null;
+  }
+}
+
 async function testJson(t: TestContext, ask: Probe): Promise<void> {
   const rewritten = async (text: string): Promise<unknown> => JSON.parse(String(await ask('rewritten', text)));
 
@@ -42,6 +51,19 @@ async function testJson(t: TestContext, ask: Probe): Promise<void> {
     );
     numbers.push(0.1 + 0.2, 1e21, 1e23, 2 ** 53, 2 ** 53 - 1, 4503599627370495.5, 1e-7);
     assert.deepEqual(await rewritten(JSON.stringify(numbers)), numbers);
+  });
+
+  await t.test('a frame with a changed character is read or refused as JSON.parse does', async () => {
+    const random = new Random('frames');
+    const frame = '{"id":10,"v":[1.25,-3e2,true,null,{"a\\n":"b, ]"},[]],"w":{}}';
+    const letters = ['', ...'{}[]:,"\\ \n\v0.-+eEtu'];
+    const texts = Array.from({ length: 1_500 }, () => {
+      const at = random.integer(0, frame.length);
+      return (
+        frame.slice(0, at) + letters[random.integer(0, letters.length - 1)] + frame.slice(at + random.integer(0, 1))
+      );
+    });
+    assert.deepEqual(await ask('all_read', texts), texts.map(parsedOrNull));
   });
 
   await t.test('whole numbers arrive as integers up to 2^53, and leave without a fraction', async () => {

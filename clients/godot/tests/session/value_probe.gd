@@ -12,6 +12,10 @@ func rewritten(text: String) -> String:
 	return BlueMarbleJson.stringify(BlueMarbleJson.parse(text))
 
 
+func all_read(texts: Array) -> Array:
+	return texts.map(BlueMarbleJson.parse)
+
+
 func types(text: String) -> Array:
 	var values := BlueMarbleJson.items(BlueMarbleJson.parse(text))
 	return values.map(func(value: Variant) -> String: return type_string(typeof(value)))
