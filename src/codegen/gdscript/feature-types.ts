@@ -273,11 +273,13 @@ export class FeatureTypes {
 
   /** Declares a private function at its first use, and returns its full name. */
   #function(wanted: string, result: string, body: Lines): string {
-    const name = this.#functions.getOrInsertComputed([result, ...body].join('\n'), () => {
-      const claimed = `_${this.#privateNames.claim(wanted, '_')}`;
-      this.declare(block(`static func ${claimed}(_given: Variant) -> ${result}`, body));
-      return claimed;
-    });
+    const text = [result, ...body].join('\n');
+    let name = this.#functions.get(text);
+    if (name === undefined) {
+      name = `_${this.#privateNames.claim(wanted, '_')}`;
+      this.#functions.set(text, name);
+      this.declare(block(`static func ${name}(_given: Variant) -> ${result}`, body));
+    }
     return `${this.#path}.${name}`;
   }
 }
