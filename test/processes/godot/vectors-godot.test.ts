@@ -6,6 +6,7 @@ import * as fc from 'fast-check';
 import { gdscriptSource } from '../../../src/codegen/gdscript/world-script.ts';
 import { readDescription } from '../../../src/codegen/read-description.ts';
 import { type Godot, startGodot, withoutGodot } from '../../support/godot.ts';
+import { untilNight } from '../../support/nightly.ts';
 import type { Fields } from '../../support/vectors/files.ts';
 import { type Driver, runAllVectors } from '../../support/vectors/runner.ts';
 import { anyLine, anyLineWithEdges, judgedLine } from '../../support/vectors/tile-lines.ts';
@@ -46,7 +47,7 @@ test('the GDScript client passes the vectors', { skip: withoutGodot }, async (t)
     await fc.assert(agrees, { numRuns: 600 });
   });
   const { checkLiveQueries, liveSeeds } = await import('../../support/live/property.ts');
-  await t.test('a live query shows what the same query returns when it is asked', async () => {
+  await t.test('a live query shows what the same query returns when it is asked', { skip: untilNight }, async () => {
     for (const seed of liveSeeds(1)) await checkLiveQueries(drive, seed);
   });
   const { checkLiveLimits } = await import('../../support/live/limits.ts');

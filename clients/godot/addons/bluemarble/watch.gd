@@ -66,10 +66,8 @@ func _deliver(shown: BlueMarbleOutcome) -> void:
 	if not is_active:
 		return
 	var own := BlueMarbleOutcome.new(shown)
-	if shown.json is Array:
-		own.json = BlueMarbleJson.items(shown.json).duplicate(true)
-	elif shown.json is Dictionary:
-		own.json = BlueMarbleJson.fields(shown.json).duplicate(true)
+	# `duplicate(true)` stops at 100 levels, and a result may have 192.
+	own.json = bytes_to_var(var_to_bytes(shown.json))
 	outcome = own
 	_show(own)
 	if is_active:

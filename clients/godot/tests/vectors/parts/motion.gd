@@ -11,7 +11,9 @@ func describe(report: Dictionary) -> void:
 	var position: BlueMarblePosition = _client.position
 	report["others"] = Array(position.others(), TYPE_NIL, &"", null).map(_other)
 	report["things"] = Array(position.things(), TYPE_NIL, &"", null).map(_thing) if _sees else []
-	report["figures"] = Array(position.figures(), TYPE_NIL, &"", null).map(_figure) if _draws else []
+	report["figures"] = (
+		Array(position.figures(), TYPE_NIL, &"", null).map(_figure) if _draws else []
+	)
 	if position.map != null and position.place != BlueMarblePlace.NONE:
 		report["point"] = _point(position.point, position.level_point)
 
@@ -80,7 +82,9 @@ func _on_pose_refused(mistake: String) -> void:
 
 
 func _other(other: BlueMarbleOtherPlayer) -> Dictionary:
-	return _moving(other.place, other.level_point, other.level_velocity).merged({"player": other.player})
+	return _moving(other.place, other.level_point, other.level_velocity).merged(
+		{"player": other.player}
+	)
 
 
 func _thing(thing: BlueMarbleThing) -> Dictionary:

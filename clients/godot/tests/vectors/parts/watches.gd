@@ -20,7 +20,8 @@ func _do_sync(command: Dictionary) -> void:
 
 
 func _on_result(shown: BlueMarbleOutcome, label: String) -> void:
-	_events.append(Words.outcome(shown).duplicate(true).merged({"result": label}))
+	var copy: Dictionary = bytes_to_var(var_to_bytes(Words.outcome(shown)))
+	_events.append(copy.merged({"result": label}))
 	# Games mark the rows that they get. That must not change later results.
 	for row: Variant in BlueMarbleJson.items(shown.json):
 		BlueMarbleJson.fields(row)["isDrawn"] = true
