@@ -13,7 +13,7 @@ import { levelsIn } from './level-files.ts';
 import { mustEqual } from './proof.ts';
 import { type Row, table } from './spread.ts';
 
-const PLAYERS = 8;
+const PLAYERS = 4;
 const STARTS = 200;
 const SIDES = [256, 1024, 2048];
 

@@ -49,7 +49,8 @@ func _play(number: int) -> void:
 	if _plan.has("route"):
 		await player.follow(BlueMarbleJson.items(_plan.get("route")))
 	else:
-		for _romp in ceili(BlueMarbleJson.as_float(_plan.get("seconds")) / _ROMP_SECONDS):
+		var until_ms := Time.get_ticks_msec() + 1000 * BlueMarbleJson.as_int(_plan.get("seconds"))
+		while Time.get_ticks_msec() < until_ms:
 			await player.romp(_ROMP_SECONDS)
 	await player.end()
 	_playing -= 1
