@@ -135,7 +135,10 @@ async function playOnAfterRestart(ann: Game, { dev, run }: Studio): Promise<void
   await ann.photograph('offline');
   await run().next('ready');
   await waitUntil('the game is connected', async () => !(await ann.find('The connection is lost.')));
+  const { health } = await ann.figure('Ann');
   await walk(ann, SLIME);
+  await ann.figure('Björn');
+  await waitUntil('a slime bites', async () => (await ann.figure('Ann')).health !== health);
   await strikeUntil(ann, 'the sword has hurt the slime', (screen) => hasSlime(3)(screen) || hasGold(10)(screen));
   await ann.photograph('fight');
   await strikeUntil(ann, 'the slime has paid', hasGold(10));
