@@ -21,7 +21,7 @@ import { PATIENCE_MS, waitUntil } from '../../support/wait-until.ts';
 const ROOT = join(import.meta.dirname, '../../..');
 const TILE_PX = 48;
 const STALL = { x: 5.5, y: 4.5 };
-const SLIME = { x: 13.5, y: 6.5 };
+const SLIME = { x: 12, y: 6.5 };
 const PASSWORD = 'correct horse';
 
 type Game = Awaited<ReturnType<typeof openGame>>;

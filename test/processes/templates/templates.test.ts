@@ -55,11 +55,9 @@ async function runProject(t: TestContext, template: keyof typeof TESTS, from: st
 
 /** `godot-template.test.ts` plays it in the engine. */
 function checkGodotProject(game: string): void {
-  const filesIn = (folder: string) => readdirSync(folder, { recursive: true }).sort();
-  const [addon, packaged] = ['game', 'node_modules/bluemarble/clients/godot'].map((at) => join(game, at, 'addons')) as [
-    string,
-    string,
-  ];
+  const filesIn = (folder: string) => readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort();
+  const addon = join(game, 'game/addons');
+  const packaged = join(game, 'node_modules/bluemarble/clients/godot/addons');
   assert.ok(filesIn(addon).includes(join('bluemarble', 'client.gd')));
   assert.match(readFileSync(join(game, 'game/world.gd'), 'utf8'), /^class_name GameWorld\b/m);
   // An update leaves no script of the former version behind.
