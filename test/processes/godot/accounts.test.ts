@@ -50,6 +50,24 @@ test('a Godot game under dev', { skip: withoutGodot }, async (t) => {
         isForgotten: true,
       });
     });
+    await own.test('a guest links a service and a password, unlinks the service, and ends a device', async () => {
+      assert.deepEqual(await step('link_and_unlink'), {
+        isGuest: false,
+        onlyService: 'LAST_PROOF',
+        left: ['lin', 0, 1],
+        endedDevice: 'SIGNED_OUT',
+        isSamePlayer: true,
+        gold: 10,
+      });
+    });
+    await own.test("a player enters by support's code, which sets their password", async () => {
+      const { code } = JSON.parse(await run(folder, 'player', 'reset-password', 'lin', '--json')) as { code: string };
+      assert.deepEqual(await step('enter_by_code', code), ['lin', 'NONE']);
+    });
+    await own.test('odd arguments and watches are refused, and cost no connection', async () => {
+      const reasons = [...Array<string>(5).fill('bad-arguments'), 'unknown-call', 'unknown-call', 'not-watchable'];
+      assert.deepEqual(await step('send_odd_arguments'), reasons);
+    });
     await own.test('a character outlasts a new password, and logs its account out', async () => {
       assert.deepEqual(await step('play_characters'), {
         own: 'BAD_ARGUMENTS',

@@ -27,6 +27,54 @@ func sign_up_and_log_out() -> Dictionary:
 	return seen
 
 
+func link_and_unlink() -> Dictionary:
+	var device := BlueMarbleDeviceStore.new()
+	var client := _new_client(device)
+	var guest := (await client.enter()).player
+	_must(await client.account.link_ticket("club", "lin's"))
+	var seen := {"isGuest": client.account.is_guest}
+	var issuer := (await client.account.proofs()).issuers[0]
+	seen["onlyService"] = _refusal(await client.account.unlink(issuer))
+	_must(await client.account.link("lin", PASSWORD))
+	client.close()
+	var options := BlueMarbleEnterOptions.new()
+	options.remember = true
+	var second := _new_client()
+	var players := [(await _new_client(device).enter()).player]
+	players.append((await second.enter_by_ticket("club", "lin's", "", options)).player)
+	_must(await second.account.unlink(issuer))
+	for each in (await second.account.proofs()).devices:
+		if not each.is_this:
+			_must(await second.account.end_device(each.number))
+	var left := await second.account.proofs()
+	seen["left"] = [left.name, left.issuers.size(), left.devices.size()]
+	seen["endedDevice"] = _refusal(await _new_client(device).enter())
+	seen["isSamePlayer"] = players == [guest, guest]
+	seen["gold"] = BlueMarbleJson.at((await second.call_world("holdings.mine")).json, "gold")
+	return seen
+
+
+func enter_by_code(code: String) -> Array:
+	var client := _new_client()
+	_must(await client.enter_by_code(code, "another horse"))
+	var player_name := (await client.account.proofs()).name
+	return [player_name, _refusal(await _new_client().log_in(player_name, "another horse"))]
+
+
+## Returns each outcome's reason, and the states that the client has had meanwhile.
+func send_odd_arguments() -> Array:
+	var client := await _entered("otto")
+	var seen := []
+	client.state_changed.connect(func(state: int) -> void: seen.append(state))
+	var deep: Variant = BlueMarbleJson.parse("[".repeat(199) + "]".repeat(199))
+	for args: Variant in [5, "text", [], {"to": deep}, {"to": 1e300}]:
+		seen.append((await client.call_world("trade.give", args)).reason)
+	for query: String in ["", "x".repeat(300), "bell.ring"]:
+		var shown: BlueMarbleOutcome = await client.watch(query, null, null).updated
+		seen.append(shown.reason)
+	return seen
+
+
 func play_characters() -> Dictionary:
 	var client := await _entered("cora")
 	var hero := _new_client()
