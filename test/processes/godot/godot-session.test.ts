@@ -87,6 +87,10 @@ async function testJson(t: TestContext, ask: Probe): Promise<void> {
     assert.equal(await ask('rewritten', nested(100_000)), 'null');
   });
 
+  await t.test("edits can't make a result ever deeper", async () => {
+    assert.equal(await ask('depth_after_edits', 20), 300);
+  });
+
   await t.test("arguments that JSON can't carry are refused with their field", async () => {
     const fields = ['lines[1].gold', 'gold', 'id', 'at', 'who', 'keys', 'next[0]', '', '', '[0]'.repeat(200)];
     assert.deepEqual(await ask('refused_fields'), fields);
@@ -189,6 +193,20 @@ async function testNode(t: TestContext, ask: Probe, server: ProbeServer): Promis
     });
   }
 
+  await t.test('each await ends after a listener has closed or freed the client', async () => {
+    for (const way of ['close', 'free'])
+      assert.deepEqual(await ask('ended_by_listener', way), ['uncertain', 'label is there', 'unavailable'], way);
+  });
+
+  await t.test('a call ends although its client is freed, or closed and never pumped', async () => {
+    for (const way of ['closed', 'freed', 'character'])
+      assert.deepEqual(await ask('calling_late', way), ['unavailable'], way);
+  });
+
+  await t.test("a game's client works with its own _init, with or without super()", async () => {
+    for (const callsSuper of [true, false]) assert.deepEqual(await ask('extended', callsSuper), ['done']);
+  });
+
   await t.test('a client that moves to another parent stays connected', async () => {
     assert.deepEqual(await ask('moved'), ['done']);
   });
@@ -219,6 +237,23 @@ async function testEntering(t: TestContext, ask: Probe, godot: Godot): Promise<v
   await t.test("a store that fails refuses the log-in, and one that can't be read gets no write", async () => {
     assert.deepEqual(await ask('with_broken_store', false), ['rejected: device-store-failed (locked)', '0 writes']);
     assert.deepEqual(await ask('with_broken_store', true), ['rejected: device-store-failed (full)', '1 writes']);
+  });
+
+  await t.test("a rank that JSON can't carry costs no guest's key", async () => {
+    for (const rest of ['1e999', '[-1e999]', `${'['.repeat(199)}${']'.repeat(199)}`]) {
+      const rank = `{"push":"world-rank","value":{"origin":"a","rank":5,"rest":${rest}}}`;
+      assert.deepEqual(await ask('greeted', rank), ['account.logInByDevice', 'has key']);
+    }
+  });
+
+  await t.test('a session that a gateway hands out before any log-in is ignored', async () => {
+    const loggedIn = { player: 9, session: 1, token: 't', region: 'eu' };
+    const sentOn = JSON.stringify({ push: 'sent-on', value: { loggedIn } });
+    assert.deepEqual(await ask('greeted', sentOn), ['account.logInByDevice', 'has key']);
+  });
+
+  await t.test("after a refused play, the next player's log-out leaves the account alone", async () => {
+    assert.deepEqual(await ask('after_refused_play'), ['rejected unknown-realm', 'READY']);
   });
 
   await t.test('a wrong address or version refuses the log-in, and tells the developer', async () => {

@@ -57,7 +57,7 @@ function answersTo({ id, call, args }: Frame, devices: string[]): readonly unkno
   const done = (value: unknown): unknown => ({ id, outcome: { kind: 'done', value } });
   if (call === 'probe.silent') return [];
   if (call === 'probe.ring') return [{ push: 'probe.rung', value: 3 }, done(null)];
-  if (args?.device === undefined) return [done(null)];
+  if (args?.device === undefined || call === 'account.logOut') return [done(null)];
   if (call === 'account.enterAsGuest') devices.push(args.device);
   const player = devices.indexOf(args.device) + 1;
   return [{ push: 'calls', value: CALLS }, done({ player, session: 1, token: 't', region: 'eu', isGuest: true })];

@@ -25,11 +25,14 @@ var ping_ms: int:
 	get:
 		return position._clock.ping_ms()
 
+# Godot skips this script's `_init` if a game's script extends it and omits `super()`.
+@warning_ignore("unused_private_class_variable")
+var _is_made := _make_client()
 
+
+# A game's script may still call `super()`.
 func _init() -> void:
-	super()
-	position = BlueMarblePosition.new(_session, _main)
-	_parts.push_front(position)
+	pass
 
 
 ## Logs this client in as a character of [param account_client], which is another client.
@@ -43,11 +46,20 @@ func play(
 	var chosen := BlueMarbleEnterOptions.new()
 	chosen.realm = account_client.realm if options == null or options.realm == "" else options.realm
 	var begin := func(settle: Callable) -> Callable:
-		_account_log_out = account_client._log_out
-		_owned_log_in = _session.log_ins + 1
 		var proof := _AccountProof.new(account_client._session, character)
-		return _session.log_in(proof, _in_line(), chosen, settle)
+		var give_up := _session.log_in(proof, _in_line(), chosen, settle)
+		if give_up.is_valid():
+			_account_log_out = account_client._log_out
+			_owned_log_in = _session.log_ins
+		return give_up
 	return await _run_log_in(begin, options)
+
+
+func _make_client() -> bool:
+	_make_parts()
+	position = BlueMarblePosition.new(_session, _main)
+	_parts.push_front(position)
+	return true
 
 
 func _refuse_own_account(settle: Callable) -> Callable:

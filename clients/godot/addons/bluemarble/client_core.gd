@@ -116,19 +116,6 @@ var _parts: Array[RefCounted] = []
 var _pushes := RefCounted.new()
 
 
-func _init() -> void:
-	_options.gateways = gateways
-	var rank := _Session._HighestRank.new(_options)
-	_session = _Session.new(_options, rank)
-	_side_calls = _SideCalls.new(_options, rank)
-	_session.state_changed.connect(_post_state)
-	_session.door_changed.connect(_post_door)
-	_session.pushed.connect(_post_push)
-	# A script that is the main loop makes its first nodes before the engine knows the loop.
-	_follow_frames()
-	_follow_frames.call_deferred()
-
-
 func _notification(what: int) -> void:
 	match what:
 		NOTIFICATION_APPLICATION_RESUMED:
@@ -198,6 +185,20 @@ func close() -> void:
 	main.close()
 
 
+# Each script of the chain adds its own, and `client.gd` calls it.
+func _make_parts() -> void:
+	_options.gateways = gateways
+	var rank := _Session._HighestRank.new(_options)
+	_session = _Session.new(_options, rank)
+	_side_calls = _SideCalls.new(_options, rank)
+	_session.state_changed.connect(_post_state)
+	_session.door_changed.connect(_post_door)
+	_session.pushed.connect(_post_push)
+	# A script that is the main loop makes its first nodes before the engine knows the loop.
+	_follow_frames()
+	_follow_frames.call_deferred()
+
+
 func _tell_parts(method: StringName) -> void:
 	for part in _parts:
 		if part.has_method(method):
@@ -221,7 +222,7 @@ func _follow_frames() -> void:
 
 
 func _pump_frame() -> void:
-	if pumps_itself:
+	if pumps_itself and not _main.is_closed:
 		pump()
 
 

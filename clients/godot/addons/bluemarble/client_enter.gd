@@ -20,11 +20,6 @@ var stored_session: String:
 		return _session.stored
 
 
-func _init() -> void:
-	super()
-	account = BlueMarbleAccount.new(_session, _main, _keys)
-
-
 ## Enters as the player whom this device remembers, or as a new guest.
 func enter(options: BlueMarbleEnterOptions = null) -> BlueMarbleAccount.Entered:
 	var lost: Array[int] = []
@@ -112,6 +107,11 @@ func resume(stored: String, options: BlueMarbleEnterOptions = null) -> BlueMarbl
 	var begin := func(settle: Callable) -> Callable:
 		return _session.resume(stored, _in_line(), waits, settle)
 	return await _run_log_in(begin, options)
+
+
+func _make_parts() -> void:
+	super()
+	account = BlueMarbleAccount.new(_session, _main, _keys)
 
 
 func _keys_for(options: BlueMarbleEnterOptions) -> _DeviceKeys:

@@ -11,12 +11,6 @@ var _account_log_out: _LogOut
 var _owned_log_in := 0
 
 
-func _init() -> void:
-	super()
-	_log_out = _LogOut.new(_session, _main, _keys)
-	_log_out.disconnected.connect(_logged_out)
-
-
 ## Ends the session and this device's key for good. With any outcome but
 ## [code]LAST_PROOF[/code], the device forgets the player, and the client is logged out.
 ## Only a done outcome says that the world has ended the token, too.
@@ -27,6 +21,12 @@ func log_out(abandon_guest := false, cancel: BlueMarbleCancel = null) -> BlueMar
 		return BlueMarbleAccount.Result.new(await _log_out.run(abandon_guest, cancel))
 	var ended := await _log_out.follow(_account_log_out.run.bind(abandon_guest, cancel))
 	return BlueMarbleAccount.Result.new(ended)
+
+
+func _make_parts() -> void:
+	super()
+	_log_out = _LogOut.new(_session, _main, _keys)
+	_log_out.disconnected.connect(_logged_out)
 
 
 # Later scripts of the chain override this, to drop all that they know of the player.

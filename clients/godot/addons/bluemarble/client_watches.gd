@@ -8,12 +8,6 @@ const _Watches := preload("watches.gd")
 var _watches: _Watches
 
 
-func _init() -> void:
-	super()
-	_watches = _Watches.new(_session, _main)
-	_parts.append(_watches)
-
-
 ## Watches a query, such as [code]auction.lots[/code], until [param watcher] is freed or leaves the
 ## tree. With null it lasts until [method BlueMarbleWatch.stop]. Don't await this method: the first
 ## result comes by a signal in a later frame. Generated code passes its typed watch as [param into].
@@ -32,6 +26,12 @@ func synced(command: BlueMarbleOutcome, cancel: BlueMarbleCancel = null) -> bool
 		return _watches.catch_ups.synced(command, settle)
 	var outcome: BlueMarbleOutcome = await _main.run(begin, cancel)
 	return outcome.is_done
+
+
+func _make_parts() -> void:
+	super()
+	_watches = _Watches.new(_session, _main)
+	_parts.append(_watches)
 
 
 func _logged_out() -> void:

@@ -3,6 +3,8 @@ extends RefCounted
 ##
 ## `watches.gd` calls it. Each function returns a new value, and leaves the former one as it is.
 
+const _JsonReader := preload("json_reader.gd")
+
 
 ## Applies the edits in their order. Skips an edit whose path doesn't exist.
 static func edited(value: Variant, edits: Variant) -> Variant:
@@ -37,10 +39,12 @@ static func patched(rows: Variant, gone: Variant, put: Variant) -> Array:
 	return after
 
 
-# A path goes no deeper than the value, whose depth the parser limits.
+# Without a limit on paths, edits could make a value so deep that walking it overflows the stack.
 static func _changed_at(value: Variant, path: Array, depth: int, change: Callable) -> Variant:
 	if depth == path.size():
 		return change.call(value)
+	if path.size() > _JsonReader.DEPTH_MAX:
+		return value
 	var step: Variant = path[depth]
 	if _is_place_in(BlueMarbleJson.items(value), step):
 		var items := BlueMarbleJson.items(value).duplicate()

@@ -53,9 +53,14 @@ func deliver() -> void:
 		_next = 0
 
 
-## Delivers all that is left. A wait that nobody has settled ends as uncertain.
+## Delivers all that is left, and from then on in each frame. A wait that nobody has settled ends as
+## uncertain.
 func close() -> void:
 	is_closed = true
+	# A game may keep a part of a freed client, such as its account, and call that later.
+	var tree := Engine.get_main_loop() as SceneTree
+	if tree != null and not tree.process_frame.is_connected(deliver):
+		tree.process_frame.connect(deliver)
 	var begun := _waits.keys()
 	deliver()
 	# A wait takes its first outcome, so this changes none that is settled.

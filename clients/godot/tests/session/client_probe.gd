@@ -46,6 +46,83 @@ func losing(way: String) -> Array:
 	return _end(null if way == "queue_free" else scene)
 
 
+## The game calls a part of a client that gets no frames any more.
+func calling_late(way: String) -> Array:
+	var client := await _entered()
+	var account := client.account
+	var hero := _client(self)
+	hero.play(client, 2)
+	client.pumps_itself = false
+	client.close()
+	if way != "closed":
+		client.queue_free()
+		await get_tree().process_frame
+		await get_tree().process_frame
+	var ask := func() -> void:
+		if way == "character":
+			_note(await hero.log_out(true))
+		else:
+			_note(await account.proofs())
+	ask.call()
+	for _frame in 5:
+		await get_tree().process_frame
+	var seen := _end(hero).duplicate()
+	_end(client if way == "closed" else null)
+	return seen
+
+
+## A listener ends the client while a later answer waits in the same pump.
+func ended_by_listener(way: String) -> Array:
+	var scene := Node.new()
+	add_child(scene)
+	var client := await _entered(scene)
+	var end: Callable = client.close if way == "close" else scene.free
+	client.on("probe.rung").connect(end.unbind(1))
+	_call_twice(client, self)
+	await client.call_world("probe.ring")
+	while _seen.size() < 3:
+		await get_tree().process_frame
+	return _end(scene if way == "close" else null)
+
+
+func extended(calls_super: bool) -> Array:
+	var client: BlueMarbleClient = Polite.new(gateway) if calls_super else Forgetful.new(gateway)
+	add_child(client)
+	if client.account == null or client.position == null:
+		return ["has no parts"]
+	client.device = BlueMarbleDeviceStore.new()
+	_note(await client.enter())
+	return _end(client)
+
+
+## A guest's gateway says this before it has heard a log-in. Returns the first call that it gets,
+## and whether the device still has the guest.
+func greeted(text: String) -> Array:
+	var client := await _entered()
+	var key: String = BlueMarbleJson.at(BlueMarbleJson.parse(str(client.device.read())), "key")
+	var socket := Greeting.new(text)
+	client.open_socket = func(_url: String) -> BlueMarbleSocket: return socket
+	client.enter()
+	while socket.first_call.is_empty():
+		await get_tree().process_frame
+	_seen.assign([socket.first_call, "has key" if key in str(client.device.read()) else "lost key"])
+	return _end(client)
+
+
+## Returns the account's state after another player has logged out of a client that never played.
+func after_refused_play() -> Array:
+	var client := await _entered()
+	var other := await _entered()
+	var options := BlueMarbleEnterOptions.new()
+	options.realm = "x".repeat(65)
+	_note(await other.play(client, 2, options))
+	await other.enter()
+	await other.log_out(true)
+	_seen.append(BlueMarbleClient.State.find_key(client.state))
+	other.queue_free()
+	return _end(client)
+
+
 func moved() -> Array:
 	var client := await _entered()
 	client.reparent(get_parent())
@@ -153,3 +230,38 @@ class BrokenStore:
 		writes += 1
 		error = "full"
 		return false
+
+
+class Forgetful:
+	extends BlueMarbleClient
+
+	func _init(url: String) -> void:
+		gateways.append(url)
+
+
+class Polite:
+	extends BlueMarbleClient
+
+	func _init(url: String) -> void:
+		super()
+		gateways = [url]
+
+
+class Greeting:
+	extends BlueMarbleSocket
+
+	var first_call := ""
+	var _unread: Array[BlueMarbleSocket.Message] = []
+
+	func _init(text: String) -> void:
+		_unread = [Message.new(Kind.OPENED), Message.new(Kind.TEXT, text.to_utf8_buffer())]
+
+	func send_text(text: String) -> void:
+		if first_call.is_empty():
+			first_call = BlueMarbleJson.at(BlueMarbleJson.parse(text), "call")
+
+	func receive() -> BlueMarbleSocket.Message:
+		if _unread.is_empty() and first_call.is_empty():
+			_unread = [Message.new(Kind.OPENED)]
+			return null
+		return _unread.pop_front()

@@ -1,6 +1,7 @@
 extends Node
 ## Shows what the add-on makes of JSON, arguments, addresses and files.
 
+const Edits := preload("res://addons/bluemarble/edits.gd")
 const Gateways := preload("res://addons/bluemarble/session/gateways.gd")
 const InstanceSlot := preload("res://addons/bluemarble/session/instance_slot.gd")
 const Request := preload("res://addons/bluemarble/session/request.gd")
@@ -76,3 +77,19 @@ func files_of_instances(count: int) -> Array:
 		var slot := InstanceSlot.first_free(claim)
 		held[slot] = InstanceSlot.path_in(slot, "player.json")
 	return held.values()
+
+
+## Each edit puts 150 further levels at the bottom of a result.
+func depth_after_edits(count: int) -> int:
+	var edits := []
+	for edit in count:
+		var path := []
+		path.resize(150 * edit)
+		path.fill(0)
+		edits.append(path + [BlueMarbleJson.parse("[".repeat(150) + "1" + "]".repeat(150))])
+	var value: Variant = Edits.edited(1, edits)
+	var depth := 0
+	while value is Array:
+		value = BlueMarbleJson.at(value, 0)
+		depth += 1
+	return depth

@@ -55,7 +55,11 @@ func write() -> bool:
 			kept.append(known.to_json())
 	var top := {} if kept.is_empty() else kept[0].merged({"others": kept.slice(1)})
 	if world != null:
-		top["world"] = world
+		# Any other field might be one that JSON can't carry, and the text would then be empty.
+		top["world"] = {
+			"origin": BlueMarbleJson.as_string(BlueMarbleJson.at(world, "origin")),
+			"rank": BlueMarbleJson.as_int(BlueMarbleJson.at(world, "rank")),
+		}
 	if not _store.write("" if top.is_empty() else BlueMarbleJson.stringify(top)):
 		_fail()
 	return error.is_empty()

@@ -46,7 +46,7 @@ func _sent_on(list: Variant) -> void:
 		return
 	var login := _login
 	var dialled := gateway
-	if login == null:
+	if login == null or not login.is_awaiting():
 		return
 	if logged_in == null or admitted.token != logged_in.token:
 		_book.forget_numbers()
