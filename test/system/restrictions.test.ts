@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { call, event, feature, holdings, reject, t, table, world } from 'bluemarble';
 import type { HoldingsView } from '../../src/wire/calls/calls.ts';
-import { BOUND_SESSIONS } from '../../src/wire/calls/command.ts';
+import { BOUND_SESSIONS, twinOf } from '../../src/wire/calls/command.ts';
 import type { Feature } from '../../src/world/core/feature.ts';
 import { restrictions } from '../../src/system/restrictions.ts';
 import { sanctions } from '../../src/system/sanctions.ts';
@@ -129,6 +129,15 @@ test('the newest session decides, and only a guest stays bound beyond it', () =>
   assert.equal(step('step'), 'done');
   note(BOUND_SESSIONS + 11, true);
   pass(100 * DAY_MS);
+  assert.equal(step('step'), 'may-not-give');
+});
+
+test("a gateway's command for a session doesn't outrank that player's later sessions", () => {
+  const { shards, step, note } = open({ session: GUEST_SESSION });
+  shards.sessions.set(ANN, twinOf(9));
+  assert.equal(reasonOf(shards.play(ANN, 'bazaar.pull')), 'done');
+  assert.equal(step('step'), 'done');
+  note(BOUND_SESSIONS + 10);
   assert.equal(step('step'), 'may-not-give');
 });
 

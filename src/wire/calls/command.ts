@@ -114,6 +114,11 @@ export function twinOf(session: number): number {
   return session + (isBoundSession(session) ? BOUND_SESSIONS : BOUND_SESSIONS / 2);
 }
 
+/** Undoes `twinOf` for an unbound session, and returns any other as it is. A bound twin has its session's place. */
+export function withoutTwin(session: number): number {
+  return session < BOUND_SESSIONS ? session % (BOUND_SESSIONS / 2) : session;
+}
+
 /** Sessions of our own services, which ask each thing of a log once: beyond all that players can have. */
 export const SERVICE_SESSIONS: number = 2 ** 50;
 /**

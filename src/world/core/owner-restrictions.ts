@@ -2,7 +2,7 @@
 //
 // `entry-work.ts` has one for its log. Rules ask it through their context. `taken-goods.ts` judges a command by its own session.
 // A log without the feature `restrictions` restricts nobody here, so its entries replay as they were decided.
-import { isBoundSession, sessionPlace } from '../../wire/calls/command.ts';
+import { isBoundSession, sessionPlace, withoutTwin } from '../../wire/calls/command.ts';
 import {
   type BoundOwners,
   type Restriction,
@@ -11,6 +11,7 @@ import {
 } from '../../wire/economy/restriction-calls.ts';
 import { isOwnFeature } from './stock-mark.ts';
 import type { CommandContext } from './feature.ts';
+import { isRevised } from './revision.ts';
 import type { RunningFeature } from './running-features.ts';
 import { inForce, type SanctionList } from './sanctions.ts';
 
@@ -36,12 +37,14 @@ export class OwnerRestrictions {
   }
 
   /** Notes the session of a player's command, if it changes whether they are bound. */
-  note(parts: readonly RunningFeature[], session: number, context: CommandContext): void {
+  note(parts: readonly RunningFeature[], given: number, context: CommandContext): void {
     const part = this.#partIn(parts);
     if (part === null) return;
     const { player } = context;
     const known = (part.state as BoundOwners).sessionOf(player) ?? 0;
-    if (isBoundSession(session) === isBoundSession(known) || sessionPlace(session) <= sessionPlace(known)) return;
+    if (isBoundSession(given) === isBoundSession(known)) return;
+    const session = isRevised(context.here, 'twin-sessions') ? withoutTwin(given) : given;
+    if (sessionPlace(session) <= sessionPlace(known)) return;
     part.feature.commands['note']?.apply(
       part.state,
       { player, session, mayBeGuest: true } satisfies SessionNote,

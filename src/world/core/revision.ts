@@ -83,6 +83,8 @@ export const FIRST_REVISIONS = {
   'uncounted-waits': 3,
   /** A place may have the height of a level, also in a world without one. */
   heights: 3,
+  /** The session in which a gateway opens a player's holdings is no newer than the player's own. */
+  'twin-sessions': 3,
 } as const;
 
 export type RevisedBehaviour = keyof typeof FIRST_REVISIONS;
