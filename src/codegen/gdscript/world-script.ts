@@ -8,6 +8,7 @@ import { featureShape } from '../feature-shape.ts';
 import { pascalCase, spaced } from '../names.ts';
 import { featureClass } from './feature-class.ts';
 import { isGlobalType, KEYWORDS } from './godot-names.ts';
+import { TYPED } from './script-type.ts';
 import { block, doc, Scope, snakeCase } from './spelling.ts';
 
 /** Marks a file that the command may replace. */
@@ -48,7 +49,7 @@ export function gdscriptSource(features: ReadonlyMap<string, ShownFeature>, clas
     `var ${variable}: ${type}`,
   ]);
   const made = block('func _init(_client: BlueMarbleClient) -> void', [
-    'BlueMarbleFeature.check_client(_client)',
+    `${TYPED}.check_client(_client)`,
     ...named.map(({ type, variable }) => `${variable} = ${type}.new(_client)`),
   ]);
   const classes = named.map(({ shape, type }) => featureClass(shape, type, [className]));

@@ -31,7 +31,7 @@ func stop() -> void:
 	_end = Callable()
 	if end.is_valid():
 		end.call(self)
-		_Listeners.drop_all(self)
+		_Listeners.drop_holders(self)
 
 
 # Generated code overrides this, to read the result into its types.

@@ -241,6 +241,65 @@ func it_frees_its_nodes_outside_the_tree_and_after_the_client_is_gone() -> void:
 	_expect(_stage.nodes(), [])
 
 
+func it_ends_an_entry_whose_connection_is_lost_while_tiles_are_unpacked() -> void:
+	_set_up(Node2D.new())
+	_stage.fails_after_tiles = true
+	_stage.enter()
+	_stage.pass_ms(16000.0)
+	var is_uncertain := _stage.entry and _stage.entry.kind == BlueMarbleOutcome.Kind.UNCERTAIN
+	_expect([_stage.client.state, is_uncertain], [BlueMarbleClient.State.CONNECTING, true])
+
+
+func it_ignores_a_map_whose_speed_would_freeze_a_walk() -> void:
+	_enter(Node2D.new())
+	_stage.push("position.map", Stage.town().merged({"speed": 1e12}, true))
+	_stage.pass_ms(10.0)
+	_expect(_stage.client.position.map.speed, 4)
+
+
+func it_leaves_no_object_even_if_listeners_hold_their_figure_or_the_position() -> void:
+	_enter(Node2D.new())
+	_stage.tick([_at(5, Vector2.ONE)])
+	var position := _stage.client.position
+	position.corrected.connect(func(_correction: BlueMarbleCorrection) -> void: print(position))
+	for figure in position.figures():
+		figure.changed.connect(func() -> void: print(figure.row))
+	_stage.pass_ms(3000.0)
+	position.entered.connect(_plain)
+	_stage.client.close()
+	# A game may still disconnect its methods.
+	position.entered.disconnect(_plain)
+	_expect(_stage.nodes(), [])
+
+
+func it_offers_no_node_to_the_game_while_their_scene_is_freed() -> void:
+	_enter(Node2D.new())
+	_stage.tick([_at(5, Vector2.ONE)])
+	var scene := Node.new()
+	_stage.add_child(scene)
+	# The last child leaves the tree first, so the client closes while the figures are there.
+	_stage.figures.reparent(scene)
+	_stage.client.reparent(scene)
+	_stage.pass_ms(10.0)
+	_expect(scene.get_child_count(), 4)
+	_stage.figures.despawning.connect(_keep)
+	scene.queue_free()
+	await _count_objects()
+	_expect(_stage.get_children(), [_stage.ground])
+
+
+func it_may_leave_the_tree_in_a_listener_while_it_takes_another_client() -> void:
+	_enter(Node2D.new())
+	var other := BlueMarbleClient.new()
+	_stage.add_child(other)
+	_stage.figures.despawning.connect(_stage.ground.remove_child.bind(_stage.figures).unbind(2))
+	_stage.figures.client = other
+	_stage.pass_ms(10.0)
+	_stage.ground.add_child(_stage.figures)
+	_stage.pass_ms(10.0)
+	_expect([_stage.nodes(), other.position.figure_came.get_connections().size()], [[], 1])
+
+
 func it_moves_its_nodes_in_the_engines_own_frames() -> void:
 	_enter(Node2D.new())
 	_stage.tick([_at(5, Vector2.ONE, EAST)])

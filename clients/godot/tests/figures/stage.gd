@@ -18,6 +18,10 @@ var now_ms := 0.0
 ## The gateway sends these when the player appears or logs in.
 var map := town()
 var realm := "first"
+## The connection ends for good just after a compressed page of tiles.
+var fails_after_tiles := false
+## How entering the map has ended, or null.
+var entry: BlueMarbleOutcome
 
 var _gateway: Gateway
 
@@ -137,10 +141,7 @@ func push(push_name: String, value: Variant) -> void:
 
 
 func cut_connection() -> void:
-	var closed := BlueMarbleSocket.Message.new(
-		BlueMarbleSocket.Kind.CLOSED, PackedByteArray(), 1006
-	)
-	_gateway.arrived.append(closed)
+	_gateway.cut()
 
 
 ## The figures' nodes that aren't about to be freed.
@@ -157,7 +158,7 @@ func node_of_player(player: int) -> Node:
 func _enter(at: Vector3i) -> void:
 	await client.log_in("ann", "correct horse")
 	if at == BlueMarblePlace.NONE:
-		await client.position.enter_map()
+		entry = await client.position.enter_map()
 	else:
 		await client.position.enter(at)
 
@@ -167,6 +168,8 @@ func _clock() -> float:
 
 
 func _open_socket(_url: String) -> BlueMarbleSocket:
+	if fails_after_tiles and _gateway != null:
+		return Gateway.new()
 	_gateway = Gateway.new()
 	_gateway.answer = _answer
 	_gateway.arrived.append(BlueMarbleSocket.Message.new(BlueMarbleSocket.Kind.OPENED))
@@ -189,6 +192,9 @@ func _answer(call_name: String) -> Variant:
 			if call_name == "position.appear":
 				push("position.map", map)
 			return {"region": "eu", "tickMs": 100, "sightMetres": 200}
+		"position.tiles" when fails_after_tiles:
+			_gateway.is_ending = true
+			return {"tiles": _pillars(), "next": null, "stride": SIDE_TILES}
 		"position.tiles":
 			return {"tiles": _pillars(), "next": null}
 	return null
@@ -209,6 +215,10 @@ class Gateway:
 
 	var arrived: Array[Message] = []
 	var answer: Callable
+	var is_ending := false
+
+	func cut() -> void:
+		arrived.append(Message.new(Kind.CLOSED, PackedByteArray(), 1006))
 
 	func say(frame: Dictionary) -> void:
 		arrived.append(Message.new(Kind.TEXT, BlueMarbleJson.stringify(frame).to_utf8_buffer()))
@@ -218,6 +228,8 @@ class Gateway:
 		for frame: Dictionary in json if json is Array else [json]:
 			var value: Variant = answer.call(frame.get("call"))
 			say({"id": frame.get("id"), "outcome": {"kind": "done", "value": value}})
+		if is_ending:
+			cut()
 
 	func receive() -> Message:
 		return null if arrived.is_empty() else arrived.pop_front()

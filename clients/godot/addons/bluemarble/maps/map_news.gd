@@ -7,11 +7,14 @@ const _FetchedGrid := preload("fetched_grid.gd")
 
 const _SIDE_TILES_MAX := 2048
 const _BLANK_SIDE_TILES_MAX := 16384
+# No world allows this. A far higher speed would split a frame's walk into endless parts.
+const _METRES_PER_SECOND_MAX := 1000.0
 
 
 static func is_valid(news: Dictionary) -> bool:
 	var speed := BlueMarbleJson.as_float(news.get("speed"))
-	if news.get("name") is not String or speed < 0.0 or news.get("origin") == null:
+	var has_speed := speed >= 0.0 and speed <= _METRES_PER_SECOND_MAX
+	if news.get("name") is not String or not has_speed or news.get("origin") == null:
 		return false
 	if names_level(news):
 		return news.get("place") == null or BlueMarblePlace.from_json(news.get("place")).z != 0

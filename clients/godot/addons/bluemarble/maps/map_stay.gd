@@ -17,8 +17,8 @@ const _Session := preload("../session/session.gd")
 const _TileFetch := preload("tile_fetch.gd")
 const _TileLines := preload("tile_lines.gd")
 
-# A call of `enter_map` waits this long for a map with layers.
-const _CHUNKS_WAIT_MS := 15000.0
+# A call of `enter_map` waits this long for a map's layers, or for a lost connection.
+const _WAIT_MS := 15000.0
 
 ## The map of the latest push, or null. Its tiles may still be missing.
 var current: BlueMarbleMap
@@ -161,18 +161,18 @@ func heard_chunks(news: Dictionary) -> _ChunksChange:
 	return null if change.is_empty() else change
 
 
-## Ends the waits for chunks that are overdue, also without a connection.
+## Ends the waits for chunks or for a connection that are overdue.
 func limit_wait(now_ms: float) -> void:
-	var is_waiting := not _waiting.is_empty() and current.has_layers()
-	# A slow device's own work doesn't count.
-	if is_waiting and _fetch.is_unpacking() and _session.state == _Session.State.READY:
-		is_waiting = false
-	_give_up_at_ms = minf(_give_up_at_ms, now_ms + _CHUNKS_WAIT_MS) if is_waiting else INF
+	var is_waiting := not _waiting.is_empty()
+	# A page's call has its own deadline, and a slow device's own work doesn't count.
+	if is_waiting and _session.state == _Session.State.READY:
+		is_waiting = current.has_layers() and not _fetch.is_unpacking()
+	_give_up_at_ms = minf(_give_up_at_ms, now_ms + _WAIT_MS) if is_waiting else INF
 	if _give_up_at_ms <= now_ms:
 		_end_waiting(false)
 
 
-## Calls back once the map is there, a page has failed, or chunks are overdue. The client goes on
+## Calls back once the map is there, a page has failed, or the wait is overdue. The client goes on
 ## fetching then.
 func when_shown(then: Callable) -> void:
 	if current == null or map != null:

@@ -13,7 +13,8 @@ extends Node
 ## A figure has got its node, which is in the tree and in its place.
 signal spawned(node: Node, figure: BlueMarbleFigure)
 ## A figure has gone, and its node is about to be freed. To keep the node, such as for a last
-## animation, give it another parent now. It doesn't fire when this node leaves the tree.
+## animation, give it another parent now. It doesn't fire when this node leaves the tree, or is
+## about to be freed.
 signal despawning(node: Node, figure: BlueMarbleFigure)
 
 const _FigureNode := preload("figure_node.gd")
@@ -94,12 +95,13 @@ func _follow(position: BlueMarblePosition) -> void:
 		_position.figure_went.disconnect(_remove)
 	_position = position
 	_chosen_by = []
-	for figure: BlueMarbleFigure in _nodes.keys():
-		_remove(figure)
 	if position != null:
 		position.figure_came.connect(_add)
 		position.figure_changed.connect(_tell)
 		position.figure_went.connect(_remove)
+	# This comes last, because a listener may take this node out of the tree.
+	for figure: BlueMarbleFigure in _nodes.keys():
+		_remove(figure)
 
 
 # A game may set its scenes at any time, also for figures that are in sight already.
@@ -179,6 +181,15 @@ func _remove(figure: BlueMarbleFigure) -> void:
 	if node == null:
 		return
 	var parent := node.get_parent()
-	despawning.emit(node, figure)
+	if not _is_being_freed():
+		despawning.emit(node, figure)
 	if gone.node() != null and node.get_parent() == parent:
 		node.queue_free()
+
+
+# A client in the same scene may close first. The parent is busy then, and can't give a node away.
+func _is_being_freed() -> bool:
+	var node: Node = self
+	while node != null and not node.is_queued_for_deletion():
+		node = node.get_parent()
+	return node != null

@@ -13,6 +13,7 @@ signal thing_changed(thing: BlueMarbleThing)
 signal thing_went(thing: BlueMarbleThing)
 
 const _Figures := preload("figures.gd")
+const _Listeners := preload("../listeners.gd")
 const _MotionFrames := preload("motion_frames.gd")
 const _OtherPlayers := preload("other_players.gd")
 const _ThingsFrame := preload("things_frame.gd")
@@ -101,6 +102,11 @@ func close() -> void:
 	_things.forget()
 	_update_figures(_session.now_ms)
 	_stay.close()
+	_main.post(_drop_listeners)
+
+
+func _drop_listeners() -> void:
+	_Listeners.drop_holders(self)
 
 
 # Nothing of this player stays on the screen, and their next log-in doesn't enter by itself.

@@ -48,7 +48,7 @@ func _want_figures() -> void:
 	_figures = _Figures.new(_others, _things, _pose)
 	_figures.came.connect(_post_if_heard.bind(figure_came))
 	_figures.changed.connect(_post_change)
-	_figures.went.connect(_post_if_heard.bind(figure_went))
+	_figures.went.connect(_post_end)
 
 
 func _update_figures(now_ms: float) -> void:
@@ -67,6 +67,15 @@ func _post_change(figure: BlueMarbleFigure) -> void:
 func _emit_change(figure: BlueMarbleFigure) -> void:
 	figure.changed.emit()
 	figure_changed.emit(figure)
+
+
+func _post_end(figure: BlueMarbleFigure) -> void:
+	_main.post(_emit_end.bind(figure))
+
+
+func _emit_end(figure: BlueMarbleFigure) -> void:
+	figure_went.emit(figure)
+	_Listeners.drop_holders(figure)
 
 
 func _refuse_pose(mistake: String) -> void:

@@ -4,18 +4,13 @@ extends RefCounted
 ##
 ## The client holds no reference to a feature, so a feature lives as long as the game keeps it.
 ## It may outlive its client. Its calls are then unavailable.
+## All members begin with an underscore, so that a world may use any other name.
 
 const _Listeners := preload("../listeners.gd")
 const _NO_CLIENT := "the client is null, or was freed"
 
 var _client: BlueMarbleClient
 var _layers: Dictionary[String, BlueMarbleLayer] = {}
-
-
-## Reports a world that is made before its client exists.
-static func check_client(client: BlueMarbleClient) -> void:
-	if client == null:
-		push_error("The world got no client. Declare both with @onready, and the client first.")
 
 
 func _init(client: BlueMarbleClient) -> void:
@@ -48,7 +43,7 @@ func _listen(push: String, listener: Callable) -> void:
 
 func _follow_state(state: BlueMarbleClient.State) -> void:
 	if state == BlueMarbleClient.State.CLOSED:
-		_Listeners.drop_all(self)
+		_Listeners.drop_holders(self)
 
 
 func _set_pose(pose: Dictionary) -> void:

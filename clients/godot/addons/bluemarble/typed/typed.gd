@@ -6,6 +6,12 @@ extends RefCounted
 ## [code]bad-arguments[/code], with the field's name.
 
 
+## Reports a world that is made before its client exists.
+static func check_client(client: BlueMarbleClient) -> void:
+	if client == null:
+		push_error("The world got no client. Declare both with @onready, and the client first.")
+
+
 ## Returns the member of a generated enum for a word. Member 0 stands for all unknown words.
 static func member_in(words: Array[String], json: Variant) -> int:
 	return words.find(json) + 1 if json is String else 0
