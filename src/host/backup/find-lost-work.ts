@@ -22,10 +22,9 @@ import type { CommandPorts } from '../core/commands.ts';
 import { timeText } from '../core/past-time.ts';
 import { waitFor } from '../core/waits.ts';
 import type { World } from '../core/world-folder.ts';
-import { fetchCode } from './fetch-files.ts';
 import { latestFacts } from './latest-facts.ts';
 import { atCut } from './past-world.ts';
-import { fetchedCodeOf, fetchVersions, versionAt, type WorldVersion } from './world-versions.ts';
+import { fetchedCodeOf, fetchVersionsWithCode, versionAt, type WorldVersion } from './world-versions.ts';
 
 /** A slice of entries that takes longer has a rule that hangs. The rest of its piece stays unknown. */
 const SLICE_MS_MAX = 20_000;
@@ -78,8 +77,7 @@ export async function findLostWork(search: WorkSearch, ports: CommandPorts): Pro
 async function searchTimeline(timeline: Timeline, temporary: string, searching: Searching): Promise<World> {
   const { bucket, moment, collector, fetched, ports } = searching;
   const folder = fetched?.timeline === timeline.id ? fetched.folder : `${temporary}/${timeline.id}`;
-  if (folder !== fetched?.folder) await fetchCode(bucket, timeline.id, folder);
-  const versions = await fetchVersions(bucket, timeline.id, folder);
+  const versions = await fetchVersionsWithCode(bucket, timeline.id, folder, folder === fetched?.folder);
   const world = versionAt(versions, Infinity);
   const logs = await logsWithWork(versions, searching.restoredToMs);
   if (logs.size === 0) return world;

@@ -17,8 +17,7 @@ import type { Topology } from '../../services/topology/topology.ts';
 import { erasures } from '../../system/erasures.ts';
 import { timeText } from '../core/past-time.ts';
 import type { World } from '../core/world-folder.ts';
-import { fetchCode } from './fetch-files.ts';
-import { fetchedCodeOf, fetchVersions, versionAt } from './world-versions.ts';
+import { fetchedCodeOf, fetchVersionsWithCode, versionAt } from './world-versions.ts';
 
 export interface PlayedTimeline {
   readonly rewind: Topology['rewind'];
@@ -59,8 +58,7 @@ export async function latestFacts(
     const isOwn = timeline.id === cut.timeline;
     // Another timeline's skips must not reach the restored world.
     const folder = isOwn ? world.folder : `${world.folder}/.timeline-${timeline.id}`;
-    if (!isOwn) await fetchCode(bucket, timeline.id, folder);
-    const last = versionAt(await fetchVersions(bucket, timeline.id, folder), Infinity);
+    const last = versionAt(await fetchVersionsWithCode(bucket, timeline.id, folder, isOwn), Infinity);
     ({ topology } = last);
     played.push({ id: timeline.id, rewind: topology.rewind, endMs: timeOfMoment(endOf(timeline)) });
     const end = log === undefined ? {} : await readableEnd(bucket, timeline, log, isOwn ? cut.moment : 0);

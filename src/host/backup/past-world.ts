@@ -18,11 +18,10 @@ import { withKeptTopologies } from '../core/logged-topology.ts';
 import { timeText } from '../core/past-time.ts';
 import { operatedWorld } from '../machines/operators-folder.ts';
 import type { World } from '../core/world-folder.ts';
-import { fetchCode } from './fetch-files.ts';
 import {
   basePortAt,
   fetchedCodeOf,
-  fetchVersions,
+  fetchVersionsWithCode,
   UnusableMoment,
   versionAt,
   type WorldVersion,
@@ -107,8 +106,7 @@ export async function withBackupAt<Result>(
 export async function openPastWorld(bucket: Bucket, source: PastSource, folder: string): Promise<PastWorld> {
   const cut = await findCut(bucket, source);
   const atMs = timeOfMoment(cut.moment);
-  await fetchCode(bucket, cut.timeline, folder);
-  const versions = await fetchVersions(bucket, cut.timeline, folder);
+  const versions = await fetchVersionsWithCode(bucket, cut.timeline, folder);
   const { world, code } = await atCut(versionAt(versions, atMs), cut);
   return {
     atMs,

@@ -9,7 +9,7 @@ import { findNode, type Topology } from '../../services/topology/topology.ts';
 import { isCodeKept } from '../core/kept-code.ts';
 import { codeOf } from '../code/remembered-code.ts';
 import { parseWorld, type World } from '../core/world-folder.ts';
-import { fetchAll, listFacts } from './fetch-files.ts';
+import { fetchAll, fetchCode, listFacts } from './fetch-files.ts';
 
 export interface WorldVersion<Facts = World> {
   readonly atMs: number;
@@ -32,6 +32,22 @@ export async function fetchVersions(
     world: parseWorld(folder, await fetch()),
   }));
   return withoutOutdated(versions);
+}
+
+/**
+ * Also writes the code into the folder, unless `wasFetched` and it has the last version's. A living world uploads its
+ * code before the version that names it, so this reads them the other way round.
+ */
+export async function fetchVersionsWithCode(
+  bucket: Bucket,
+  timeline: string,
+  folder: string,
+  wasFetched: boolean = false,
+): Promise<readonly WorldVersion[]> {
+  const versions = await fetchVersions(bucket, timeline, folder);
+  const own = versions.at(-1)?.world.own;
+  if (!wasFetched || (own !== undefined && !isCodeKept(folder, own.digest))) await fetchCode(bucket, timeline, folder);
+  return versions;
 }
 
 /** A realm that has missed a publish may upload its version again. A restore must not take that for a rollback. */

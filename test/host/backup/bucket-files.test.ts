@@ -7,11 +7,12 @@ import test, { type TestContext } from 'node:test';
 import { AuditHistoryFiles } from '../../../src/adapters/node/audit/audit-history.ts';
 import { auditFileOf, readAuditLog, trimMarkAt } from '../../../src/adapters/node/audit/audit-log-file.ts';
 import { uploadAuditLog } from '../../../src/host/backup/audit-uploads.ts';
-import { auditFolder, CODE_FILES, KEYS, listPieces } from '../../../src/host/backup/bucket-files.ts';
+import { auditFolder, CODE_FILES, factsFolder, KEYS, listPieces } from '../../../src/host/backup/bucket-files.ts';
 import { claimBucket, probeBucket } from '../../../src/host/backup/bucket-probe.ts';
 import { fetchAuditLog, fetchCode, fetchKey, listFacts } from '../../../src/host/backup/fetch-files.ts';
 import { NodeFacts } from '../../../src/host/backup/node-facts.ts';
 import { WorldUploads } from '../../../src/host/backup/world-uploads.ts';
+import { fetchVersionsWithCode } from '../../../src/host/backup/world-versions.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { MemoryBucket } from '../../../src/sim/machine/bucket.ts';
 import { type AuditLine, COVERED, encodeLine, markOf, RESUMED } from '../../../src/wire/staff/audit-log.ts';
@@ -145,6 +146,23 @@ test('new code goes up after an outage, shares its unchanged files, and is refus
   assert.equal(files.length, 3);
   bucket.objects.set(files[0] ?? '', new Uint8Array(1));
   await assert.rejects(fetchCode(bucket, 'a', newFolder(t)), /is damaged/);
+});
+
+test('a restore gets the code that a living world uploads while it lists the versions', async (t) => {
+  const [bucket, folder, restored] = [new MemoryBucket(), newFolder(t), newFolder(t)];
+  const uploads = uploadsOf(bucket, folder, 1);
+  await uploads.upload();
+  const list = bucket.list.bind(bucket);
+  bucket.list = async (...words) => {
+    if (words[0] !== factsFolder('a')) return list(...words);
+    bucket.list = list;
+    mkdirSync(join(folder, 'code/late'), { recursive: true });
+    writeFileSync(join(folder, 'code/late/0.ts.kept'), 'late');
+    await uploads.upload();
+    return list(...words);
+  };
+  await fetchVersionsWithCode(bucket, 'a', restored);
+  assert.deepEqual(readdirSync(join(restored, 'code')), ['late']);
 });
 
 test("a probe refuses a namesake's bucket, an emptied one, and a folder that isn't shared", async () => {
