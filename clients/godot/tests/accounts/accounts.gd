@@ -22,7 +22,11 @@ func sign_up_and_log_out() -> Dictionary:
 	seen["code"] = _refusal(await _new_client().enter_by_code("AAAA-BBBB", PASSWORD))
 	var stored := client.stored_session
 	_must(await client.log_out())
-	seen["resumed"] = _refusal(await client.resume(stored))
+	# The gateway hears of the log-out a moment after its answer.
+	var resumed := await _new_client().resume(stored)
+	while resumed.is_done:
+		resumed = await _new_client().resume(stored)
+	seen["resumed"] = _refusal(resumed)
 	seen["isForgotten"] = (await client.enter()).player != guest.player
 	return seen
 
