@@ -50,6 +50,10 @@ test('a Godot game under dev', { skip: withoutGodot }, async (t) => {
         isForgotten: true,
       });
     });
+    await own.test('a call before the log-in, and a log-in that another one ends, say why they fail', async () => {
+      const details = ['nobody is logged in: await enter() or another log-in first', 'another log-in has begun'];
+      assert.deepEqual(await step('call_early_and_enter_twice'), details);
+    });
     await own.test('a guest links a service and a password, unlinks the service, and ends a device', async () => {
       assert.deepEqual(await step('link_and_unlink'), {
         isGuest: false,

@@ -31,6 +31,16 @@ func sign_up_and_log_out() -> Dictionary:
 	return seen
 
 
+## Returns the details of a call before the log-in, and of a log-in that a second one has ended.
+func call_early_and_enter_twice() -> Array:
+	var client := _new_client()
+	var details := [(await client.call_world("holdings.mine")).detail]
+	var enter_first := func() -> void: details.append((await client.enter()).detail)
+	enter_first.call()
+	_must(await client.enter())
+	return details
+
+
 func link_and_unlink() -> Dictionary:
 	var device := BlueMarbleDeviceStore.new()
 	var client := _new_client(device)

@@ -72,7 +72,7 @@ func why_unreached() -> String:
 	for url in _gateways:
 		bare.append(url.get_slice("?", 0))
 	var why := "" if last_error.is_empty() else ": " + last_error.rstrip(".")
-	var advice := "Check the address, or start a world with `npx bluemarble up`"
+	var advice := "Check the address, or start a world with `npx bluemarble dev`"
 	return "no gateway answers at %s%s. %s" % [", ".join(bare), why, advice]
 
 

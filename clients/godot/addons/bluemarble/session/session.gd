@@ -70,7 +70,8 @@ func call_with(
 	if state == State.CLOSED:
 		return _refuse(settle, closed_outcome())
 	if not _is_wanted():
-		return _refuse(settle, BlueMarbleOutcome.rejected(NOT_LOGGED_IN))
+		var detail := "nobody is logged in: await enter() or another log-in first"
+		return _refuse(settle, BlueMarbleOutcome.rejected(NOT_LOGGED_IN, detail))
 	var request := _Request.new(name, facts, args, options, settle)
 	if request.refusal != null:
 		return _refuse(settle, request.refusal)

@@ -281,7 +281,7 @@ func _end_session() -> void:
 # Nothing is left to prove a player with. Calls that never left end as `unsent`.
 func _forget_player(unsent: BlueMarbleOutcome) -> void:
 	if _login != null:
-		_settle_login(_login.given_up())
+		_settle_login(_login.given_up().with_detail(unsent.detail))
 	_book.abandon(unsent)
 	logged_in = null
 	_again = null
