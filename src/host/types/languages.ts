@@ -19,6 +19,8 @@ export interface Language {
   source(features: ReadonlyMap<string, ShownFeature>, name: string): string;
   /** Says how a game gets the client library that lies in this folder. */
   advice(folder: string): string;
+  /** A game that has this file beside its types needs no advice. */
+  readonly clientFile?: string;
 }
 
 const CSHARP: Language = {
@@ -38,6 +40,7 @@ const GDSCRIPT: Language = {
   nameIn: classNameIn,
   source: gdscriptSource,
   advice: (folder) => `It needs the Godot add-on. Copy this folder to addons/bluemarble in your game: ${folder}`,
+  clientFile: 'addons/bluemarble/client.gd',
 };
 
 /** `file` must end in `.gd` or `.cs`. */

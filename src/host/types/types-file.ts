@@ -65,3 +65,9 @@ function replaceFile({ file, folder, option }: TypesFile, text: string): void {
     });
   }
 }
+
+/** Whether the game's client library lies beside the file. */
+export function hasClient({ file, folder }: TypesFile): boolean {
+  const { clientFile } = languageOf(file);
+  return clientFile !== undefined && readTextFile(`${folder}/${clientFile}`) !== undefined;
+}

@@ -13,7 +13,7 @@ import { findWorld } from '../core/world-folder.ts';
 import { describedIn, descriptionUrl, isAddress, servedAt } from './description-source.ts';
 import { type ReadDescription, readDescription } from '../../codegen/read-description.ts';
 import { languageOf } from './languages.ts';
-import { type TypesFile, updateTypes } from './types-file.ts';
+import { hasClient, type TypesFile, updateTypes } from './types-file.ts';
 
 const EXIT_NOT_DONE = 1;
 
@@ -65,7 +65,7 @@ export async function writeTypes(o: TypesOptions, terminal: Terminal): Promise<n
     missing: `There is no file ${file}. Run the same command without --check, or name your file with --out.`,
   }[state];
   const isFirst = state === 'written' && wasMissing && o.client !== undefined;
-  const lines = isFirst ? [line, languageOf(file).advice(o.client)] : [line];
+  const lines = isFirst && !hasClient(o.out) ? [line, languageOf(file).advice(o.client)] : [line];
   printResult(terminal, o.isJson, { file, state, features: [...features.keys()], calls, untyped, unknown }, lines);
   return state === 'written' || state === 'unchanged' ? 0 : EXIT_NOT_DONE;
 }

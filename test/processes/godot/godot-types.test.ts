@@ -1,6 +1,6 @@
 // `bluemarble feature types --gdscript` and `dev --types`: their files load in Godot, and work in a real world.
 import assert from 'node:assert/strict';
-import { globSync, readdirSync, readFileSync, statSync, symlinkSync } from 'node:fs';
+import { globSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
@@ -230,6 +230,9 @@ test("the command refuses words that don't fit the language, and never replaces 
   const types = (...words: string[]) => command('feature', 'types', '--gdscript', 'calls.json', ...words);
   await assert.rejects(types('--check'), { code: 1, stdout: /There is no file .*world\.gd/ });
   assert.match(await types('--class-name', 'Valley'), /Wrote .*world\.gd.*\nIt needs the Godot add-on/);
+  mkdirSync(join(folder, 'game/addons/bluemarble'), { recursive: true });
+  save('game/addons/bluemarble/client.gd', 'extends Node');
+  assert.doesNotMatch(await types('--out', 'game/world.gd'), /It needs/);
   const refusals = new Map([
     ['--csharp', /A file has one language/],
     ['--out World.cs', /ends in \.gd/],
