@@ -60,7 +60,8 @@ async function run([script, ...args]: readonly string[]): Promise<void> {
 }
 
 async function runVectors(chosen: readonly string[]): Promise<void> {
-  process.env['VECTORS'] = chosen.join('|');
+  // A lone `|` chooses all vectors, and leaves out the tests that need the condition `bm-source`.
+  process.env['VECTORS'] = chosen.join('|') || '|';
   await import('../test/processes/godot/vectors-godot.test.ts');
 }
 
