@@ -70,6 +70,8 @@ export const TOO_SLOW: readonly string[] = [
   'examples/godot/',
   'test/authoring/action/impulses.test.ts',
   'test/authoring/maps/channels.test.ts',
+  'test/authoring/maps/heights.test.ts',
+  'test/authoring/maps/level-simulated.test.ts',
   'test/authoring/region-goods/drawn-orders.test.ts',
   'test/authoring/settings/calendar.test.ts',
   'test/authoring/settings/faults.test.ts',
