@@ -6,8 +6,8 @@ import { classNameIn, GDSCRIPT_MARK, gdscriptSource } from '../../codegen/gdscri
 import type { ShownFeature } from '../../wire/calls/world-description.ts';
 
 export interface Language {
-  /** The option of `feature types` that chooses it. */
-  readonly option: string;
+  /** The command that writes it from a world file, for messages. */
+  readonly command: string;
   /** A generated file has this text. */
   readonly mark: string;
   /** Files that 0.4.0 and earlier releases wrote have this mark. It alone doesn't make such a file outdated. */
@@ -24,7 +24,7 @@ export interface Language {
 }
 
 const CSHARP: Language = {
-  option: '--csharp',
+  command: '`bluemarble feature types --csharp world.ts`',
   mark: GENERATED_MARK,
   formerMark: /\/\/ Written by .bluemarble types --csharp.\./,
   defaultName: 'Game',
@@ -34,7 +34,7 @@ const CSHARP: Language = {
 };
 
 const GDSCRIPT: Language = {
-  option: '--gdscript',
+  command: '`bluemarble feature types --gdscript world.ts`',
   mark: GDSCRIPT_MARK,
   defaultName: 'GameWorld',
   nameIn: classNameIn,

@@ -120,7 +120,7 @@ function chosen(all: ReadDescription['features'], only: TypesOptions['only']): R
 }
 
 function withWorldFile({ out }: TypesOptions): string {
-  return `\`bluemarble feature types ${languageOf(out.file).option} world.ts\``;
+  return languageOf(out.file).command;
 }
 
 function listed(names: readonly string[]): string {
