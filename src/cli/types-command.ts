@@ -47,7 +47,7 @@ export function typesCommand(program: Command): void {
     .addHelpText(
       'after',
       `
-Run it again after you change a feature, or let \`bluemarble dev --types FILE\` do that.
+Run it again after you change a feature, or let \`bluemarble dev --types game/world.gd\` do that.
 For a world file, your project needs TypeScript, and no world has to run.
 A running world knows what your own calls return only if you ran \`bluemarble feature describe\` before you started or published it.
 In a project, the C# client is in node_modules/bluemarble/clients/csharp/bluemarble.
