@@ -11,6 +11,7 @@ import { stockFeatures } from '../src/presets/registry.ts';
 import { checkDocs } from '../tools/check-docs.ts';
 import { changedCodeFiles, NO_HISTORY, runFormatter } from '../tools/format.ts';
 import { referencePages } from '../tools/reference.ts';
+import { commandsPage } from '../tools/reference/commands.ts';
 import { withoutComment } from '../tools/reference/exports.ts';
 import { readTree } from '../tools/tree.ts';
 import { runTool } from './support/run-tool.ts';
@@ -43,6 +44,17 @@ test('reference pages are what the sources say: `npm run reference` writes them'
     [],
   );
   assert.deepEqual(withoutComment(pages.get('docs/reference/feature-api.md') ?? ''), [], 'exports without a comment');
+});
+
+test('the page of commands is the same in a folder with a long path', (context) => {
+  const [here, usual] = [process.cwd(), commandsPage()];
+  const far = mkdtempSync(join(tmpdir(), 'a-long-name-'.repeat(8)));
+  context.after(() => {
+    process.chdir(here);
+    rmSync(far, { recursive: true });
+  });
+  process.chdir(far);
+  assert.equal(commandsPage(), usual);
 });
 
 test('every folder of src is a room of the linter, and imports only rooms that come before it', () => {

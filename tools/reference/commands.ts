@@ -1,6 +1,6 @@
 // The page of all commands, from the same descriptions as `--help`.
 import { tmpdir } from 'node:os';
-import type { Command } from 'commander';
+import { type Command, Help } from 'commander';
 import { commandsBelow, spellingOf } from '../../src/cli/command-tree.ts';
 import { makeProgram } from '../../src/cli/commands.ts';
 
@@ -31,6 +31,16 @@ function helpOf(command: Command): string {
     getOutHelpWidth: () => 120,
     getOutHasColors: () => false,
   });
+  // A path must change before its line is wrapped. Otherwise its length would decide where lines break.
+  command.configureHelp({
+    ...command.configureHelp(),
+    boxWrap: (words, width) => new Help().boxWrap(withoutLocalPaths(words), width),
+  });
   command.outputHelp();
-  return text.trim().replaceAll(process.cwd(), '.').replaceAll(tmpdir(), '/tmp');
+  return withoutLocalPaths(text.trim());
+}
+
+/** Some defaults are absolute paths, which differ between machines. */
+function withoutLocalPaths(text: string): string {
+  return text.replaceAll(`"${process.cwd()}/`, '"./').replaceAll(`"${tmpdir()}/`, '"/tmp/');
 }
