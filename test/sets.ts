@@ -67,6 +67,7 @@ export const ALWAYS_LONG: readonly string[] = [
 
 /** These pure files would make the long set too slow, so they run only for their subject. */
 export const TOO_SLOW: readonly string[] = [
+  'examples/dailies.test.ts',
   'examples/godot/',
   'test/authoring/action/impulses.test.ts',
   'test/authoring/maps/channels.test.ts',
@@ -78,6 +79,7 @@ export const TOO_SLOW: readonly string[] = [
   'test/authoring/settings/realms.test.ts',
   'test/client/level-figures.test.ts',
   'test/client/levels.test.ts',
+  'test/manual/where-rules-run.test.ts',
   'test/services/gateway/home-calls.test.ts',
   'test/sim/agreement.test.ts',
   'test/sim/play/chosen-stock.test.ts',

@@ -64,6 +64,8 @@ function installsByName(tree: Tree): readonly Violation[] {
   );
 }
 
+/** The other pages of the reference have listings of their own. */
+const LISTS_EXAMPLES = /^docs\/(?:build\/|scale\/|reference\/(?:events|holdings|hooks|orders)\.md)/;
 /** This page lists the files of a new project. Its tests copy them from the page itself. */
 const OWN_PROJECT_PAGE = 'docs/build/map-game.md';
 
@@ -71,7 +73,7 @@ const OWN_PROJECT_PAGE = 'docs/build/map-game.md';
 function staleListings(tree: Tree): readonly Violation[] {
   const violations: Violation[] = [];
   for (const [path, text] of tree) {
-    if (!/^docs\/(?:build|scale)\//.test(path) || path === OWN_PROJECT_PAGE) continue;
+    if (!LISTS_EXAMPLES.test(path) || path === OWN_PROJECT_PAGE) continue;
     for (const { 1: name = '', 2: source, index } of text.matchAll(/^```ts\n\/\/ ([a-z.-]+\.ts)\n([^]*?)^```$/gm)) {
       if (tree.get(`examples/${name}`)?.replace(/^.*\n/, '') === source) continue;
       const line = text.slice(0, index).split('\n').length;

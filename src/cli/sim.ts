@@ -96,7 +96,7 @@ Examples:
   bluemarble fault sim --planted
   bluemarble fault sim --planted vote-not-synced always-truncate
 
-docs/build/test.md shows how to test your own features and read the output.
+docs/reference/simulate.md shows how to test your own features and read the output.
 The same seed gives the same run on every machine. Exit codes: 0 every guarantee was kept (with --planted: every
 bug was found); 1 a guarantee was broken (or a bug was not found); 2 wrong usage, or something needs a change
 first, or no simulated player called one of your features; 3 a world didn't recover, but gave no wrong answer;

@@ -19,10 +19,7 @@ const DIFFERENCES: readonly (readonly [level: number, line: string])[] = [
   [3, 'A helper or a timer that asks where players stand throws, unless its feature lists `positions`.'],
   [3, "A feature can't release another feature's locks."],
   [4, "A regional rule's orders and its cost happen together or not at all, and its player waits for them."],
-  [
-    4,
-    "A regional command throws if it changes rows and orders a player's goods, unless it has `costs` or `.reportTo`.",
-  ],
+  [4, "A refused order takes its rule's rows back. `.alone()` keeps them, as a death or a party's loot needs."],
   [4, "A world with options allows no gifts between players, unless it says `trade: 'gifts'`."],
   [4, 'Goods that would count as nothing, such as a misspelled field, now throw.'],
   [4, 'Rules see nothing of their machine, such as its environment or time zone.'],

@@ -97,7 +97,8 @@ export async function proveKept({ file, features, retired, code }: WorldFile): P
       ? (secondCopyFault(file, code.sources) ?? settingsFault({ file, code }) ?? sizeFault(code))
       : undefined;
   if (fault !== undefined) throw new StartError(fault);
-  const cure = 'Import what it needs, or read it with readFileSync while the file loads (docs/build/change.md).';
+  const cure =
+    'Import what it needs, or read it with readFileSync while the file loads (docs/reference/data-files.md).';
   const exports = await tryKept(code).catch((cause: unknown) => {
     if (cause instanceof Error && 'code' in cause && cause.code === 'ERR_REQUIRE_ASYNC_MODULE') throw awaiting(file);
     const [why] = String(cause).split('\n');

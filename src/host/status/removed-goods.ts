@@ -27,7 +27,7 @@ export function strandedGoods(audits: readonly GroupAudit[]): readonly TroubleVi
     (readFact(heldGoods.value, facts[HELD_GOODS]) ?? []).map(({ feature, ...goods }) => {
       const text =
         `the removed feature "${feature}" holds ${goodsText(goods)} that players can't use. Add it again, or give them back ` +
-        `and delete its rows with \`${releaseCommand(feature, group)}\`. If gold remains after that, see "force" in docs/build/change.md`;
+        `and delete its rows with \`${releaseCommand(feature, group)}\`. If gold remains after that, see "force" in docs/operate/publish.md`;
       return { node: group, about: 'goods', text, times: 1, lastsMs: 0 };
     }),
   );

@@ -21,7 +21,7 @@ const SENTENCES: Readonly<Record<Limit, string>> = {
   'failed-tiles':
     "The layer's generate failed for some tiles, so players can't use them. A rule that reads one gets the error. Publish a fix",
   'abandoned-bags':
-    'A row has vanished, and its bag still holds goods. List such bags with $goods.abandoned. See docs/build/bags.md',
+    'A row has vanished, and its bag still holds goods. List such bags with $goods.abandoned. See docs/reference/bags.md',
   'walk-length': 'A walk ends after one minute or 500 m, before its target. Walk again at way.until',
   'refusal-detail': 'The detail of a refusal was cut to 512 characters. Shorten it',
   'event-names': "An event had no room for the names of its columns. Make it smaller, or don't change its columns",

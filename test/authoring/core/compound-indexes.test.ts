@@ -86,7 +86,7 @@ test('a watched rank follows the scores of other players, also after the leader 
 
 test('the ladder of the manual pays a season over several entries, and each winner once', () => {
   const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
-  assert.ok(read('../../../docs/build/features.md').includes(read('../../../examples/ladder.ts').replace(/^.*/, '')));
+  assert.ok(read('../../../docs/reference/hooks.md').includes(read('../../../examples/ladder.ts').replace(/^.*/, '')));
   const log = new ChangingLog([sanctions, ...ladderWorld.filter(({ name }) => name === 'ladder')]);
   const players = Array.from({ length: 600 }, (_, place) => place + 1);
   const points = players.map((player) => {

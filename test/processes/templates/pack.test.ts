@@ -271,10 +271,16 @@ test('every document that the sources and the README name is in the package', ()
 });
 
 test('the files of the recipes are checked strictly', () => {
-  const pages = ['docs/build/features.md', 'docs/build/across-logs.md'];
+  const pages = [
+    'build/features',
+    'build/across-logs',
+    'reference/holdings',
+    'reference/hooks',
+    'reference/events',
+  ].map((page) => `docs/${page}.md`);
   const listed = pages.flatMap((page) => [...readFileSync(join(installed, page), 'utf8').matchAll(LISTING)]);
   const names = listed.map(([, name = '']) => name);
-  assert.deepEqual(names, ['auction.ts', 'ladder.ts', 'trainer.ts', 'hunt.ts', 'potions.ts', 'stalls.ts', 'arena.ts']);
+  assert.deepEqual(names, ['dailies.ts', 'forest.ts', 'auction.ts', 'ladder.ts', 'potions.ts']);
   for (const [, name = '', source = ''] of listed) writeFileSync(join(user, name), source);
   checkTypes(names, '--allowImportingTsExtensions', '--verbatimModuleSyntax');
 });
