@@ -12,6 +12,7 @@ const health = { health: t.int.seen, fullHealth: t.int.seen };
 
 export const glade = feature('regional', {
   maps,
+  goods,
   names: mirror(playerNames),
   gear: mirror(goods),
   heroes: table({
@@ -43,9 +44,6 @@ export const glade = feature('regional', {
   })
   .changed('gear', ({ heroes, gear, player }) => {
     if (heroes.get(player)) heroes.update(player, { isArmed: !!gear.equipped(player).weapon });
-  })
-  .on(shop, 'drank', ({ heroes }, { player }) => {
-    if (heroes.get(player)) heroes.update(player, { health: HERO_HEALTH });
   })
   // A slime takes turns only while a player is near, so an empty glade costs nothing.
   .met('slimes.place', WAKE_METRES, ({ slimes, now }, { id, turnsAt }) => {
@@ -89,6 +87,13 @@ export const glade = feature('regional', {
       slimes.update(slime.id, { place: placeAt(slime.place, now), turnsAt: now + RESPAWN_MS });
       send('slew', { player, gold: BOUNTY });
     }),
+    // The economy takes the potion, and gives it back if the rule refuses.
+    drink: takes(
+      {},
+      ({ heroes, player }) =>
+        heroes.get(player) ? void heroes.update(player, { health: HERO_HEALTH }) : reject('not-here'),
+      { costs: () => ({ stacks: { potion: 1 } }) },
+    ),
     buy: takes({ ware }, ({ stalls, standsAt, ask }, order) =>
       standsAt && stalls.near(standsAt, STALL_METRES).length > 0 ? ask(shop, 'buy', order) : reject('no-stall-near'),
     ),

@@ -1,5 +1,5 @@
 // The wares. Gold and items live in the economy's ledger, so no crash loses or doubles one.
-import { event, feature, holdings, reject, t, takes } from 'bluemarble';
+import { feature, holdings, reject, t, takes } from 'bluemarble';
 
 const PRICES = { potion: 5, sword: 20 };
 
@@ -11,7 +11,7 @@ export const goods = holdings.with({
   ],
 });
 
-export const shop = feature('linearizable', { goods, drank: event({ player: t.player }) })
+export const shop = feature('linearizable', { goods })
   .queries({ prices: () => PRICES })
   // Players can't call a request. `glade.buy` asks it, if they stand at the stall. A refusal undoes the payment.
   .requests({
@@ -22,11 +22,5 @@ export const shop = feature('linearizable', { goods, drank: event({ player: t.pl
         goods.spend(player, PRICES[ware]) ??
         (ware === 'sword' ? goods.equip(player, goods.make(player, ware)) : goods.give(player, ware));
       return refused && reject(refused);
-    }),
-  })
-  .commands({
-    drink: takes({}, ({ goods, send, player }) => {
-      const refused = goods.take(player, { stacks: { potion: 1 } });
-      return refused ? reject(refused) : send('drank', { player }, { player });
     }),
   });

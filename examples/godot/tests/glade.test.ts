@@ -61,10 +61,10 @@ test('a slime bites, and a potion heals once', async () => {
   ann.position.moveTo(STALL);
   await ann.glade.buy({ ware: 'potion' }).orThrow();
   assert.ok(Number(annAsBobSeesHer()?.['health']) < 10);
-  await ann.shop.drink().orThrow();
+  await ann.glade.drink().orThrow();
   await game.pass('1 s');
   assert.equal(annAsBobSeesHer()?.['health'], 10);
-  assert.equal(reasonOf(await ann.shop.drink()), 'not-enough-items');
+  assert.equal(reasonOf(await ann.glade.drink()), 'not-enough-items');
   game.check();
 });
 

@@ -15,6 +15,8 @@ const NAMED_MAX = 10;
 /** The JSON lists all rules that need the hub. */
 const HUB_RULES_MAX = 3;
 const TABLE = /^[\w-]+\.\w+$/;
+const SEND_ADVICE =
+  'Only the hub sends the events of a linearizable rule. Make it a regional command with `costs`, or add { perRealm: true }';
 
 /** Returns an empty list for a world without homes. */
 export function homesIn(audits: readonly GroupAudit[], { groups }: Pick<Topology, 'groups'>): readonly HomeView[] {
@@ -42,6 +44,7 @@ export function hubSentences(homes: readonly Pick<HomeView, 'inHub'>[]): readonl
   return [
     ...shown.map(({ rule, cause, count: times }) => `${rule} needs ${cause} (${grouped(times)} ×)`),
     ...(tables.length > 0 ? [advice] : []),
+    ...(shown.some(({ cause }) => cause.startsWith('send(')) ? [SEND_ADVICE] : []),
     ...(ofRegions > 0
       ? [`Regional rules need the hub for their bags, costs and orders (${grouped(ofRegions)} ×)`]
       : []),

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { test } from 'node:test';
 import { openSqliteArchive } from '../../../src/adapters/archive/sqlite.ts';
 import { homesIn, homeTroubles, hubSentences } from '../../../src/host/status/homes-view.ts';
-import { feature, holdings, t, table, takes, world } from '../../../src/index.ts';
+import { event, feature, holdings, t, table, takes, world } from '../../../src/index.ts';
 import { linesByCause } from '../../../src/wire/staff/audit-log.ts';
 import { AuditTrail } from '../../../src/world/checks/audit-trail.ts';
 import {
@@ -170,4 +170,19 @@ test('status names a rule for which the hub gathers players of several homes, al
     'rent.share needs players of several shards (1 ×)',
     'rent.dues.dueAt needs players of several shards (1 ×)',
   ]);
+});
+
+test('status says how to keep a rule that sends an event out of the hub', () => {
+  const shop = feature('linearizable', { holdings, bought: event({ player: t.player }) }).commands({
+    buy: (it) => void (it.holdings.spend(it.player, 1) ?? it.send('bought', { player: it.player })),
+  });
+  const patrons = feature('linearizable', {}).on(shop, 'bought', () => undefined);
+  const homes = new LinkedHomes(world({ shop, patrons }, { stock: [], newPlayers: { gold: 100 } }), 5);
+  homes.enter(1);
+  homes.pass(120_000);
+  homes.play(1, 'shop.buy', null);
+  homes.pass(2_000);
+  const [named, advice = ''] = hubSentences([homes.hub.query(0, '$homes.standing').value]);
+  assert.equal(named, "shop.buy needs send('bought') (1 ×)");
+  assert.match(advice, /regional command with `costs`, or add \{ perRealm: true \}/);
 });

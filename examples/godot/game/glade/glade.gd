@@ -6,7 +6,7 @@ const STRIKE_SENTENCES := {
 	GameWorld.Glade.StrikeRefusal.TIRED: "",
 }
 const DRINK_SENTENCES := {
-	GameWorld.Shop.DrinkRefusal.NOT_ENOUGH_ITEMS: "You have no potion. The stall sells them.",
+	GameWorld.Glade.DrinkRefusal.NOT_ENOUGH_ITEMS: "You have no potion. The stall sells them.",
 }
 
 @onready var _figures: BlueMarbleFigures = $Figures
@@ -35,7 +35,7 @@ func _unhandled_input(event: InputEvent) -> void:
 		var struck := await Net.world.glade.strike()
 		_hud.say(Net.why_not(struck, struck.refusal, STRIKE_SENTENCES))
 	elif event.is_action_pressed("drink"):
-		var drank := await Net.world.shop.drink()
+		var drank := await Net.world.glade.drink()
 		_hud.say(Net.why_not(drank, drank.refusal, DRINK_SENTENCES))
 
 
