@@ -168,12 +168,13 @@ async function comeBack(t: TestContext, ann: Game, { gateway }: Studio): Promise
   await walk(ann, STALL);
 
   await ann.click('Log out');
-  await ann.click('Play');
+  await ann.shows('You are logged out.');
+  await ann.godot.ask(['Play', 'Play', 'LogIn']);
   await ann.fill("Your hero's name", 'Ann');
   await ann.click('Begin');
   await ann.shows('Another hero has that name.');
   await ann.fill("Your hero's name", 'Cid');
-  await ann.click('Begin');
+  await ann.godot.ask(['Begin', 'Begin']);
   await ann.figure('Cid');
   await ann.shows('Gold: 10');
   assert.equal(await ann.find('Log out'), undefined);

@@ -1,5 +1,5 @@
 extends "res://tests/test_link.gd"
-## Tells a test what a game shows. It's an autoload, and changes nothing in the game.
+## Tells a test what a game shows. It's an autoload. A list asks it to press those buttons in one frame.
 ##
 ## Drawing is slow without a graphics card, so the game draws only for the question "picture".
 
@@ -15,6 +15,10 @@ func _answer(question: Variant) -> Variant:
 		RenderingServer.render_loop_enabled = false
 		var picture := get_viewport().get_texture().get_image()
 		return Marshalls.raw_to_base64(picture.save_png_to_buffer())
+	if question is Array:
+		for button: String in question:
+			(get_tree().root.find_child(button, true, false) as Button).pressed.emit()
+		return null
 	var texts: Array[Dictionary] = []
 	var bars: Array[Dictionary] = []
 	for control: Control in get_tree().root.find_children("*", "Control", true, false):

@@ -28,19 +28,19 @@ func _ready() -> void:
 
 ## Enters as the player whom this device remembers, or else as a new guest.
 func _on_play_pressed() -> void:
-	_wait()
-	_entered(await Net.enter(_options))
+	if _submit(_entering):
+		_entered(await Net.enter(_options))
 
 
 func _on_log_in_pressed() -> void:
-	_wait()
-	_entered(await Net.log_in(_account.text, _password.text, _options))
+	if _submit(_entering):
+		_entered(await Net.log_in(_account.text, _password.text, _options))
 
 
 ## A guest of this device keeps their hero.
 func _on_sign_up_pressed() -> void:
-	_wait()
-	_entered(await Net.sign_up(_account.text, _password.text, _options))
+	if _submit(_entering):
+		_entered(await Net.sign_up(_account.text, _password.text, _options))
 
 
 func _on_queued(place: int) -> void:
@@ -62,7 +62,8 @@ func _entered(entered: BlueMarbleAccount.Entered) -> void:
 
 
 func _on_begin_pressed() -> void:
-	_wait()
+	if not _submit(_naming):
+		return
 	var claimed := await Net.world.names.claim(_hero_name.text)
 	if claimed.is_done or claimed.refusal == GameWorld.Names.ClaimRefusal.HAS_A_NAME:
 		_play()
@@ -70,8 +71,12 @@ func _on_begin_pressed() -> void:
 		_ask(_naming, Net.why_not(claimed, claimed.refusal, NAME_SENTENCES))
 
 
-func _wait() -> void:
+## Hides a form until its answer comes. Returns false for a second press, which one frame can bring.
+func _submit(form: Control) -> bool:
+	if not form.visible:
+		return false
 	_ask(null, "One moment…")
+	return true
 
 
 func _ask(form: Control, notice: String) -> void:
