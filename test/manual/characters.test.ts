@@ -1,4 +1,4 @@
-// The characters of docs/build/log-ins.md. `fragments.test.ts` compares this with the page.
+// The characters of docs/build/characters.md. `fragments.test.ts` compares this with the page.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { world } from 'bluemarble';

@@ -1,4 +1,4 @@
-// The code of docs/build/log-ins.md, so that the compiler reads it. `fragments.test.ts` compares them.
+// The code of the pages on log-ins and accounts, so that the compiler reads it. `fragments.test.ts` compares them.
 import { type LogIns, steamLogIn, world } from 'bluemarble';
 import { browserLogIn, connect } from 'bluemarble/client';
 import { auction } from '../../examples/auction.ts';

@@ -8,13 +8,7 @@ declare function show(value: unknown): void;
 declare function shallowRef<Value>(value: Value): { value: Value };
 declare function onScopeDispose(stop: () => void): void;
 
-export async function guess(me: Player<typeof world>, lot: number): Promise<void> {
-  const bid = await me.auction
-    .bid({ lot, gold: 5 })
-    .optimistic(me.holdings.mine, (mine) => ({ ...mine, gold: mine.gold - 5 }))
-    .optimistic(me.auction.lots, (lots) => lots.map((each) => (each.lot === lot ? { ...each, gold: 5 } : each)));
-  if (bid.kind === 'rejected') show(bid.reason);
-
+export async function guess(me: Player<typeof world>): Promise<void> {
   const opening = me.auction.open({ title: 'a rope' });
   if (await opening.synced()) show('Your lot is on the list');
   else show(await opening);

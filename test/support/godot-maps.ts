@@ -36,7 +36,7 @@ export interface LevelReport {
 
 export const VALLEY: URL = new URL('../../examples/three/level/valley.glb', import.meta.url);
 
-const GUIDE = new URL('../../docs/build/godot.md', import.meta.url);
+const GUIDE = new URL('../../docs/build/godot-levels.md', import.meta.url);
 const WORLD = `import { feature, reject, t, takes, tilemaps, world } from 'bluemarble';
 import level from './level.glb';
 

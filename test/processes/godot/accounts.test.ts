@@ -23,9 +23,9 @@ async function stepsOf(t: TestContext, script: string, gateway: string, files: R
   return (...step: readonly string[]) => godot.ask(step);
 }
 
-function listing(file: string): string {
-  const blocks = readPage('docs/build/godot.md').split(/```(?:gdscript)?\n/);
-  return blocks.find((block) => block.startsWith(`# ${file}\n`)) ?? assert.fail(`the guide lacks ${file}`);
+function listing(page: string, file: string): string {
+  const blocks = readPage(page).split(/```(?:gdscript)?\n/);
+  return blocks.find((block) => block.startsWith(`# ${file}\n`)) ?? assert.fail(`${page} lacks ${file}`);
 }
 
 test('a Godot game under dev', { skip: withoutGodot }, async (t) => {
@@ -115,7 +115,11 @@ test('a Godot game under dev', { skip: withoutGodot }, async (t) => {
   await t.test("has typed settings and purchases, by the guide's listings", async (own) => {
     await project.command('feature', 'types', '--gdscript', FAIR, '--out', 'world.gd');
     const types = readFileSync(join(project.folder, 'world.gd'), 'utf8');
-    const files = { 'world.gd': types, 'fair.gd': listing('fair.gd'), 'shop.gd': listing('shop.gd') };
+    const files = {
+      'world.gd': types,
+      'fair.gd': listing('docs/reference/gdscript.md', 'fair.gd'),
+      'shop.gd': listing('docs/build/godot-purchases.md', 'shop.gd'),
+    };
     const link = await openCutLink(own, Number(new URL(address).port));
     const step = await stepsOf(own, 'shopper', `ws://127.0.0.1:${link.port}`, files);
     assert.deepEqual(await step('enter_as_guest'), { redeem: ['LINK_FIRST', 'link-first'], fair: false });
