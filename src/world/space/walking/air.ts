@@ -20,7 +20,7 @@ const LIFT_CM_MIN = 25;
 /** On the way down a slope, each look finds a lower takeoff. The check forgets those before so many. */
 const FORMER_MAX = 8;
 
-/** What the check knows of one player's surroundings, and of their step. */
+/** Describes one player's surroundings and their step, as the check knows them. */
 export interface Surroundings {
   readonly room: BodyRoom;
   readonly jump: Jump;
@@ -62,7 +62,7 @@ interface Takeoff {
 /** A player's state at one point of their way. */
 export interface Air {
   readonly at: At;
-  /** What lies within a jump below. */
+  /** Holds the surface that lies within a jump below. */
   readonly support: Support | undefined;
   readonly last: Takeoff;
   /** Jumps from higher ground may still carry the player over the last one. The newest comes first. */

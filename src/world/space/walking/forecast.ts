@@ -41,7 +41,7 @@ const END_ON_GROUND_MS = 400;
 const FEET = { half: 0, bottom: 0, height: 0 };
 const CM_PER_UNIT: number = 100 / LEVEL_UNITS_PER_METRE;
 
-/** What the check knows of the player at the start of the track. */
+/** Describes the player at the start of the track, as the check knows them. */
 export interface Outset extends Surroundings {
   readonly level: OpenLevel;
   readonly isFlying: boolean;

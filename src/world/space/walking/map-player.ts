@@ -113,7 +113,7 @@ export class MapPlayer {
     const isMoved = this.isMovedBy(stay);
     const isSameMap = map.hash === this.#hash && (map.layers === undefined) === (this.stay.map.layers === undefined);
     const isSameMovement = stay.movement === this.stay.movement;
-    // What the walker knows of the ground is void on other triangles.
+    // The walker remembers the ground, and that memory is wrong on other triangles.
     const footing = map.level === undefined || isMoved || isSameMap ? undefined : footingOf(stay, this.walker.place);
     if (footing !== undefined) this.walker = new Walker(stay, footing, this.#pace, nowMs);
     this.walker.map = map;
