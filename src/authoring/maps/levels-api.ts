@@ -30,7 +30,7 @@ export interface GameLevel<Name extends string = string> extends GameMap<Name> {
   readonly depth: number;
   /** Returns the objects of one type, or all objects. After an edit, the map of `.opened` has only the changed ones. */
   objects(type?: string): readonly LevelObject[];
-  /** Converts a place to metres. For a thing that walks, pass `placeAt(place, now)`. Throws if the place lacks its `up`. */
+  /** Converts a place to metres. For a thing that walks, pass `placeAt(place, now)`. A place without its `up` lies far below. */
   pointOf(place: Place): Point3;
   /** Converts metres to a place. `y` leads up. */
   placeOf(point: Point3): Place;

@@ -68,9 +68,9 @@ export class LevelGround implements Ground, OpenLevel {
     return this.#atOf(place) !== undefined;
   }
 
+  /** A player's argument may be a place on tiles, so this never throws. Such a place lies far below the level. */
   pointOf(place: LatLon): Point3 {
-    if (hasHeight(place)) return this.frame.pointOf(place);
-    throw new InvalidInputError(`pointOf() got a place without its height: ${KEEP_UP}`);
+    return this.frame.pointOf(place);
   }
 
   placeOf(point: MapPoint): LatLon {

@@ -45,6 +45,20 @@ test('the ground under a place is that of its storey, and a place high in the ai
   });
 });
 
+test("a player's aim without a height makes no rule throw, and hits nobody ahead", () => {
+  start().run(({ maps }, at) => {
+    const { lat, lon } = at(yard);
+    for (const to of [{ lat, lon }, { lat, lon, up: -5 }, maps.get('town').spawn, { lat: 900_000_000, lon: 0 }]) {
+      const aim = maps.get('tower').pointOf(to);
+      const direction = { x: aim.x - spawn.x, y: aim.y - spawn.y, z: aim.z - spawn.z };
+      assert.ok(aim.y <= -100_000, `${aim.y}`);
+      assert.equal(maps.distance(at(spawn), maps.get('tower').placeOf(aim)), Infinity);
+      const ray = maps.ray(at(spawn), direction, { metres: 30 }) ?? assert.fail();
+      assert.equal(ray.hits(at(yard), 0.5), undefined);
+    }
+  });
+});
+
 test('a move ends on the ground just below, lets a player fall from higher up, and says why it refuses', () => {
   const log = start();
   const moved = (point: Point3): unknown => (log.run(({ move }, at) => move(1, at(point))), log.where(1)[1]);
