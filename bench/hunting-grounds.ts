@@ -42,7 +42,7 @@ export interface HuntingGround {
 
 const appearing = { places: t.list(t.object({ place: t.place }), AT_ONCE) };
 
-/** As in docs/build/places.md. */
+/** As in docs/build/earth.md. */
 const wolves = feature('regional', {
   wolves: table({ id: t.id, place: t.place.seen, health: t.int.seen, turnsAt: t.time.optional }),
 })

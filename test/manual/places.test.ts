@@ -1,6 +1,8 @@
 // The woods and wolves of the manual, as readers have them: tests say where players stand, also while servers die.
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import healers from '../../examples/healers.ts';
+import hounds from '../../examples/hounds.ts';
 import { simulate, type AnyCalls, type Position } from '../../src/sim/simulate/index.ts';
 import { listedFeatures } from '../support/listed-features.ts';
 import { untilNight } from '../support/nightly.ts';
@@ -10,7 +12,7 @@ const near = (metres: number) => ({ lat: PARIS.lat + metres * 90, lon: PARIS.lon
 type Player = AnyCalls & { readonly position: Position; readonly session: { readonly player: number } };
 
 test('of two players who reach for one herb, one has it, and both see it disappear', async (t) => {
-  const game = await simulate(await listedFeatures(t, 'build/places.md', 'woods.ts'), { shards: 3 });
+  const game = await simulate(await listedFeatures(t, 'build/earth.md', 'woods.ts'), { shards: 3 });
   const [ann, bob] = [await game.player<Player>('ann'), await game.player<Player>('bob')];
   bob.position.enter(near(2));
   const { id: herb } = (await game.call('woods.plant', { place: near(4), kind: 'sage' }).orThrow()) as {
@@ -35,7 +37,7 @@ test('of two players who reach for one herb, one has it, and both see it disappe
 });
 
 test('a wolf wakes, hunts, and hunts on when the primary of its region dies', async (t) => {
-  const game = await simulate(await listedFeatures(t, 'build/places.md', 'wolves.ts'), { seed: 3, shards: 3 });
+  const game = await simulate(await listedFeatures(t, 'build/earth.md', 'wolves.ts'), { seed: 3, shards: 3 });
   const ann = await game.player<Player>('ann');
   ann.position.enter(PARIS);
   await game.call('wolves.appear', { place: near(25) }).orThrow();
@@ -51,8 +53,8 @@ test('a wolf wakes, hunts, and hunts on when the primary of its region dies', as
   game.check();
 });
 
-test('a healer blesses a friend within 30 metres, and counts the players around', async (t) => {
-  const game = await simulate(await listedFeatures(t, 'build/places.md', 'healers.ts'), { shards: 3 });
+test('a healer blesses a friend within 30 metres, and counts the players around', async () => {
+  const game = await simulate(healers, { shards: 3 });
   const [ann, bob] = [await game.player<Player>('ann'), await game.player<Player>('bob')];
   const bless = () => ann['healers']?.['bless']?.({ friend: bob.session.player });
   ann.position.enter(PARIS);
@@ -64,7 +66,7 @@ test('a healer blesses a friend within 30 metres, and counts the players around'
 });
 
 test('only the clan sees a trap and a cloaked scout', async (t) => {
-  const game = await simulate(await listedFeatures(t, 'build/places.md', 'scouts.ts'));
+  const game = await simulate(await listedFeatures(t, 'build/hidden.md', 'scouts.ts'));
   const [ann, bob] = [await game.player<Player>('ann'), await game.player<Player>('bob')];
   await game.call('clans.assign', { player: ann.session.player, clan: 'red' }).orThrow();
   for (const each of [ann, bob]) each.position.enter(PARIS);
@@ -76,8 +78,8 @@ test('only the clan sees a trap and a cloaked scout', async (t) => {
   }
 });
 
-test('a hound runs around the wall to its player, also when the primary dies', { skip: untilNight }, async (t) => {
-  const game = await simulate(await listedFeatures(t, 'build/maps.md', 'hounds.ts'), { shards: 3 });
+test('a hound runs around the wall to its player, also when the primary dies', { skip: untilNight }, async () => {
+  const game = await simulate(hounds, { shards: 3 });
   const [ann, bob] = [await game.player<Player>('ann'), await game.player<Player>('bob')];
   const wave = () => ann['kennel']?.['wave']?.({ to: bob.session.player });
   for (const each of [ann, bob]) each.position.enter();

@@ -1,4 +1,4 @@
-// What a changed client gains at a region: each line of "What a cheater gains" in docs/build/places.md, and no more.
+// What a changed client gains at a region: each line of "What a cheater gains" in docs/build/earth.md, and no more.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import * as fc from 'fast-check';
