@@ -1,5 +1,5 @@
 // The fragments of docs/build/realm-choice.md, for the compiler. `test/sim/realms/door.test.ts` plays them.
-import { connect, type Entrance, type Player } from 'bluemarble/client';
+import { connect, type Entrance } from 'bluemarble/client';
 import type world from '../support/door-world.ts';
 
 export async function enterNearest() {
@@ -19,9 +19,4 @@ export async function queue(entrance: Entrance<typeof world>) {
   const showPlace = (place: number) => console.log(`You are number ${place} in line.`);
   const me = await entrance.enter({ inLine: showPlace });
   me.session.onPlace(showPlace);
-}
-
-export async function travel(me: Player<typeof world>) {
-  const travelled = await me.session.travel('eu');
-  if (travelled.kind === 'rejected') console.log(travelled.reason);
 }
