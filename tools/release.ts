@@ -1,6 +1,6 @@
-// `npm run release` checks one commit: all tests, all planted faults, new seeds and drills. Then it packs the archive.
+// `npm run release` checks one commit: all test files, all planted faults, new seeds and drills. Then it packs the archive.
 //
-// `npm run nightly` runs the same steps with ten times the seeds and drills, and packs nothing.
+// `npm run nightly` adds the night tests, more seeds and longer drills, and packs nothing.
 // The commit's hash picks the seeds, and `TEST_SAMPLE` overrides it. After a fix, `--since` continues the same check.
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -18,7 +18,6 @@ import { runSteps } from './release/run-steps.ts';
 import { type Step, stepsFrom } from './release/steps.ts';
 
 const ROOT = join(import.meta.dirname, '..');
-const NIGHTLY_SCALE = 10;
 const STEP_MS_MAX = 90 * 60_000;
 const EXIT = { passed: 0, failed: 1, usage: 2, stopped: 130 } as const;
 const HELP = `
@@ -45,13 +44,13 @@ interface Options {
 
 function readOptions(): Options {
   return new Command('npm run release --')
-    .description('Checks this commit with all tests, planted faults, new seeds and drills, and then packs it.')
+    .description('Checks this commit with all test files, planted faults, new seeds and drills, and then packs it.')
     .option('--list', 'show each step and its result so far, and run nothing')
     .option('--only <names...>', 'run only the steps whose names begin with one of these')
     .addOption(new Option('--again', "forget the chosen steps' results first").conflicts('list'))
     .option('--since <commit>', 'keep the seeds and passed steps of the check that began at this ancestor')
     .option('--part <part/parts>', 'run only one share of the steps, such as 2/12', readPart)
-    .option('--nightly', 'run ten times the seeds and drills, and pack nothing')
+    .option('--nightly', 'add the night tests, more seeds and longer drills, and pack nothing')
     .option('--import <file>', 'first take the results that --json printed on another machine')
     .option('--json', 'print the results as one line of JSON')
     .addHelpText('after', HELP)
@@ -75,7 +74,7 @@ async function main(o: Options): Promise<number> {
     return refuse(`${o.since ?? 'HEAD'} isn't this commit or one of its ancestors. \`git log\` lists them.`);
   const { commit, since, seed } = check;
   const isSameCode = (): boolean => commitHash(ROOT) === commit && isCommitted();
-  const all = stepsFrom(seed, o.nightly ? NIGHTLY_SCALE : 1);
+  const all = stepsFrom(seed, o.nightly === true);
   const unknown = o.only?.find((start) => !all.some(({ name }) => name.startsWith(start)));
   if (unknown !== undefined) return refuse(`No step begins with ${unknown}. --list shows their names.`);
   const [part, parts] = o.part ?? [1, 1];

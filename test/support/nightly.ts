@@ -1,4 +1,4 @@
-// Marks the tests that only the whole suite runs: `npm test -- --nightly`. Every release must pass it.
+// Marks the tests that only the whole suite runs: `npm test -- --nightly`. `npm run nightly` runs it.
 //
 // Such a test repeats, at length or with real processes, what another test shows for every commit.
 

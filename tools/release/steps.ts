@@ -13,75 +13,90 @@ export interface Step {
 
 /** Each commit gets a range of this many seeds. */
 export const SEEDS_IN_RANGE = 10_000;
-const PURE_PARTS = 6;
-const TEST_PARTS = 12;
+/** The night has this many steps for each step with seeds of a release. */
+const SEED_STEPS_AT_NIGHT = 20;
+const DRILL_TIMES_AT_NIGHT = 10;
 const PLANTED_IN_STEP = 40;
 const NEMESES_IN_STEP = 8;
 const LOOT = '--world examples/loot.ts --shards 3';
 const QUEST = '--world examples/quest/world.ts';
 
-/** `scale` multiplies the seeds and the length of the drills. It's 1 for a release, and 10 at most. */
-export function stepsFrom(seed: number, scale: number): readonly Step[] {
+/** A release must fit into two hours on two cores, so the longer campaigns run only at night. */
+export function stepsFrom(seed: number, isNightly: boolean): readonly Step[] {
   const names = plantedFaults.map(({ name }) => name);
   return [
     npm('tests-checks', 'test -- --nightly --checks'),
     // New seeds fail most often, and a fix makes other steps run again. So they come early.
-    ...seedSteps(seed, scale),
-    ...numbered(PURE_PARTS, (at) => npm('tests-pure', `test -- --nightly --unit --part ${at + 1}/${PURE_PARTS}`)),
-    ...numbered(TEST_PARTS, (at) => npm('tests', `test -- --nightly --processes --part ${at + 1}/${TEST_PARTS}`)),
+    ...seedSteps(seed, isNightly ? SEED_STEPS_AT_NIGHT : 1),
+    ...testSteps(isNightly),
     ...inGroups(names, PLANTED_IN_STEP, (some) => npm('planted', `run sim -- --planted ${some.join(' ')}`)),
-    ...drillSteps(seed / SEEDS_IN_RANGE, scale),
+    ...drillSteps(seed / SEEDS_IN_RANGE, isNightly),
   ];
 }
 
-function seedSteps(seed: number, scale: number): readonly Step[] {
-  const played = (name: string, steps: number, seeds: number, words: string): Step[] =>
-    numbered(steps * scale, (at) =>
-      npm(name, `run bluemarble -- ${words} --seeds ${seeds} --from ${seed + at * seeds}`),
-    );
+function testSteps(isNightly: boolean): readonly Step[] {
+  const inParts = (name: string, parts: number, words: string): Step[] =>
+    numbered(parts, (at) => npm(name, `test -- ${words} --part ${at + 1}/${parts}`));
+  if (isNightly)
+    return [...inParts('tests-pure', 6, '--nightly --unit'), ...inParts('tests', 12, '--nightly --processes')];
+  return [
+    // Each part ends with idle cores, so a release has few.
+    ...inParts('tests-pure', 2, '--unit'),
+    ...inParts('tests', 6, '--processes'),
+    // Every user meets one of these first, so a release also runs their night tests.
+    npm('templates', 'test -- --nightly processes/templates/'),
+    npm('upgrades', 'test -- --nightly upgrade/upgrade upgrade/former-engine'),
+  ];
+}
+
+function seedSteps(seed: number, steps: number): readonly Step[] {
+  const played = (name: string, seeds: number, words: string): Step[] =>
+    numbered(steps, (at) => npm(name, `run bluemarble -- ${words} --seeds ${seeds} --from ${seed + at * seeds}`));
   const tested = (name: string, variable: string, seeds: number): Step[] =>
-    numbered(2 * scale, (at) => ({
+    numbered(steps, (at) => ({
       ...npm(name, `test -- ${name}/seeds`),
       env: { [variable]: `${seed + at * seeds}-${seed + (at + 1) * seeds - 1}` },
       usesOneCore: true,
     }));
   return [
-    npm('fuzz', `run fuzz -- --from ${seed}`),
+    { ...npm('fuzz', `run fuzz -- --from ${seed}`), usesOneCore: true },
     // From 24 seeds on, this test requires that each part has met each operation.
     ...tested('every-part', 'PART_SEEDS', 24),
     ...tested('backup', 'BACKUP_SEEDS', 50),
     ...tested('zones', 'ZONE_SEEDS', 500),
-    ...played('sim', 2, 125, 'fault sim'),
-    ...played('sim-small', 1, 125, 'fault sim --topology small'),
-    ...played('sim-one', 1, 125, 'fault sim --topology one'),
-    ...played('sim-realms', 1, 100, 'fault sim --realms'),
-    ...played('sim-lost-sites', 1, 50, 'fault sim --lose-sites'),
-    ...played('sim-loot', 1, 20, `fault sim ${LOOT}`),
-    ...played('sim-quest', 1, 20, `fault sim ${QUEST}`),
-    ...played('twin-loot', 1, 20, 'test --twin --world examples/loot.ts'),
-    ...played('twin-quest', 1, 20, 'test --twin --world examples/quest/world.ts'),
-    ...played('twin-homestead', 1, 20, 'test --twin --world examples/homestead/world.ts'),
+    ...played('sim', 100, 'fault sim'),
+    ...played('sim-small', 50, 'fault sim --topology small'),
+    ...played('sim-one', 50, 'fault sim --topology one'),
+    ...played('sim-realms', 50, 'fault sim --realms'),
+    ...played('sim-lost-sites', 30, 'fault sim --lose-sites'),
+    ...played('sim-loot', 10, `fault sim ${LOOT}`),
+    ...played('sim-quest', 10, `fault sim ${QUEST}`),
+    ...played('twin-loot', 10, 'test --twin --world examples/loot.ts'),
+    ...played('twin-quest', 10, 'test --twin --world examples/quest/world.ts'),
+    ...played('twin-homestead', 10, 'test --twin --world examples/homestead/world.ts'),
   ];
 }
 
-function drillSteps(seed: number, scale: number): readonly Step[] {
+function drillSteps(seed: number, isNightly: boolean): readonly Step[] {
+  const times = isNightly ? DRILL_TIMES_AT_NIGHT : 1;
   const chaos = (name: string, seconds: number, words: string): Step =>
-    npm(`chaos-${name}`, `run bluemarble -- fault chaos --seed ${seed} --for ${seconds * scale}s ${words}`);
+    npm(`chaos-${name}`, `run bluemarble -- fault chaos --seed ${seed} --for ${seconds * times}s ${words}`);
+  const alone = inGroups(NEMESES, NEMESES_IN_STEP, (some) => chaos('each', 20, `--each --nemesis ${some.join()}`));
   const drills = [
-    ...inGroups(NEMESES, NEMESES_IN_STEP, (some) => chaos('each', 20, `--each --nemesis ${some.join()}`)),
+    // Each fault alone needs a world of its own. So the seed picks one group for a release.
+    ...alone.filter((_, at) => isNightly || at === seed % alone.length),
     chaos('all', 60, ''),
     chaos('small', 40, '--topology small'),
     chaos('one', 40, '--topology one'),
     chaos('fight', 60, '--fight'),
-    chaos('loot', 40, LOOT),
     chaos('quest', 40, QUEST),
     chaos('grow', 90, '--grow'),
-    chaos('grow-quest', 90, `--grow ${QUEST}`),
+    ...(isNightly ? [chaos('loot', 40, LOOT), chaos('grow-quest', 90, `--grow ${QUEST}`)] : []),
   ];
   return [
     // All drills have the same seed, so they would overwrite each other's histories in one folder.
     ...drills.map((step): Step => ({ ...step, command: [...step.command, '--out', `bluemarble-chaos/${step.name}`] })),
-    npm('csharp-faults', `run bench -- csharp ${scale} faults`),
+    npm('csharp-faults', `run bench -- csharp ${times} faults`),
     npm('failover', 'run bench -- failover 1 kill'),
   ];
 }

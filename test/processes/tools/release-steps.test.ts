@@ -236,9 +236,23 @@ test('a step has no result if the code changed while it ran', async (t) => {
   assert.deepEqual([read('ran'), results.of('a')], ['a', undefined]);
 });
 
-test('the steps have different names, and cover each planted fault and each kind of drill', () => {
-  const steps = stepsFrom(SEEDS_IN_RANGE, 1);
-  assert.equal(new Set(steps.map(({ name }) => name)).size, steps.length);
-  const words = new Set(steps.flatMap((step) => commandLine(step).split(/[ ,]/)));
-  for (const name of [...NEMESES, ...plantedFaults.map((fault) => fault.name)]) assert.ok(words.has(name), name);
+const wordsOf = (steps: readonly Step[]) => new Set(steps.flatMap((step) => commandLine(step).split(/[ ,]/)));
+
+test('a release and the night each name their steps apart, and cover each planted fault', () => {
+  for (const isNightly of [false, true]) {
+    const steps = stepsFrom(SEEDS_IN_RANGE, isNightly);
+    assert.equal(new Set(steps.map(({ name }) => name)).size, steps.length);
+    const words = wordsOf(steps);
+    for (const { name } of plantedFaults) assert.ok(words.has(name), name);
+  }
+});
+
+test('the night drills each kind of fault alone, and releases take turns', () => {
+  const drilled = (range: number, isNightly: boolean) =>
+    wordsOf(stepsFrom(range * SEEDS_IN_RANGE, isNightly).filter(({ name }) => name.startsWith('chaos-each')));
+  const [night, releases] = [drilled(1, true), NEMESES.map((_, at) => drilled(at + 1, false))];
+  for (const name of NEMESES) {
+    assert.ok(night.has(name), name);
+    assert.ok(releases.some((words) => words.has(name)) && !releases.every((words) => words.has(name)), name);
+  }
 });
