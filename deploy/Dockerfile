@@ -1,4 +1,4 @@
-# docker build -t bluemarble:0.4.0 -f deploy/Dockerfile .
+# docker build -t bluemarble:0.5.0 -f deploy/Dockerfile .
 FROM node:26-slim AS package
 WORKDIR /source
 COPY . .

@@ -1,13 +1,13 @@
 # The default world, each node in a container that is a machine of its own. Made and started in this folder:
 #
-#   docker build -t bluemarble:0.4.0 -f Dockerfile ..
+#   docker build -t bluemarble:0.5.0 -f Dockerfile ..
 #   bluemarble world certs --topology topology.json
 #   touch keys/global-0.bluemarble/.found    # only for a new world
 #   KEYS_OWNER=$(id -u) docker compose up --detach
 #
 # Stop it with `docker compose stop`. After `bluemarble down`, Docker starts the containers again.
 x-node: &node
-  image: bluemarble:0.4.0
+  image: bluemarble:0.5.0
   # Only the owner can read the keys. Folders that an earlier image has written belong to root.
   user: ${KEYS_OWNER:-0}
   # Unlike `on-failure`, this also starts the containers after Docker or the machine has restarted.

@@ -1,8 +1,8 @@
 # Runs my-world on Kubernetes 1.25 or later, with 5 machines or more. Give it a namespace of its own.
 # In this folder:
 #
-#   docker build -t registry.example/bluemarble:0.4.0 -f Dockerfile ..
-#   docker push registry.example/bluemarble:0.4.0
+#   docker build -t registry.example/bluemarble:0.5.0 -f Dockerfile ..
+#   docker push registry.example/bluemarble:0.5.0
 #   npx bluemarble world certs --topology topology.json \
 #     --add $(seq 0 31 | sed 's/.*/gateway-&@gateway-&.bluemarble/' | paste -s -d , -)
 #   kubectl create secret generic bluemarble-keys --from-file=keys/world.key --from-file=keys/authority.crt \
@@ -72,7 +72,7 @@ spec:
               labelSelector: { matchLabels: { app: bluemarble, kind: global } }
       initContainers:
         - name: keys
-          image: "registry.example/bluemarble:0.4.0"
+          image: "registry.example/bluemarble:0.5.0"
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           env: [{ name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }]
           resources: { requests: { cpu: 5m, memory: 8Mi } }
@@ -89,7 +89,7 @@ spec:
               put /keys/$(POD).crt /data/certs/$(POD).crt
       containers:
         - name: node
-          image: "registry.example/bluemarble:0.4.0"
+          image: "registry.example/bluemarble:0.5.0"
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           env: [{ name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }]
           envFrom: [{ secretRef: { name: bluemarble-env, optional: true } }]
@@ -105,7 +105,7 @@ spec:
           resources: { requests: { cpu: 500m, memory: 512Mi } }
           volumeMounts: [{ name: data, mountPath: /data }, { name: topology, mountPath: /topology }]
         - name: renewals
-          image: "registry.example/bluemarble:0.4.0"
+          image: "registry.example/bluemarble:0.5.0"
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           env: [{ name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }]
           resources: { requests: { cpu: 5m, memory: 8Mi } }
@@ -165,7 +165,7 @@ spec:
               labelSelector: { matchLabels: { app: bluemarble, kind: region } }
       initContainers:
         - name: keys
-          image: "registry.example/bluemarble:0.4.0"
+          image: "registry.example/bluemarble:0.5.0"
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           env: [{ name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }]
           resources: { requests: { cpu: 5m, memory: 8Mi } }
@@ -184,7 +184,7 @@ spec:
               put /players/tls.crt /data/certs/players.crt
       containers:
         - name: node
-          image: "registry.example/bluemarble:0.4.0"
+          image: "registry.example/bluemarble:0.5.0"
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           env: [{ name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }]
           envFrom: [{ secretRef: { name: bluemarble-env, optional: true } }]
@@ -201,7 +201,7 @@ spec:
           resources: { requests: { cpu: 500m, memory: 512Mi } }
           volumeMounts: [{ name: data, mountPath: /data }, { name: topology, mountPath: /topology }]
         - name: renewals
-          image: "registry.example/bluemarble:0.4.0"
+          image: "registry.example/bluemarble:0.5.0"
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           env: [{ name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }]
           resources: { requests: { cpu: 5m, memory: 8Mi } }
@@ -259,7 +259,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       initContainers:
         - name: keys
-          image: "registry.example/bluemarble:0.4.0"
+          image: "registry.example/bluemarble:0.5.0"
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           env: [{ name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }]
           resources: { requests: { cpu: 5m, memory: 8Mi } }
@@ -278,7 +278,7 @@ spec:
               put /players/tls.crt /data/certs/players.crt
       containers:
         - name: node
-          image: "registry.example/bluemarble:0.4.0"
+          image: "registry.example/bluemarble:0.5.0"
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           env: [{ name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }]
           envFrom: [{ secretRef: { name: bluemarble-env, optional: true } }]
@@ -295,7 +295,7 @@ spec:
           resources: { requests: { cpu: 500m, memory: 512Mi } }
           volumeMounts: [{ name: data, mountPath: /data }]
         - name: renewals
-          image: "registry.example/bluemarble:0.4.0"
+          image: "registry.example/bluemarble:0.5.0"
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           env: [{ name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }]
           resources: { requests: { cpu: 5m, memory: 8Mi } }

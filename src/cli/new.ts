@@ -57,7 +57,7 @@ export function newCommand(program: Command): void {
 Examples:
   bluemarble new my-game
   bluemarble new my-game --template quest
-  bluemarble new my-game --from ../bluemarble-0.4.0.tgz
+  bluemarble new my-game --from ../bluemarble-0.5.0.tgz
   bluemarble new my-game --from ${GIT_EXAMPLE}
 ${EXIT_HELP}`,
     )
@@ -122,7 +122,7 @@ function archiveOf(from: string | undefined, note: (text: string) => void): Arch
   const path = resolve(from);
   if (/\.t(?:ar\.)?gz$/.test(path) && existsSync(path)) return { path, isOurs: false };
   throw new StartError(
-    `"${from}" is neither an archive of BlueMarble on this machine nor a git address. Write --from ../bluemarble-0.4.0.tgz or --from ${GIT_EXAMPLE}.`,
+    `"${from}" is neither an archive of BlueMarble on this machine nor a git address. Write --from ../bluemarble-0.5.0.tgz or --from ${GIT_EXAMPLE}.`,
   );
 }
 
