@@ -4,6 +4,8 @@ import test from 'node:test';
 import { learningPath, PAGES, readPage } from '../support/manual.ts';
 
 const PATH_WORDS_MAX = 7_000;
+/** A studio should read at most 30,000 words, and it also looks some things up. */
+const LIVE_GAME_WORDS_MAX = 28_000;
 /** A version in a path or an address, such as `upgrade/0.5.0.md` or `10.0.0.1`, doesn't count. */
 const DIARY = new RegExp(
   [
@@ -31,6 +33,14 @@ const countWords = (pages: readonly string[]): number => pages.map(readPage).joi
 test('the README and the path have at most 7,000 words, code included', () => {
   const words = countWords(['README.md', ...learningPath()]);
   assert.ok(words <= PATH_WORDS_MAX, `${words} words: move details to a page for look-up`);
+});
+
+test('the README, the path and the pages of a live game have at most 28,000 words, code included', () => {
+  const [, section = ''] = /^## A live game$(.*?)^## /ms.exec(readPage('docs/README.md')) ?? [];
+  const pages = Array.from(section.matchAll(/\]\((.+?\.md)\)/g), ([, page]) => `docs/${page}`);
+  assert.ok(pages.includes('docs/build/across-logs.md') && pages.includes('docs/operate/players.md'));
+  const words = countWords(['README.md', ...learningPath(), ...pages]);
+  assert.ok(words <= LIVE_GAME_WORDS_MAX, `${words} words: move a topic to a page for look-up`);
 });
 
 test('the path has all pages of docs/learn, and no other page names a next one', () => {
