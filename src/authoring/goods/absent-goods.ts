@@ -60,7 +60,7 @@ export class AbsentGoods {
   #fault(method: string, player: number): InvalidInputError {
     return new InvalidInputError(
       `${this.#call.author?.rule} lacks \`spends\`: ${method}() needs goods that player ${player} has in another shard. ` +
-        'Name them in `spends`, or fetch them with holdings.bring() in a timer. See docs/upgrade/older-shards.md',
+        'Name them in `spends`, or fetch them with holdings.bring() in a timer. See docs/reference/older-shards.md',
     );
   }
 }

@@ -189,6 +189,6 @@ function unlock({ ledger, call }: Tools, player: number, lock: Lock): void {
 export function mustHaveHomes({ ledger, call }: Tools): void {
   if (ledger.guard !== undefined || !hasOtherShards(runningFeaturesOf(call), call.here)) return;
   throw new InvalidInputError(
-    "bags and move() need shards with homes, and this world's shards have none yet: see docs/upgrade/older-shards.md",
+    "bags and move() need shards with homes, and this world's shards have none yet: see docs/reference/older-shards.md",
   );
 }

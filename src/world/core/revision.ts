@@ -85,6 +85,8 @@ export const FIRST_REVISIONS = {
   heights: 3,
   /** The session in which a gateway opens a player's holdings is no newer than the player's own. */
   'twin-sessions': 3,
+  /** A refused trade between older shards names its page in the reference. Sessions keep that reply. */
+  'moved-shards-page': 3,
 } as const;
 
 export type RevisedBehaviour = keyof typeof FIRST_REVISIONS;

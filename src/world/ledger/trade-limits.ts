@@ -13,6 +13,7 @@ import { homeHooksOf } from '../division/home-hooks.ts';
 import type { Stake } from '../goods/stake.ts';
 import { runningFeaturesOf } from '../core/log-features.ts';
 import type { RuleMoment } from '../core/player-status.ts';
+import { isRevised } from '../core/revision.ts';
 import type { RunningFeature } from '../core/running-features.ts';
 import { type TradeLimits, tradeLimitsIn } from '../core/world-setup.ts';
 
@@ -113,7 +114,8 @@ function ruleRefusal(name: string, deal: Deal, moment: DealMoment): Rejection<ne
   const guard = (part?.feature as GuardsTrade | undefined)?.['~trading'];
   if (guard === undefined) {
     homeHooksOf(moment)?.guard.needsHub(`${name} trading`);
-    return closed(`"${name}" guards trade, which needs shards with homes: see docs/upgrade/older-shards.md`);
+    const folder = isRevised(moment.here, 'moved-shards-page') ? 'reference' : 'upgrade';
+    return closed(`"${name}" guards trade, which needs shards with homes: see docs/${folder}/older-shards.md`);
   }
   const reason = guard(part?.state, deal, moment);
   return reason === undefined ? undefined : closed(reason);

@@ -27,7 +27,8 @@ export function missingSpendsRefusal(features: readonly Feature[]): string | und
     `These rules may use players' goods without \`spends\`: ${listOf(rules)}. ` +
     "Those that read or take goods would fail for the players of a new shard, and a shard can't be removed. " +
     'Test them with simulate(world, { shards: 2 }). ' +
-    'Declare their goods as docs/upgrade/older-shards.md shows, and publish. If none fails, pass --accept-missing-spends.'
+    'Declare their goods as docs/reference/older-shards.md shows, and publish. ' +
+    'If none fails, pass --accept-missing-spends.'
   );
 }
 
@@ -38,7 +39,7 @@ export function uncheckedRuleWarnings(features: readonly Feature[]): readonly st
   return [
     `These rules can't declare \`spends\`, so they weren't checked: ${listOf(rules)}. ` +
       'Such a rule fails only if it reads or takes goods that are in another shard. ' +
-      'Test them with simulate(world, { shards: 2 }), and see docs/upgrade/older-shards.md.',
+      'Test them with simulate(world, { shards: 2 }), and see docs/reference/older-shards.md.',
   ];
 }
 
