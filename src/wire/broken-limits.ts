@@ -2,6 +2,7 @@
 //
 // Gateways call it. A compiler catches wrong types, so they are a programmer's mistake. A player can break any limit.
 import { InvalidInputError } from '../base/errors.ts';
+import { withInnerDefaults } from './inner-defaults.ts';
 import { isObject } from './json-checks.ts';
 import { type Form, formOf, type Schema } from './schema.ts';
 
@@ -24,10 +25,10 @@ export class LimitError extends InvalidInputError {
 
 /** Parses a caller's arguments. Throws `LimitError` if only a limit is broken, and else what the schema throws. */
 export function parseCallerArgs<Args>(schema: Schema<Args>, given: unknown): Args {
+  const form = formOf(schema);
   try {
-    return schema.parse(given, ARGS);
+    return schema.parse(withInnerDefaults(form, given), ARGS);
   } catch (cause) {
-    const form = formOf(schema);
     // Another library's schema has no form, and throws `LimitError` itself.
     if (cause instanceof InvalidInputError && form.kind !== 'any' && hasTypes(form, given))
       throw new LimitError(cause.message);

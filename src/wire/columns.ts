@@ -291,6 +291,12 @@ export function validated<Value>(schema: Schema<Value>, value: unknown): Validat
 }
 
 function whole(min: number, max: number = min < 0 ? SIGNED_MAX : MAX): Column<number> {
+  if (!(min <= max)) throw new InvalidInputError(`t.int(${min}, ${max}) allows no number: write the lower bound first`);
+  if (min < 0 && Math.max(-min, max) > SIGNED_MAX)
+    throw new InvalidInputError(
+      `a t.int that may be negative ends at ±${SIGNED_MAX}: write t.int(${Math.max(min, -SIGNED_MAX)})`,
+    );
+  if (max > MAX) throw new InvalidInputError(`a t.int ends at ${MAX}: write t.int(${Math.min(min, MAX)})`);
   return column(integer(min, max));
 }
 
@@ -385,7 +391,7 @@ export const t = {
   object: <C extends Columns>(given: C): Column<Readonly<KeptValues<C>>> => {
     const { columns: fields, removed: removedFields } = withoutRemoved(given);
     const facts = { kept: keptSchema(fields), personal: markOfFields(personalMarks(fields)), fields, removedFields };
-    return column(schemaOf(fields), facts) as Column<unknown> as Column<Readonly<KeptValues<C>>>;
+    return column(innerSchema(fields), facts) as Column<unknown> as Column<Readonly<KeptValues<C>>>;
   },
   /**
    * A number with 1 to 9 decimal places, stored exactly. `t.decimal(2)` allows 0 or more, and `t.decimal(2, 0, 1)` sets
@@ -442,15 +448,7 @@ export function keptSchema<C extends Columns>(columns: C): Schema<ObjectOf<C>> {
 
 /** As `schemaOf`, for what comes from a caller: what is left out has its default. */
 export function saidSchema(columns: Columns): Schema<Readonly<Record<string, unknown>>> {
-  const schema = schemaOf(columns);
-  const defaults = Object.entries(columns).flatMap(
-    ([
-      name,
-      {
-        '~column': { initial },
-      },
-    ]) => (initial === undefined || initial === null ? [] : [[name, initial] as const]),
-  );
+  const [schema, defaults] = [schemaOf(columns), defaultsOf(columns)];
   if (defaults.length === 0) return schema;
   const form = formOf(schema);
   return {
@@ -465,4 +463,21 @@ export function saidSchema(columns: Columns): Schema<Readonly<Record<string, unk
       return schema.parse(said, path);
     },
   };
+}
+
+/**
+ * Only the form knows the defaults, and gateways fill them in by it. So no log decides by them.
+ * They stay out of the form's JSON, because logs keep digests of that.
+ */
+function innerSchema<C extends Columns>(fields: C): Schema<ObjectOf<C>> {
+  const [schema, defaults] = [schemaOf(fields), defaultsOf(fields)];
+  if (defaults.length > 0) Object.defineProperty(schema.form, 'defaults', { value: Object.fromEntries(defaults) });
+  return schema;
+}
+
+function defaultsOf(columns: Columns): readonly (readonly [string, unknown])[] {
+  return Object.entries(columns).flatMap(([name, each]) => {
+    const { initial } = each['~column'];
+    return initial === undefined || initial === null ? [] : [[name, initial] as const];
+  });
 }

@@ -211,7 +211,8 @@ function shownForm(form: ShownForm): ShownForm {
     case 'optional':
       return { ...form, of: shownForm(form.of) };
     case 'object':
-      return { ...form, fields: mapped(form.fields, shownForm) };
+      // A spread leaves out the defaults of a `t.object`.
+      return { ...form, fields: mapped(form.fields, shownForm), ...(form.defaults && { defaults: form.defaults }) };
     case 'integer':
     case 'decimal':
     case 'number':
