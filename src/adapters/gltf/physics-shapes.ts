@@ -17,8 +17,8 @@ export interface Physics {
   readonly shape: (() => readonly Triangles[]) | undefined;
   /** Its shape stops players, and isn't only a trigger. */
   readonly isCollider: boolean;
-  /** The game's physics moves it, and all nodes under it. */
-  readonly isDynamic: boolean;
+  /** The game's physics or its scripts move it, and all nodes under it. */
+  readonly isMoving: boolean;
 }
 
 export function physicsOf(node: GLTF.INode, json: GLTF.IGLTF, meshes: GltfMeshes): Physics {
@@ -29,7 +29,7 @@ export function physicsOf(node: GLTF.INode, json: GLTF.IGLTF, meshes: GltfMeshes
   const body = omi ?? khr;
   // Godot 4.6 exports each shape of an `Area3D` like this, without its size. The node is still a part of the area.
   if (omi?.['trigger'] === null && omi['collider'] === undefined)
-    return { shape: () => [], isCollider: false, isDynamic: false };
+    return { shape: () => [], isCollider: false, isMoving: false };
   const used = fieldsOf(body, 'collider') ?? fieldsOf(body, 'trigger');
   const { shape, mesh, node: other, convexHull: isConvex } = fieldsOf(used, 'geometry') ?? used ?? {};
   const shapes = fieldsOf(json.extensions, omi === undefined ? 'KHR_implicit_shapes' : 'OMI_physics_shape')?.['shapes'];
@@ -37,12 +37,10 @@ export function physicsOf(node: GLTF.INode, json: GLTF.IGLTF, meshes: GltfMeshes
   const ofMesh = typeof number === 'number' && { type: isConvex === true ? 'convex' : 'trimesh', mesh: number };
   const described = typeof shape === 'number' && shape >= 0 ? (fieldsOf(shapes, String(shape)) ?? {}) : ofMesh;
   const motion = fieldsOf(body, 'motion');
-  const moves =
-    omi === undefined ? motion?.['isKinematic'] !== true : !/^(?:static|kinematic)$/.test(String(motion?.['type']));
   return {
     shape: described === false ? undefined : () => trianglesOf(described, { name: String(node.name ?? '') }, meshes),
     isCollider: described !== false && fieldsOf(body, 'collider') !== undefined,
-    isDynamic: motion !== undefined && moves,
+    isMoving: motion !== undefined && motion['type'] !== 'static',
   };
 }
 

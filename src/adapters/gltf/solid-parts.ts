@@ -69,7 +69,7 @@ function* candidatesIn(
 ): Generator<{ readonly node: LevelNode; readonly isForced: boolean }> {
   for (const node of nodes) {
     const { solid } = node.properties;
-    const isPassable = node.isDynamic || [...SPACE_TYPES, 'body'].includes(typeOf(node) ?? '');
+    const isPassable = node.isMoving || [...SPACE_TYPES, 'body'].includes(typeOf(node) ?? '');
     const isSolid = typeof solid === 'boolean' ? solid : isPassable ? false : ofParent;
     const isHinted = GODOT_NOT_SOLID.includes(hintOf(node) ?? '') && solid !== true;
     if (isSolid !== false && !isHinted) yield { node, isForced: isSolid === true };

@@ -192,7 +192,7 @@ test('a warning names a wall or a floor that has no collider, while others have 
   assert.match(warnings.join(), /^Players can pass "Bare", "Deck"\. It marks colliders/);
 });
 
-test('the shapes of static physics bodies are solid, and triggers and dynamic bodies are not', async () => {
+test('the shapes of static physics bodies are solid, and triggers and moving bodies are not', async () => {
   const shapes = [
     { type: 'box' },
     { type: 'sphere', sphere: { radius: 0.5 } },
@@ -206,6 +206,8 @@ test('the shapes of static physics bodies are solid, and triggers and dynamic bo
   const khr = (name: string, body: object) => ({ name, extensions: { KHR_physics_rigid_bodies: body } });
   const kept = [
     ...shapes.map(({ type }, shape) => omi(type, { collider: { shape } })),
+    omi('wall', { motion: { type: 'static' }, collider: { shape: 0 } }),
+    { ...omi('bridge', { motion: { type: 'kinematic' }, collider: { shape: 0 } }), extras: { solid: true } },
     khr('implicit', { collider: { geometry: { shape: 0 } } }),
     khr('hull', { collider: { geometry: { mesh: 0, convexHull: true } } }),
   ];
@@ -213,6 +215,8 @@ test('the shapes of static physics bodies are solid, and triggers and dynamic bo
     { name: 'art' },
     omi('trigger', { trigger: { shape: 0 } }),
     { ...omi('crate', { motion: { type: 'dynamic' } }), children: [omi('', { collider: { shape: 0 } })] },
+    { ...omi('lift', { motion: { type: 'kinematic' } }), children: [omi('', { collider: { shape: 0 } })] },
+    khr('gate', { motion: { isKinematic: true }, collider: { geometry: { shape: 0 } } }),
     khr('ball', { motion: { mass: 1 }, collider: { geometry: { shape: 0 } } }),
   ];
   const extensions = { OMI_physics_shape: { shapes }, KHR_implicit_shapes: { shapes } };
