@@ -81,10 +81,22 @@ Exit codes: 0 all passed; 1 some failed, or the twin test found a difference; 2 
       const patterns = words.map((word, place) =>
         TAKES_FILE.test(words[place - 1] ?? '') ? word : asTestPattern(word),
       );
-      const runner = spawn(process.execPath, [WITH_DATA_IMPORTS, '--test', ...patterns], { stdio: 'inherit' });
-      const [code] = (await once(runner, 'exit')) as [number | null];
-      process.exitCode = code === 0 && !words.includes('--watch') ? await compareWorld(options.world) : (code ?? 1);
+      const isWatching = words.includes('--watch');
+      const code = await runTests([WITH_DATA_IMPORTS, '--test', ...patterns], isWatching);
+      process.exitCode = code === 0 && !isWatching ? await compareWorld(options.world) : code;
     });
+}
+
+/** Returns the exit code. Node's runner crashes if a reader such as `head` leaves early, so a pipe goes through here. */
+async function runTests(words: readonly string[], isWatching: boolean): Promise<number> {
+  const runner = spawn(process.execPath, words, {
+    stdio: ['inherit', process.stdout.isTTY ? 'inherit' : 'pipe', 'inherit'],
+  });
+  runner.stdout?.pipe(process.stdout, { end: false });
+  // The tests go on, so that the exit code still gives their result. A watch would never end.
+  process.stdout.on('error', () => (isWatching ? runner.kill() : runner.stdout?.unpipe().resume()));
+  const [code] = (await once(runner, 'close')) as [number | null];
+  return code ?? 1;
 }
 
 /** Returns the exit code. */
