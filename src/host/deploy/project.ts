@@ -65,6 +65,8 @@ export interface Project {
   readonly add: string;
   /** The install reads these paths of the project. */
   readonly installedFrom: readonly string[];
+  /** The world file imports or reads these files while it loads. The paths are absolute. */
+  readonly loaded: readonly string[];
   readonly hasBuild: boolean;
   /** Its effects and mails read these environment variables. */
   readonly secrets: readonly string[];
@@ -96,7 +98,9 @@ export async function readProject({ folder, worldFile, data, topologyName }: Pro
     throw new StartError(`Put ${worldFile} inside the project, at a path of only letters, digits and . _ - /.`);
   }
   refuseOutsidePackages(dependencies);
-  const { features, logIns, code } = await readWorldFile(`${folder}/${worldFile}`);
+  const loaded = new Set<string>();
+  const found = (path: string): void => void loaded.add(path);
+  const { features, logIns, code } = await readWorldFile(`${folder}/${worldFile}`, undefined, { found });
   const world = data === undefined ? undefined : findWorld(data);
   const needed = neededPackages(logIns, world && withKeptTopologies(world).topology, features);
   const missing = [...needed, ...levelPackages(code?.sources ?? [])].filter(
@@ -122,6 +126,7 @@ export async function readProject({ folder, worldFile, data, topologyName }: Pro
     install: `${SKIP_PREPARE} && ${manager.install}`,
     add: manager.add,
     installedFrom: [manager.lock, ...archives],
+    loaded: [...loaded],
     hasBuild: typeof scripts?.build === 'string',
     secrets: [...new Set([...secrets, ...webhookSecrets(features)])],
     hasS3: Object.hasOwn(dependencies, '@aws-sdk/client-s3'),

@@ -2,7 +2,7 @@
 //
 // The web server gets only `page`. `installer.ts` relies on these four folders.
 import { hasFile, makeFolder } from '../../adapters/node/files/process-files.ts';
-import { pageFiles, projectFiles, ReleaseWriter } from '../../adapters/node/files/shipped-files.ts';
+import { pageFiles, projectFiles, refuseMissed, ReleaseWriter } from '../../adapters/node/files/shipped-files.ts';
 import { readTextFile } from '../../adapters/node/files/text-files.ts';
 import { exportedPage } from '../../adapters/node/http/exported-page.ts';
 import { PACKAGE_ROOT } from '../../adapters/node/processes/shipping.ts';
@@ -37,6 +37,7 @@ export async function writeRelease(source: ReleaseSource, into: string): Promise
   }
   const built = project.hasBuild && plan.page !== undefined ? [plan.page] : [];
   const { files, leftOut } = projectFiles(folder, project.installedFrom, [`${OUT}/keys`, ...built]);
+  refuseMissed(folder, project.loaded, { files, leftOut });
   for (const path of files) writer.copy(`${folder}/${path}`, `project/${path}`);
   makeFolder(`${into}/page`);
   return [...new Set([...leftOut, ...(await writePage(source, writer))])];

@@ -14,7 +14,9 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import test, { type TestContext } from 'node:test';
+import { packagesFor } from '../../../src/adapters/gltf/level-packages.ts';
 import { deploy, linkedProject } from '../../support/deployed-project.ts';
+import { cube, GROUND, TestGltf } from '../../support/gltf.ts';
 import { PROGRAM } from '../../support/program.ts';
 import { folderOf } from '../../support/real-world.ts';
 
@@ -93,6 +95,29 @@ test("an upload has the rules and the page, but no world or key, and no command 
 
   ship({ ...KEY, ON_SERVER: Object.keys(KEY).join('\n') }, '--no-tests');
   assert.equal(got('secrets'), '', 'the server keeps the key that it has');
+});
+
+test('a level, its buffer or a module that the upload would lack stops it, until Git has that file', (t) => {
+  const { project, server, ship, got } = shippable(t);
+  const manifest = JSON.parse(readFileSync(join(project, 'package.json'), 'utf8'));
+  for (const name of packagesFor({ hasDraco: false, hasMeshopt: false, hasPng: false }))
+    manifest.dependencies[name] = '*';
+  write(join(project, 'package.json'), JSON.stringify(manifest));
+  const level = new TestGltf(GROUND, cube('Wall', [0, 1, 0], [1, 2, 1]));
+  write(join(project, 'art/keep.gltf'), level.text('keep.bin'));
+  writeFileSync(join(project, 'art/keep.bin'), level.binary);
+  write(join(project, 'art/prices.ts'), 'export default 5;');
+  const imports = "import './art/keep.gltf';\nimport './art/prices.ts';\n";
+  write(join(project, 'world.ts'), imports + readFileSync(join(project, 'world.ts'), 'utf8'));
+  write(join(project, '.gitignore'), 'art\nnode_modules\n');
+  spawnSync('git', ['init', '-q'], { cwd: project });
+  const { stderr } = ship(KEY, '--new', '--no-tests');
+  for (const name of ['keep.gltf', 'keep.bin', 'prices.ts'])
+    assert.match(stderr, new RegExp(`your world needs .*art/${name}.*git add --force`));
+  assert.ok(!existsSync(join(server, 'release')));
+  spawnSync('git', ['add', '--force', 'art'], { cwd: project });
+  ship(KEY, '--new', '--no-tests');
+  assert.equal(got('release/project/art/prices.ts'), 'export default 5;');
 });
 
 test("the studio keeps the backup's key, which only a new or a replaced server gets", (t) => {

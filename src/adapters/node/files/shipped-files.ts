@@ -2,8 +2,9 @@
 //
 // `host/deploy/release.ts` calls it. Links are never followed, because they could lead to any file of this computer.
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { mkdirSync, readdirSync, readFileSync, realpathSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, isAbsolute, join, relative, sep } from 'node:path';
+import { listed } from '../../../base/listed.ts';
 import { isSecretPath } from '../code/secret-files.ts';
 import { StartError } from '../start-error.ts';
 import { hasPrivateKey, secretFolders } from './deploy-files.ts';
@@ -14,6 +15,9 @@ const GIT_LIST_BYTES_MAX: number = 64 * 1024 * 1024;
 /** A shorter secret could be any word of the game. */
 const SECRET_LENGTH_MIN = 12;
 const KEY_FILE = /\.(?:env|pem|key|p8|p12|pfx|ppk|jks|keystore)$/i;
+/** Matches a path outside the project, an installed package, and a hidden file. */
+const NOT_OURS_TO_SHIP = /^\.\.\/|(?:^|\/)(?:node_modules\/|\.[^/]*$)/;
+const NAMED_MAX = 5;
 
 /** All paths begin at the folder that was searched. */
 export interface ChosenFiles {
@@ -33,6 +37,24 @@ export function projectFiles(folder: string, needed: readonly string[], skipped:
     folder,
     (path) => /(?:^|\/)(?:\.|node_modules$)/.test(path) || (isIgnored(path) && !isNeeded(path) && !isInNeeded(path)),
     (path) => isSecretPath(`/project/${path}`),
+  );
+}
+
+/**
+ * Throws `StartError` if the world file loads a file of the project that the upload lacks. Secrets, and hidden files such
+ * as `.env`, may stay: a server has its own.
+ */
+export function refuseMissed(folder: string, loaded: readonly string[], { files, leftOut }: ChosenFiles): void {
+  const [root, shipped] = [realpathSync(folder), new Set(files)];
+  const missed = loaded
+    .filter((path) => statSync(path, { throwIfNoEntry: false })?.isFile() === true)
+    .map((path) => relative(root, path).replaceAll(sep, '/'))
+    .filter((path) => !shipped.has(path) && !isAbsolute(path) && !NOT_OURS_TO_SHIP.test(path))
+    .filter((path) => !leftOut.some((each) => `${path}/`.startsWith(`${each}/`)) && !isSecretPath(`/project/${path}`));
+  if (missed.length === 0) return;
+  throw new StartError(
+    `Nothing was shipped, because your world needs ${listed(missed, NAMED_MAX)}, which the upload would lack. ` +
+      'If Git ignores a file, add it with `git add --force`. Move it if it lies in a hidden folder, or in the built page.',
   );
 }
 
