@@ -7,8 +7,9 @@ import type { GLTF } from '@gltf-transform/core';
 import { unescape } from 'node:querystring';
 import { InvalidInputError } from '../../base/errors.ts';
 import { shortened } from '../../base/shortened.ts';
-import { isListOf, isObject } from '../../wire/json-checks.ts';
+import { isObject } from '../../wire/json-checks.ts';
 import { decodeText } from '../node/files/text-files.ts';
+import { checkFields } from './gltf-fields.ts';
 import { damaged } from './level-faults.ts';
 
 const [GLB, JSON_CHUNK, BINARY_CHUNK] = ['glTF', 'JSON', 'BIN\0'];
@@ -16,13 +17,12 @@ const [HEADER_BYTES, CHUNK_HEADER_BYTES] = [12, 8];
 const LFS_POINTER = 'version https://git-lfs';
 /** One letter before the colon is a drive of Windows. */
 const URL_SCHEME = /^(?:[a-z][a-z\d+.-]+:|[/\\]{2})/i;
-const LISTS = ['accessors', 'buffers', 'bufferViews', 'meshes', 'nodes', 'scenes', 'skins'];
 
 /** Returns the bytes of a file, or `undefined` if there is none. The path begins at the level's folder. */
 export type ReadLinked = (path: string) => Buffer | undefined;
 
 export interface GltfFile {
-  /** Only its lists are checked. */
+  /** Only the fields of `gltf-fields.ts` are checked. */
   readonly json: GLTF.IGLTF;
   /** By the buffer's number. A buffer that only stands in for compressed data has no bytes. */
   readonly buffers: readonly Buffer[];
@@ -88,9 +88,9 @@ function parsed(bytes: Buffer): GLTF.IGLTF {
   const json = valueIn(bytes);
   if (!isObject(json) || !isObject(json['asset'])) throw noGltf();
   const { version } = json['asset'];
+  if (typeof version === 'object') throw noGltf();
   if (!/^2(?:\.|$)/.test(String(version))) throw otherVersion(version);
-  const wrong = LISTS.find((name) => json[name] !== undefined && !isListOf(json[name], isObject));
-  if (wrong !== undefined) throw damaged(`its ${wrong} are no list of objects`);
+  checkFields(json);
   return json as object as GLTF.IGLTF;
 }
 

@@ -4,7 +4,6 @@
 import type { Accessor, GLTF, NodeIO, Primitive, Root } from '@gltf-transform/core';
 import { InvalidInputError } from '../../base/errors.ts';
 import { shortened } from '../../base/shortened.ts';
-import { isObject } from '../../wire/json-checks.ts';
 import type { GltfFile } from './gltf-file.ts';
 import { damaged } from './level-faults.ts';
 import { DRACO, MESHOPT } from './level-packages.ts';
@@ -126,7 +125,7 @@ async function readerFor(file: GltfFile): Promise<readonly [NodeIO, string[]]> {
 function geometryOf(json: GLTF.IGLTF, extensionsUsed: string[]): GLTF.IGLTF {
   const { buffers = [], bufferViews = [], accessors = [], meshes = [] } = json;
   for (const { attributes, indices } of primitivesIn(json)) {
-    const used = [isObject(attributes) ? attributes['POSITION'] : -1, indices];
+    const used = [attributes['POSITION'], indices];
     if (used.some((at) => at !== undefined && accessors[at] === undefined)) throw damaged('a mesh lacks an accessor');
   }
   return {

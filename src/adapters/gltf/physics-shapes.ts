@@ -60,24 +60,30 @@ function fieldsOf(holder: unknown, name: string): Fields | undefined {
 }
 
 function trianglesOf(shape: Fields, node: { readonly name: string }, meshes: GltfMeshes): readonly Triangles[] {
-  const type = String(shape['type']);
+  const type = typeof shape['type'] === 'string' ? shape['type'] : 'unknown';
   const fields = fieldsOf(shape, type) ?? shape;
   const { mesh, size = [1, 1, 1], radius = 0.5, radiusBottom = radius, radiusTop = radius } = fields;
-  const [bottom, top] = [Number(radiusBottom), Number(radiusTop)];
-  if (type === 'trimesh') return meshes.trianglesOf(Number(mesh));
-  if (type === 'convex') return convexHull(meshes.trianglesOf(Number(mesh)));
-  if (type === 'box' && Array.isArray(size)) return hullOf(cornersOfBox(size.map((each) => Number(each) / 2)));
+  const [bottom, top] = [numberIn(radiusBottom), numberIn(radiusTop)];
+  if (type === 'trimesh') return meshes.trianglesOf(numberIn(mesh));
+  if (type === 'convex') return convexHull(meshes.trianglesOf(numberIn(mesh)));
+  if (type === 'box' && Array.isArray(size) && size.length === 3)
+    return hullOf(cornersOfBox(size.map((each) => numberIn(each) / 2)));
   if (type === 'sphere') return hullOf(ball(0, top));
   if (type === 'cylinder') {
-    const half = Number(fields['height'] ?? 2) / 2;
+    const half = numberIn(fields['height'] ?? 2) / 2;
     return hullOf([...ring(-half, bottom), ...ring(half, top)]);
   }
   if (type === 'capsule') {
     // With a single radius, the height includes both ends.
-    const half = Number(fields['height'] ?? 1) / 2 - ('radius' in fields ? top : 0);
+    const half = numberIn(fields['height'] ?? 1) / 2 - ('radius' in fields ? top : 0);
     return hullOf([...ball(-half, bottom), ...ball(half, top)]);
   }
   throw nodeFault(node, `has a collision shape of the type ${type}, which isn't supported. Use a box or a mesh.`);
+}
+
+/** A later check refuses the points that `NaN` gives. */
+function numberIn(value: unknown): number {
+  return typeof value === 'number' ? value : Number.NaN;
 }
 
 function hullOf(points: readonly number[]): readonly Triangles[] {

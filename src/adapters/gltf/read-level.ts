@@ -26,8 +26,19 @@ export interface ReadLevel extends LevelMeshes {
   readonly packages: readonly string[];
 }
 
+/** All of a level but its floor, which takes most of the time. */
+export interface UnbakedLevel extends Omit<ReadLevel, 'floor'> {
+  bake(): Promise<ReadLevel['floor']>;
+}
+
 /** Throws `InvalidInputError` with the likely cause. Its message doesn't name the file. */
 export async function readLevel(bytes: Buffer, read: ReadLinked): Promise<ReadLevel> {
+  const { bake, ...level } = await readUnbaked(bytes, read);
+  return { ...level, floor: await bake() };
+}
+
+/** Throws as `readLevel` does. */
+export async function readUnbaked(bytes: Buffer, read: ReadLinked): Promise<UnbakedLevel> {
   const file = openGltf(bytes, read);
   // The nodes aren't read yet, and one message should name all missing packages.
   const hasPng = /heightmap\W+[^"\]]*\.png/i.test(JSON.stringify([file.json.nodes, file.json.meshes]));
@@ -51,10 +62,13 @@ export async function readLevel(bytes: Buffer, read: ReadLinked): Promise<ReadLe
   const marked = objectsOf(top, cubeHalf);
   const objects = [...marked.values()];
   const measures = measuresOf(bodies);
-  const floor = await bakeFloor(solids, measures, passableAmong(marked, parts));
-  if (floor.corners.length === 0) throw noFloor(solids, measures, collider);
+  const bake: UnbakedLevel['bake'] = async () => {
+    const floor = await bakeFloor(solids, measures, passableAmong(marked, parts));
+    if (floor.corners.length === 0) throw noFloor(solids, measures, collider);
+    return floor;
+  };
   warnings.push(...missingColliders(chosen), ...doubtsAbout(top, objects));
-  return { solids, floor, objects, warnings, packages };
+  return { solids, objects, warnings, packages, bake };
 }
 
 /** A solid object lies inside its own mesh, and nobody walks there. */
