@@ -12,7 +12,7 @@ import type {
 import { InvalidInputError, rejected } from '../../base/errors.ts';
 import type { ChangesAsked, Store, StoreChanges, StoreOrder } from '../../wire/economy/stores.ts';
 import { type AppleApp, askApple, PACKAGE, SECRETS, unverified, verified } from './apple-access.ts';
-import { checkedAddress, DAY_MS, plainSku, priceOf, StoreError } from './store-requests.ts';
+import { checkedAddress, DAY_MS, plainSku, priceOf, StoreError, textLike } from './store-requests.ts';
 
 /** The SHA-256 digest of "Apple Root CA - G3", which is valid until 2039. */
 const APPLE_ROOT = '63343abfb89a6a03ebb57e9b3f5fa7be7c4f5c756f3017b3a8c488c3653e9179';
@@ -162,8 +162,8 @@ function changesIn(history: Awaited<ReturnType<AppStoreServerAPIClient['getNotif
 }
 
 function newsIn({ notificationType: type, data }: Notification): StoreChanges['orders'] {
-  const { originalTransactionId: id = '' } = unverified<Transaction>(data?.signedTransactionInfo);
-  if (!TYPES.includes(type) || !RECEIPT.test(id)) return [];
+  const id = textLike(RECEIPT, unverified<Transaction>(data?.signedTransactionInfo).originalTransactionId);
+  if (!TYPES.includes(type) || id === undefined) return [];
   return [{ receipt: type === REFUND_REVERSED ? REVERSED + id : id, news: type === PAID ? 'paid' : 'other' }];
 }
 

@@ -19,7 +19,16 @@ import {
 } from '../../wire/economy/stores.ts';
 import { bearerIn } from '../node/http/bearer.ts';
 import { ACCOUNT, found, PACKAGE, playClients, rethrowPlain } from './google-access.ts';
-import { checkedAddress, DAY_MS, PAGE_ORDERS, plainSku, priceOf } from './store-requests.ts';
+import {
+  checkedAddress,
+  DAY_MS,
+  fieldsIn,
+  PAGE_ORDERS,
+  plainSku,
+  priceOf,
+  textLike,
+  withOwnErrors,
+} from './store-requests.ts';
 
 /** It begins with a letter or digit, because `.` and `..` in a path lead elsewhere. */
 const RECEIPT = new RegExp(String.raw`^\w[\w.-]{0,${RECEIPT_MAX - 1}}$`);
@@ -56,7 +65,7 @@ export function googleStore({ packageName, address }: GoogleStoreOptions): Store
   const open = async (means: StoreMeans): Promise<Play> => {
     return { api: (await clientFor(means)).api, packageName, signal: means.signal };
   };
-  return {
+  return withOwnErrors('Google Play', {
     secrets: [ACCOUNT],
     packages: [PACKAGE],
     hasSecretReceipts: true,
@@ -74,7 +83,7 @@ export function googleStore({ packageName, address }: GoogleStoreOptions): Store
         return rejected('forged');
       return receiptsIn(body, packageName);
     },
-  };
+  });
 }
 
 async function findOrder(play: Play, receipt: string): Promise<StoreOrder | undefined> {
@@ -159,19 +168,17 @@ async function listRefunds({ api, packageName, signal }: Play, asked: ChangesAsk
   return { orders, next: data.tokenPagination?.nextPageToken ?? null };
 }
 
+/** Google would repeat a push for days if we failed on it. So one that can't be read names no order. */
 function receiptsIn(body: Uint8Array, packageName: string): readonly string[] {
-  const { message } = JSON.parse(new TextDecoder().decode(body)) as { readonly message: { readonly data: string } };
-  const news = JSON.parse(Buffer.from(message.data, 'base64').toString()) as {
-    readonly packageName?: string;
-    readonly oneTimeProductNotification?: v3.Schema$VoidedPurchase;
-    readonly voidedPurchaseNotification?: v3.Schema$VoidedPurchase;
-  };
+  const data: unknown = Object(fieldsIn(new TextDecoder().decode(body))['message']).data;
+  const news = fieldsIn(typeof data === 'string' ? Buffer.from(data, 'base64').toString() : '');
   // Several apps may share a topic.
-  if (news.packageName !== packageName) return [];
-  return receiptOf(news.oneTimeProductNotification ?? news.voidedPurchaseNotification ?? {});
+  if (news['packageName'] !== packageName) return [];
+  return receiptOf(news['oneTimeProductNotification'] ?? news['voidedPurchaseNotification']);
 }
 
-function receiptOf({ orderId, purchaseToken }: v3.Schema$VoidedPurchase): readonly string[] {
-  const receipt = ORDER_ID.test(orderId ?? '') ? orderId : purchaseToken;
-  return receipt && RECEIPT.test(receipt) ? [receipt] : [];
+function receiptOf(given: unknown): readonly string[] {
+  const { orderId, purchaseToken }: v3.Schema$VoidedPurchase = Object(given);
+  const receipt = textLike(ORDER_ID, orderId) ?? textLike(RECEIPT, purchaseToken);
+  return receipt === undefined ? [] : [receipt];
 }

@@ -14,7 +14,16 @@ import type {
   StoreState,
 } from '../../wire/economy/stores.ts';
 import { checkListing, nameFor, priceFor, STEAM_DIGITS, type SteamListing } from './steam-listing.ts';
-import { checkedAddress, failureOf, fetchFromStore, PAGE_ORDERS, priceOf, StoreError } from './store-requests.ts';
+import {
+  checkedAddress,
+  failureOf,
+  fetchFromStore,
+  PAGE_ORDERS,
+  priceOf,
+  StoreError,
+  textLike,
+  withOwnErrors,
+} from './store-requests.ts';
 
 const KEY = 'STEAM_KEY';
 const APP_ID_MAX: number = 2 ** 32 - 1;
@@ -71,7 +80,7 @@ export function steamStore(options: SteamStoreOptions): Store<SteamListing> {
     (means: StoreMeans): Ask =>
     (method, values) =>
       askSteam(`${root}/${method}/`, { appid: appId, ...values }, means);
-  return {
+  return withOwnErrors('Steam', {
     secrets: [KEY],
     logIn,
     skuOf(listing) {
@@ -88,7 +97,7 @@ export function steamStore(options: SteamStoreOptions): Store<SteamListing> {
       return (found && orderOf(found, isSandbox)) ?? rejected('no-such-order');
     },
     changes: (asked, means) => listChanges(asker(means), asked),
-  };
+  });
 }
 
 async function beginOrder(ask: Ask, order: NewOrder<SteamListing>): Promise<boolean> {
@@ -176,7 +185,7 @@ async function reportFrom(ask: Ask, second: number, maxresults: number): Promise
 
 /** Sales on Steam's own pages have the number 0. */
 function newsOf({ orderid: receipt, status }: Transaction): StoreChanges['orders'] {
-  if (!ORDER_ID.test(receipt) || status === 'Init' || status === 'Failed') return [];
+  if (textLike(ORDER_ID, receipt) === undefined || status === 'Init' || status === 'Failed') return [];
   return [{ receipt, news: status === 'Succeeded' ? 'paid' : 'other' }];
 }
 

@@ -3,9 +3,11 @@
 // Invariant: no library's error leaves an adapter. Such errors carry the request with its key, and `dev` prints them.
 // A node logs only an error's `code` and `status`, so the code says what helps.
 import { InvalidInputError } from '../../base/errors.ts';
+import { parseJson } from '../../base/typed-amounts.ts';
 import { isSafeAddress } from '../../wire/accounts/log-ins.ts';
 import { decimalsOf } from '../../wire/economy/currencies.ts';
-import type { Price } from '../../wire/economy/stores.ts';
+import type { Price, Store } from '../../wire/economy/stores.ts';
+import { isObject } from '../../wire/json-checks.ts';
 import { fetchBounded } from '../issuers/fetch-bounded.ts';
 import { isMissingDriver } from '../node/keys/engine-tls.ts';
 
@@ -70,4 +72,29 @@ export function priceOf(amount: number, digits: number, currency: string): Price
 export function plainSku(listing: unknown, pattern: RegExp, advice: string): string {
   if (typeof listing === 'string' && pattern.test(listing)) return listing;
   throw new InvalidInputError(advice);
+}
+
+/** Makes a store's methods throw only `StoreError`, also for an answer that has another form than the store documents. */
+export function withOwnErrors<Listing>(name: string, store: Store<Listing>): Store<Listing> {
+  const own = (cause: unknown): never => {
+    throw cause instanceof StoreError ? cause : new StoreError(`${name}'s answer can't be read`, 'STORE_UNREADABLE');
+  };
+  const { begin, ask, changes } = store;
+  return {
+    ...store,
+    begin: (order, means) => begin(order, means).catch(own),
+    ask: (receipt, means) => ask(receipt, means).catch(own),
+    changes: (asked, means) => changes(asked, means).catch(own),
+  };
+}
+
+/** Returns the text if it matches. `RegExp.test` alone would also take a number, or a list with that text. */
+export function textLike(pattern: RegExp, given: unknown): string | undefined {
+  return typeof given === 'string' && pattern.test(given) ? given : undefined;
+}
+
+/** Returns the fields of a JSON object, and none for any other text. */
+export function fieldsIn(json: string): Readonly<Record<string, unknown>> {
+  const value = parseJson(json);
+  return isObject(value) ? value : {};
 }

@@ -19,10 +19,12 @@ import {
   checkedAddress,
   failureOf,
   fetchFromStore,
+  fieldsIn,
   loadPackage,
   PAGE_ORDERS,
   plainSku,
   priceOf,
+  textLike,
 } from './store-requests.ts';
 
 const PACKAGE = 'stripe';
@@ -31,6 +33,8 @@ const WEBHOOK_SECRET = 'STRIPE_WEBHOOK_SECRET';
 /** Only our key can set a session's metadata. A buyer can set `client_reference_id` on a Payment Link. */
 const MARK = 'bluemarble_price';
 const RECEIPT = /^(?:cs|pi)_\w{1,97}$/;
+/** A coupon may cover the whole price. */
+const PAID_STATUSES = ['paid', 'no_payment_required'];
 const PAID_EVENTS = ['checkout.session.completed', 'checkout.session.async_payment_succeeded'];
 const EVENTS = [
   ...PAID_EVENTS,
@@ -79,14 +83,14 @@ export function stripeStore(options: StripeStoreOptions): Store<string> {
     changes: async (asked, means) =>
       (await withStripe(root, means, (stripe) => listChanges(stripe, asked))) ?? { orders: [], next: null },
     async notified({ body, headers }, { secrets }) {
-      const { webhooks, errors } = await library();
-      try {
-        const secret = (secrets[WEBHOOK_SECRET] ?? '').trim();
-        return receiptsIn(webhooks.constructEvent(body, headers['stripe-signature'] ?? '', secret));
-      } catch (cause) {
-        if (cause instanceof errors.StripeSignatureVerificationError) return rejected('forged');
-        throw cause;
-      }
+      const { webhooks } = await library();
+      const { signature, DEFAULT_TOLERANCE: seconds } = webhooks;
+      const [header, secret] = [headers['stripe-signature'] ?? '', (secrets[WEBHOOK_SECRET] ?? '').trim()];
+      // For some headers, the library throws a plain error.
+      const isSigned = await Promise.try(() => signature?.verifyHeader(body, header, secret, seconds)).catch(
+        () => false,
+      );
+      return isSigned === true ? receiptsIn(fieldsIn(new TextDecoder().decode(body))) : rejected('forged');
     },
   };
 }
@@ -103,8 +107,13 @@ async function withStripe<Result>(
   refusals: readonly number[] = [],
 ): Promise<Result | undefined> {
   const Client = await library();
-  const send: typeof fetch = (url, request) =>
-    fetchFromStore(String(url).replace(/^https:\/\/[^/]+/, root), { ...request, signal });
+  const send: typeof fetch = async (url, request) => {
+    const response = await fetchFromStore(String(url).replace(/^https:\/\/[^/]+/, root), { ...request, signal });
+    const fields = fieldsIn(await response.text());
+    // For JSON that is no object, the library throws where nobody can catch it, and never answers.
+    if (Object.keys(fields).length === 0) throw new InvalidInputError('the answer is no object');
+    return Response.json(fields, { status: response.status });
+  };
   // The effect repeats a try by itself. Telemetry would write a file into the server's home folder.
   const settings = { httpClient: Client.createFetchHttpClient(send), maxNetworkRetries: 0, telemetry: false };
   try {
@@ -146,7 +155,7 @@ async function findOrder(stripe: Stripe, receipt: string): Promise<StoreOrder | 
   if (sku === undefined) return undefined;
   const payment = expanded(session.payment_intent);
   const charge = expanded(payment?.latest_charge);
-  const isPaid = session.status === 'complete' && session.payment_status !== 'unpaid';
+  const isPaid = session.status === 'complete' && PAID_STATUSES.includes(session.payment_status);
   const disputes = isPaid && payment ? (await stripe.disputes.list({ payment_intent: payment.id })).data : [];
   const currency = session.currency?.toUpperCase();
   const convert = (amount: number, unit: string) => priceOf(amount, OWN_DIGITS[unit] ?? decimalsOf(unit), unit);
@@ -160,7 +169,7 @@ async function findOrder(stripe: Stripe, receipt: string): Promise<StoreOrder | 
     price,
     // The charge may be in the buyer's own currency.
     refundedAmount: price && charge ? Math.round((price.amount * charge.amount_refunded) / charge.amount) : 0,
-    isSandbox: !session.livemode,
+    isSandbox: session.livemode !== true,
   };
 }
 
@@ -202,11 +211,11 @@ async function listChanges(stripe: Stripe, { sinceMs, untilMs, page }: ChangesAs
 }
 
 /** An event has the form of the account's own API version, so only fields that never change are read. */
-function receiptsIn({ type, data }: Stripe.Event): readonly string[] {
-  if (!EVENTS.includes(type)) return [];
-  const { id, metadata, payment_intent: payment } = data.object as Partial<Stripe.Checkout.Session>;
-  const receipt = type.startsWith('checkout.') ? metadata?.[MARK] && id : payment;
-  return typeof receipt === 'string' && RECEIPT.test(receipt) ? [receipt] : [];
+function receiptsIn({ type, data }: { readonly type?: unknown; readonly data?: unknown }): readonly string[] {
+  if (typeof type !== 'string' || !EVENTS.includes(type)) return [];
+  const { id, metadata, payment_intent: payment }: Partial<Stripe.Checkout.Session> = Object(Object(data).object);
+  const receipt = textLike(RECEIPT, type.startsWith('checkout.') ? metadata?.[MARK] && id : payment);
+  return receipt === undefined ? [] : [receipt];
 }
 
 function expanded<Value extends object>(given: string | Value | null | undefined): Value | undefined {
