@@ -52,8 +52,14 @@ export class CodeFlow {
     return this.#trouble;
   }
 
-  /** Returns the address of the issuer's page. */
-  async pageFor(facts: IssuerFacts, { redirectUri, state, nonce, verifier }: BrowserLogIn): Promise<string> {
+  /** Returns the address of the issuer's page. Throws `IssuerAwayError` if the issuer names none. */
+  pageFor(facts: IssuerFacts, began: BrowserLogIn): Promise<string> {
+    return this.#pageFor(facts, began).catch((cause: unknown) => {
+      throw new IssuerAwayError(`${this.#logIn.issuer} ${whyAway(cause)}`, { cause });
+    });
+  }
+
+  async #pageFor(facts: IssuerFacts, { redirectUri, state, nonce, verifier }: BrowserLogIn): Promise<string> {
     const { client } = await issuerPackages();
     return client.buildAuthorizationUrl(await this.#configOf(facts), {
       redirect_uri: redirectUri,
@@ -80,7 +86,7 @@ export class CodeFlow {
   /** Some issuers list both methods, and accept only the one that the client was registered with. */
   async #redeemByAnyMethod(facts: IssuerFacts, back: Back): Promise<Tokens> {
     const listed = facts.metadata.token_endpoint_auth_methods_supported ?? ['client_secret_basic'];
-    const methods = METHODS.filter((each) => listed.includes(each));
+    const methods = METHODS.filter((each) => [listed].flat().includes(each));
     const [first = 'client_secret_post', second] = this.#working === methods[1] ? methods.toReversed() : methods;
     try {
       return await this.#redeem(facts, first, back);

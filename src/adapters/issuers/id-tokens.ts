@@ -69,7 +69,9 @@ async function verified(
     });
   } catch (cause) {
     if (cause instanceof jose.errors.JWKSNoMatchingKey) return 'unknown-key';
-    if (!(cause instanceof jose.errors.JOSEError)) throw cause;
+    // The library passes on the errors of WebCrypto, which imports the key.
+    if (!(cause instanceof jose.errors.JOSEError))
+      throw new IssuerAwayError(`${logIn.issuer} has published a key that can't be used`, { cause });
     throw new RefusedError(whyRefused(cause, logIn.issuer), { cause });
   }
 }
@@ -92,11 +94,13 @@ function identityOf(
   const issuer = issuerOf({ payload, protectedHeader }, facts);
   if (issuer === undefined) throw new RefusedError(`the token isn't of ${logIn.issuer}`);
   // Issuers sign other things with the same keys, such as the end of a session.
-  if (!/^jwt$/i.test(protectedHeader.typ ?? 'JWT')) throw new RefusedError('this is no ID token');
+  const type: unknown = protectedHeader.typ ?? 'JWT';
+  if (typeof type !== 'string' || !/^jwt$/i.test(type)) throw new RefusedError('this is no ID token');
   if (![aud].flat().every((client) => clientsOf(logIn).includes(client)))
     throw new RefusedError('the token is for other programs, too');
   checkNonce(payload, logIn, shown);
-  if (subject === undefined || subject.length === 0 || subject.length > SUBJECT_MAX)
+  // Half a surrogate pair would be stored as another account's text.
+  if (typeof subject !== 'string' || !subject.isWellFormed() || subject === '' || subject.length > SUBJECT_MAX)
     throw new RefusedError('the token\'s "sub" is missing or wrong');
   return { issuer, subject };
 }

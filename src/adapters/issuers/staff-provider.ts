@@ -73,7 +73,7 @@ export class StaffProvider {
     const { userinfo_endpoint: page } = facts.metadata;
     // Some providers, such as Okta, keep the ID token small.
     const isSilent = claims['email_verified'] === undefined && claims['xms_edov'] === undefined;
-    const said = isSilent && page !== undefined ? await this.#userInfo(page, accessToken) : claims;
+    const said = isSilent && typeof page === 'string' ? await this.#userInfo(page, accessToken) : claims;
     return { ...identity, address: said['sub'] === identity.subject ? verifiedAddressIn(said) : undefined };
   }
 
