@@ -5,6 +5,7 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import { type Column, column, type ObjectOf, t, type ValueOf } from '../columns.ts';
 import type { Form } from '../form.ts';
+import { checkedFields } from '../json-checks.ts';
 import type { Schema } from '../schema.ts';
 import { staffName } from '../staff/staff-calls.ts';
 import { realmName, REALMS_MAX } from '../topology/realms.ts';
@@ -67,7 +68,7 @@ function parseValues(input: unknown, path: string): SettingValues {
   const count = typeof input === 'object' && input !== null && !Array.isArray(input) ? Object.keys(input).length : 0;
   if (count < 1 || count > ENTRY_VALUES_MAX)
     throw new InvalidInputError(`${path} must name 1 to ${ENTRY_VALUES_MAX} settings, as { "tuning.lootTimes": 2 }`);
-  if (new TextEncoder().encode(JSON.stringify(input)).length > ENTRY_BYTES_MAX)
+  if (new TextEncoder().encode(JSON.stringify(checkedFields(input, path))).length > ENTRY_BYTES_MAX)
     throw new InvalidInputError(`${path} may have ${ENTRY_BYTES_MAX} bytes as JSON. Plan several entries`);
   return input as SettingValues;
 }
