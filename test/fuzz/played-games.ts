@@ -14,6 +14,7 @@ import { playTwin, type TwinSeed } from '../../src/sim/simulate/twin-play.ts';
 import { formOf } from '../../src/wire/schema.ts';
 import type { Deed } from '../../src/world/test-players/deed.ts';
 import { isForClients, namedCalls } from '../../src/world/core/named-calls.ts';
+import { planEvents, buyGoods, playSeason } from './live-games.ts';
 import { anyOf, extremeOf } from '../support/odd-values.ts';
 
 /** Neighbouring seeds share a game, so a short run plays only one. */
@@ -27,7 +28,8 @@ export interface PlayedGame {
   readonly cluster: Cluster;
 }
 
-const GAMES = [walk, () => twinOf('homestead/world.ts'), () => twinOf('quest/world.ts'), () => twinOf('demo.ts')];
+const TWINS = ['homestead/world.ts', 'quest/world.ts', 'demo.ts'].map((example) => () => twinOf(example));
+const GAMES = [walk, ...TWINS, planEvents, buyGoods, playSeason];
 const played: PlayedGame[] = [];
 
 /** Returns a function that gives the samples of a seed's game. It makes them once for each game. */

@@ -25,6 +25,11 @@ export const TARGETS: Readonly<Record<string, { readonly cases: number; readonly
   checkpoints: { cases: 50_000, about: 'checkpoints, checksums of outcomes, and audit logs' },
   states: { cases: 5_000, about: 'saved states of groups, regions and the CRDT store' },
   maps: { cases: 15_000, about: 'Tiled and LDtk files, kept maps and chunks' },
+  levels: { cases: 8_000, about: 'glTF files, heightmaps and packed levels' },
+  typed: { cases: 50_000, about: "staff's spans, amounts and times, settings' values, time zones and versions" },
+  stores: { cases: 4_000, about: "the stores' webhooks and answers" },
+  'sign-ins': { cases: 2_000, about: "an OpenID Connect provider's answers to the console" },
+  seals: { cases: 50_000, about: "keys, cookies, orders' tags, and small files under a checksum" },
   texts: { cases: 10_000, about: 'encodings, CSV, JSON and topologies' },
   addresses: { cases: 50_000, about: 'e-mail addresses and codes' },
   backups: { cases: 10_000, about: 'objects of a continuous backup, and the list of a backup folder' },
@@ -52,4 +57,18 @@ export function judge<Value>(
   }
   check(value);
   return 'taken';
+}
+
+/** Works like `judge`, for a parser that waits. */
+export async function judgeLater<Value>(
+  parse: () => Promise<Value>,
+  check: (value: Value) => unknown,
+  refusals?: Parameters<typeof judge>[2],
+): Promise<Verdict> {
+  const [ended] = await Promise.allSettled([parse()]);
+  const settled = (): Value => {
+    if (ended.status === 'rejected') throw ended.reason;
+    return ended.value;
+  };
+  return judge(settled, check, refusals);
 }

@@ -2,12 +2,16 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { formerIncarnationsIn } from '../../../src/adapters/node/files/data-folder.ts';
 import { StartError } from '../../../src/adapters/node/start-error.ts';
+import { nodeId } from '../../../src/base/id.ts';
 import type { Random } from '../../../src/base/random.ts';
 import { OWNER } from '../../../src/host/backup/bucket-files.ts';
 import { checkLeft, markLeft } from '../../../src/host/backup/left-backup.ts';
+import { isMarkedLost, LOST_NODES } from '../../../src/host/backup/lost-nodes.ts';
 import { readLostWork } from '../../../src/host/backup/lost-work-file.ts';
 import { summaryOf, unknownLines, workLines } from '../../../src/host/backup/lost-work-lines.ts';
+import { fetchIncarnations } from '../../../src/host/backup/old-incarnations.ts';
 import { laterPart } from '../../../src/host/backup/restored-parts.ts';
 import { REFUSALS_FILE, refusalsIn } from '../../../src/host/backup/service-refusals.ts';
 import type { RestorePorts } from '../../../src/host/backup/write-moment.ts';
@@ -15,11 +19,13 @@ import { OUT } from '../../../src/host/deploy/project.ts';
 import { readServerPlan, SERVER_PLAN } from '../../../src/host/deploy/server-plan.ts';
 import { BackupError } from '../../../src/services/backup/backup-error.ts';
 import type { Rewind } from '../../../src/services/topology/rewind.ts';
+import type { Topology } from '../../../src/services/topology/topology.ts';
 import { MemoryBucket } from '../../../src/sim/machine/bucket.ts';
+import { INCARNATION_BYTES } from '../../../src/wire/peers/incarnation.ts';
 import { anyOf } from '../../support/odd-values.ts';
 import { inFolder } from '../in-folder.ts';
 import { mutatedJson, mutatedText } from '../mutated-text.ts';
-import { type Draw, judge, type Verdict } from '../target.ts';
+import { type Draw, judge, judgeLater, type Verdict } from '../target.ts';
 
 const AT_MS = 1.7e12;
 const SERVER = { name: 'my-game', domain: 'play.example.com', worldFile: 'src/world.ts', page: 'dist' };
@@ -35,7 +41,12 @@ const LOST = {
 };
 
 export const draw: Draw = (random) => () =>
-  inFolder(async (folder) => anyOf(random, [readServer, readPart, readLost, readLeft, readRefusals])(folder, random));
+  inFolder(async (folder) =>
+    anyOf(random, [readServer, readPart, readLost, readLeft, readRefusals, readLostNodes, readIncarnations])(
+      folder,
+      random,
+    ),
+  );
 
 /** The name and the domain become parts of paths and of commands on the server. */
 function readServer(folder: string, random: Random): Verdict {
@@ -89,4 +100,26 @@ function readRefusals(folder: string, random: Random): Verdict {
   const count = refusalsIn(folder);
   assert.ok(count >= 0);
   return count === 0 ? 'refused' : 'taken';
+}
+
+/** A node that finds itself in this list closes. */
+function readLostNodes(_folder: string, random: Random): Promise<Verdict> {
+  const [bucket, text] = [new MemoryBucket(), mutatedText(JSON.stringify({ backupId: 'own', nodes: [3, 4] }), random)];
+  bucket.objects.set(LOST_NODES, Buffer.from(text));
+  return judgeLater(
+    () => isMarkedLost(bucket, { backupId: 'own', realms: [] } as unknown as Topology, nodeId(3)),
+    (isLost) => assert.equal(isLost, JSON.parse(text).backupId === 'own' && JSON.parse(text).nodes.includes(3)),
+    [BackupError],
+  );
+}
+
+function readIncarnations(folder: string, random: Random): Promise<Verdict> {
+  const valid = ['1a', '2b'].map((digits) => digits.repeat(INCARNATION_BYTES));
+  const [bucket, text] = [new MemoryBucket(), mutatedText(JSON.stringify(valid), random)];
+  bucket.objects.set('files/incarnations', Buffer.from(text));
+  return judgeLater(
+    () => fetchIncarnations(bucket, [folder]),
+    () => assert.deepEqual(new Set(formerIncarnationsIn(folder)), new Set(JSON.parse(text))),
+    [BackupError],
+  );
 }

@@ -57,7 +57,9 @@ function inputOf<Machine extends Pick<StateMachine, 'restore' | 'snapshot'>>(
 function logsOf({ cluster }: PlayedGame): readonly Input[] {
   const { world, globals, regions } = cluster;
   const machines = new Map([...globals.values(), ...regions.values()].flatMap((host) => [...host.machines]));
-  return [...world.topology.groups, ...world.topology.regions].map((plan) => {
+  // A game without maps runs only some of its regions.
+  const plans = [...world.topology.groups, ...world.topology.regions.filter(({ number }) => machines.has(number))];
+  return plans.map((plan) => {
     // The world would keep each machine that watches its code or its skips.
     const rules = logRules(plan, world, { watch() {}, watchSkips() {} });
     const here = surroundingsOf(world.topology, plan.number);

@@ -8,7 +8,9 @@ import type { Random } from '../../../src/base/random.ts';
 import { worldFeatures } from '../../../src/presets/registry.ts';
 import { firstTopology, withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { withFirstRealms } from '../../../src/services/changes/first-realms.ts';
+import { realmRestores } from '../../../src/services/topology/restore-record.ts';
 import { parseTopology, seedTopology } from '../../../src/services/topology/topology.ts';
+import { decodeWith, encodeWith } from '../../../src/wire/schema.ts';
 import { anyOf, spoiledBytes } from '../../support/odd-values.ts';
 import settled from '../../support/settled-realms.ts';
 import { mutatedText } from '../mutated-text.ts';
@@ -23,8 +25,19 @@ const GROWN = {
   zonesByLoad: true,
 };
 const TOPOLOGIES = [seedTopology({ world: 'fuzzed' }), parseTopology(GROWN)].map((each) => JSON.stringify(each));
+const KEPT = { signedFor: null, fromMs: 0, toMs: 5 };
+const REWIND = {
+  cause: 'loss',
+  id: 'abc',
+  atMs: 9,
+  kept: { ...KEPT, earlier: [KEPT] },
+  keepsKeys: true,
+  restoredMs: 9,
+};
+const RESTORE = { realm: 'asia', timeline: 'first', atMs: 5, logs: [7], awaited: [8], isBack: false, lost: [4] };
+const RESTORES = JSON.stringify(realmRestores.parse([{ ...RESTORE, rewind: REWIND }], 'restores'));
 
-export const draw: Draw = (random) => () => anyOf(random, [readSheet, readJson, readTopology])(random);
+export const draw: Draw = (random) => () => anyOf(random, [readSheet, readJson, readTopology, readRestores])(random);
 
 function readSheet(random: Random): Verdict {
   const encoding = anyOf(random, ['utf8', 'utf16le', 'latin1'] as const);
@@ -53,5 +66,14 @@ function readTopology(random: Random): Verdict {
   return judge(
     () => parseTopology(parseJsonText(text)),
     (topology) => assert.deepEqual(parseTopology(JSON.parse(JSON.stringify(topology))), topology),
+  );
+}
+
+/** A topology keeps these records of lost sites, as JSON in files and as bytes in its log. */
+function readRestores(random: Random): Verdict {
+  const text = mutatedText(RESTORES, random);
+  return judge(
+    () => realmRestores.parse(parseJsonText(text), 'restores'),
+    (restores) => assert.deepEqual(decodeWith(realmRestores, encodeWith(realmRestores, restores)), restores),
   );
 }

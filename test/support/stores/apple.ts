@@ -4,8 +4,7 @@
 import { createHash, generateKeyPairSync, KeyObject, sign, verify, webcrypto } from 'node:crypto';
 import { Integer, Null, Utf8String } from 'asn1js';
 import { AttributeTypeAndValue, BasicConstraints, Certificate, Extension } from 'pkijs';
-import type { Ending } from '../players.ts';
-import { encodedPart, type Notice, partsOf, type Reply, type Request, serve } from './stand-in.ts';
+import { encodedPart, type Notice, partsOf, type Reply, type Request, serve, type Venue } from './stand-in.ts';
 
 export const APP = { bundleId: 'com.example.game', appId: 123 };
 const [KEY_ID, ISSUER_ID] = ['MADEUPID00', '00000000-made-up00-issuer-000000000000'];
@@ -53,7 +52,7 @@ export async function createSigner(): Promise<{ readonly root: string; signed(pa
   };
 }
 
-export async function openApple(t: Ending) {
+export async function openApple(t: Venue) {
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const state = { signer: await createSigner(), isReleased: true };
   const transactions: Transaction[] = [];

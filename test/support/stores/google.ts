@@ -3,8 +3,7 @@
 // Paths and fields follow the types of `@googleapis/androidpublisher`. The errors' reasons come from answers that
 // developers have published. We found none for a second `consume`, and the adapter doesn't depend on its status.
 import { generateKeyPairSync, type KeyObject, sign, verify } from 'node:crypto';
-import type { Ending } from '../players.ts';
-import { encodedPart, type Notice, partsOf, type Reply, type Request, serve } from './stand-in.ts';
+import { encodedPart, type Notice, partsOf, type Reply, type Request, serve, type Venue } from './stand-in.ts';
 
 export const PACKAGE_NAME = 'com.example.game';
 const EMAIL = 'shop@example.iam.gserviceaccount.com';
@@ -30,7 +29,7 @@ export interface Purchase {
 
 export const playError = (code: number, reason: string): Reply => [code, { error: { code, errors: [{ reason }] } }];
 
-export async function openGoogle(t: Ending) {
+export async function openGoogle(t: Venue) {
   const [account, google] = [rsaKeys(), rsaKeys()];
   const purchases = new Map<string, Purchase>();
   const voided: { readonly purchase: Purchase; readonly atMs: number }[] = [];

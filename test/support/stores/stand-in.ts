@@ -33,19 +33,21 @@ export interface Served {
   fail(request: RegExp, reply: Reply): void;
 }
 
-export async function serve(t: Ending, answer: (request: Request) => Reply): Promise<Served> {
+/** A stand-in listens until its test ends. The fuzzer takes its answers in memory instead. */
+export type Venue = Ending | { readonly host: (answer: (request: Request) => Reply) => Served };
+
+export async function serve(t: Venue, answer: (request: Request) => Reply): Promise<Served> {
+  if ('host' in t) return t.host(answer);
   const faults: { readonly request: RegExp; readonly reply?: Reply }[] = [];
   const requests: string[] = [];
   const server = createServer(async (request, response) => {
     const { method = '', headers } = request;
-    const { pathname: path, search } = new URL(request.url ?? '', 'http://127.0.0.1');
-    const body = await text(request);
-    const isForm = headers['content-type']?.includes('x-www-form-urlencoded') === true;
+    const asked = requestOf(request.url ?? '', { method, headers, body: await text(request) });
+    const { path } = asked;
     requests.push(`${method} ${path}`);
     const place = faults.findIndex((each) => each.request.test(`${method} ${path}`));
     const [fault] = place < 0 ? [] : faults.splice(place, 1);
-    const values = new URLSearchParams(isForm ? `${search}&${body}` : search);
-    const [status, said] = fault?.reply ?? answer({ method, path, headers, body, values });
+    const [status, said] = fault?.reply ?? answer(asked);
     if (fault !== undefined && fault.reply === undefined) return void response.destroy();
     response.writeHead(status, { connection: 'close', ...(said && { 'content-type': 'application/json' }) });
     response.end(JSON.stringify(said));
@@ -58,6 +60,12 @@ export async function serve(t: Ending, answer: (request: Request) => Reply): Pro
     drop: (request) => void faults.push({ request }),
     fail: (request, reply) => void faults.push({ request, reply }),
   };
+}
+
+export function requestOf(url: string, sent: Omit<Request, 'path' | 'values'>): Request {
+  const { pathname: path, search } = new URL(url, 'http://127.0.0.1');
+  const isForm = sent.headers['content-type']?.includes('x-www-form-urlencoded') === true;
+  return { ...sent, path, values: new URLSearchParams(isForm ? `${search}&${sent.body}` : search) };
 }
 
 export const TAG = '0b9f3c1e-7a52-4d08-9c61-5e2a8f4d7b30';

@@ -2,8 +2,7 @@
 //
 // Methods, fields and codes follow "ISteamMicroTxn Interface". It doesn't say which code an unknown or a repeated order
 // gets. We assume 3, "Invalid parameter".
-import type { Ending } from '../players.ts';
-import { type Reply, type Request, serve } from './stand-in.ts';
+import { type Reply, type Request, serve, type Venue } from './stand-in.ts';
 
 export const APP_ID = 480;
 const KEY = 'MADE0UP0KEY0OF0THE0PUBLISHER0000';
@@ -25,7 +24,7 @@ interface Order {
 const ok = (params: object): Reply => [200, { response: { result: 'OK', params } }];
 const failure = (errorcode: number): Reply => [200, { response: { result: 'Failure', error: { errorcode } } }];
 
-export async function openSteam(t: Ending) {
+export async function openSteam(t: Venue) {
   const orders = new Map<string, Order>();
   const state = { orders, wallet: 'USD', isPlaying: true, reportMax: Infinity };
   const set = (orderid: string, status: string, atMs = Date.now()): void => {

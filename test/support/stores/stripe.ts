@@ -2,8 +2,7 @@
 //
 // Paths and fields follow the types of the package `stripe`. It signs by itself, so the package's check is tested too.
 import { createHmac } from 'node:crypto';
-import type { Ending } from '../players.ts';
-import { type Notice, type Reply, type Request, serve } from './stand-in.ts';
+import { type Notice, type Reply, type Request, serve, type Venue } from './stand-in.ts';
 
 const SECRETS = { STRIPE_KEY: 'made-up-key-of-the-account', STRIPE_WEBHOOK_SECRET: 'made-up-secret-of-the-endpoint' };
 const PRICES: Readonly<Record<string, readonly [amount: number, currency: string]>> = {
@@ -30,13 +29,17 @@ interface Event {
 const refusal = (status: number, type = 'invalid_request_error'): Reply => [status, { error: { type, message: '' } }];
 const list = (data: readonly object[], hasMore = false): Reply => [200, { object: 'list', data, has_more: hasMore }];
 
-export function signedByStripe(event: object, secret = SECRETS.STRIPE_WEBHOOK_SECRET, atMs = Date.now()): Notice {
-  const [body, time] = [JSON.stringify(event, null, 2), Math.floor(atMs / 1_000)];
+export function signedByStripe(
+  event: object | string,
+  secret = SECRETS.STRIPE_WEBHOOK_SECRET,
+  atMs = Date.now(),
+): Notice {
+  const [body, time] = [typeof event === 'string' ? event : JSON.stringify(event, null, 2), Math.floor(atMs / 1_000)];
   const signature = createHmac('sha256', secret).update(`${time}.${body}`).digest('hex');
   return { body, headers: { 'stripe-signature': `t=${time},v1=${signature}` } };
 }
 
-export async function openStripe(t: Ending) {
+export async function openStripe(t: Venue) {
   const state = { sessions: new Map<string, Session>(), events: [] as Event[], isLive: true };
   const kept = new Map<unknown, readonly [body: string, reply: Reply]>();
   const create = ({ values, body, headers: { 'idempotency-key': key } }: Request): Reply => {
