@@ -9,7 +9,7 @@ interface Entry {
   readonly file: string;
   readonly use: string;
 }
-const ENTRIES: readonly Entry[] = [
+export const ENTRIES: readonly Entry[] = [
   { name: 'bluemarble', file: 'src/index.ts', use: 'features with tables, and nodes that a program of your own runs' },
   {
     name: 'bluemarble/stock',
@@ -81,28 +81,37 @@ function exportsOf(root: string, file: string): readonly Export[] {
       /^export (?:declare )?(?:abstract )?(?:async )?(?:function|class|const|interface|type)\*? (\w+)/gm,
     ),
   ].map(([, name = '']) => declared(text, name, name));
-  const handed = [...text.matchAll(/^export (?:type )?\{([^}]+)\} from '([^']+)'/gm)].flatMap(
-    ([, names = '', from = '']) =>
-      names.split(',').flatMap((each) => {
-        const [name = '', as = name] = each
-          .trim()
-          .replace(/^type /, '')
-          .split(' as ');
-        return name === '' ? [] : [declaredIn(root, join(dirname(file), from), name, as)];
-      }),
-  );
+  const handed = handedOnIn(file, text).map((each) => declaredIn(root, each));
   const each = new Map([...own, ...handed].map((one) => [one.name, one]));
   return [...each.values()].toSorted((a, b) => (a.name.toLowerCase() < b.name.toLowerCase() ? -1 : 1));
 }
 
-function declaredIn(root: string, file: string, name: string, as: string): Export {
-  const text = readFileSync(join(root, file), 'utf8');
-  const handedOn = [...text.matchAll(/^export (?:type )?\{([^}]+)\} from '([^']+)'/gm)].find(([, names = '']) =>
-    new RegExp(`\\b${name}\\b`).test(names),
+/** A name that one file exports from another one. */
+interface HandedOn {
+  readonly from: string;
+  readonly name: string;
+  readonly as: string;
+  readonly isOnlyType: boolean;
+}
+
+function handedOnIn(file: string, text: string): readonly HandedOn[] {
+  return [...text.matchAll(/^export (type )?\{([^}]+)\} from '([^']+)'/gm)].flatMap(
+    ([, allTypes, names = '', from = '']) =>
+      [...names.matchAll(/(\btype )?(\w+)(?: as (\w+))?/g)].map(([, type, name = '', as = name]) => ({
+        from: join(dirname(file), from),
+        name,
+        as,
+        isOnlyType: (allTypes ?? type) !== undefined,
+      })),
   );
-  return handedOn === undefined
-    ? declared(text, name, as)
-    : declaredIn(root, join(dirname(file), handedOn[2] ?? ''), name, as);
+}
+
+function declaredIn(root: string, { from, name, as, isOnlyType }: HandedOn): Export {
+  const text = readFileSync(join(root, from), 'utf8');
+  const further = handedOnIn(from, text).find((each) => each.as === name);
+  const found = further === undefined ? declared(text, name, as) : declaredIn(root, { ...further, as });
+  // A program can't import such a class as a value, so it can't use `new` or `instanceof`.
+  return isOnlyType && found.kind !== 'interface' ? { ...found, kind: 'type', signature: '' } : found;
 }
 
 function declared(text: string, name: string, as: string): Export {
