@@ -12,16 +12,17 @@ import { rolesTable } from './reference/staff-roles.ts';
 import { callTables } from './reference/stock-calls.ts';
 
 const ROOT: string = join(import.meta.dirname, '..');
-const LIMITS = 'docs/reference/limits.md';
+const LIMITS = ['docs/reference/limits.md', 'docs/reference/limit-reached.md'];
 const PART = /^(<!-- ([\w ]+) -->\n)[^]*?^(<!-- end -->)$/gm;
 
 /** Each page as it must be, by its path. */
 export function referencePages(): ReadonlyMap<string, string> {
   const parts = new Map([['metrics', metricsTable()], ['staff roles', rolesTable()], ...callTables()]);
+  const sources = sourcesIn(ROOT);
   return new Map([
     ['docs/reference/cli.md', commandsPage()],
     ['docs/reference/feature-api.md', exportsPage(ROOT)],
-    [LIMITS, withLimits(readFileSync(join(ROOT, LIMITS), 'utf8'), sourcesIn(ROOT))],
+    ...LIMITS.map((path) => [path, withLimits(readFileSync(join(ROOT, path), 'utf8'), sources)] as const),
     ...['monitoring', 'protocol', 'staff-roles', 'stock-features'].map((name) =>
       filled(`docs/reference/${name}.md`, parts),
     ),

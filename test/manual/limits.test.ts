@@ -36,8 +36,9 @@ test('the page has tables, and no prose but two pointers to other pages', () => 
 
 test('each limit that a node can report has a row', () => {
   const names = readPage('src/base/reached-limits.ts').match(/(?<=^ {2}\| ')[a-z-]+/gm) ?? assert.fail('no limits');
+  const page = readPage('docs/reference/limit-reached.md');
   assert.deepEqual(
-    names.filter((name) => !PAGE.includes(`\n| \`${name}\``)),
+    names.filter((name) => !page.includes(`\n| \`${name}\``)),
     [],
   );
 });

@@ -1,4 +1,4 @@
-// Takes the values in docs/reference/limits.md from the constants that enforce them.
+// Takes the values in the pages of limits from the constants that enforce them.
 //
 // `tools/reference.ts` calls it. A comment after a number names its source: `16 KiB<!--player: FRAME_BYTES_MAX-->`.
 // The comment has the end of a file's path, and an expression over the constants that this file declares or imports.
@@ -37,7 +37,7 @@ const CONSTANT = /(?<!\w|\w\.)(?!Math\.|Number\.)[A-Z]\w*/g;
 export function sourcesIn(root: string): Sources {
   const paths = ['src', 'clients/csharp/bluemarble', 'clients/godot/addons'].flatMap((folder) =>
     readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
-      .filter((name) => /\.(?:tsx?|cs|jslib|gd)$/.test(name))
+      .filter((name) => /\.(?:tsx?|cs|gd)$/.test(name))
       .map((name) => `${folder}/${name.replaceAll('\\', '/')}`),
   );
   return { paths, read: (path) => readFileSync(join(root, path), 'utf8') };
@@ -65,8 +65,9 @@ function fileOf(end: string, expression: string, sources: Sources): string {
   const [path, ...others] = sources.paths.filter(
     (each) => each.replace(/\.\w+$/, '').endsWith(`/${end}`) && declaration(name, sources.read(each)) !== undefined,
   );
-  if (path === undefined) throw new Error(`No file ${end} declares ${name}. Correct its comment in limits.md.`);
-  if (others.length > 0) throw new Error(`Several files ${end} declare ${name}. Add the folder in limits.md.`);
+  if (path === undefined)
+    throw new Error(`No file ${end} declares ${name}. Correct its comment on the page of limits.`);
+  if (others.length > 0) throw new Error(`Several files ${end} declare ${name}. Add the folder to its comment.`);
   return path;
 }
 
@@ -82,17 +83,13 @@ function constant(name: string, path: string, sources: Sources): unknown {
   const declared = declaration(name, source);
   if (declared !== undefined) return evaluate(declared, path, sources);
   const from = new RegExp(`^import \\{[^}]*\\b${name}\\b[^}]*\\} from '(\\..+)';`, 'm').exec(source)?.[1];
-  if (from === undefined) throw new Error(`${path} neither declares nor imports ${name}, which limits.md needs`);
+  if (from === undefined) throw new Error(`${path} neither declares nor imports ${name}, which a page of limits needs`);
   return constant(name, posix.join(posix.dirname(path), from), sources);
 }
 
-/** Finds a constant of TypeScript, C# or GDScript, or a field of Unity's JavaScript plug-in. */
+/** Finds a constant of TypeScript, C# or GDScript. */
 function declaration(name: string, source: string): string | undefined {
   const asConstant = new RegExp(`\\bconst (?:int )?${name}\\b[^=\\n]*= ([^]*?)(?: as const)?;`);
   const inGdscript = new RegExp(`^const ${name} := (.+)$`, 'm');
-  return (
-    inGdscript.exec(source) ??
-    asConstant.exec(source) ??
-    new RegExp(`^ +${name}: (\\d+),$`, 'm').exec(source)
-  )?.[1];
+  return (inGdscript.exec(source) ?? asConstant.exec(source))?.[1];
 }
