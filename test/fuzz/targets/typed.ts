@@ -29,6 +29,7 @@ const TIMES = [
   '2027-12-31 24:00',
   '2027-10-31 2:30 +05:30',
   '2100-02-28',
+  '2027-04-30',
 ];
 const ZONES = ['Asia/Tokyo', 'Australia/Lord_Howe', 'Africa/Casablanca', '+05:30', 'Etc/GMT+12', 'UTC'];
 const FIELDS = [
