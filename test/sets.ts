@@ -67,7 +67,6 @@ export const ALWAYS_LONG: readonly string[] = [
 
 /** These pure files would make the long set too slow, so they run only for their subject. */
 export const TOO_SLOW: readonly string[] = [
-  'examples/dailies.test.ts',
   'examples/godot/',
   'test/authoring/action/impulses.test.ts',
   'test/authoring/maps/channels.test.ts',
