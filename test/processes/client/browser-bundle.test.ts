@@ -58,7 +58,7 @@ test('a browser loads the client and nothing of the server, in as many bytes as 
   const size = gzipSync(code).length;
   t.diagnostic(`${code.length} bytes minified, ${size} gzipped`);
   assert.ok(size < 43_200, 'Move what few games need into an export that bundlers can drop.');
-  const manual = readFileSync(join(ROOT, 'docs/reference/protocol.md'), 'utf8');
+  const manual = readFileSync(join(ROOT, 'docs/reference/client.md'), 'utf8');
   assert.match(manual, /\(under 43\.2 kB minified and gzipped\)/);
 });
 
