@@ -15,6 +15,8 @@ const LIST_LENGTH_MAX = Math.floor(PLAYER_FRAME_BYTES_MAX / 3);
 const HELD_EVENTS_MAX = 4_096;
 /** Browsers report this code for a connection that failed (RFC 6455, section 7.4.1). */
 const NOT_OPENED = 1_006;
+/** The `readyState` of a socket that has begun to close. Only a closed one has a higher state. */
+const CLOSING = 2;
 const NO_FRAMES: readonly unknown[] = [];
 
 /**
@@ -24,6 +26,7 @@ const NO_FRAMES: readonly unknown[] = [];
 export interface Socket {
   binaryType: string;
   readonly bufferedAmount: number;
+  readonly readyState?: number;
   send(data: string | Uint8Array<ArrayBuffer>): void;
   close(): void;
   addEventListener(type: 'open' | 'error', listener: () => void): void;
@@ -72,7 +75,7 @@ export class GatewaySocket {
   }
 
   sendText(frame: string): void {
-    if (!this.#takesLists) return this.#socket.send(frame);
+    if (!this.#takesLists) return this.#send(frame);
     const length = this.#unsent.length + frame.length + '[,]'.length;
     if (length > LIST_LENGTH_MAX || this.#unsentCount === LIST_FRAMES_MAX) this.#flush();
     if (this.#unsentCount === 0) void RESOLVED.then(this.#flush);
@@ -82,7 +85,7 @@ export class GatewaySocket {
 
   sendBinary(bytes: Uint8Array<ArrayBuffer>): void {
     this.#flush();
-    this.#socket.send(bytes);
+    this.#send(bytes);
   }
 
   close(): void {
@@ -95,8 +98,13 @@ export class GatewaySocket {
     const text = this.#unsentCount === 1 ? this.#unsent : `[${this.#unsent}]`;
     this.#unsent = '';
     this.#unsentCount = 0;
-    this.#socket.send(text);
+    this.#send(text);
   };
+
+  /** A closing socket would drop the data, and Chromium would print an error. Its `close` event follows. */
+  #send(data: string | Uint8Array<ArrayBuffer>): void {
+    if ((this.#socket.readyState ?? 0) < CLOSING) this.#socket.send(data);
+  }
 
   #reportInOrder(report: () => void): void {
     if (this.#held.length === 0) return report();

@@ -10,10 +10,14 @@ import type { OfferedWorld } from './offered-world.ts';
 function scripted() {
   const sent: unknown[] = [];
   const listeners = new Map<string, (event: never) => void>();
+  const state = { readyState: 1 };
   const dialed = Promise.withResolvers<void>();
   class Scripted implements Socket {
     binaryType = '';
     readonly bufferedAmount = 0;
+    get readyState(): number {
+      return state.readyState;
+    }
     send(data: string | Uint8Array): void {
       sent.push(typeof data === 'string' ? JSON.parse(data) : 'motion');
     }
@@ -28,6 +32,7 @@ function scripted() {
   const emit = (type: string, event: object): void => listeners.get(type)?.(event as never);
   return {
     Scripted,
+    state,
     dialed,
     sent,
     emit,
@@ -64,6 +69,18 @@ test('text that waits leaves before motion and before the end', () => {
   socket.sendText('3');
   socket.close();
   assert.deepEqual(sent, [[1, 2], 'motion', 3, 'close']);
+});
+
+test('nothing is sent into a socket that is closing or closed', async () => {
+  for (const readyState of [WebSocket.CLOSING, WebSocket.CLOSED]) {
+    const { socket, sent, state } = afterFirstList();
+    socket.sendText('1');
+    state.readyState = readyState;
+    socket.sendBinary(new Uint8Array(1));
+    socket.sendText('2');
+    await nextTurn();
+    assert.deepEqual(sent, []);
+  }
 });
 
 test('a list has at most 256 frames, and a long frame leaves alone in its place', async () => {

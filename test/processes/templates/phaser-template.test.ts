@@ -39,11 +39,7 @@ async function openPlayer(browser: Browser, url: string, hasTouch: boolean) {
   const page = await (await browser.newContext({ viewport, hasTouch })).newPage();
   page.setDefaultTimeout(PATIENCE_MS);
   const errors: string[] = [];
-  page.on('console', (message) => {
-    // A log-out closes the socket, perhaps just before the page sends a pose.
-    if (message.type() === 'error' && !message.text().startsWith('WebSocket is already in CLOSING'))
-      errors.push(message.text());
-  });
+  page.on('console', (message) => void (message.type() === 'error' && errors.push(message.text())));
   page.on('pageerror', (error) => errors.push(String(error.stack)));
   await page.goto(url);
   await page.locator('canvas').first().waitFor();
