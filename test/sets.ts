@@ -78,6 +78,7 @@ export const TOO_SLOW: readonly string[] = [
   'test/authoring/settings/realms.test.ts',
   'test/client/level-figures.test.ts',
   'test/client/levels.test.ts',
+  'test/manual/template-realms.test.ts',
   'test/manual/where-rules-run.test.ts',
   'test/services/gateway/home-calls.test.ts',
   'test/sim/agreement.test.ts',
