@@ -1,5 +1,5 @@
 // Fragments of the manual in working code, so that the compiler reads them. `fragments.test.ts` compares them.
-import { call, feature, flat, holdings, reject, t, table, takes, tilemaps } from 'bluemarble';
+import { feature, flat, holdings, reject, t, table, takes, tilemaps } from 'bluemarble';
 import { connect, type Player, type PlayerMap, type Point, type Position, type TileArea } from 'bluemarble/client';
 import type { NextAction } from 'bluemarble/feature';
 import { auction } from '../../examples/auction.ts';
@@ -11,13 +11,6 @@ export const quests = feature('linearizable', { auction, holdings, done: table({
 const buy = (_context: unknown, { price }: { readonly price: number }): number => price;
 export const houses = feature('linearizable', { holdings }).commands({
   buy: takes({ price: t.int }, buy),
-});
-
-export const care = feature('linearizable', { holdings }).commandsBy('operator', {
-  compensate: call(
-    { role: 'support', takes: { player: t.player, gold: t.int(1, 500) } },
-    ({ holdings }, { player, gold }) => holdings.earn(player, gold),
-  ),
 });
 
 export const closing = feature('linearizable', { holdings, lots: table({ lot: t.id, endsAt: t.time }) })

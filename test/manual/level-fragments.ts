@@ -29,21 +29,3 @@ export function fallingLoop(me: Player<typeof world, Position<Point3>>): (elapse
     }
   };
 }
-
-declare function onFrame(run: (elapsedMs: number) => void): void;
-interface Physics {
-  stopFalling(): void;
-  move(from: Point3, keys: unknown, ms: number): Point3;
-}
-
-export function moveOnLevel(position: Position<Point3>, physics: Physics, keys: unknown): void {
-  let lastY = NaN;
-  onFrame((elapsedMs) => {
-    const from = position.point;
-    if (from === undefined) return;
-    if (from.y !== lastY) physics.stopFalling();
-    const to = physics.move(from, keys, Math.min(elapsedMs, 100));
-    position.moveTo(to);
-    lastY = to.y;
-  });
-}

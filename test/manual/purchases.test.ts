@@ -31,13 +31,21 @@ test('a first product takes under 20 lines, and the pretend store sells it witho
 });
 
 test('a feature counts the orders of each patron, and a refund takes that back', async () => {
-  const patrons = feature('linearizable', { counts: table({ player: t.player.key, orders: t.int }) })
-    .on(shop, 'paid', ({ counts }, { player, quantity }) => {
-      counts.put({ player, orders: (counts.get(player)?.orders ?? 0) + quantity });
-    })
-    .on(shop, 'refunded', ({ counts }, { player, quantity }) => {
-      counts.put({ player, orders: (counts.get(player)?.orders ?? quantity) - quantity });
-    });
+  const patrons = feature('linearizable', { counts: table({ player: t.player.key, orders: t.int }).ownedBy('player') })
+    .on(
+      shop,
+      'paid',
+      ({ counts }, { player, quantity }) =>
+        counts.put({ player, orders: (counts.get(player)?.orders ?? 0) + quantity }),
+      { owner: 'player' },
+    )
+    .on(
+      shop,
+      'refunded',
+      ({ counts }, { player, quantity }) =>
+        counts.put({ player, orders: (counts.get(player)?.orders ?? quantity) - quantity }),
+      { owner: 'player' },
+    );
   const goods = holdings.with({ kinds: [], currencies: ['gems'] });
   const counted = patrons.queries({ mine: ({ counts, player }) => counts.get(player)?.orders });
   const game = await simulate(world({ counted, game: feature('linearizable', { goods }) }, { stock: [shop] }));
