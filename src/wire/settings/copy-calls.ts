@@ -83,8 +83,10 @@ export const OVERTAKE = served(`${CALENDAR}.overtake`, ownerCalls.overtake);
 export const KNOWN_CALENDAR = served(`${CALENDAR_COPY}.known`, copyCalls.known);
 export const LEARN_CALENDAR = served(`${CALENDAR_COPY}.learn`, copyCalls.learn);
 
-/** The state of `$settings` has this method, for the log itself. */
+/** The state of `$settings` has these methods, for the log itself. */
 export interface CalendarCopy {
   /** Returns whether the log has had the whole calendar once. */
   isKnown(): boolean;
+  /** Makes the copy that of a calendar without entries. Call it between two entries. */
+  beginEmpty(): void;
 }

@@ -18,6 +18,7 @@ import { REVISION, revisionHas } from '../core/revision.ts';
 import { SagaStates } from '../sagas/saga-states.ts';
 import { DisabledFeature } from '../core/disabled-feature.ts';
 import { continueBags } from '../ledger/bag-changes.ts';
+import { beginCalendar } from './first-calendar.ts';
 import { isHandWritten, savedFor, savedWhole } from '../core/hand-written-bytes.ts';
 import {
   type Chore,
@@ -91,6 +92,7 @@ export class NextFeatures {
     const disabled = to.filter(({ isAsleep }) => isAsleep).map((featureVersion) => this.#disable(featureVersion));
     recordCatalogue(parts);
     continueBags(this.#before.all, parts);
+    beginCalendar(this.#before.all, parts, o.here);
     return this.#before.followedBy(parts, disabled, o.number);
   }
 

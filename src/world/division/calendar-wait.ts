@@ -2,6 +2,7 @@
 //
 // `log-division.ts` has one. A new realm, zone or shard would otherwise begin with the defaults, in the middle of an
 // event. The hub sends the calendar as soon as the log answers (`services/settings/calendar-outbox.ts`).
+// A log that is older than the world's settings doesn't wait (`changes/first-calendar.ts`).
 import { decodeCommand, decodeQuery } from '../../wire/calls/command.ts';
 import { CALENDAR_COPY, type CalendarCopy } from '../../wire/settings/copy-calls.ts';
 import { readable } from '../core/replies.ts';

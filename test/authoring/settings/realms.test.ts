@@ -3,6 +3,7 @@
 // A simulated world begins on Friday 15 January 2027, at 08:00 UTC.
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { feature, holdings, settings, t, tilemaps, world } from 'bluemarble';
 import { type Game, type Player, simulate } from 'bluemarble/test';
 import tuned from '../../support/settings-world.ts';
 
@@ -166,4 +167,22 @@ test("the players of a merged realm get their new realm's values", async () => {
   await game.pass('3 s');
   assert.equal(await lootOf(bao), 2);
   await assert.rejects(game.settings.set({ 'tuning.fair': true }, { realms: ['asia'] }), /no realm asia\. It has eu/);
+});
+
+test("a world's first settings need no hub: a cut realm plays with the defaults, and later gets the calendar", async () => {
+  const field = { rows: ['..'], objects: [{ type: 'spawn', x: 0.5, y: 0.5 }] };
+  const maps = tilemaps({ field }, { start: 'field', realms: true });
+  const own = settings({ loot: t.int(1, 5).default(1) });
+  const hunt = feature('regional', { own, maps }).commands({ kill: ({ own }) => own.loot });
+  const bank = feature('linearizable', { own, goods: holdings }).commands({ claim: ({ own }) => own.loot });
+  const before = await simulate(world({ hunt: feature('regional', { maps }) }), REALMS);
+  const bao = (await before.player('bao', 'asia')) as unknown as Player<typeof file>;
+  const file = world({ hunt, bank });
+  before.cut('asia');
+  const game = await before.publish(file);
+  const loot = () => Promise.all([bao.hunt.kill().orThrow(), bao.bank.claim().orThrow()]);
+  assert.deepEqual(await loot(), [1, 1]);
+  await game.heal();
+  await game.settings.set({ 'own.loot': 3 });
+  assert.deepEqual(await loot(), [3, 3]);
 });

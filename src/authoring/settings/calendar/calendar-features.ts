@@ -19,6 +19,7 @@ import type { FeatureState } from '../../core/feature-state.ts';
 import type { SomeFeature } from '../../core/plan.ts';
 import { type CopiedCalendar, HEAD } from '../copy-tables.ts';
 import { settingsAmong } from '../settings.ts';
+import { OTHER_REALMS } from '../timeline.ts';
 import { cellNames, type DeclaredSettings, type WorldSettings } from '../tunables.ts';
 import { endEntry, planEntry, review, setTimeZone } from './calendar-changes.ts';
 import { listCells, listEntries, listSettings } from './calendar-lists.ts';
@@ -29,6 +30,8 @@ import { misfitOf } from './entry-checks.ts';
 /** A lesson has rows up to this size. With the stamps that it drops, it fits into one command. */
 const LESSON_BYTES_MAX = 26_000;
 const UNARCHIVED = { told: [] };
+
+type Head = Readonly<{ id: number; mark: number; change: number | null; realm: string }>;
 
 /** Turns rules into a feature that logs run. */
 type Assemble = (name: string, rules: SomeFeature) => Feature<FeatureState>;
@@ -68,12 +71,16 @@ function copyFeature(rules: SomeFeature, assemble: Assemble): Feature<FeatureSta
 
 function withMethods(state: FeatureState): FeatureState & CopiedCalendar {
   const [heads, entries, zones] = state.tables as unknown as readonly [
-    { get(key: number): { readonly realm: string; readonly change: number | null } | undefined },
+    { get(key: number): Head | undefined; put(row: Head): unknown },
     Iterable<CopiedEntry>,
     Iterable<CopiedZone>,
   ];
   return Object.assign(state, {
     isKnown: () => (heads.get(HEAD)?.change ?? null) !== null,
+    beginEmpty() {
+      heads.put({ id: HEAD, mark: 0, change: 0, realm: OTHER_REALMS });
+      state.undoLog.commit();
+    },
     head: () => heads.get(HEAD),
     entries: () => [...entries],
     zones: () => [...zones],
