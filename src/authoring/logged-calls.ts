@@ -5,10 +5,12 @@ import { type Decision, InvalidInputError, rejected } from '../base/errors.ts';
 import { withinBudget } from '../base/step-budget.ts';
 import { noteCall, noted } from '../base/rule-call.ts';
 import { shapeOfPart } from './core/argument-shapes.ts';
+import { handleIfLacked, type Keeper } from './homes/repaired-events.ts';
 import {
   type Command,
   command,
   type CommandContext,
+  type EventContext,
   type EventTaker,
   type Query,
   query,
@@ -188,7 +190,7 @@ export function takerOf(
     : (state, context, work) => runRule(state, context, options, work);
   const typed = isOfStudio ? typedByAuthors(run, textMarks(event.personal?.erased ?? event.personal?.marks)) : run;
   const handle = meetsUnpaid(o) ? withOwnValues(typed) : typed;
-  const plain = taker(event, (state: FeatureState, value, context) => {
+  const take = (state: FeatureState, value: unknown, context: EventContext): RejectedEvent | undefined => {
     noted.shape = valueShape;
     const travel = spends?.(value) ?? undefined;
     const needsGoods = travel !== undefined && Object.keys(travel).length > 0;
@@ -209,6 +211,12 @@ export function takerOf(
       throw new InvalidInputError('the event that it sends found no room, because too many wait for another log');
     const isKept = decision.kind === 'rejected' && isOfStudio && isRevised(context.here, 'rows-taken-back');
     return isKept ? fateOf(decision, handled, state.call) : undefined;
-  });
+  };
+  const takeIfLacked: typeof take = (state, value, context) => {
+    const { lackedBy: lacking } = value as { readonly lackedBy: Keeper | null };
+    if (lacking === null) return take(state, value, context);
+    return handleIfLacked(lacking, context, () => take(state, value, context));
+  };
+  const plain = taker(event, from?.['~plan'].repairsEvents === true ? takeIfLacked : take);
   return owner === undefined ? plain : { ...plain, ownerOf: (value) => ownerIn(value, owner) };
 }

@@ -56,6 +56,7 @@ import { regionOrders } from './region-goods/orders-state.ts';
 import type { StateExtension } from './core/state-extension.ts';
 import { pendingWork } from './pending/pending-work.ts';
 import { departingHook, hasTravelRules, travelledCommands } from './travel/travel-rules.ts';
+import { debtHook } from './goods/debt-rule.ts';
 import { payingTables } from './goods/paying-timers.ts';
 
 const NONE: readonly Fact[] = [];
@@ -105,7 +106,7 @@ export function loggedFeature(o: Assembled): Feature<FeatureState> & Correctable
     ...(hasEvents(plan) ? { events: taken.map((each) => takerOf(o, each)) } : {}),
     tables: (state) => state.tables,
     keeping: rowKeeping,
-    ...(plan.isStock === true ? {} : { ...ofStudios(o, tables), ...tradeHooks(o), ...departingHook(o) }),
+    ...(plan.isStock ? {} : { ...ofStudios(o, tables), ...tradeHooks(o), ...departingHook(o), ...debtHook(o) }),
     rulesWithoutSpends: () => rulesWithoutSpends(name, plan),
     uncheckedRules: () => uncheckedRules(name, plan),
     pushes: pushesOf(parts),

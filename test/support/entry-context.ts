@@ -18,6 +18,7 @@ export function entryContext(order: number = 1, nowMs: number = 0): EntryContext
     restrictionOf: () => undefined,
     moved: () => 0,
     nameMoves: () => {},
+    collectDebts: () => {},
   };
   const context: EntryContext & { readonly within: typeof within } = {
     within,

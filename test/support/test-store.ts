@@ -34,7 +34,7 @@ export class TestStore {
     this.store = {
       secrets: ['STORE_KEY'],
       hasSecretReceipts: kind === 'app',
-      ...(kind === 'overlay' && { logIn: 'steam' }),
+      ...(kind === 'overlay' && { logIn: 'steam', showsWonAsPaid: true }),
       skuOf: (listing) => listing,
       begin: (order) => call(() => (kind === 'app' ? { receipt: null, address: null } : this.#begin(order, kind))),
       ask: (receipt) => call(() => this.#ask(receipt)),

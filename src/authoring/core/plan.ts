@@ -5,6 +5,7 @@
 import type { ArgumentShape } from '../../base/rule-call.ts';
 import type { WebhookReader } from '../../wire/calls/webhooks.ts';
 import type { EventShape } from '../../wire/events/events.ts';
+import type { Move } from '../../wire/staff/audit-log.ts';
 import type { NeededStates } from '../../world/core/feature.ts';
 import type { Findings } from '../../world/findings/findings.ts';
 import type { WorldMaps } from '../../world/maps/plots.ts';
@@ -189,6 +190,10 @@ export interface FeaturePlan {
   readonly isStock?: boolean;
   /** Says for each table how it's kept in memory. Only BlueMarble's own features have it. */
   readonly storage?: Readonly<Record<string, Storage>>;
+  /** Only `purchases` has it. The rule gets the gains of a player who has rows in the table, right after they arrive. */
+  readonly debts?: { readonly table: string; run(context: object, gains: readonly Move[]): void };
+  /** Its events have the column `lackedBy` of `homes/repaired-events.ts`. */
+  readonly repairsEvents?: true;
   /** Marks kept code that uses positions without declaring them. See `places/former-positions.ts`. */
   readonly needsPositions?: true;
   /** Marks a removed feature that 0.1.0 has saved without a record of held goods. */

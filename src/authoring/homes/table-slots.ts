@@ -41,6 +41,8 @@ export function tableSlots(
   const rows = new TableZoning<FeatureState>(owned);
   return {
     ...watching,
+    // An offer may expire at home during a pledge, and its goods must then meet the debts.
+    needsWholeSlot: o.plan.debts !== undefined,
     owned: [...owned.map(({ name }) => name), ...(recordsInSlots ? [`${o.name}.${HELD}`] : [])],
     take(state, player, isInHub) {
       // Once a feature has no owned table any more, its record returns to the hub and stays there.

@@ -175,6 +175,7 @@ function runDue(state: FeatureState, entry: Entry, { due, rule, work }: DueTask,
     }
     if (decision.kind === 'rejected') work.postpone(due, againMs);
     else work.done(due);
+    within.collectDebts(moved);
   } catch (cause) {
     if (guard?.wasAbsent() === true) return waitForRows();
     takeBack();

@@ -153,6 +153,7 @@ export class WholeLog {
       sends: ignore,
       moved: () => 0,
       nameMoves: ignore,
+      collectDebts: ignore,
       emitSurely: ignore,
       failed: ignore,
       commandsNamed: () => [],

@@ -1,13 +1,17 @@
 // Gives a paid order's goods, takes a refunded one's back, and collects debts.
 //
-// Only timers run these rules. So a store's answer is recorded even while its player's realm is cut off.
+// Only timers deliver and take back. So a store's answer is recorded even while its player's realm is cut off.
 // 1. The goods, the order's `given` and its event change in one step. So no repeat delivers twice.
-// 2. A refund always ends at once. The goods that it doesn't find become a debt.
+// 2. A refund always ends at once. The goods that it doesn't find become a debt. No rule finds a debtor with free
+//    goods of an owed kind.
 // 3. A delivery pays debts first, and only the rest needs room in the bag.
 // 4. The player's grant changes in that step too. If the hub or their shard has gone back, the grant is right.
+//    The events then make up the difference to each side apart.
 // 5. A won dispute doesn't return goods whose debt staff have forgiven, because the player never gave them up.
+import type { Keeper } from '../../authoring/homes/repaired-events.ts';
 import { KEY_BYTES, keyedHash } from '../../base/keyed-hash.ts';
-import type { Amount } from './purchase-options.ts';
+import type { Move } from '../../wire/staff/audit-log.ts';
+import { type Amount, GOLD } from './purchase-options.ts';
 import {
   changeOrder,
   DAY_MS,
@@ -19,10 +23,8 @@ import {
   SECOND_MS,
 } from './purchase-tables.ts';
 
-/** A waiting delivery or a debt is tried again after a hundredth of its age. */
+/** A waiting delivery is tried again after a hundredth of its age. */
 const AGE_SHARES = 100;
-/** The debts of players who are in the world share their entries. The ledger reports no gains to a feature. */
-export const COLLECT_EVERY_MS: number = 2 * SECOND_MS;
 /** A shard's lost entries are at most this old when staff accept their loss. */
 export const LOSS_MS_MAX: number = 7 * DAY_MS;
 /** Each order borrows its player from their shard, and new orders wait behind it. */
@@ -39,12 +41,28 @@ export function settle(desk: InShop, known: Order): void {
   const given = desk.grants.get({ player, digest: digestOf(known) })?.given ?? 0;
   const settled = { given, settledAtMs: desk.now, dueAtMs: null };
   const order = changeOrder(desk, known, { ...settled, ...progressOf({ ...known, given }) });
-  if (wanted === given) return;
   const cause = order.standing === 'disputed' ? 'chargeback' : 'refund';
-  if (wanted < given) return desk.till.booking(cause, order.order, () => takeBack(desk, order, player));
-  const reason = desk.till.booking('delivery', order.order, () => deliver(desk, order, player));
-  if (reason !== undefined)
-    changeOrder(desk, order, { reason, dueAtMs: nextTryMs(desk.now, order.standingAtMs, AGE_SHARES) });
+  if (wanted < given) desk.till.booking(cause, order.order, () => takeBack(desk, order, player));
+  const reason =
+    wanted > given ? desk.till.booking('delivery', order.order, () => deliver(desk, order, player)) : undefined;
+  if (reason === undefined) announce(desk, desk.orders.get(order.order) ?? order, player, given);
+  else changeOrder(desk, order, { reason, dueAtMs: nextTryMs(desk.now, order.standingAtMs, AGE_SHARES) });
+}
+
+/** Sends `paid` or `refunded`. The player's home had `granted`, and the hub may remember another count. */
+function announce(desk: Desk, order: Order, player: number, granted: number): void {
+  const [ofHome, ofHub] = [order.given - granted, order.given - order.announced];
+  const tell = (more: number, lackedBy: Keeper | null): void => {
+    const news = { ...order, player, quantity: Math.abs(more), lackedBy };
+    if (more > 0) desk.send('paid', news);
+    if (more >= 0) return;
+    const digest = digestOf(order);
+    const isOwed = order.goods.some(({ kind }) => (desk.shortfalls.get({ player, digest, kind })?.count ?? 0) > 0);
+    desk.send('refunded', { ...news, isDispute: order.standing === 'disputed', isOwed });
+  };
+  tell(ofHome, ofHome === ofHub ? null : 'home');
+  if (ofHome !== ofHub) tell(ofHub, 'hub');
+  changeOrder(desk, order, { announced: order.given });
 }
 
 /** Returns the columns that follow from a paid order's other columns. */
@@ -53,12 +71,15 @@ export function progressOf({ standing, wanted, given, player }: Order): Pick<Ord
   return { state: given < wanted ? 'paid' : 'delivered', reason: player === null ? 'no-player' : null };
 }
 
-export function collect(desk: Desk, debt: Debt): void {
-  const { debts, till, now } = desk;
-  const count = debt.count - till.booking('debt', undefined, () => till.take(debt.player, debt));
-  const sinceMs = count < debt.count ? now : debt.sinceMs;
-  if (count === 0) debts.delete(debt);
-  else debts.update(debt, { count, sinceMs, collectAtMs: nextCollectionMs(desk, debt.player, sinceMs) });
+/** The log runs it right after each rule that has brought a debtor goods. */
+export function collectDebts({ debts, till, player }: AtPlayer, gains: readonly Move[]): void {
+  for (const kind of new Set(gains.map((move) => ('kind' in move ? move.kind : GOLD)))) {
+    const debt = debts.get({ player, kind });
+    if (debt === undefined) continue;
+    const count = debt.count - till.booking('debt', undefined, () => till.take(player, debt));
+    if (count === 0) debts.delete(debt);
+    else if (count < debt.count) debts.update(debt, { count });
+  }
 }
 
 /** Ends a debt. Collected goods count for the oldest refunds, so the newest ones are forgiven. */
@@ -71,12 +92,6 @@ export function forgiveDebt({ debts, shortfalls }: Desk, debt: Debt): void {
     shortfalls.update(each, { count: 0, forgiven: each.forgiven + share });
   }
   debts.delete(debt);
-}
-
-/** A player who enters could spend what they owe, so their debts become young again. */
-export function watchDebts({ debts, present, now, player }: AtPlayer): void {
-  present.put({ player });
-  for (const debt of debts.by('player', player)) debts.update(debt, { sinceMs: now, collectAtMs: now });
 }
 
 /** A restored shard may lack deliveries and refunds that the hub has recorded. */
@@ -95,7 +110,7 @@ export function compareGrants(desk: Desk, { row, noticedAtMs }: Loss): void {
 }
 
 function deliver(desk: InShop, known: Order, player: number): string | undefined {
-  const { debts, shortfalls, till, send, shop } = desk;
+  const { debts, shortfalls, till, shop } = desk;
   // A later publish may have listed the product.
   const { product, goods } =
     known.product === '' ? (shop.outlets.get(known.store)?.bySku.get(known.sku) ?? known) : known;
@@ -120,26 +135,22 @@ function deliver(desk: InShop, known: Order, player: number): string | undefined
   }
   const items = [...known.items, ...made].slice(-REMEMBERED_ITEMS_MAX);
   grant(desk, changeOrder(desk, known, { product, goods, items, state: 'delivered', reason: null }), player);
-  send('paid', { ...known, player, product, quantity });
   return undefined;
 }
 
 function takeBack(desk: Desk, order: Order, player: number): void {
-  const { debts, shortfalls, till, send, now } = desk;
+  const { debts, shortfalls, till, now } = desk;
   const quantity = order.given - order.wanted;
-  let isOwed = false;
   for (const goods of times(order.goods, quantity)) {
     const [{ kind }, missing] = [goods, goods.count - till.take(player, goods, order.items)];
     if (missing === 0) continue;
-    isOwed = true;
     const count = missing + (debts.get({ player, kind })?.count ?? 0);
-    debts.put({ player, kind, count, sinceMs: now, collectAtMs: nextCollectionMs(desk, player, now) });
+    debts.put({ player, kind, count });
     const key = { player, digest: digestOf(order), kind };
     const before = shortfalls.get(key) ?? { ...key, count: 0, forgiven: 0 };
     shortfalls.put({ ...before, count: before.count + missing, sinceMs: now });
   }
   grant(desk, order, player);
-  send('refunded', { ...order, player, quantity, isDispute: order.standing === 'disputed', isOwed });
 }
 
 function grant(desk: Desk, order: Order, player: number): void {
@@ -151,11 +162,6 @@ function grant(desk: Desk, order: Order, player: number): void {
 function digestOf({ store, id }: Order): number {
   const { high, low } = keyedHash(new Uint8Array(KEY_BYTES), new TextEncoder().encode(`${store} ${id}`));
   return (high % 2 ** 20) * 2 ** 32 + low;
-}
-
-function nextCollectionMs({ present, now }: Desk, player: number, sinceMs: number): number {
-  if (present.get(player) === undefined) return nextTryMs(now, sinceMs, AGE_SHARES);
-  return now - (now % COLLECT_EVERY_MS) + COLLECT_EVERY_MS;
 }
 
 function times(goods: readonly Amount[], quantity: number): readonly Amount[] {

@@ -3,6 +3,7 @@
 // No table depends on the options, so a publish that changes those converts nothing.
 // All shards share the orders, so a payment counts once. Debts live with their players, so collecting them needs no hub.
 // Grants live there too, so no restore of one shard can part them from their goods.
+import { lackedBy } from '../../authoring/homes/repaired-events.ts';
 import { type ContextOf, event, eventTo, feature, type ObjectOf, push, t, table } from '../../authoring/index.ts';
 import { KEY_BYTES } from '../../base/keyed-hash.ts';
 import { QUANTITY_MAX } from '../../wire/economy/stores.ts';
@@ -68,6 +69,8 @@ const orderColumns = {
   wanted: quantity,
   /** The player has got them this many times. `deliveries.ts` moves it to `wanted`. */
   given: quantity,
+  /** The handlers of shared rows have heard of this many. Only a loss parts it from `given`. */
+  announced: quantity,
   /** The hub last compared `given` with the player's grant then. It's 0 before that. */
   settledAtMs: t.int.index,
   items: t.list(t.int, REMEMBERED_ITEMS_MAX),
@@ -84,7 +87,15 @@ const orderColumns = {
 export type Order = ObjectOf<typeof orderColumns>;
 
 export const dayColumns = { orders: t.int, amount: t.int, refunds: t.int, refundedAmount: t.int };
-const news = { order: t.int, player: t.player, store: storeName, product, quantity, isSandbox: t.flag };
+const news = {
+  order: t.int,
+  player: t.player,
+  store: storeName,
+  product,
+  quantity,
+  isSandbox: t.flag,
+  lackedBy,
+};
 
 export const purchaseParts = {
   till,
@@ -96,9 +107,7 @@ export const purchaseParts = {
     failed: ({ player, state }) => (player !== null && state === 'failed' ? [player] : []),
     waiting: ({ player, wanted, given }) => (wanted > given ? [player ?? 0] : []),
   }),
-  debts: table({ player: t.player.key, kind: kind.key, count: t.int(1), sinceMs: t.int, collectAtMs: t.time }).ownedBy(
-    'player',
-  ),
+  debts: table({ player: t.player.key, kind: kind.key, count: t.int(1) }).ownedBy('player'),
   /** Says how many times a player has the goods of a payment. A digest names the payment, so that the row is small. */
   grants: table({ player: t.player.key, digest: t.int.key, given: quantity }).ownedBy('player'),
   /** Says how much a payment's refund has added to a debt, and how much of that staff have forgiven. */
@@ -110,8 +119,6 @@ export const purchaseParts = {
     forgiven: t.int,
     sinceMs: t.int,
   }).ownedBy('player'),
-  /** These players are in the world, so they could spend what they owe. */
-  present: table({ player: t.player.key }).ownedBy('player'),
   /** Its one row names the last accepted loss. Orders from before `noticedAtMs` must meet their grants again. */
   losses: table({ row: t.int.key, loss: t.int, noticedAtMs: t.int, compareAtMs: t.time.optional }),
   /** A real world delivers these accounts' purchases from a sandbox. */
@@ -158,10 +165,8 @@ const UNARCHIVED = { told: [] } as const;
 /** The audit log and the archive keep their facts for years. So they get no receipt, address or key, and no mere retry. */
 export const purchaseStorage = {
   orders: { told: [...Object.keys(shownToStaff), 'sku', 'goods', 'wanted', 'given'] },
-  debts: { told: ['player', 'kind', 'count'] },
   grants: UNARCHIVED,
   shortfalls: UNARCHIVED,
-  present: UNARCHIVED,
   questions: UNARCHIVED,
   redeeming: UNARCHIVED,
   lists: UNARCHIVED,
@@ -181,6 +186,7 @@ const BLANK = {
   isSandbox: false,
   wanted: 0,
   given: 0,
+  announced: 0,
   settledAtMs: 0,
   items: [],
   standingAtMs: 0,

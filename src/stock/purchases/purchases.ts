@@ -23,7 +23,7 @@ import {
   takeRedeemed,
   tendOrder,
 } from './checkouts.ts';
-import { collect, compareGrants, noticeLoss, watchDebts } from './deliveries.ts';
+import { collectDebts, compareGrants, noticeLoss } from './deliveries.ts';
 import {
   type PurchaseOptions,
   readPurchaseOptions,
@@ -106,7 +106,12 @@ export function purchases<Product extends string, Stores extends SomeStores = Re
     guarantee,
     parts,
     name: 'purchases',
-    '~plan': { ...withOutcomes(bare, shop), storage: purchaseStorage },
+    '~plan': {
+      ...withOutcomes(bare, shop),
+      storage: purchaseStorage,
+      debts: { table: 'debts', run: collectDebts },
+      repairsEvents: true,
+    },
     '~helpers': () => [buyers],
     '~stock': (own) => refuseUnknownKinds(shop, catalogueIn(own.flatMap((each) => Object.values(each?.parts ?? {})))),
   };
@@ -159,11 +164,8 @@ function purchaseFeature(shop: Shop) {
       const order = desk.orders.get(key);
       if (kind === 'done' && order !== undefined) takePretended(inShop(desk), order, news);
     })
-    .joined(watchDebts)
-    .left(({ present, player }) => void present.delete(player))
     .at('orders.dueAtMs', (desk, order) => tendOrder(inShop(desk), order))
     .at('orders.finishAtMs', finishOrder)
-    .at('debts.collectAtMs', collect)
     .at('questions.askAtMs', askStore)
     .at('lists.readAtMs', (desk, list) => {
       noticeLoss(desk);

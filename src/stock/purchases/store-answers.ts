@@ -4,6 +4,7 @@
 // 1. A store's ID has one row, which stays for ever once it's paid. So a refund that comes first stops the delivery.
 // 2. The store says which product was bought, and the tag says for whom. A client says neither.
 // 3. `paid` never undoes a refund. Only `reinstated` does, and only if it was asked after that refund was recorded.
+//    At a store with `showsWonAsPaid`, `paid` after a dispute counts as `reinstated`.
 // 4. In a real world, only a tester's orders count from a sandbox (`testers.ts`).
 import { progressOf } from './deliveries.ts';
 import { mayBeOurs, numberInTag, playerIn } from './order-tags.ts';
@@ -16,6 +17,7 @@ import {
   insertOrder,
   type Order,
   sealKey,
+  SECOND_MS,
 } from './purchase-tables.ts';
 import type { StoreAnswer } from './store-effects.ts';
 import { mayTest } from './testers.ts';
@@ -24,6 +26,9 @@ import { mayTest } from './testers.ts';
 export const UNSEEN_MS_MAX: number = HOUR_MS;
 /** Support can see a failed order for this long. Its tag still pays afterwards. */
 const FAILED_KEPT_MS: number = 30 * DAY_MS;
+
+/** An app offers its receipt until the order is finished. By then a backup has the order, in case the hub's site is lost. */
+export const FINISH_AFTER_MS: number = 10 * SECOND_MS;
 
 /** Describes the question that a store has answered. */
 export interface Asked {
@@ -53,7 +58,8 @@ export function recordAnswer(desk: InShop, asked: Asked, answer: StoreAnswer): O
   }
   const order = known ?? rowFor(desk, asked, answer, number);
   if (order === undefined) return 'not-yours';
-  const standing = state === 'paid' ? (order.standing ?? state) : state;
+  const isWon = order.standing === 'disputed' && desk.shop.outlets.get(asked.store)?.store.showsWonAsPaid === true;
+  const standing = state !== 'paid' ? state : isWon ? 'reinstated' : (order.standing ?? state);
   const turns = order.standing !== null && isTakenBack(standing) !== isTakenBack(order.standing);
   if (turns && order.standing !== 'paid' && asked.askedAtMs <= order.standingAtMs) return 'outdated';
   const player = order.given === 0 ? playerFor(desk, order, asked, answer) : order.player;
@@ -193,7 +199,11 @@ function paidColumns(desk: InShop, order: Order, answer: StoreAnswer, standing: 
 function nextSteps({ shop, now }: InShop, order: Order): Partial<Order> {
   const mayFinish = order.player !== null && order.wanted > 0 && !order.isFinished && !order.isPretend;
   const finishes = mayFinish && shop.outlets.get(order.store)?.store.finish !== undefined;
-  return { ...progressOf(order), dueAtMs: now, finishAtMs: finishes ? (order.finishAtMs ?? now) : null };
+  return {
+    ...progressOf(order),
+    dueAtMs: now,
+    finishAtMs: finishes ? (order.finishAtMs ?? now + FINISH_AFTER_MS) : null,
+  };
 }
 
 /** A bare number proves little, so the buyer's log-in must lead to the same player. */

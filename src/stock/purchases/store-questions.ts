@@ -112,8 +112,9 @@ export const takeList: Finished<'List'> = (desk, store, outcome, asked) => {
   if (outcome.kind !== 'done') return void lists.update(store, anew);
   const { paid, other, isCut, next, isPretend } = outcome.value;
   if (isPretend) return void lists.delete(store);
+  // A disputed order that is listed as paid may have won its dispute.
   const isRecorded = (receipt: string): boolean =>
-    orders.by('name', receipt).some((order) => order.store === store && order.standing !== null);
+    orders.by('name', receipt).some((order) => order.store === store && (order.standing ?? 'disputed') !== 'disputed');
   for (const receipt of [...paid.filter((each) => !isRecorded(each)), ...other]) question(desk, { store, receipt });
   // Two starts in one millisecond couldn't be told apart.
   if (isCut) lists.update(store, { skip: asked.skip + paid.length + other.length, readAtMs: now + 1 });

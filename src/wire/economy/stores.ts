@@ -132,6 +132,8 @@ export interface Store<Listing = unknown> {
   readonly logIn?: string;
   /** Nobody can guess an order's `receipt`. So an order without a tag goes to the first player who brings that. */
   readonly hasSecretReceipts?: boolean;
+  /** The store has no state for a won dispute, and calls such an order `paid` again. */
+  readonly showsWonAsPaid?: boolean;
   /** Returns the store's name for a product. It runs while the world file loads, and throws for a wrong listing. */
   skuOf(listing: Listing): string;
   /** Opens an order. A repeat with the same `key` must return the same order. Stores in apps ask nobody here. */

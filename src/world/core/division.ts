@@ -64,7 +64,10 @@ export interface Division extends EventDivision {
 }
 
 /** `entry-work.ts` offers these to a division, for the entry under way. */
-export interface EntryMeans extends Pick<NestedCommandContext, 'mark' | 'changed' | 'failed' | 'answerLate' | 'undo'> {
+export interface EntryMeans extends Pick<
+  NestedCommandContext,
+  'mark' | 'changed' | 'failed' | 'answerLate' | 'undo' | 'moved' | 'collectDebts'
+> {
   readonly here: Surroundings;
   readonly tell: Tell;
   /** Returns the entry's step in the current rollback scope. */

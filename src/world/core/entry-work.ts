@@ -157,6 +157,7 @@ export class EntryWork {
       if (isRevised(this.#o.here, 'named-timers'))
         this.effects.attribution.name({ call, commandId }, since, this.#countTransfers());
     },
+    collectDebts: (since) => this.#scope?.debts?.collect(since, this.means.context),
     answerLate: (late) => void this.effects.late.push(late),
     undo: () => void (this.effects.isUndone = true),
     emitSurely: (event, args, to) =>
@@ -366,7 +367,10 @@ export class EntryWork {
           this.#noteReach(feature);
           this.#announce(feature, handler, 0);
           noteCall(event.name, 0, words[1], event.args);
+          const debts = this.#scope?.debts;
+          const moved = debts?.moved ?? 0;
           result = withinBudget(event.name, () => take(...words));
+          debts?.collect(moved, this.means.context);
         });
         this.#blame.taking = outer;
         if (!isTaken) return failed(...words);
@@ -455,7 +459,10 @@ export class EntryWork {
   #advance({ part, isRolledBack, takesContext }: Duties, step: Step): void {
     this.#announce(part.feature, part.feature.name, NO_CALLER);
     if (!isRolledBack) this.#marks.notUndone += 1;
+    const debts = this.#scope?.debts;
+    const moved = debts?.moved ?? 0;
     this.#division.advance(part, step.timeMs, takesContext ? this.#contexts.of(step, NO_COMMAND) : undefined);
+    debts?.collect(moved, this.means.context);
   }
 
   /** Names the work for the watchdog. Throws if the world has skipped it. */
@@ -573,8 +580,13 @@ export class EntryWork {
     if (call.travels !== undefined && isForOthers(call.by) && this.#division.waitsForGoods(asked, command, args))
       return encodeReply({ ...rejected(LATER), order: step.index });
     const context = this.#contexts.of(step, command, place);
-    if (call.by !== 'player')
-      return sendable(replyOf(asked, applyCall(asked, command.call, args, context), step.index));
+    const debts = this.#scope?.debts;
+    const moved = debts?.moved ?? 0;
+    if (call.by !== 'player') {
+      const reply = sendable(replyOf(asked, applyCall(asked, command.call, args, context), step.index));
+      debts?.collect(moved, this.means.context);
+      return reply;
+    }
     const goods: GoodsAsked = { list, player, session, call: command.call, nowMs: step.timeMs };
     const isWatched = mayHaveToStay(goods);
     // The command may be judged by its player's newest session. It may also open their holdings, and only owners are noted.
@@ -584,7 +596,9 @@ export class EntryWork {
       : applyCall(asked, command.call, args, context);
     this.#division.noteIfHere(session, context, this.#noteSession);
     if (command.call === OPEN_HOLDINGS && decision.kind === 'done') this.#welcome(command, context);
-    return sendable(replyOf(asked, decision, step.index));
+    const reply = sendable(replyOf(asked, decision, step.index));
+    debts?.collect(moved, this.means.context);
+    return reply;
   }
 
   #welcome(opening: NestedCommand, context: CommandContext): void {

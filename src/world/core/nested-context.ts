@@ -29,6 +29,8 @@ export interface NestedCommandContext extends CommandId {
   moved(): number;
   /** Names the cause of the moves since that count, for the audit log. A name that was given meanwhile stays. */
   nameMoves(since: number, call: string, commandId?: string): void;
+  /** Lets players' debts take what they have gained since that count. Call it between two rules, within their job. */
+  collectDebts(since: number): void;
   answerLate(late: LateAnswer): void;
   /** The entry's command counts as not asked: its number may come again. */
   undo(): void;
@@ -63,6 +65,7 @@ export function nestedContext(
     sends: means.sends,
     moved: means.moved,
     nameMoves: means.nameMoves,
+    collectDebts: means.collectDebts,
     answerLate: means.answerLate,
     undo: means.undo,
     emitSurely: means.emitSurely,

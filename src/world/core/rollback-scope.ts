@@ -11,6 +11,7 @@ import { InvariantError } from '../../base/errors.ts';
 import { atOnce, unlessUnsaved } from '../../base/slices.ts';
 import type { CommandEnvelope } from '../../wire/calls/command.ts';
 import type { RowEdit } from '../../wire/personal.ts';
+import { DebtCollector } from './debt-collector.ts';
 import { AWAKE, Duties, hasDuties, isAdvanced, isStudios, type WatchedLog } from './duties.ts';
 import type { Command, Feature } from './feature.ts';
 import { neededBy, type RunningFeature } from './running-features.ts';
@@ -79,6 +80,8 @@ export class RollbackScope {
   readonly advanced: readonly Duties[];
   readonly finishing: readonly Duties[];
   readonly moving: readonly RunningFeature[];
+  /** It's `undefined` unless a feature keeps debts. */
+  readonly debts: DebtCollector | undefined;
   /** The earliest `wakeMs` of its features. */
   wakeMs: number = AWAKE;
   /** How many of its undo logs have changed since the last commit. They stand first in `#changed`. */
@@ -112,6 +115,7 @@ export class RollbackScope {
     this.advanced = this.duties.filter(({ part }) => isAdvanced(part.feature));
     this.finishing = this.duties.filter(({ part }) => part.feature.after !== undefined);
     this.moving = parts.filter(({ feature }) => (feature.moved ?? feature.movesSoFar) !== undefined);
+    this.debts = DebtCollector.of(parts);
     this.#watch();
   }
 

@@ -39,6 +39,8 @@ export interface HomeHooks {
   readonly placesOfSlots: ReadonlyMap<string, UndoLog>;
   /** It's true if the rule under way will be undone. An exception is then no fault of its feature. */
   readonly isLacking: boolean;
+  /** It's true once the rule under way has used a player's goods or owned rows. */
+  readonly usesSlots: boolean;
   /** It's true while work that waits for an absent shard has left its line. Later events may then overtake it. */
   readonly hasLateWork: boolean;
   /** Row numbers skip this many. Rows from lost entries may live on in other shards, and return with their owners. */

@@ -72,6 +72,10 @@ export class HomeLog implements HomeHooks {
     return needs !== undefined && isDoomed(this.shard, needs);
   }
 
+  get usesSlots(): boolean {
+    return (this.guard.needs?.players.size ?? 0) > 0;
+  }
+
   get lostIds(): number {
     const { atMs } = this.shard.state.loss.get();
     return atMs > 0 && isRevised(this.shard.here, 'skipped-ids') ? numbersLostAt(atMs) : 0;
@@ -282,9 +286,10 @@ export class HomeLog implements HomeHooks {
   #runArrivedTimers(): void {
     const { means, here } = this.shard;
     for (const { feature, state } of dueOwners(this.shard)) {
-      const context = means.context();
+      const [context, moved] = [means.context(), means.moved()];
       if (runsAtHome(feature))
         this.runHook(feature, 'advance', (nowMs) => feature.advance(state, nowMs, context.tell, here, context));
+      means.collectDebts(moved);
       means.timePassed();
     }
   }

@@ -19,7 +19,12 @@ export function runHook(shard: Shard, work: Work, run: (nowMs: number) => void):
   const [job = newJob(shard, work, work.rule)] = shard.state.jobs.by('row', work.rule);
   if (job.id === NEW_JOB && shard.isComparing) return void gather(shard, { ...job, triesLeft: 1 }, []);
   if (lacksSlots(shard, job)) return;
-  const { isKept, players } = tryJob(shard, job, { run: () => run(job.isLate ? shard.nowMs : job.sinceMs) });
+  const runAndCollect = (): void => {
+    const moved = shard.means.moved();
+    run(job.isLate ? shard.nowMs : job.sinceMs);
+    shard.means.collectDebts(moved);
+  };
+  const { isKept, players } = tryJob(shard, job, { run: runAndCollect });
   const fault = isKept ? undefined : crowdFault(shard, [...players]);
   if (fault !== undefined) throw fault;
   if (!isKept) return void gather(shard, { ...job, triesLeft: 1 }, [...new Set([...job.needs, ...players])]);

@@ -57,7 +57,7 @@ export interface SlotPart<State = unknown> {
   watchShared?(state: State): void;
   /** `take` and `put` also get the numbers of bags. */
   readonly hasBagRows?: boolean;
-  /** Its rows lie in two slots, and end without a rule. So no pledge stakes them. */
+  /** Its rows can change outside of a job, as an offer does when it expires. So no pledge stakes them. */
   readonly needsWholeSlot?: boolean;
   /** Makes the state report to the guard from now on. */
   watch(state: State, guard: SlotGuard): void;

@@ -1,7 +1,7 @@
 // A site is lost just after a delivery or a refund, and its backup lacks that. The other site has its own half.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { feature, tilemaps, world } from 'bluemarble';
+import { feature, t, table, tilemaps, world } from 'bluemarble';
 import type { Game } from 'bluemarble/test';
 import { MOMENT_EVERY_MS } from '../../../src/base/moment.ts';
 import { SiteLoss } from '../../../src/sim/realms/site-loss.ts';
@@ -11,16 +11,36 @@ import { WITH_KEY } from '../../support/test-store.ts';
 
 const town = { rows: ['....'], objects: [{ type: 'spawn', x: 0.5, y: 0.5 }] };
 
+/** Counts a player's orders twice: in a shared row, and in a row of their own. */
+function counting(shop: ReturnType<typeof shopParts>['shop']) {
+  const columns = { player: t.player.key, orders: t.int };
+  type Counts = {
+    get(player: number): { orders: number } | undefined;
+    put(row: { player: number; orders: number }): unknown;
+  };
+  const add = (counts: Counts, player: number, more: number) =>
+    void counts.put({ player, orders: (counts.get(player)?.orders ?? 0) + more });
+  const shared = feature('linearizable', { counts: table(columns) })
+    .on(shop, 'paid', ({ counts }, { player }) => add(counts, player, 1))
+    .on(shop, 'refunded', ({ counts }, { player }) => add(counts, player, -1))
+    .queries({ orders: ({ counts, player }) => counts.get(player)?.orders ?? 0 });
+  const owned = feature('linearizable', { counts: table(columns).ownedBy('player') })
+    .on(shop, 'paid', ({ counts }, { player }) => add(counts, player, 1))
+    .on(shop, 'refunded', ({ counts }, { player }) => add(counts, player, -1))
+    .queries({ orders: ({ counts, player }) => counts.get(player)?.orders ?? 0 });
+  return { shared, owned };
+}
+
 // The hub is in `eu`, and the buyer lives in `asia`.
 for (const realm of ['eu', 'asia']) {
   for (const [state, left] of [
     ['paid', 1_100],
     ['refunded', 550],
   ] as const) {
-    test(`${realm} is lost just after an order is ${state}, and its buyer then has the right goods`, async (t) => {
+    test(`${realm} is lost just after an order is ${state}, and its buyer then has the right goods and rows`, async (t) => {
       const { shop, game: rules, stores } = shopParts();
       const land = feature('regional', { maps: tilemaps({ town }, { start: 'town', realms: true }) });
-      const file = world({ game: rules, land }, { stock: [shop] });
+      const file = world({ game: rules, land, ...counting(shop) }, { stock: [shop] });
       const simulated = new SimulatedGame(file, { seed: 1, regions: true, realms: ['eu', 'asia'], effects: WITH_KEY });
       t.after(() => simulated.end());
       const loss = new SiteLoss(simulated, { realm, atMs: 1, forMs: 3_000, bootMs: [] }, () => {});
@@ -47,6 +67,8 @@ for (const realm of ['eu', 'asia']) {
       // The change must fall between two moments of the backup.
       await simulated.wait(MOMENT_EVERY_MS + 100 - (bao.session.now % MOMENT_EVERY_MS));
       await change(receipt, state, left);
+      // The handlers of its event run before the loss.
+      await game.pass('200 ms');
       await loss.happen([]);
       await game.heal();
       await game.pass('70 s');
@@ -57,8 +79,38 @@ for (const realm of ['eu', 'asia']) {
       await game.call('purchases.reread', { sinceMs: bao.session.now }).orThrow();
       await game.pass('40 s');
       assert.deepEqual([await gems(), await bao.purchases.owed().orThrow()], [left, []]);
+      const orders = [await bao.shared.orders().orThrow(), await bao.owned.orders().orThrow()];
+      assert.deepEqual(orders, [left / 550, left / 550]);
       const states = (await bao.purchases.mine().orThrow()).map((order) => order.state);
       assert.deepEqual(states, [state === 'paid' ? 'delivered' : state, 'delivered']);
     });
   }
 }
+
+test("an app still has its receipt if the hub's site is lost just after the payment", async (t) => {
+  const { shop, game: rules, stores } = shopParts();
+  const land = feature('regional', { maps: tilemaps({ town }, { start: 'town', realms: true }) });
+  const file = world({ game: rules, land }, { stock: [shop] });
+  const simulated = new SimulatedGame(file, { seed: 1, regions: true, realms: ['eu', 'asia'], effects: WITH_KEY });
+  t.after(() => simulated.end());
+  const loss = new SiteLoss(simulated, { realm: 'eu', atMs: 1, forMs: 3_000, bootMs: [] }, () => {});
+  const game = simulated as unknown as Game<typeof file>;
+  await simulated.start();
+  const ann = await game.player('ann', 'eu');
+  const { tag } = await ann.purchases.begin({ product: 'gems', store: 'app' }).orThrow();
+  await loss.startBackup();
+  await simulated.wait(2 * MOMENT_EVERY_MS + 100 - (ann.session.now % MOMENT_EVERY_MS));
+  const receipt = stores.app.sell('gems', { tag });
+  const redeemAtStart = async () => {
+    if (stores.app.get(receipt).isFinished !== true) await ann.purchases.redeem({ store: 'app', receipt }).orThrow();
+    await game.pass('1 s');
+    return (await ann.holdings.mine().orThrow()).stacks[0]?.count;
+  };
+  assert.equal(await redeemAtStart(), 550);
+  await loss.happen([]);
+  await game.heal();
+  await game.pass('20 s');
+  assert.deepEqual([(await ann.holdings.mine().orThrow()).stacks, await redeemAtStart()], [[], 550]);
+  await game.pass('12 s');
+  assert.equal(stores.app.get(receipt).isFinished, true);
+});

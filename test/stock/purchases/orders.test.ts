@@ -81,7 +81,7 @@ test('a chargeback under a hold takes what is left, and later goods pay the debt
   assert.deepEqual(await ann.game.heard().orThrow(), ['paid:gems:1', 'disputed:gems:owed', 'paid:gems:1']);
 });
 
-test('an old debt is collected when its player returns, unless staff have forgiven it', async () => {
+test("an old debt takes an absent player's goods, unless staff have forgiven it", async () => {
   const { game, ann, buy, news, gems } = await openShop({ shards: 2 });
   const { player } = ann.session;
   const { receipt } = await buy(ann, 'gems');
@@ -236,6 +236,22 @@ test("a store with a log-in gets the buyer's linked ID, and a character gets wha
   await game.pass('20 min');
   assert.equal(await gems(hero), 1_100);
   assert.equal(((await game.call('purchases.unclaimed').orThrow()) as unknown[]).length, 1);
+});
+
+test("a store that shows a won dispute as paid returns the goods, and no store's `paid` undoes a refund", async () => {
+  const { game, ann, stores, begin, buy, gems } = await openShop();
+  const link = { player: ann.session.player, session: 2 ** 40, issuer: 'steam', subject: 'ann' };
+  await game.call('proofs.link', link).orThrow();
+  const [web, { receipt }] = [await buy(ann, 'gems'), await begin(ann, 'gems', 'overlay')];
+  const counts = [];
+  for (const state of ['paid', 'disputed', 'paid', 'refunded', 'paid'] as const) {
+    stores.overlay.change(receipt, { state });
+    stores.web.change(web.receipt, { state });
+    await game.call('purchases.reread', { sinceMs: 0 }).orThrow();
+    await game.pass('3 s');
+    counts.push(await gems(ann));
+  }
+  assert.deepEqual(counts, [1_100, 0, 550, 0, 0]);
 });
 
 test('an order keeps its goods through a publish, and a store that is down delays no other', async () => {

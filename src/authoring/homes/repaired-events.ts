@@ -1,0 +1,29 @@
+// Gives an event that repairs a loss only to the handlers whose own rows lack it.
+//
+// `logged-calls.ts` uses it for the events of a sender with `repairsEvents`. After an accepted loss, the hub and a player's
+// home may remember different events. A handler belongs to the home if it uses a player's slot, and else to the hub.
+import { t } from '../../wire/columns.ts';
+import type { EventContext } from '../../world/core/feature.ts';
+import { nestedContextOf } from '../../world/core/nested-context.ts';
+import { homeHooksOf } from '../../world/division/home-hooks.ts';
+
+/** The hub keeps shared rows, and a player's home keeps their goods and owned rows. */
+export type Keeper = 'hub' | 'home';
+
+/** Only the handlers of this side get the event. It's `null` unless the event repairs a loss. */
+export const lackedBy = t.word('hub', 'home').optional;
+
+/** Runs a handler, and takes it back unless it belongs to `lacking`. A log without homes counts as a player's. */
+export function handleIfLacked<Result>(
+  lacking: Keeper,
+  context: EventContext,
+  handle: () => Result,
+): Result | undefined {
+  const homes = homeHooksOf(context);
+  if (homes === undefined) return lacking === 'home' ? handle() : undefined;
+  const takeBack = nestedContextOf(context).mark();
+  const result = handle();
+  if (homes.usesSlots === (lacking === 'home')) return result;
+  takeBack();
+  return undefined;
+}
