@@ -100,8 +100,7 @@ async function findOrder(play: Play, receipt: string): Promise<StoreOrder | unde
   const tag = purchase?.obfuscatedExternalAccountId ?? '';
   const refunds = (order?.orderHistory?.partialRefundEvents ?? []).map(({ refundDetails }) => refundDetails?.total);
   return {
-    // A purchase with a promo code may have no order, and its token is too long and too secret for an ID.
-    id: purchase?.orderId ?? order?.orderId ?? createHash('sha256').update(receipt).digest('hex'),
+    id: purchase?.orderId ?? order?.orderId ?? promoId(item.productId, purchase, receipt),
     receipt: purchase && token ? token : receipt,
     state,
     tag: UUID.test(tag) ? tag : null,
@@ -114,6 +113,17 @@ async function findOrder(play: Play, receipt: string): Promise<StoreOrder | unde
     isFinished: details?.consumptionState === CONSUMED,
     isSandbox: purchase?.testPurchaseContext !== undefined,
   };
+}
+
+/**
+ * A purchase with a promo code may have no order. Google may accept several spellings of its token, so the ID comes from
+ * Google's own answer. That has the time of a paid purchase, to the millisecond.
+ */
+function promoId(sku: string, purchase: v3.Schema$ProductPurchaseV2 | undefined, token: string): string {
+  const paidAtMs = Date.parse(purchase?.purchaseCompletionTime ?? '');
+  const facts =
+    paidAtMs > 0 ? [sku, paidAtMs, purchase?.regionCode ?? '', purchase?.obfuscatedExternalAccountId ?? ''] : [token];
+  return createHash('sha256').update(JSON.stringify(facts)).digest('hex');
 }
 
 /** Without its purchase, an order may be a test, or belong to anybody. So then only its refund counts. */

@@ -83,6 +83,7 @@ export function steamStore(options: SteamStoreOptions): Store<SteamListing> {
   return withOwnErrors('Steam', {
     secrets: [KEY],
     logIn,
+    showsWonAsPaid: true,
     skuOf(listing) {
       checkListing(listing);
       return String(listing.item);

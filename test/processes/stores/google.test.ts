@@ -39,9 +39,13 @@ test('a pending purchase is open, a test says so, and a promo code has a lasting
   assert.equal(await shop.state(slow.token), 'failed');
   assert.partialDeepStrictEqual(await shop.ask(play.sell({ isTest: true }).token), { state: 'paid', isSandbox: true });
   // The manual's former recipe put the player's number here.
-  const promo = await shop.ask(play.sell({ orderId: undefined, tag: '7' }).token);
+  const { token } = play.sell({ orderId: undefined, tag: '7' });
+  const promo = await shop.ask(token);
   assert.ok('id' in promo && /^[\da-f]{64}$/.test(promo.id));
   assert.partialDeepStrictEqual(promo, { state: 'paid', tag: null, price: null });
+  assert.partialDeepStrictEqual(await shop.ask(`${token}.`), { id: promo.id }, 'another spelling has the same ID');
+  const next = await shop.ask(play.sell({ orderId: undefined, tag: '7' }).token);
+  assert.ok('id' in next && next.id !== promo.id);
 });
 
 test('partial refunds, refunds and late chargebacks show', async (t) => {

@@ -18,6 +18,7 @@ export interface Purchase {
   readonly tag: string | undefined;
   readonly quantity: number;
   readonly isTest: boolean;
+  readonly paidAtMs: number;
   state: 'PURCHASED' | 'PENDING' | 'CANCELLED';
   wasPaid: boolean;
   isConsumed: boolean;
@@ -43,7 +44,8 @@ export async function openGoogle(t: Venue) {
     const ordered = purchases.values().find(({ orderId }) => rest === `orders/${orderId}`);
     if (rest.startsWith('orders/')) return ordered ? [200, orderOf(ordered)] : playError(404, 'notFound');
     const [, asked, productId, consumed] = PATH.exec(rest) ?? [];
-    const purchase = purchases.get(asked ?? consumed ?? '');
+    // Google doesn't promise that a token has one spelling. So this stand-in allows another.
+    const purchase = purchases.get((asked ?? consumed ?? '').replace(/\.$/, ''));
     if (purchase === undefined) return playError(400, 'invalid');
     if (purchase.isForgotten) return playError(410, 'purchaseTokenNoLongerValid');
     if (asked !== undefined) return [200, purchaseOf(purchase)];
@@ -78,7 +80,14 @@ export async function openGoogle(t: Venue) {
       const unused = { isTest: false, isConsumed: false, isForgotten: false, refunded: 0, reason: 'OTHER' };
       const notice = push({ oneTimeProductNotification: { notificationType: 1, purchaseToken: token } });
       const paid = { state: 'PURCHASED', wasPaid: true, tag: undefined, quantity: 1 } as const;
-      const purchase = { ...ids, ...unused, ...paid, ...given, notice };
+      const purchase = {
+        ...ids,
+        ...unused,
+        ...paid,
+        paidAtMs: Date.parse('2026-05-01T14:06:12Z') + purchases.size,
+        ...given,
+        notice,
+      };
       purchases.set(token, purchase);
       return purchase;
     },
@@ -107,14 +116,15 @@ function grant(form: URLSearchParams, publicKey: KeyObject): Reply {
 }
 
 /** Google's JSON leaves out a number that is 0. */
-function purchaseOf({ productId, orderId, tag, quantity, refunded, state, wasPaid, isConsumed, isTest }: Purchase) {
+function purchaseOf(purchase: Purchase) {
+  const { productId, orderId, tag, quantity, refunded, state, wasPaid, isConsumed, isTest, paidAtMs } = purchase;
   const consumptionState = `CONSUMPTION_STATE_${isConsumed ? '' : 'YET_TO_BE_'}CONSUMED`;
   const productOfferDetails = { quantity, refundableQuantity: quantity - refunded || undefined, consumptionState };
   return {
     productLineItem: [{ productId, productOfferDetails }],
     purchaseStateContext: { purchaseState: state },
     obfuscatedExternalAccountId: tag,
-    ...(wasPaid && { orderId, purchaseCompletionTime: '2026-05-01T14:06:12Z' }),
+    ...(wasPaid && { orderId, purchaseCompletionTime: new Date(paidAtMs).toISOString() }),
     ...(isTest && { testPurchaseContext: { fopType: 'TEST' } }),
   };
 }
