@@ -3,7 +3,7 @@ import { feature, takes, world } from '../../src/index.ts';
 import { seasons } from '../../src/presets/stock.ts';
 import { mustEqual } from '../proof.ts';
 import { type Scene, scene } from './scene.ts';
-import { called, fill, openGame, operated, PART } from './simulated.ts';
+import { called, crowdIn, fill, openGame, operated, PART } from './simulated.ts';
 
 const season = seasons({ days: 366 });
 const play = feature('linearizable', { points: season.points })
@@ -14,9 +14,10 @@ const play = feature('linearizable', { points: season.points })
     }),
   });
 
-const ranked = scene('ranked players', 2_000, async (size, ending) => {
+const ranked = scene('ranked players', 500, async (size, ending) => {
   const game = await openGame(world({ play }, { stock: [season] }), ending);
   const ann = await game.player('ann');
+  await crowdIn(game, size - 1, async ({ session }) => session.close());
   await fill(size, (part) => game.call('play.fill', part));
   await game.pass('10 min');
   const check = async () => mustEqual('the ranked players', (await ann.seasons.top({}).orThrow()).players, size);

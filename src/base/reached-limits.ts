@@ -52,6 +52,7 @@ export type Limit =
   | 'ended-sagas'
   | 'open-effects'
   | 'effect-tries'
+  | 'season-wait'
   | 'appointments'
   | 'staff-calls'
   | 'undo-drafts'

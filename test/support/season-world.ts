@@ -35,11 +35,15 @@ export function seasonWorld(options: Partial<SeasonOptions> = {}, realms = true)
       },
     )
     .queries({ mine: ({ won, player }) => won.get(player)?.ranks ?? [] });
+  const fame = feature('linearizable', { places: table({ id: t.id, rank: t.int }) })
+    .on(season, 'placed', ({ places }, { rank }) => void places.insert({ rank }))
+    .queries({ ranks: ({ places }) => places.all().map(({ rank }) => rank) });
   const field = feature('regional', {
     maps: tilemaps({ town: room, cave: room }, { start: 'town', realms }),
     points: season.points,
   }).commands({
     earn: takes(amount, ({ points, player }, args) => points.award(player, args.points)),
+    praise: takes({ player: t.player }, ({ points }, { player }) => points.award(player, 9)),
     descend: ({ maps, move, player }) => move(player, maps.get('cave').spawn),
     buy: takes(
       { isPaid: t.flag },
@@ -49,7 +53,7 @@ export function seasonWorld(options: Partial<SeasonOptions> = {}, realms = true)
   const notes = feature('convergent', { seen: table({ player: t.player.key }), points: season.points }).commands({
     earn: takes(amount, ({ points, player }, args) => (points.award(player, args.points), points.award(player, 1))),
   });
-  return world({ shop, titles, field, notes }, { topology: 'small', stock: [season], newPlayers: { gold: 0 } });
+  return world({ shop, titles, fame, field, notes }, { topology: 'small', stock: [season], newPlayers: { gold: 0 } });
 }
 
 export const startSeasons = (options: SimulateOptions = {}, made = seasonWorld()) => simulate(made, options);

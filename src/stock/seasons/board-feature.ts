@@ -89,7 +89,7 @@ function takeShares(board: Board, shares: readonly Share[], context: EventContex
   const { nowMs } = context;
   const latestMs = shares.reduce((latest, { from }) => Math.max(latest, from), nowMs);
   extendCalendar(board, Math.min(latestMs, nowMs + AHEAD_MS), nowMs);
-  mergeShares(board, shares, nowMs);
+  mergeShares(board, shares, context);
   copySoon(board, context);
 }
 

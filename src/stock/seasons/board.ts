@@ -1,15 +1,19 @@
 // The state of `$season-board` in one shard: the calendar, the scores of open seasons, and the final ranks.
 //
 // The hub's state counts, and every other shard has a copy. So players read the ranking in their own realm.
-// 1. A score is the sum of its shares, and a share only rises. So their order and their repeats change nothing.
+// 1. A score is the sum of its shares, and a share only rises within its era. So their order and their repeats
+//    change nothing.
 // 2. Ranks never tie. Of two equal scores, the one that was reached first is ahead, and then the lower player number.
 import { Ranking } from '../../authoring/core/ranking.ts';
 import { boolean, list, nullable, object, text } from '../../wire/schema.ts';
 import { SANCTIONS } from '../../wire/staff/sanction-calls.ts';
-import type { NeededStates } from '../../world/core/feature.ts';
+import type { EntryContext, NeededStates } from '../../world/core/feature.ts';
+import { runningFeaturesOf } from '../../world/core/log-features.ts';
 import { exclusionAmong } from '../../world/core/player-status.ts';
 import type { SanctionList } from '../../world/core/sanctions.ts';
+import { homeHooksOf } from '../../world/division/home-hooks.ts';
 import { PLAYER_MARK } from '../../world/hooks/personal-rules.ts';
+import { Ledger } from '../../world/ledger/ledger.ts';
 import { createTable } from '../../world/tables/of-tables.ts';
 import type { RowOf } from '../../world/tables/plan.ts';
 import type { Table } from '../../world/tables/table.ts';
@@ -36,6 +40,8 @@ const headColumns = {
   change: count,
   /** The hub has dealt with the accepted loss that has this mark. */
   loss: count,
+  /** The hub has looked for lost shares in the scores up to this change. It's `null` once it has seen all. */
+  swept: nullable(count),
   /** The shard then looks at its calendar, and drops old rows. */
   dueMs: count,
 };
@@ -65,6 +71,8 @@ const logColumns = {
   isShard: boolean(),
   /** The hub has all points that the log has counted before this time. */
   through: count,
+  /** The log has sent all its totals in this era, so it has lost the others. */
+  era: count,
   /** A shard has all changes up to these. */
   scoresSent: count,
   resultsSent: count,
@@ -127,6 +135,8 @@ export function createBoard(needed: NeededStates, schedule: Schedule) {
 }
 export type Board = ReturnType<typeof createBoard>;
 
+export type Moment = Pick<EntryContext, 'here' | 'nowMs'>;
+
 /** The hub's board, in a world whose regional rules may award points. */
 export interface Hub {
   readonly board: Board;
@@ -134,7 +144,7 @@ export interface Hub {
 }
 
 export function headOf({ head }: Board): RowOf<typeof headColumns> {
-  return head.get(0) ?? { id: 0, change: 0, loss: 0, dueMs: 0 };
+  return head.get(0) ?? { id: 0, change: 0, loss: 0, swept: null, dueMs: 0 };
 }
 
 export function nextChange(board: Board): number {
@@ -156,6 +166,15 @@ export function nextSeason({ schedule }: Board, last: Season | undefined, nowMs:
 
 export function isBarred({ sanctions }: Board, player: number, nowMs: number): boolean {
   return exclusionAmong(sanctions.of(player), nowMs) !== undefined;
+}
+
+/** A rule may award points to any number. Each player gets holdings when they first enter, and only the hub knows all. */
+export function isOutOfRanking(board: Board, score: Score, { here, nowMs }: Moment): boolean {
+  const { player, isRemoved } = score;
+  if (isRemoved || isBarred(board, player, nowMs)) return true;
+  if ((here.shard ?? 0) > 0) return false;
+  const isOpen = ({ state }: { readonly state: unknown }) => state instanceof Ledger && !!state.holder(player);
+  return !(homeHooksOf({ here })?.hasHoldings(player) ?? runningFeaturesOf({ here }).some(isOpen));
 }
 
 export function pointsOf({ lacking }: Score): number {
@@ -182,15 +201,16 @@ export function putScore(board: Board, score: Score): void {
 }
 
 /** Takes the totals of open seasons, and ignores the others. */
-export function mergeShares(board: Board, shares: readonly Share[], nowMs: number): void {
-  const seasons = board.seasons.inOrder();
+export function mergeShares(board: Board, shares: readonly Share[], moment: Moment): void {
+  const [seasons, { here, nowMs }] = [board.seasons.inOrder(), moment];
   for (const { player, isOut: told, ...share } of shares) {
     const season = seasonAt(seasons, share.from);
     if (season?.state !== 'open') continue;
     const score = scoreOrNone(board, season.beginsAt, player, nowMs);
     const known = score.shares.find(({ log, from }) => log === share.log && from === share.from);
-    const [isHigher, isOut] = [share.points > (known?.points ?? 0), told ?? score.isOut];
-    if (isHigher)
+    const isOut = told ?? ((here.shard ?? 0) > 0 ? score.isOut : isOutOfRanking(board, score, moment));
+    const { era = share.era, points = 0 } = known ?? {};
+    if (share.era > era || (share.era === era && share.points > points))
       putScore(board, { ...score, isOut, shares: [...score.shares.filter((each) => each !== known), share] });
     else if (isOut !== score.isOut) putScore(board, { ...score, isOut });
   }

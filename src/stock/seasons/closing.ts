@@ -1,11 +1,22 @@
 // Closes an ended season in the hub: it waits for every log's report, and then gives out the ranks.
 //
 // `board-feature.ts` calls it, and staff can end the wait. From the first rank on, the season's scores never change.
+import { noteLimit } from '../../base/reached-limits.ts';
 import { realmWithLog } from '../../wire/topology/realms.ts';
 import type { EntryContext, Surroundings } from '../../world/core/feature.ts';
 import { homeHooksOf } from '../../world/division/home-hooks.ts';
 import { realmsIn } from '../../world/realms/realms-feature.ts';
-import { type Board, headOf, type Hub, isBarred, nextChange, type OwnSeason, pointsOf, wake } from './board.ts';
+import {
+  type Board,
+  headOf,
+  type Hub,
+  isBarred,
+  nextChange,
+  type OwnSeason,
+  pointsOf,
+  putScore,
+  wake,
+} from './board.ts';
 import { copyAllAgain, copySoon, knownLog, teachAll } from './copies.ts';
 import { prizesDue, type Report, type Season } from './season-news.ts';
 import { DAY_MS } from './season-options.ts';
@@ -13,8 +24,9 @@ import { DAY_MS } from './season-options.ts';
 // Logs replay by these figures, so they must stay.
 const RANKS_PER_STEP = 500;
 const STEP_MS = 200;
-/** Logs report by themselves. The hub asks only in case a restore has lost a report. */
-const ASK_EVERY_MS = 600_000;
+/** Logs report by themselves. The hub asks in case a restore has lost a report, and then tells `status` of the wait. */
+const ASK_EVERY_MS = 300_000;
+const NAMED_MAX = 5;
 /** After an accepted loss, the hub checks the prizes of seasons that it has paid within this time. */
 const DOUBT_MS = 7 * DAY_MS;
 
@@ -24,10 +36,12 @@ export interface AwaitedLog {
   readonly realm: string | null;
 }
 
-export function takeReport(board: Board, log: number, { through, zones, ...named }: Report): void {
+export function takeReport(board: Board, log: number, { through, era, zones, ...named }: Report): void {
   for (const zone of zones) board.logs.put({ ...knownLog(board, zone), region: log });
   const known = knownLog(board, log);
-  board.logs.update(log, { ...named, through: Math.max(known.through, through), isTaught: false, dueMs: 0 });
+  const latest = { through: Math.max(known.through, through), era: Math.max(known.era, era) };
+  board.logs.update(log, { ...named, ...latest, isTaught: false, dueMs: 0 });
+  if (era > known.era) board.head.put({ ...headOf(board), swept: 0 });
   wake(board);
 }
 
@@ -51,6 +65,7 @@ export function awaitedLogs({ board, hasRegions }: Hub, { endsAt }: Season, here
 export function closeSeasons(hub: Hub, context: EntryContext): number {
   const [{ board }, { here, nowMs }] = [hub, context];
   followLoss(board, context);
+  if (dropLostShares(board, context)) return nowMs + STEP_MS;
   const unfinished = board.seasons.inOrder().filter(({ state, endsAt }) => state !== 'final' && endsAt <= nowMs);
   const ranking = unfinished.find(({ state }) => state === 'ranking');
   if (ranking !== undefined) rankSome(board, ranking, context);
@@ -63,9 +78,35 @@ export function closeSeasons(hub: Hub, context: EntryContext): number {
   return dueMs;
 }
 
-function ask(board: Board, { beginsAt, askAt }: OwnSeason, awaited: readonly AwaitedLog[], nowMs: number): number {
+/** Empties some of the shares that their logs have lost. Returns `true` if more may follow. */
+function dropLostShares(board: Board, context: EntryContext): boolean {
+  const [{ scores, seasons, logs }, { swept }] = [board, headOf(board)];
+  if (swept === null) return false;
+  const some = scores.inOrder('change', { from: swept + 1, max: RANKS_PER_STEP });
+  for (const score of some.filter(({ season }) => seasons.get(season)?.state === 'open')) {
+    // An empty share of the new era replaces the old one in each copy too.
+    const shares = score.shares.map((share) => {
+      const { era = 0 } = logs.get(share.log) ?? {};
+      return share.era < era && share.points > 0 ? { ...share, era, points: 0, at: 0 } : share;
+    });
+    if (shares.some((share, at) => share !== score.shares[at])) putScore(board, { ...score, shares });
+  }
+  copySoon(board, context);
+  return board.head.put({ ...headOf(board), swept: some[RANKS_PER_STEP - 1]?.change ?? null }).swept !== null;
+}
+
+function ask(
+  board: Board,
+  { number, beginsAt, askAt }: OwnSeason,
+  awaited: readonly AwaitedLog[],
+  nowMs: number,
+): number {
   if (nowMs < askAt) return askAt;
-  if (askAt > 0) for (const { log } of awaited) board.logs.put({ ...knownLog(board, log), isAsked: true, dueMs: 0 });
+  if (askAt > 0) {
+    for (const { log } of awaited) board.logs.put({ ...knownLog(board, log), isAsked: true, dueMs: 0 });
+    const names = [...new Set(awaited.map(({ name, realm }) => realm ?? name))].slice(0, NAMED_MAX);
+    noteLimit('season-wait', `season ${number}, which waits for ${names.join(', ')},`);
+  }
   return board.seasons.update(beginsAt, { askAt: nowMs + ASK_EVERY_MS }).askAt;
 }
 

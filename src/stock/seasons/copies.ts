@@ -4,7 +4,7 @@
 // memory. A score that changes often travels once.
 import { nextTickMs } from '../../base/ticks.ts';
 import type { EntryContext } from '../../world/core/feature.ts';
-import type { Board, Hub, KnownLog, Score } from './board.ts';
+import type { Board, Hub, KnownLog, Moment, Score } from './board.ts';
 import {
   AWAY_WAIT_MS,
   calendarSent,
@@ -25,11 +25,11 @@ const LOGS_PER_ENTRY = 4;
 /** Returns the hub's row for a log, and adds one if it has none. */
 export function knownLog({ logs }: Board, log: number): KnownLog {
   const unsent = { scoresSent: 0, resultsSent: 0, isTaught: false, isAsked: false, dueMs: 0 };
-  return logs.get(log) ?? logs.insert({ log, name: '', region: log, isShard: false, through: 0, ...unsent });
+  return logs.get(log) ?? logs.insert({ log, name: '', region: log, isShard: false, through: 0, era: 0, ...unsent });
 }
 
 /** Call it when scores or results have changed. */
-export function copySoon({ logs }: Board, { here, nowMs }: Pick<EntryContext, 'here' | 'nowMs'>): void {
+export function copySoon({ logs }: Board, { here, nowMs }: Moment): void {
   for (const { log, isShard, dueMs } of logs)
     if (isShard && dueMs === null && log !== here.number) logs.update(log, { dueMs: nextTickMs(nowMs, COPY_EVERY_MS) });
 }
@@ -80,6 +80,6 @@ function sendTo({ seasons, scores, results }: Board, known: KnownLog, context: E
 
 /** Staff may remove a player whose points haven't reached the hub. */
 function sharesOf({ season, player, shares, isOut }: Score): readonly Share[] {
-  const some = shares.length > 0 ? shares : [{ log: 0, from: season, points: 0, at: 0 }];
+  const some = shares.length > 0 ? shares : [{ log: 0, from: season, era: 0, points: 0, at: 0 }];
   return some.map((share) => ({ ...share, player, isOut }));
 }

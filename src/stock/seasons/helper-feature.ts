@@ -17,6 +17,7 @@ export interface Helper<State> extends Pick<Feature, 'name' | 'needs'> {
   readonly promise: 'linearizable' | 'regional';
   readonly events: readonly EventTaker<State>[];
   create(needed: NeededStates): State;
+  refusesRemoval?(state: State): string | undefined;
   /** Returns when `work` must run next. */
   dueMs(state: State): number;
   work(state: State, context: EntryContext): void;

@@ -24,6 +24,13 @@ const WAIT_MS_MAX = 366 * DAY_MS;
 
 type Row<Part extends 'lists' | 'lines' | 'unpaid'> = ReturnType<SeasonState[Part]['put']>;
 
+/** A loss may make the hub begin a season's list again. */
+export function beginList({ board, lists, now }: SeasonState, { season }: { readonly season: number }): void {
+  const { listed = 0, earlier = 0 } = lists.get(season) ?? {};
+  const { listedAt = null, players = 0 } = numbered(board.rows, season) ?? {};
+  lists.put({ season, listed: 0, earlier: listedAt === null ? Math.max(listed, earlier) : players, at: now });
+}
+
 export function listPrizes(state: SeasonState, list: Row<'lists'>, rules: SeasonRules, kinds: Kinds): void {
   const { board, lists, owed, realms, now } = state;
   const season = numbered(board.rows, list.season);
@@ -34,7 +41,9 @@ export function listPrizes(state: SeasonState, list: Row<'lists'>, rules: Season
   for (const { rank, player, points } of next) {
     const prize = rules.prizeOf(rank, players, kinds);
     if (prize === undefined || owed.get({ player, season: number })) continue;
-    openLine(state, owed.insert({ player, season: number, rank, points, ...prize, realm: realms.of(player) }).realm);
+    const realm = realms.of(player);
+    owed.insert({ player, season: number, rank, points, ...prize, realm, isRepeat: rank <= list.earlier });
+    openLine(state, realm);
   }
   if (next.length === LISTED_PER_STEP)
     return void lists.update(list.season, { listed: list.listed + next.length, at: now + LIST_EVERY_MS });
@@ -59,10 +68,10 @@ export function handOver(state: SeasonState, { realm }: Row<'lines'>): void {
       continue;
     }
     owed.delete(prize);
-    if (!takeReceipt(state, player, season) || status.of(player, now) !== 'active') continue;
-    const { realm: _line, ...own } = prize;
-    if (own.gold + own.items.length + own.stacks.length > 0) unpaid.insert({ ...own, since: now, at: now });
-    send('placed', prize);
+    const [isNew, { realm: _line, isRepeat, ...own }] = [takeReceipt(state, player, season), prize];
+    if ((isRepeat && !isNew) || status.of(player, now) !== 'active') continue;
+    if (isNew && own.gold + own.items.length + own.stacks.length > 0) unpaid.insert({ ...own, since: now, at: now });
+    send('placed', { ...prize, lackedBy: isRepeat ? 'home' : isNew ? null : 'hub' });
   }
 }
 

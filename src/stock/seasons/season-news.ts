@@ -29,8 +29,11 @@ export const ZONES_MAX = 500;
 
 export const count: Schema<number> = integer(0, Number.MAX_SAFE_INTEGER);
 
-/** One log's total for a player, in the period that the log began at `from`. `at` is the time of the last point. */
-export const shareColumns = { log: count, from: count, points: count, at: count };
+/**
+ * One log's total for a player, in the period that the log began at `from`. `at` is the time of the last point. The log's
+ * `era` rises when it may have lost entries, so only a total of a later era can be lower.
+ */
+export const shareColumns = { log: count, from: count, era: count, points: count, at: count };
 const share = object({ ...shareColumns, player: count, isOut: nullable(boolean()) });
 /** Only the hub knows `isOut`. */
 export type Share = Infer<typeof share>;
@@ -55,11 +58,12 @@ const report = object({
   region: count,
   isShard: boolean(),
   through: count,
+  era: count,
   zones: list(count, ZONES_MAX),
 });
 export type Report = Infer<typeof report>;
 
-/** A log tells the hub that it has sent all points from before `through`. A region also names its zones. */
+/** A log tells the hub that it has sent all points from before `through`, and before its `era`. A region names its zones. */
 export const reported: EventShape<Report> = { name: `${BOARD}.reported`, args: report };
 
 export const seasonColumns = {

@@ -5,7 +5,16 @@ import { call, reject, t } from '../../authoring/index.ts';
 import type { EntryContext } from '../../world/core/feature.ts';
 import { reach } from '../../world/findings/rule-reach.ts';
 import { extendCalendar } from './board-feature.ts';
-import { type Board, isBarred, mergeShares, putScore, type Score, scoreOf, scoreOrNone } from './board.ts';
+import {
+  type Board,
+  isOutOfRanking,
+  mergeShares,
+  type Moment,
+  putScore,
+  type Score,
+  scoreOf,
+  scoreOrNone,
+} from './board.ts';
 import { awaitedLogs, beginRanking } from './closing.ts';
 import { copySoon } from './copies.ts';
 import { awardColumns } from './points.ts';
@@ -32,7 +41,7 @@ type Looking = Reading & {
   readonly owed: Pick<SeasonState['owed'], 'countBy'>;
 };
 
-function momentOf({ now }: Reading): Pick<EntryContext, 'here' | 'nowMs'> {
+function momentOf({ now }: Reading): Moment {
   return { here: reach.log as EntryContext['here'], nowMs: now };
 }
 
@@ -117,8 +126,8 @@ export const serviceCommands = {
     const from = season.beginsAt;
     const before = scoreOf(board.rows, from, player)?.shares.find(({ log }) => log === CALLS_LOG);
     const points = Math.min(POINTS_MAX, (before?.points ?? 0) + args.points);
-    const share = { log: CALLS_LOG, from, player, points, at: Math.max(at, before?.at ?? 0), isOut: null };
-    mergeShares(board.rows, [share], now);
+    const share = { log: CALLS_LOG, from, era: 0, player, points, at: Math.max(at, before?.at ?? 0), isOut: null };
+    mergeShares(board.rows, [share], momentOf(state));
     copySoon(board.rows, momentOf(state));
     return undefined;
   }),
@@ -146,7 +155,7 @@ export function followStatus(state: Reading & { readonly player: number }): void
 }
 
 function review(state: Reading, score: Score): undefined {
-  const { board, now } = state;
-  putScore(board.rows, { ...score, isOut: score.isRemoved || isBarred(board.rows, score.player, now) });
-  copySoon(board.rows, momentOf(state));
+  const [board, moment] = [state.board.rows, momentOf(state)];
+  putScore(board, { ...score, isOut: isOutOfRanking(board, score, moment) });
+  copySoon(board, moment);
 }

@@ -3,6 +3,7 @@
 // `payouts.ts`, `standings.ts` and `season-staff.ts` write their rules with them.
 import type { Capability } from '../../authoring/core/capability.ts';
 import type { ItemHoldings } from '../../authoring/goods/item-holdings.ts';
+import { lackedBy } from '../../authoring/homes/repaired-events.ts';
 import { type ContextOf, event, feature, holdings, itemHoldings, push, t, table } from '../../authoring/index.ts';
 import { playerStatus } from '../../authoring/players/player-status.ts';
 import { playerRealms } from '../../authoring/travel/player-realms.ts';
@@ -36,10 +37,12 @@ export function seasonDefinition(hasCatalogue: boolean) {
     goods: (hasCatalogue ? itemHoldings : holdings) as Capability<ItemHoldings, 'linearizable'>,
     status: playerStatus,
     realms: playerRealms,
-    /** The hub has listed the prizes of a season's first `listed` ranks in `owed`. */
-    lists: table({ season: t.int.key, listed: t.int, at: t.time }),
-    /** These prizes have yet to reach their players' homes. */
-    owed: table({ ...prizeColumns, realm: t.text(32).kept }).index({ line: ['realm', 'season', 'rank'] }),
+    /** The hub has listed the prizes of a season's first `listed` ranks in `owed`, and `earlier` ones before a loss. */
+    lists: table({ season: t.int.key, listed: t.int, earlier: t.int, at: t.time }),
+    /** These prizes have yet to reach their players' homes. With `isRepeat`, the hub has handed one over before. */
+    owed: table({ ...prizeColumns, realm: t.text(32).kept, isRepeat: t.flag }).index({
+      line: ['realm', 'season', 'rank'],
+    }),
     /** Each realm has its own timer, so a cut delays only its own players. */
     lines: table({ realm: t.text(32).kept.key, at: t.time }),
     /** A player's latest prizes. The row lives with their goods, so no restore can part the two. */
@@ -50,7 +53,7 @@ export function seasonDefinition(hasCatalogue: boolean) {
     awarded: table({ player: t.player.key, key: t.text(1, 100).kept.key, earnedAt: t.int, forgottenAt: t.time }).index({
       byAge: ['player', 'earnedAt'],
     }),
-    placed: event(placeColumns),
+    placed: event({ ...placeColumns, lackedBy }),
     paid: push({ season: t.int, rank: t.int, ...goodsColumns }),
   });
 }

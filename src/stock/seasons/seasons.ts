@@ -13,7 +13,7 @@ import { call, reject, t } from '../../authoring/index.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { CatalogueIndex } from '../../wire/economy/item-catalogue.ts';
 import { boardFeature } from './board-feature.ts';
-import { handOver, listPrizes, pay } from './payouts.ts';
+import { beginList, handOver, listPrizes, pay } from './payouts.ts';
 import { type PointsPart, pointsPart } from './points.ts';
 import { prizesDue, SEASONS, SEASONS_MAX } from './season-news.ts';
 import { type Kinds, readSeasonOptions, type SeasonOptions, type SeasonRules, tryPrizes } from './season-options.ts';
@@ -72,11 +72,11 @@ export function seasons(options: SeasonOptions): Seasons {
     guarantee,
     parts,
     name: SEASONS,
-    '~plan': plan,
+    '~plan': { ...plan, repairsEvents: true },
     '~planFor'(world) {
       const kinds = kindsIn(world);
       tryPrizes(rules, kinds);
-      return seasonFeature(rules, kinds, awardsInRegions(world.own))['~plan'];
+      return { ...seasonFeature(rules, kinds, awardsInRegions(world.own))['~plan'], repairsEvents: true };
     },
     '~helpers': ({ own }) => [
       boardFeature(rules.schedule, awardsInRegions(own)),
@@ -168,7 +168,7 @@ function seasonFeature(rules: SeasonRules, kinds: Kinds, hasRegions: boolean) {
     .commandsBy('operator', staffCommands)
     .commandsBy('service', serviceCommands)
     .changed('status', followStatus)
-    .onEvent(prizesDue, ({ lists, now }, due) => void lists.put({ ...due, listed: 0, at: now }))
+    .onEvent(prizesDue, beginList)
     .at('lists.at', (state, list) => listPrizes(state, list, rules, kinds))
     .at('lines.at', handOver)
     .at('unpaid.at', pay)

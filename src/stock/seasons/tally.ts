@@ -4,10 +4,12 @@
 // 1. A point needs no other log and no row of its player. So it counts during a cut, a travel or a move between zones.
 // 2. A log's time never goes back. So once a period has ended here, its totals are complete.
 // 3. A total waits in its row, and not in an outbox. So the hub's work has a limit, however many points players earn.
+// 4. A log that may have gone back sends all totals again. So the ranking loses the points that the log has lost.
 import { nextTickMs } from '../../base/ticks.ts';
 import { nullable } from '../../wire/schema.ts';
 import { type EntryContext, type Feature, taker } from '../../world/core/feature.ts';
 import { zoneHooksOf } from '../../world/division/zone-guard.ts';
+import { eraOf } from '../../world/rewinds/lost-numbers.ts';
 import { createTable } from '../../world/tables/of-tables.ts';
 import type { RowOf } from '../../world/tables/plan.ts';
 import { UndoLog } from '../../world/tables/undo-log.ts';
@@ -40,6 +42,10 @@ const ROWS_PER_SEND = 8 * ROWS_PER_EVENT;
 const DROPPED_PER_ENTRY = 1_000;
 const DROP_EVERY_MS = 1_000;
 
+const UNSENT =
+  "a region has points of the season that it hasn't sent yet. First publish rules that list season.points but award " +
+  'none. Remove that part a minute later';
+
 const periodColumns = {
   id: count,
   from: count,
@@ -48,6 +54,9 @@ const periodColumns = {
   change: count,
   /** The last change before this period. */
   earlier: count,
+  /** The log's era, and the last change before it. */
+  era: count,
+  beforeEra: count,
   /** Nobody will ask for the totals of periods before this time. The log drops some at `dropAt`. */
   keepFrom: count,
   dropAt: nullable(count),
@@ -87,6 +96,7 @@ export function tallyFeature(promise: 'linearizable' | 'regional', schedule: Sch
       for (const feed of feeds) dueMs = Math.min(dueMs, feed.dueMs ?? Infinity);
       return dueMs;
     },
+    refusesRemoval: (tally) => (promise === 'regional' && hasUnsent(tally) ? UNSENT : undefined),
     work(tally, context) {
       const { dropAt } = periodNow(tally, context);
       for (const feed of Array.from(tally.feeds))
@@ -109,15 +119,29 @@ export function addPoints(tally: Tally, player: number, points: number, context:
 /** Returns the running period. A log begins the next one by itself, because it may be cut off. */
 function periodNow(tally: Tally, context: EntryContext): Period {
   const [{ period, feeds, schedule }, { here, nowMs }] = [tally, context];
-  const last = period.get(0);
+  const era = eraOf(here);
+  let last = period.get(0);
+  if (last !== undefined && era > last.era) last = beginEra(tally, era, context);
   if (last !== undefined && nowMs < last.endsAt) return last;
-  const { change = 0, earlier = 0, keepFrom = 0, dropAt = null } = last ?? {};
+  const { change = 0, earlier = 0, beforeEra = 0, keepFrom = 0, dropAt = null } = last ?? {};
   if (last === undefined && here.realm !== undefined)
     feeds.put({ to: here.realm.shard, sent: 0, owesReport: 0, dueMs: null });
   // A restored hub may lack totals that it once had. So it gets all of the ended period again.
   oweReport(tally, earlier, context);
   const from = last === undefined ? nowMs : Math.max(last.endsAt, schedule.lastEnd(nowMs));
-  return period.put({ id: 0, from, endsAt: schedule.nextEnd(nowMs), change, earlier: change, keepFrom, dropAt });
+  const endsAt = schedule.nextEnd(nowMs);
+  return period.put({ id: 0, from, endsAt, change, earlier: change, era, beforeEra, keepFrom, dropAt });
+}
+
+function beginEra(tally: Tally, era: number, context: EntryContext): Period {
+  const { period, feeds } = tally;
+  for (const { to } of Array.from(feeds)) feeds.update(to, { sent: 0, dueMs: context.nowMs });
+  oweReport(tally, 0, context);
+  return period.update(0, { era, beforeEra: (period.get(0) as Period).change });
+}
+
+function hasUnsent({ feeds, totals }: Tally): boolean {
+  return Array.from(feeds).some(({ sent }) => totals.inOrder('change', { from: sent + 1, max: 1 }).length > 0);
 }
 
 function oweReport({ feeds }: Tally, after: number, { here, nowMs }: EntryContext): void {
@@ -142,23 +166,24 @@ function learn(tally: Tally, { seasons, wantsAll }: Calendar, context: EntryCont
 function send({ period, totals, feeds }: Tally, feed: Feed, context: EntryContext): void {
   const [{ to }, { here, nowMs }] = [feed, context];
   if (!takesNews(context, to)) return void feeds.update(to, { dueMs: nowMs + AWAY_WAIT_MS });
-  const { from, earlier } = period.get(0) as Period;
+  const { from, earlier, era, beforeEra } = period.get(0) as Period;
   const rows = totals.inOrder('change', { from: feed.sent + 1, max: ROWS_PER_SEND });
   const shares = rows.map(({ player, points, at, from }) => ({
     player,
     points,
     at,
     from,
+    era,
     log: here.number,
     isOut: null,
   }));
   sendRows(context, sharesSent, shares, to);
   const [sent, hasMore] = [rows.at(-1)?.change ?? feed.sent, rows.length === ROWS_PER_SEND];
-  if (feed.owesReport === 1 && hasMore && sent < earlier)
+  if (feed.owesReport === 1 && hasMore && sent < Math.max(earlier, beforeEra))
     return void feeds.update(to, { sent, dueMs: nextTickMs(nowMs, REPORT_EVERY_MS) });
   if (feed.owesReport === 1) {
     const [region, isShard] = [here.zoneOf ?? here.number, here.holds === undefined];
-    const report = { name: here.name, region, isShard, through: from, zones: zonesOf(context) };
+    const report = { name: here.name, region, isShard, through: from, era, zones: zonesOf(context) };
     context.emit(reported, report, { to, keep: 'always' });
   }
   feeds.update(to, { sent, owesReport: 0, dueMs: hasMore ? nextTickMs(nowMs, SEND_EVERY_MS) : null });

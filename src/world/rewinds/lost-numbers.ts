@@ -71,6 +71,11 @@ export function rewoundMsIn(here: (Surroundings & Served<RewindService>) | undef
   return (here?.shard ?? 0) > 0 ? 0 : (here?.[SERVICES]?.rewoundMs?.() ?? 0);
 }
 
+/** Returns a number that rises whenever this log may have lost entries, also in a home. */
+export function eraOf(here: Surroundings & Served<RewindService>): number {
+  return here[SERVICES]?.rewoundMs?.() ?? 0;
+}
+
 /** Returns the same for the time of a rewind, or for 0. */
 export function numbersLostAt(atMs: number): number {
   return atMs === 0 ? 0 : MARGIN + Math.floor(Math.max(0, atMs - FIRST_MS) / MS_A_NUMBER);

@@ -65,7 +65,8 @@ test('staff close a season without a lost realm, whose players get their prizes 
   await boardOf(bao);
   game.cut('asia');
   await bao.field.earn({ points: 50 }).orThrow();
-  await game.pass('5 min');
+  await game.pass('7 min');
+  assert.match(game.timeline, /season 1, which waits for asia, reached the limit season-wait/);
   for (let times = 0; times < 2; times++) await game.call('seasons.close', { season: 1 }).orThrow();
   await game.pass('1 min');
   assert.deepEqual(await goldOfAll(ann, bao), [1_000, 0]);

@@ -107,6 +107,38 @@ test("a service's award counts once for its key, and not after its season has cl
   });
 });
 
+for (const [shape, options] of Object.entries({ 'one log': {}, realms: { realms: ['eu', 'asia'] } })) {
+  test(`with ${shape}, points for a player who doesn't exist take no rank and no prize`, async () => {
+    const game = await startSeasons(options);
+    const bao = await enter(game, 'bao', 'realms' in options ? 'asia' : 'eu');
+    await bao.field.earn({ points: 1 }).orThrow();
+    await bao.field.praise({ player: 777 }).orThrow();
+    await game.call('seasons.award', { player: 778, points: 9, key: 'typo' }).orThrow();
+    await game.call('seasons.reinstate', { player: 778 }).orThrow();
+    await game.pass('15 s');
+    assert.deepEqual(await boardOf(bao), [[idOf(bao), 1]]);
+    await passToEnd(game, bao, 10_000);
+    assert.deepEqual([await boardOf(bao, 1), await goldOf(bao)], [[[idOf(bao), 1]], 1_000]);
+  });
+}
+
+test("a publish can't remove the points of regions until the regions have sent theirs", async () => {
+  const season = seasons({ days: 7 });
+  const field = feature('regional', { points: season.points }).commands({
+    earn: ({ points, player }) => points.award(player, 5),
+  });
+  const options = { topology: 'small', stock: [season] } as const;
+  const game = await simulate(world({ field }, options));
+  const ann = await game.player('ann');
+  await game.pass(`${10_100 - (Math.round(ann.session.now) % 10_000)} ms`);
+  await ann.field.earn().orThrow();
+  const without = world({ field: feature('regional', {}) }, options);
+  await assert.rejects(game.publish(without), /has points of the season that it hasn't sent yet/);
+  await game.pass('15 s');
+  await game.publish(without);
+  assert.equal((await ann.seasons.top({}).orThrow()).rows[0]?.points, 5);
+});
+
 test('one key gives points to each player of a match', async () => {
   const { game, ann, bob } = await three();
   for (const each of [ann, bob, ann])
@@ -229,6 +261,7 @@ test('a publish changes the prizes and later seasons, but not the end of the run
 
 test('an old season keeps its best hundred, and the world remembers fifty seasons', async () => {
   const { game, ann } = await three({ shards: 2 }, seasonWorld({ days: 1, pays: undefined }, false));
+  for (let further = 4; further <= 120; further++) (await game.player(`player${further}`)).session.close();
   for (let player = 1; player <= 120; player++)
     await game.call('seasons.award', { player, points: player, key: `${player}` }).orThrow();
   const lastOf = async () => (await ann.seasons.top({ season: 1, offset: 95, max: 50 }).orThrow()).rows.at(-1)?.rank;

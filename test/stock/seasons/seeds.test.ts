@@ -107,7 +107,44 @@ for (const realm of ['eu', 'asia']) {
         ]);
         assert.deepEqual(await player.titles.mine().orThrow(), [2 - at]);
       }
+      assert.deepEqual((await ann.fame.ranks().orThrow()).toSorted(), [1, 2], 'a shared row hears of each rank once');
       game.end();
     });
   }
 }
+
+test('a realm that goes back loses the points of its lost entries, and all later points count', async (t) => {
+  const game = new SimulatedGame(seasonWorld(), { seed: 1, regions: true, realms: ['eu', 'asia'] });
+  t.after(() => game.end());
+  const loss = new SiteLoss(game, { realm: 'asia', atMs: 1, forMs: 3_000, bootMs: [] }, () => {});
+  const played = game as unknown as Game;
+  await game.start();
+  const [ann, bao, cho] = [
+    await enter(played, 'ann', 'eu'),
+    await enter(played, 'bao', 'asia'),
+    await enter(played, 'cho', 'asia'),
+  ];
+  await ann.field.earn({ points: 4 }).orThrow();
+  await bao.field.earn({ points: 3 }).orThrow();
+  await loss.startBackup();
+  await game.pass('15 s');
+  // The backup gets none of the later entries, and the hub gets their points.
+  const { bucket } = game.judged.cluster.world.backup ?? assert.fail();
+  const put = t.mock.method(bucket, 'put', async () => ({ kind: 'unavailable', why: 'it is down' }));
+  for (const part of [bao.field, bao.shop, cho.field]) await part.earn({ points: 50 }).orThrow();
+  await game.pass('12 s');
+  assert.deepEqual((await boardOf(ann))[0], [idOf(bao), 103]);
+  const lost = loss.happen([]);
+  await game.wait(100);
+  put.mock.restore();
+  await lost;
+  await game.heal();
+  await game.pass('70 s');
+  for (const part of [bao.field, bao.shop]) await part.earn({ points: 1 }).orThrow();
+  await game.pass('15 s');
+  for (const player of [ann, bao])
+    assert.deepEqual(await boardOf(player), [
+      [idOf(bao), 5],
+      [idOf(ann), 4],
+    ]);
+});
