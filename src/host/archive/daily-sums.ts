@@ -72,7 +72,7 @@ export async function readDailySums(world: World, question: SumsQuestion): Promi
 }
 
 /** Takes each day from the first source that knows its new players. */
-export function mergedPlayerDays(sources: readonly DailySums[]): readonly PlayerDay[] {
+export function mergedPlayerDays(sources: readonly Pick<DailySums, 'playerDays'>[]): readonly PlayerDay[] {
   const days = new Map<number, PlayerDay>();
   for (const each of sources.flatMap(({ playerDays }) => playerDays))
     if ((days.get(each.day)?.newPlayers ?? null) === null) days.set(each.day, each);

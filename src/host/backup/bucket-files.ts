@@ -57,6 +57,11 @@ export function skipsFolder(timeline: string): string {
   return `${FILES_FOLDER}${timeline}/skips/`;
 }
 
+/** Each finished day's counts of players have the day's number as their name. */
+export function playerDaysFolder(timeline: string): string {
+  return `${FILES_FOLDER}${timeline}/player-days/`;
+}
+
 /** A log's name may have characters that a key can't have. */
 export function auditFolder(timeline: string, log: string): string {
   return `${FILES_FOLDER}${timeline}/audit/${log.replace(/[^a-z\d-]/g, (other) => `_${other.charCodeAt(0)}_`)}/`;

@@ -9,11 +9,12 @@ import { makeWithParents } from '../../adapters/node/files/process-files.ts';
 import { writeWorldKey } from '../../adapters/node/keys/world-key.ts';
 import type { Schema } from '../../wire/schema.ts';
 import type { Bucket } from '../../runtime/ports.ts';
-import { unusable } from '../../services/backup/backup-error.ts';
+import { ignoreDamage, unusable } from '../../services/backup/backup-error.ts';
 import { fetchAhead } from '../../services/backup/fetch-ahead.ts';
 import { uncovered } from '../../wire/staff/audit-spans.ts';
 import { skipSchema } from '../../wire/status/hangs.ts';
 import { codeFolder } from '../core/kept-code.ts';
+import { dayUnlessDamaged, keepPlayerDays } from '../core/kept-player-days.ts';
 import { keepSkips } from '../core/kept-skips.ts';
 import { KEY_FILE } from '../core/world-folder.ts';
 import {
@@ -29,6 +30,7 @@ import {
   listNames,
   listPieces,
   missing,
+  playerDaysFolder,
   skipsFolder,
   storedCode,
 } from './bucket-files.ts';
@@ -93,6 +95,17 @@ export async function fetchCode(bucket: Bucket, timeline: string, worldFolder: s
     known = new Map(contents.map(({ hash, bytes }) => [hash, bytes]));
   }
   keepSkips(codeFolder(worldFolder), await getAllJson(bucket, skipsFolder(timeline), skipSchema));
+}
+
+/** Writes the charts' counts of players into a world's folder. A damaged day must not stop a restore. */
+export async function fetchPlayerDays(bucket: Bucket, timeline: string, worldFolder: string): Promise<void> {
+  const folder = playerDaysFolder(timeline);
+  const get = (name: string) => getBytes(bucket, folder + name).catch(ignoreDamage);
+  const texts = (await fetchAll(await listNames(bucket, folder), get)).map((bytes) => new TextDecoder().decode(bytes));
+  keepPlayerDays(
+    codeFolder(worldFolder),
+    texts.flatMap((text) => dayUnlessDamaged(() => JSON.parse(text))),
+  );
 }
 
 async function getAllJson<Value>(bucket: Bucket, folder: string, schema: Schema<Value>): Promise<readonly Value[]> {

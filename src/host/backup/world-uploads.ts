@@ -1,4 +1,5 @@
-// Uploads the files of a world that its logs need: the key, the code, the skips and `world.json`.
+// Uploads the files of a world that its logs need: the key, the code, the skips and `world.json`. It adds the
+// charts' counts of players.
 //
 // `node-uploads.ts` calls it before each upload of entries. A node has code on its disk before it applies an entry that
 // names that code. So the bucket has it before that entry. Without a change, a call only looks at three files' times.
@@ -10,8 +11,19 @@ import type { Bucket } from '../../runtime/ports.ts';
 import { valueOf } from '../../services/backup/backup-error.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import { codeFolder, keptNames } from '../core/kept-code.ts';
+import { keptPlayerDays } from '../core/kept-player-days.ts';
 import { keptSkips, skipId } from '../core/kept-skips.ts';
-import { CODE, CODE_FILES, factsFolder, KEYS, listNames, putJson, skipsFolder, sortable } from './bucket-files.ts';
+import {
+  CODE,
+  CODE_FILES,
+  factsFolder,
+  KEYS,
+  listNames,
+  playerDaysFolder,
+  putJson,
+  skipsFolder,
+  sortable,
+} from './bucket-files.ts';
 import type { NodeFacts, NotedFacts } from './node-facts.ts';
 
 const FILES_AT_ONCE = 8;
@@ -48,6 +60,7 @@ export class WorldUploads {
     if (!this.#hasKey) await this.#uploadKey();
     this.#hasKey = true;
     if (times !== this.#codeTimes) for (const home of facts.foldersWithCode()) await this.#uploadCode(home);
+    if (times !== this.#codeTimes) await this.#uploadPlayerDays();
     this.#codeTimes = times;
     if (times !== this.#skipTimes && (await this.#uploadSkips())) this.#skipTimes = times;
     for (const version of versions.slice(versions.findIndex((each) => each === this.#lastFacts) + 1)) {
@@ -81,6 +94,16 @@ export class WorldUploads {
       }
       await putJson(bucket, CODE + version, { ...kept, files: kept.files.map(({ name, hash }) => ({ name, hash })) });
     }
+  }
+
+  async #uploadPlayerDays(): Promise<void> {
+    const { bucket, facts, timeline } = this.#o;
+    const folder = playerDaysFolder(timeline);
+    const kept = keptPlayerDays(codeFolder(facts.worldFolder));
+    const stored = new Set(kept.length === 0 ? [] : await listNames(bucket, folder));
+    const missing = kept.filter(({ day }) => !stored.has(String(day)));
+    for (let at = 0; at < missing.length; at += FILES_AT_ONCE)
+      await Promise.all(missing.slice(at, at + FILES_AT_ONCE).map((each) => putJson(bucket, folder + each.day, each)));
   }
 
   /** Returns whether the bucket has them all. */

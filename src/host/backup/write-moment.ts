@@ -40,7 +40,7 @@ import { type PastTime, timeText } from '../core/past-time.ts';
 import { BASE_PORT, isHere, KEY_FILE, saveWorld, type World } from '../core/world-folder.ts';
 import { successorId } from './bucket-claim.ts';
 import { noteOwedErasures } from './owed-erasures.ts';
-import { fetchAuditLog, fetchKey } from './fetch-files.ts';
+import { fetchAuditLog, fetchKey, fetchPlayerDays } from './fetch-files.ts';
 import { type LatestFacts, latestFacts } from './latest-facts.ts';
 import { withPassedPublishes } from './passed-publishes.ts';
 import { atCut, openPastWorld, type PastSource, type PastWorld } from './past-world.ts';
@@ -202,6 +202,7 @@ export async function writeNodes(
     const needsMembers = inEtcd.has(plan.number) || timeline !== past.cut.timeline;
     return 'members' in plan && needsMembers ? withMembersNamed(await log(plan), plan) : log(plan);
   };
+  await fetchPlayerDays(bucket, past.cut.timeline, world.folder);
   const stores = await past.cut.readStore();
   await writeDisks(
     topology,

@@ -13,10 +13,13 @@ import {
   EARNERS_DAYS_KEPT,
   type LogSums,
   NO_DAYS,
+  type PlayerDay,
   type SumsSpan,
 } from '../../wire/staff/daily-sums.ts';
 import { INCIDENT_DAYS } from '../../wire/status/incidents.ts';
-import { askSums, COUNT_MS_MAX } from '../archive/daily-sums.ts';
+import { askSums, COUNT_MS_MAX, mergedPlayerDays } from '../archive/daily-sums.ts';
+import { codeFolder } from '../core/kept-code.ts';
+import { keepPlayerDays, keptPlayerDays } from '../core/kept-player-days.ts';
 import { hasStockFeature } from '../core/stock-in-world.ts';
 import { DEV_WORLD, type World } from '../core/world-folder.ts';
 import { isOperatorsFolder } from '../machines/operators-folder.ts';
@@ -98,14 +101,30 @@ async function readPlayers(span: Span, setting: ChartSetting): Promise<Chart> {
 export async function countAndKeepPlayers(setting: Asking): Promise<Gathered<KeptDays>> {
   const { world, clock } = setting;
   const { value: sums, notes } = await sumsOf(world, NO_DAYS, 0);
-  const counted = await countPlayerDays(sums.playerDays, clock.wallMs(), (day) => attendedOn(day, setting));
+  const known = mergedPlayerDays([sums, { playerDays: keptPlayerDays(codeFolder(world.folder)) }]);
+  const counted = await countPlayerDays(known, clock.wallMs(), (day) => attendedOn(day, setting));
   // The known days may be another machine's, and this machine may outlive it.
-  const playerDays = [...sums.playerDays, ...counted.finished];
-  const isNew = counted.finished.length > 0 && !isOperatorsFolder(world.folder);
-  const kept = isNew ? await askSums(world.folder, { span: NO_DAYS, playerDays, countMs: 0 }) : undefined;
-  if (kept === undefined || kept.kind === 'done')
-    return { value: { ...counted, storedDay: playerDays.at(-1)?.day }, notes };
-  return { value: counted, notes: [...notes, `The counts of players can't be stored: ${kept.why}.`] };
+  const playerDays = [...known, ...counted.finished];
+  const isNew = playerDays.length > sums.playerDays.length;
+  const why = isOperatorsFolder(world.folder) ? undefined : await storeDays(world, playerDays, isNew);
+  if (why === undefined) return { value: { ...counted, storedDay: playerDays.at(-1)?.day }, notes };
+  return { value: counted, notes: [...notes, `The counts of players can't be stored: ${why}.`] };
+}
+
+/** Stores the days for backups, and beside the sums if those lack some. Returns why it can't. */
+async function storeDays(
+  { folder }: World,
+  playerDays: readonly PlayerDay[],
+  isNew: boolean,
+): Promise<string | undefined> {
+  const kept = isNew ? await askSums(folder, { span: NO_DAYS, playerDays, countMs: 0 }) : undefined;
+  try {
+    keepPlayerDays(codeFolder(folder), playerDays);
+  } catch (cause) {
+    if (!(cause instanceof StartError)) throw cause;
+    return cause.message.replace(/\.$/, '');
+  }
+  return kept === undefined || kept.kind === 'done' ? undefined : kept.why;
 }
 
 async function readRevenue(span: Span, { world, countMs }: ChartSetting): Promise<Chart> {

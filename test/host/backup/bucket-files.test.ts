@@ -9,10 +9,17 @@ import { auditFileOf, readAuditLog, trimMarkAt } from '../../../src/adapters/nod
 import { uploadAuditLog } from '../../../src/host/backup/audit-uploads.ts';
 import { auditFolder, CODE_FILES, factsFolder, KEYS, listPieces } from '../../../src/host/backup/bucket-files.ts';
 import { claimBucket, probeBucket } from '../../../src/host/backup/bucket-probe.ts';
-import { fetchAuditLog, fetchCode, fetchKey, listFacts } from '../../../src/host/backup/fetch-files.ts';
+import {
+  fetchAuditLog,
+  fetchCode,
+  fetchKey,
+  fetchPlayerDays,
+  listFacts,
+} from '../../../src/host/backup/fetch-files.ts';
 import { NodeFacts } from '../../../src/host/backup/node-facts.ts';
 import { WorldUploads } from '../../../src/host/backup/world-uploads.ts';
 import { fetchVersionsWithCode } from '../../../src/host/backup/world-versions.ts';
+import { keepPlayerDays, keptPlayerDays } from '../../../src/host/core/kept-player-days.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { MemoryBucket } from '../../../src/sim/machine/bucket.ts';
 import { type AuditLine, COVERED, encodeLine, markOf, RESUMED } from '../../../src/wire/staff/audit-log.ts';
@@ -124,6 +131,23 @@ test('a restore gets the newest key, even if a node with the replaced one starts
   await fetchKey(bucket, folder);
   assert.equal(readFileSync(join(folder, 'world.key'))[0], 2);
   assert.equal((await listFacts(bucket, 'a')).length, 1);
+});
+
+test("a restore gets the charts' counts of players, except a damaged day", async (t) => {
+  const [bucket, folder, restored] = [new MemoryBucket(), newFolder(t), newFolder(t)];
+  const uploads = uploadsOf(bucket, folder, 1);
+  const counts = { players: 9, newPlayers: 2, highest: 9, back1: 1, back7: null, back30: null };
+  for (const day of [1, 2, 3]) {
+    keepPlayerDays(join(folder, 'code'), [{ day, ...counts }]);
+    utimesSync(join(folder, 'code'), day, day);
+    await uploads.upload();
+  }
+  bucket.objects.set('files/timelines/a/player-days/2', new Uint8Array(1));
+  await fetchPlayerDays(bucket, 'a', restored);
+  assert.deepEqual(
+    keptPlayerDays(join(restored, 'code')),
+    [1, 3].map((day) => ({ day, ...counts })),
+  );
 });
 
 test('new code goes up after an outage, shares its unchanged files, and is refused once damaged', async (t) => {

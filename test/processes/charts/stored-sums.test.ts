@@ -129,6 +129,19 @@ for (const archive of [undefined, 'sqlite:']) {
   });
 }
 
+test("a day's counts of players outlive `charts.db`, because backups have their files", async (t) => {
+  const { world } = await worldOf(t);
+  const counts = { players: 9, newPlayers: 2, highest: 9, back1: null, back7: null, back30: null };
+  const playerDays = [{ day: TODAY - 40, ...counts }];
+  valueOf(await readDailySums(world, { span: NO_DAYS, playerDays, countMs: 0 }));
+  const question = { chart: 'players', days: 41, earnersDay: null, rule: null } as const;
+  for (let looks = 0; looks < 2; looks++) {
+    const chart = await readChart(question, { world, clock, showsPlayers: false });
+    assert.equal(chart.chart === 'players' && chart.days[0]?.players, 9);
+    for (const end of ['', '-wal', '-shm']) rmSync(`${world.folder}/charts.db${end}`, { force: true });
+  }
+});
+
 test('a real world leaves sandbox orders out of its revenue, and says so', async (t) => {
   const { world } = await worldOf(t);
   const row = { store: 'apple', product: 'gems', currency: 'EUR', amount: 499, paidAtMs: TODAY * DAY_MS };
