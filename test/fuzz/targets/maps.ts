@@ -78,7 +78,9 @@ function judgeMap(read: () => MapData): Verdict {
     () => blueprintOf(mapDataOf(read(), USE.name), USE),
     ({ grid, spawn, objects }) => {
       assert.ok(grid.tiles.length === grid.width * grid.height && grid.tiles.every((tile) => tile <= WALL));
-      assert.equal(drawnAt(grid, Math.floor(spawn.y) * grid.width + Math.floor(spawn.x)), GROUND);
+      // A map of open sea is valid, and nobody gets onto it.
+      const under = drawnAt(grid, Math.floor(spawn.y) * grid.width + Math.floor(spawn.x));
+      assert.ok(under === GROUND || !grid.tiles.includes(GROUND));
       assert.ok(objects.every(({ x, y }) => x >= 0 && x < grid.width && y >= 0 && y < grid.height));
     },
   );
