@@ -299,7 +299,7 @@ export class GameGrowth implements Growth {
       realmsRefusal(this.#now, this.#o.judged.cluster.world.features) ??
       (needsNodes ? realmNameRefusal(this.#now, name) : undefined);
     if (refusal !== undefined) throw this.#error('refused', refusal);
-    if (needsNodes) await this.#make(`adds nodes for ${name}`, nodesForRealm(name));
+    if (needsNodes) await this.#make(`adds nodes for ${name}`, { ...nodesForRealm(name), host: this.#host });
     await this.#make(`adds the realm ${name}`, change);
   }
 
@@ -314,7 +314,7 @@ export class GameGrowth implements Growth {
 
   async addNode(name: string, options: NodeOptions): Promise<void> {
     const { kind: role, site = null, join: joins = [] } = { ...options };
-    const defaults = { host: null, httpPort: null, peerPort: null, url: null, playersMax: null };
+    const defaults = { host: this.#host, httpPort: null, peerPort: null, url: null, playersMax: null };
     await this.#make(`adds the node ${name}`, { kind: 'add-nodes', nodes: [name], role, site, joins, ...defaults });
   }
 
@@ -400,6 +400,12 @@ export class GameGrowth implements Growth {
 
   get #now(): Topology {
     return this.#o.judged.cluster.world.topology;
+  }
+
+  /** A copied or grown world may have several machines. New nodes then run on its first one. */
+  get #host(): string | null {
+    const [first = null, ...others] = new Set(this.#now.nodes.map(({ host }) => host));
+    return others.length > 0 ? first : null;
   }
 
   get #running(): readonly string[] {

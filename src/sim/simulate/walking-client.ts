@@ -43,7 +43,9 @@ export class WalkingClient {
       addressOfNode(cluster, node),
     );
     const session = { ...sessionOptionsOf(random), urls, heardCalls: this.#calls, version: options.version };
-    this.shipped = new Client(session, this.#calls, this.#socketClass(), clockOf(cluster));
+    // As with `connect(address)`, a client of a world on one node learns of the gateways that come later.
+    const findsGateways = urls.length === 1;
+    this.shipped = new Client({ ...session, findsGateways }, this.#calls, this.#socketClass(), clockOf(cluster));
     this.shipped.onState((state) => options.changed(state));
   }
 
