@@ -6,6 +6,7 @@ import type { NodeId } from '../../base/id.ts';
 import type { Bucket } from '../../runtime/ports.ts';
 import { findLogsAt } from '../../services/backup/logs-at-moment.ts';
 import { listBackup } from '../../services/backup/reader.ts';
+import type { TopologyChange } from '../../services/changes/changes.ts';
 import { type RestoreRealm, siteNodes } from '../../services/changes/restored-realm.ts';
 import { editWithoutLog } from '../../services/changes/without-log.ts';
 import { writeRealmDisks } from '../../services/restore/realm-disks.ts';
@@ -29,6 +30,8 @@ export class SiteLoss {
   /** The virtual times at which the site was lost, and at which all its new nodes had been ready. */
   lostMs = Infinity;
   backMs = Infinity;
+  /** The realm went back to this time, in Unix ms. */
+  momentMs = 0;
   /** Lists the players whose slots no other realm had, if the site had the hub. */
   inHub: readonly number[] = [];
   readonly realm: string;
@@ -48,7 +51,9 @@ export class SiteLoss {
   /** Resolves once the bucket has a moment. */
   async startBackup(): Promise<void> {
     const backup = { to: '/simulated', keepMs: DAY_MS };
-    await this.#until('the backup starts', async () => this.#isDone({ kind: 'set-backup', backup, id: 'simulated' }));
+    await this.#until('the backup starts', async () =>
+      requestChange(this.#game, { kind: 'set-backup', backup, id: 'simulated' }),
+    );
     await this.#until('the backup has a moment', async () =>
       (await listBackup(this.#bucket)).some(({ spans }) => spans.length > 0),
     );
@@ -87,9 +92,10 @@ export class SiteLoss {
     const { later, ...moment } = await findRealmMoment(this.#bucket, this.#now, this.#realm);
     const nowMs = wallMsOf(this.#game.judged.cluster);
     const change: RestoreRealm = { kind: 'restore-realm', realm: this.realm, nodes, nowMs, ...moment };
+    this.momentMs = moment.atMs;
     this.#note(`restore-realm ${this.realm}, ${nowMs - moment.atMs} ms back`);
     const next = editWithoutLog(later ?? this.#now, change, this.#game.judged.operator.facts);
-    if (next === undefined) return this.#isDone(change);
+    if (next === undefined) return requestChange(this.#game, change);
     invariant(typeof next !== 'string', `the restore is accepted: ${String(next)}`);
     this.#tell(next);
     return restoresIn(this.#now).length > 0;
@@ -104,13 +110,6 @@ export class SiteLoss {
     await writeRealmDisks(this.#now, restore, await findLogsAt(this.#bucket, restore), { node, world: '', diskOf });
     judged.noteRestored([node]);
     judged.cluster.startFilled(node);
-  }
-
-  async #isDone(change: Parameters<SimulatedGame['judged']['operator']['request']>[0]): Promise<boolean> {
-    let kind: string | undefined;
-    void this.#game.judged.operator.request(change).then((result) => (kind = result.kind));
-    while (kind === undefined) await this.#game.wait(LOOK_MS / 5);
-    return kind === 'done';
   }
 
   /** Supervisors give their nodes a topology that these lack. */
@@ -138,4 +137,12 @@ export class SiteLoss {
   get #now(): Topology {
     return this.#game.judged.cluster.world.topology;
   }
+}
+
+/** Asks one node for a change, while time passes. Returns whether the topology has it. */
+export async function requestChange(game: SimulatedGame, change: TopologyChange): Promise<boolean> {
+  let kind: string | undefined;
+  void game.judged.operator.request(change).then((result) => (kind = result.kind));
+  while (kind === undefined) await game.wait(LOOK_MS / 5);
+  return kind === 'done';
 }

@@ -14,6 +14,7 @@ import { beganAs } from '../../../src/sim/play/worlds.ts';
 import { withFewCopies } from '../../../src/sim/simulate/division.ts';
 import type { SimulatedGame } from '../../../src/sim/simulate/game.ts';
 import type { Victim } from '../../../src/sim/simulate/places.ts';
+import type { TopologyName } from '../../../src/wire/topology/topology-names.ts';
 import type { Feature } from '../../../src/world/core/feature.ts';
 
 /** A world without faults has each moment in its bucket after this time. */
@@ -30,14 +31,19 @@ export interface Code {
   readonly features: readonly Feature[];
 }
 
+interface Founding {
+  grown?(topology: Topology): Topology;
+  readonly name?: TopologyName | undefined;
+}
+
 /** Most seeds take three combined nodes, which cost less. Only links between global nodes lose and reorder frames. */
 export function drawTopology(
   random: Random,
   { digest, features }: Code,
   shards: number,
-  grown = (topology: Topology) => topology,
+  { grown = (topology) => topology, name = random.chance(1, 4) ? 'standard' : 'small' }: Founding = {},
 ): Topology {
-  const first = firstTopology({ world: 'backed-up' }, features, random.chance(1, 4) ? 'standard' : 'small');
+  const first = firstTopology({ world: 'backed-up' }, features, name);
   const regions = first.regions.flatMap((plan) =>
     plan.name === 'eu' ? { ...plan, westLon: -1_800_000_000, eastLon: 1_800_000_000 } : [],
   );

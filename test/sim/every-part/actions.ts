@@ -16,6 +16,9 @@ export interface Action {
 /** A call that the economy refuses leaves these steps. */
 export const REFUSED_STEPS = 'refused';
 
+/** Only the greedy player may get this refusal, and only they make the calls of shares. */
+export const USED_UP = 'storage-used-up';
+
 /** These calls concern no other log, so a region's restore may take them back. */
 export const LOCAL_CALLS = [
   'field.sign',
@@ -25,9 +28,12 @@ export const LOCAL_CALLS = [
   'mine.dig',
   'keep.descend',
   'square.gather',
+  'cliffs.climb',
+  'duels.win',
+  'cellar.hoard',
 ];
 
-/** Each part's first call is seldom refused, except for that of parties. */
+/** Each part's first call is seldom refused, except for those of parties and shares. */
 export const ACTIONS: readonly Action[] = [
   { call: 'heroes.sign', takes: ['note', 'text'], steps: /^signed$/ },
   { call: 'heroes.tip', takes: ['note', 'to'], steps: /^earned paid$/ },
@@ -60,6 +66,17 @@ export const ACTIONS: readonly Action[] = [
   { call: 'square.gather', part: 'channels', takes: ['note'], steps: /^moved$/ },
   { call: 'email.signUp', part: 'email', takes: [] },
   { call: 'email.resetPassword', part: 'email', takes: [] },
-  { call: 'roads.travel', part: 'levels', takes: ['note', 'area'], steps: /^moved$/ },
+  { call: 'cliffs.climb', part: 'levels', takes: ['note'], steps: /^moved$/ },
   { call: 'session.travel', part: 'realms', takes: [] },
+  { call: 'gate.pass', part: 'settings', takes: ['note'], steps: /^(fasted|feasted) heard paid$/ },
+  { call: 'court.kneel', part: 'settings', takes: ['note'], steps: /^(fasted|feasted) heard paid$/ },
+  { call: 'calendar.plan', part: 'settings', takes: [] },
+  { call: 'purchases.begin', part: 'purchases', takes: [] },
+  { call: 'jeweller.splurge', part: 'purchases', takes: ['note'], steps: /^splurged$/ },
+  { call: 'store.reverse', part: 'purchases', takes: [] },
+  { call: 'duels.win', part: 'seasons', takes: ['note'], steps: /^scored$/ },
+  { call: 'ladder.win', part: 'seasons', takes: ['note'], steps: /^scored$/ },
+  { call: 'attic.hoard', part: 'shares', takes: ['note'], steps: /^hoarded$/ },
+  { call: 'cellar.hoard', part: 'shares', takes: ['note'], steps: /^hoarded$/ },
+  { call: 'attic.tidy', part: 'shares', takes: ['note'], steps: /^tidied$/ },
 ];

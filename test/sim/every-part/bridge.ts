@@ -1,7 +1,10 @@
 // A level whose players arrive on a bridge. Its spawn point lies below, so a lost height shows.
-import type { GameMap } from 'bluemarble';
+import { feature, type GameMap, takes, type tilemaps } from 'bluemarble';
 import { box, levelOf } from '../../support/levels.ts';
+import { markOwn, note, zonedMarks } from './marks.ts';
 
+/** Every world with levels has this one. */
+export const CLIFFS = 'cliffs';
 export const BRIDGE_METRES = 3;
 
 export const BRIDGE = await levelOf({
@@ -14,4 +17,18 @@ export const BRIDGE = await levelOf({
 
 export function arrivalOn(map: GameMap): GameMap['spawn'] {
   return map.objects('arrival')[0]?.place ?? map.spawn;
+}
+
+/** A climber who is on the level already must still stand on its bridge. */
+export function cliffs(maps: ReturnType<typeof tilemaps>) {
+  const cliffs = feature('regional', { maps, marks: zonedMarks() }).commands({
+    climb: takes(note, (it, { note }) => {
+      const level = it.maps.get(CLIFFS);
+      const isThere = it.standsAt && it.maps.of(it.player).name === CLIFFS;
+      const hasFallen = isThere && it.maps.distance(it.standsAt, arrivalOn(level)) > BRIDGE_METRES / 2;
+      it.move(it.player, arrivalOn(level));
+      markOwn(it, note, hasFallen ? 'fell' : 'moved');
+    }),
+  });
+  return { cliffs };
 }

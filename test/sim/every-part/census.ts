@@ -3,16 +3,27 @@ import assert from 'node:assert/strict';
 import { logsOf } from '../../../src/services/changes/unfinished-changes.ts';
 import { openPastLog } from '../../../src/services/restore/past-log.ts';
 import { realmOfLog, realmsOf } from '../../../src/services/topology/realms.ts';
+import { shardsOf } from '../../../src/services/topology/shards.ts';
 import { type Bag, bagNumber } from '../../../src/wire/economy/bags.ts';
 import { ItemLedger } from '../../../src/world/ledger/item-ledger.ts';
 import { Ledger } from '../../../src/world/ledger/ledger.ts';
 import { FIRST_REALM, MAPS, PIT } from './drawn-world.ts';
+import { ask, type Hero } from './hero.ts';
 import type { Life } from './life.ts';
 import type { LogIns } from './mailboxes.ts';
-import { ask, type Hero, type Players, type Sighting } from './players.ts';
+import type { Mark } from './marks.ts';
+import type { Players, Sighting } from './players.ts';
 
 /** `realm` is empty for a row that isn't regional. */
 export type InRealm<Row> = Row & { readonly realm: string };
+
+export interface Standings {
+  readonly season: number;
+  readonly state: string;
+  readonly beginsAt: number;
+  readonly endsAt: number;
+  readonly rows: readonly { readonly rank: number; readonly player: number; readonly points: number }[];
+}
 
 export interface Census {
   /** Has the rows of all logs, by table. */
@@ -38,13 +49,20 @@ export interface Census {
   readonly logIns: Map<string, LogIns>;
   /** Has the player whom each erased account's password lets in, or 0. */
   readonly erasedLogIns: number[];
+  /** Has the settings that each hero sees: by a watch in their region, and by a query at their home. */
+  readonly edicts: Map<number, readonly unknown[]>;
+  /** Has the ended seasons, as each hero sees them. */
+  readonly standings: Map<number, readonly Standings[]>;
+  /** Counts the logs that have ever had each table of junk, by its feature. */
+  readonly logsWithJunk: Record<string, number>;
 }
 
 export async function takeCensus(life: Life, players: Players, erasedNames: ReadonlySet<string>): Promise<Census> {
-  const [{ topology }, { all: heroes, mailboxes }] = [life.rules, players];
+  const [{ topology }, { everybody: heroes, mailboxes }] = [life.rules, players];
   const hasEmail = life.setting.parts.includes('email');
   const census: Census = {
     ...{ tables: {}, goods: {}, weapons: {}, states: {}, views: new Map(), chests: new Map(), channels: new Map() },
+    ...{ edicts: new Map(), standings: new Map(), logsWithJunk: logsWithJunk(life) },
     logIns: hasEmail ? await mailboxes.tryAll() : new Map(),
     erasedLogIns: hasEmail ? await Promise.all(Array.from(erasedNames, (name) => mailboxes.tryHero(name))) : [],
     realms: new Map(heroes.map(({ player, face }) => [player, face.session.realm ?? FIRST_REALM])),
@@ -70,6 +88,10 @@ export async function takeCensus(life: Life, players: Players, erasedNames: Read
   await Promise.all(heroes.map(async (hero) => census.views.set(hero.player, await viewOf(life, hero))));
   if (life.setting.parts.includes('channels'))
     for (const hero of heroes) census.channels.set(hero.player, await read(hero, 'square.channel'));
+  if (life.setting.parts.includes('settings'))
+    for (const hero of heroes) census.edicts.set(hero.player, [hero.watchedEdict, await read(hero, 'court.tuning')]);
+  if (life.setting.parts.includes('seasons'))
+    await Promise.all(heroes.map(async (hero) => census.standings.set(hero.player, await standingsOf(hero))));
   for (const { id, bag, realm } of rowsOf<{ id: number; bag: Bag }>(census, 'camp.chests')) {
     const hero = heroes.find(({ player }) => census.realms.get(player) === realm);
     if (hero) census.chests.set(bagNumber(bag), await read(hero, 'camp.wood', { chest: id }));
@@ -80,6 +102,18 @@ export async function takeCensus(life: Life, players: Players, erasedNames: Read
 /** Returns the rows of all tables whose names end like this. */
 export function rowsOf<Row>({ tables }: Census, end: string): readonly InRealm<Row>[] {
   return Object.entries(tables).flatMap(([name, rows]) => (name.endsWith(end) ? (rows as InRealm<Row>[]) : []));
+}
+
+export function marksOf(census: Census): readonly InRealm<Mark>[] {
+  return rowsOf(census, '.marks');
+}
+
+export function count(census: Census, like: Partial<InRealm<Mark>>): number {
+  const fields = Object.keys(like) as (keyof InRealm<Mark>)[];
+  return marksOf(census).reduce(
+    (sum, mark) => sum + (fields.every((name) => mark[name] === like[name]) ? mark.times : 0),
+    0,
+  );
 }
 
 export function addGoods(goods: Census['goods'], owner: number, what: string, amount: number): void {
@@ -121,6 +155,18 @@ async function viewOf({ game, setting }: Life, hero: Hero): Promise<Record<strin
     view['drawnPit'] = { ...position.layer('mine.land').get(PIT) };
   }
   return view;
+}
+
+async function standingsOf(hero: Hero): Promise<readonly Standings[]> {
+  const list = await read(hero, 'seasons.list');
+  assert.ok(Array.isArray(list), `the seasons are ${JSON.stringify(list)}`);
+  const ended = (list as readonly Standings[]).slice(1);
+  return Promise.all(ended.map(({ season }) => read(hero, 'seasons.top', { season }) as Promise<Standings>));
+}
+
+/** A merged zone stays in the topology as a spare one. */
+function logsWithJunk({ rules: { topology } }: Life): Census['logsWithJunk'] {
+  return { attic: Math.max(1, shardsOf(topology).length), cellar: topology.regions.length };
 }
 
 async function read(hero: Hero, call: string, args?: object): Promise<unknown> {

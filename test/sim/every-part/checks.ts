@@ -2,25 +2,28 @@
 import assert from 'node:assert/strict';
 import type { LossRow } from '../../../src/system/undo.ts';
 import { type Bag, bagNumber, FIRST_BAG, isBagNumber } from '../../../src/wire/economy/bags.ts';
-import { REFUSED_STEPS } from './actions.ts';
-import { addGoods, type Census, type InRealm, rowsOf } from './census.ts';
-import { BRIDGE_METRES } from './bridge.ts';
+import { REFUSED_STEPS, USED_UP } from './actions.ts';
+import { isStanding } from './app-store.ts';
+import { addGoods, type Census, count, marksOf, rowsOf } from './census.ts';
+import { BRIDGE_METRES, CLIFFS } from './bridge.ts';
 import { FAIR, FIRST_GOLD, LOOT_GOLD, MAPS } from './drawn-world.ts';
-import { fateOf, isRunAgain, type Known, mayBeUndone } from './fates.ts';
+import { fateOf, isRunAgain, type Known, MARGIN_MS, mayBeUndone } from './fates.ts';
 import { LATER_CHECKS } from './later-checks.ts';
 import { GIFT_GOLD, PLAZA } from './later-features.ts';
+import { type Debt, isKnown, LIVE_CHECKS } from './live-checks.ts';
+import { POUCH_GEMS, prizeOf } from './live-features.ts';
 import type { Mark } from './marks.ts';
 import { mottoOf } from './players.ts';
 
 /** Honest players get no other refusals, except from the rules of parties. */
 const REFUSALS =
-  /^(no-deal|not-enough-items|not-here|player-banned|not-logged-in|shard-away|too-busy|realm-away|realm-closed|travel-refused)$/;
+  /^(no-deal|not-enough-items|not-here|player-banned|not-logged-in|shard-away|too-busy|realm-away|realm-closed|travel-refused|too-many-orders)$/;
 const PARTY_REFUSALS = /^(not-leader|party-|in-party|already-|no-invitation|not-in-party|offline|other-realm)/;
 
-export const CHECKS = { calls, goods, rows, erasures, effects, views, ...LATER_CHECKS };
+export const CHECKS = { calls, goods, rows, erasures, effects, views, ...LATER_CHECKS, ...LIVE_CHECKS };
 
 /** Each call has had all its effects once, or none, as its answer says. */
-function calls(census: Census, { calls, dropped, undone, erased }: Known): void {
+function calls(census: Census, { calls, dropped, undone, erased, lost }: Known): void {
   const byNote = Map.groupBy(marksOf(census), ({ note }) => note);
   for (const call of calls) {
     const { note, action, outcome, player } = call;
@@ -29,13 +32,18 @@ function calls(census: Census, { calls, dropped, undone, erased }: Known): void 
       .toSorted()
       .join(' ');
     const story = `call ${note}, ${action.call} of player ${player}, was ${JSON.stringify(outcome)} and left "${steps}"`;
-    if (outcome.kind === 'rejected' && !(action.isOfFair && outcome.reason === 'unknown-call'))
+    const isHeld = lost !== undefined && call.endedMs >= lost.fromMs && lost.held.size > 0;
+    const excused = [action.isOfFair && 'unknown-call', action.part === 'shares' && USED_UP, isHeld && 'goods-held'];
+    if (outcome.kind === 'rejected' && !excused.includes(outcome.reason))
       assert.ok(REFUSALS.test(outcome.reason) || PARTY_REFUSALS.test(outcome.reason), story);
     if (action.steps === undefined) continue;
     const fate = fateOf(call, dropped);
     // An erasure deletes the arguments of an open request, so `.replied` can't run.
     if (fate !== 'dropped' && action.part === 'requests' && erased.has(player) && /^asked( paid)?$/.test(steps))
       continue;
+    // A trade with a lost site may stay half done, if the world holds the player who has the other half.
+    const isLate = lost !== undefined && call.endedMs >= lost.fromMs - MARGIN_MS && call.beganMs <= lost.untilMs;
+    if (isLate && action.takes.includes('to') && byNote.get(note)?.some((mark) => lost.held.has(mark.player))) continue;
     // An erasure also deletes the earlier rows that a refusal would put back.
     const refused = ['', REFUSED_STEPS, ...(erased.has(player) ? [`asked ${REFUSED_STEPS}`] : [])];
     const [isDone, isRefused] = [action.steps.test(steps), refused.includes(steps)];
@@ -51,7 +59,7 @@ function calls(census: Census, { calls, dropped, undone, erased }: Known): void 
 }
 
 /** Each player and each bag holds exactly what the rules gave it, less what undo has taken. */
-function goods(census: Census, { erased }: Known): void {
+function goods(census: Census, { erased, payments }: Known): void {
   const [marks, expected]: [readonly Mark[], Census['goods']] = [marksOf(census), {}];
   const add = addGoods.bind(undefined, expected);
   const owners = [
@@ -69,9 +77,13 @@ function goods(census: Census, { erased }: Known): void {
     if (step === 'gifted') add(value, 'gold', GIFT_GOLD);
     if (step === 'banked') add(FIRST_BAG + value, 'gold', 1);
     if (step === 'adorned') add(player, 'gems', 1);
+    if (step === 'splurged') add(player, 'gems', -value);
+    if (step.startsWith('placed')) add(player, 'gold', prizeOf(value));
     if (step === 'forged') add(player, `sword ${value} of call ${note}`, 1);
   }
-  const losses = rowsOf<LossRow>(census, 'losses').filter(({ state }) => state !== 'given-back');
+  for (const { buyer } of payments.filter(isStanding)) if (isKnown(census, buyer)) add(buyer, 'gems', POUCH_GEMS);
+  for (const debt of rowsOf<Debt>(census, 'purchases.debts')) add(debt.player, 'gems', debt.count);
+  const losses = rowsOf<LossRow>(census, 'undo.losses').filter(({ state }) => state !== 'given-back');
   for (const { player, goldTaken, itemsTaken, stacksTaken = [] } of losses) {
     add(player, 'gold', -goldTaken);
     for (const { kind, count } of stacksTaken) add(player, kind, -count);
@@ -149,7 +161,8 @@ function erasures(census: Census, { erased }: Known): void {
  * A call that waits for a shard at a restore's moment runs in both lives. The key of its lost run doesn't count.
  */
 function effects(census: Census, { calls, posts, dropped }: Known): void {
-  for (const { note, beganMs } of calls.filter(({ action }) => action.part === 'effects')) {
+  // A lost site forgets the effects that it has started in its last moments.
+  for (const { note, beganMs } of calls.filter(({ action, mayBeLost }) => action.part === 'effects' && !mayBeLost)) {
     const started = count(census, { note, step: 'started' });
     const seen = [...(posts.get(note) ?? [])];
     // A key begins with the time of its start.
@@ -171,7 +184,7 @@ function views(census: Census): void {
     const depths = MAPS.map((_, value) => count(census, { step: 'dug', value, realm }));
     const level = count(census, { player, step: 'looted' });
     const area = MAPS.findIndex((name) => name === view['roads.map']);
-    const map = view['roads.map'] === PLAZA ? PLAZA : MAPS[area];
+    const map = [...MAPS, PLAZA, CLIFFS].find((name) => name === view['roads.map']);
     const others = [...census.views.keys()].filter((other) => other !== player && placeOf(other) === placeOf(player));
     const expected: Record<string, unknown> = {
       watchedLevel: level,
@@ -185,25 +198,13 @@ function views(census: Census): void {
       watchedCheers: count(census, { player, step: 'cheered' }),
       others: others.toSorted((a, b) => a - b),
       depths,
-      drawnPit: map === PLAZA ? {} : { depth: depths[area] },
+      drawnPit: area < 0 ? {} : { depth: depths[area] },
     };
     for (const [name, seen] of Object.entries(view))
       assert.deepEqual({ player, [name]: seen }, { player, [name]: expected[name] });
   }
   for (const [bag, wood] of census.chests)
     assert.deepEqual({ bag, wood }, { bag, wood: census.goods[`${bag} has wood`] ?? 0 });
-}
-
-function marksOf(census: Census): readonly InRealm<Mark>[] {
-  return rowsOf(census, '.marks');
-}
-
-function count(census: Census, like: Partial<InRealm<Mark>>): number {
-  const fields = Object.keys(like) as (keyof InRealm<Mark>)[];
-  return marksOf(census).reduce(
-    (sum, mark) => sum + (fields.every((name) => mark[name] === like[name]) ? mark.times : 0),
-    0,
-  );
 }
 
 function partyOf(census: Census, player: number): readonly number[] {

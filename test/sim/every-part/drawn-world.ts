@@ -4,8 +4,10 @@ import { parties } from 'bluemarble/stock';
 import { bagNumber, FIRST_BAG } from '../../../src/wire/economy/bags.ts';
 import type { Feature } from '../../../src/world/core/feature.ts';
 import { PLACES } from '../backup/noted-players.ts';
-import { arrivalOn, BRIDGE } from './bridge.ts';
+import { appStore, type Payment } from './app-store.ts';
+import { arrivalOn, BRIDGE, CLIFFS, cliffs } from './bridge.ts';
 import { CHANNEL_SIZE, fame, ferry, PLAZA, smithy, square } from './later-features.ts';
+import { gemShop, storerooms, tolls, tourney } from './live-features.ts';
 import { catalogue, mark, markColumns, markOwn, note, noted, ownedMarks, zonedMarks } from './marks.ts';
 
 export const PARTS = [
@@ -25,8 +27,13 @@ export const PARTS = [
   'email',
   'realms',
   'levels',
+  'settings',
+  'purchases',
+  'seasons',
+  'shares',
 ] as const;
-export type Part = (typeof PARTS)[number];
+/** A world that begins on one node runs the same code as any other. */
+export type Part = (typeof PARTS)[number] | 'one node';
 
 export const NEEDS: Partial<Record<Part, Part>> = {
   containers: 'catalogue',
@@ -36,6 +43,8 @@ export const NEEDS: Partial<Record<Part, Part>> = {
   channels: 'maps',
   realms: 'maps',
   levels: 'maps',
+  settings: 'catalogue',
+  purchases: 'catalogue',
 };
 /** Some worlds lack all of these at once. */
 export const LATER_PARTS: readonly Part[] = ['orders', 'channels', 'email', 'realms', 'levels'];
@@ -59,13 +68,26 @@ export interface Edition {
 /** Publishes add and remove these features. */
 export const FAIR = ['booths', 'raffle'];
 
-export function worldOf(parts: readonly Part[], { isLater, hasFair }: Edition): readonly Feature[] {
+/** All editions of a seed's world share this. */
+export interface Design {
+  readonly parts: readonly Part[];
+  /** The store has got these. */
+  readonly payments: Payment[];
+  /** The first season ends then. */
+  readonly seasonEndsAtMs: number;
+}
+
+export function worldOf(
+  { parts, payments, seasonEndsAtMs }: Design,
+  { isLater, hasFair }: Edition,
+): readonly Feature[] {
   const has = (part: Part) => parts.includes(part);
   // Without a catalogue, rules use only the methods for gold.
   const goods = has('catalogue') ? catalogue : (holdings as never);
   const party = parties({ max: 3, queues: { raid: { size: 2 } } });
   const core = coreOf(goods, isLater);
   const maps = mapsOf(parts);
+  const [shop, season] = [gemShop(appStore(payments)), tourney(seasonEndsAtMs)];
   const features = {
     ...core,
     ...(has('maps') ? roadsOnMaps(maps) : roadsOnEarth()),
@@ -82,10 +104,17 @@ export function worldOf(parts: readonly Part[], { isLater, hasFair }: Edition): 
     ...(has('orders') && smithy()),
     ...(has('channels') && square(maps)),
     ...(has('realms') && ferry(goods)),
+    ...(has('levels') && cliffs(maps)),
+    ...(has('settings') && tolls()),
+    ...(has('purchases') && shop.features),
+    ...(has('seasons') && season.features),
+    ...(has('shares') && storerooms()),
     ...(hasFair && fair()),
   };
   return world(features as typeof core, {
-    stock: has('parties') ? [party] : [],
+    stock: [has('parties') && party, has('purchases') && shop.stock, has('seasons') && season.stock].filter(
+      (each) => each !== false,
+    ),
     newPlayers: { gold: FIRST_GOLD, items: [] },
     ...(has('characters') && { characters: 3 }),
     ...(has('email') && { email: { send: () => Promise.reject(new Error('the game keeps the mails')) } }),
@@ -98,9 +127,16 @@ function mapsOf(parts: readonly Part[]) {
   const hasChannels = parts.includes('channels');
   const high = parts.includes('levels') ? BRIDGE : room;
   const shore = parts.includes('layers') ? room : high;
-  const rooms = { town: room, woods: room, shore, vault: high, ...(hasChannels && { [PLAZA]: high }) };
+  const rooms = {
+    town: room,
+    woods: room,
+    shore,
+    vault: high,
+    ...(hasChannels && { [PLAZA]: high }),
+    ...(parts.includes('levels') && { [CLIFFS]: BRIDGE }),
+  };
   // The rules do nothing that differs between tiles and levels.
-  return tilemaps(rooms as Record<string, typeof room>, {
+  return tilemaps(rooms as unknown as Record<string, typeof room>, {
     start: 'town',
     instanced: ['vault'],
     ...(hasChannels && { channels: { [PLAZA]: CHANNEL_SIZE } }),

@@ -1,20 +1,28 @@
 // Says what has become of a call: its answer counts, unless a restore has gone back over it.
 import { LOCAL_CALLS } from './actions.ts';
+import type { Payment } from './app-store.ts';
+import type { Feast } from './live-calls.ts';
+import type { LostSite } from './lost-site.ts';
 import type { NotedCall } from './players.ts';
 
 /** A call this close to a restore's moment may lie on either side of it. */
-const MARGIN_MS = 750;
+export const MARGIN_MS = 750;
 
 /** The test knows this without asking the world. */
 export interface Known {
   readonly calls: readonly NotedCall[];
   readonly erased: ReadonlySet<number>;
   readonly erasedNames: ReadonlySet<string>;
+  /** Staff have banned or erased these players at some time. */
+  readonly barred: ReadonlySet<number>;
+  readonly feasts: readonly Feast[];
+  readonly payments: readonly Payment[];
   readonly posts: ReadonlyMap<number, ReadonlySet<string>>;
   /** A restore has dropped the play between these times. */
   readonly dropped: { readonly fromMs: number; readonly untilMs: number } | undefined;
   /** A region's restore has gone back over this time. */
   readonly undone: Known['dropped'];
+  readonly lost: LostSite | undefined;
 }
 
 export function mayBeUndone({ action, beganMs, endedMs }: NotedCall, undone: Known['undone']): boolean {

@@ -61,7 +61,9 @@ function guesses(census: Census, { calls }: Known): void {
   const counted = new Set(rowsOf<Mark>(census, 'fame.marks').map(({ note }) => note));
   for (const { player, atMs, shown, syncedCall } of census.sightings) {
     const own = calls.filter((call) => call.player === player && call.action.part === 'guesses');
-    const most = own.filter(({ note, beganMs, endedMs }) => beganMs <= atMs && (counted.has(note) || endedMs >= atMs));
+    const most = own.filter(
+      ({ note, beganMs, endedMs, mayBeLost }) => beganMs <= atMs && (counted.has(note) || endedMs >= atMs || mayBeLost),
+    );
     const story = `the watch of player ${player} has shown ${JSON.stringify(shown)} at ${atMs}`;
     if (typeof shown !== 'number') continue;
     assert.ok(shown <= most.length, `${story}, after ${most.length} calls`);

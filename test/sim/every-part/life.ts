@@ -5,11 +5,12 @@ import { timeOfMoment } from '../../../src/base/moment.ts';
 import type { Random } from '../../../src/base/random.ts';
 import { worldFeatures } from '../../../src/presets/registry.ts';
 import { endOfState } from '../../../src/runtime/stored-log.ts';
-import { findCut } from '../../../src/services/backup/reader.ts';
+import { findCut, type WorldCut } from '../../../src/services/backup/reader.ts';
 import { logsOf } from '../../../src/services/changes/unfinished-changes.ts';
 import { erasuresIn, repeatErasures } from '../../../src/services/restore/later-erasures.ts';
 import { openPastLog, type PastRules } from '../../../src/services/restore/past-log.ts';
 import { restoredTopology } from '../../../src/services/restore/restored-topology.ts';
+import { hasOnlyCopy } from '../../../src/services/topology/one-copy.ts';
 import { realmsOf } from '../../../src/services/topology/realms.ts';
 import { SavedCode } from '../../../src/services/topology/saved-code.ts';
 import { homeIn } from '../../../src/services/topology/surroundings.ts';
@@ -25,11 +26,13 @@ import type { Fault } from '../../../src/world/core/entry-work.ts';
 import { type Code, writeCut } from '../backup/troubled-world.ts';
 import { withOwnFeatures } from '../../../src/services/topology/own-features.ts';
 import { withZoneFeatures } from '../../../src/services/topology/zone-features.ts';
-import { type Edition, FAIR, type Part } from './drawn-world.ts';
+import { type Design, type Edition, FAIR } from './drawn-world.ts';
 import { restoreRegion } from './region-restore.ts';
+import { StaffDesk } from './staff-desk.ts';
 
 /** A restored world starts this much later. */
 const DOWN_MS = 600_000;
+const DAY_MS = 86_400_000;
 /** The links across a cut break within this time. */
 const BREAKS_MS_MAX = 2_000;
 const PATIENCE_MS = 90_000;
@@ -37,10 +40,9 @@ const PATIENCE_MS = 90_000;
 const EARLY_ROW = /comes from code that this log doesn't have yet\. The log keeps the row/;
 
 /** All lives of a seed share this. */
-export interface Setting {
+export interface Setting extends Design {
   readonly seed: number;
   readonly random: Random;
-  readonly parts: readonly Part[];
   readonly codes: readonly Code[];
   readonly plan: Partial<Plan>;
   /** The outside service has seen these idempotency keys, by the number of their call. */
@@ -58,7 +60,8 @@ export class Life {
   readonly game: SimulatedGame;
   readonly record = new PlayRecord();
   readonly bucket = new MemoryBucket();
-  readonly #beganMs: number;
+  readonly desk: StaffDesk = new StaffDesk(this);
+  #beganMs: number;
   readonly #saved = new SavedCode();
   readonly #published: { readonly atMs: number; readonly edition: Edition }[];
   #inherited: readonly Moment[] = [];
@@ -73,7 +76,10 @@ export class Life {
       const { note } = input as { readonly note: number };
       posts.set(note, (posts.get(note) ?? new Set<string>()).add(key));
     };
-    const effects = parts.includes('effects') ? { 'herald.post': post, 'till.post': post } : {};
+    const effects = {
+      ...(parts.includes('effects') && { 'herald.post': post, 'till.post': post }),
+      ...(parts.includes('purchases') && { purchases: { secrets: {} } }),
+    };
     const copy = { topology, wallMs, digest: code.digest, earlier };
     this.setting = setting;
     this.game = new SimulatedGame(code.features, {
@@ -100,8 +106,26 @@ export class Life {
     return this.#beganMs + Math.floor(this.game.judged.queue.nowMs);
   }
 
+  get seasonEndsInMs(): number {
+    return this.setting.parts.includes('seasons')
+      ? DAY_MS - ((this.nowMs + DAY_MS - this.setting.seasonEndsAtMs) % DAY_MS)
+      : Infinity;
+  }
+
+  /** In a world with seasons, each life begins shortly before a season's end. */
+  get #nextStartMs(): number {
+    const { parts, random } = this.setting;
+    if (!parts.includes('seasons')) return this.nowMs + DOWN_MS;
+    return this.nowMs + this.seasonEndsInMs + (this.seasonEndsInMs < DOWN_MS ? DAY_MS : 0) - drawSeasonLeadMs(random);
+  }
+
   get edition(): Edition {
     return this.#editionAt(Infinity);
+  }
+
+  /** Some log has only one copy. */
+  get isOnOneNode(): boolean {
+    return hasOnlyCopy(this.rules.topology);
   }
 
   /** These realms take players. */
@@ -131,6 +155,13 @@ export class Life {
     const logs = [...invariants.histories, ...regionInvariants.histories];
     const own = this.record.committed(logs.map(([log, history]) => [log, history.applied()]));
     return [...this.#inherited, ...own.filter((moment) => !this.#isBeforeCut(moment))];
+  }
+
+  /** Sets all clocks forward, so that rare timers come. */
+  skip(ms: number): void {
+    const { cluster } = this.game.judged;
+    for (const node of cluster.nodes) cluster.machine(node).jumpWall(ms);
+    this.#beganMs += ms;
   }
 
   /** Waits until `look` returns something. */
@@ -169,7 +200,7 @@ export class Life {
 
   /** Starts a world from this one's bucket, with the steps of `up --backup`. */
   async restored(moment: number): Promise<Life> {
-    const times = { toMs: timeOfMoment(moment), nowMs: this.nowMs + DOWN_MS };
+    const times = { toMs: timeOfMoment(moment), nowMs: this.#nextStartMs };
     const [cut, newest] = [await findCut(this.bucket, { atMs: times.toMs }), await findCut(this.bucket, {})];
     const edition = this.#editionAt(times.toMs);
     const topology = restoredTopology(fitted(cut.topology, codeOf(this.setting, edition)), {
@@ -199,16 +230,26 @@ export class Life {
     const { topology } = cut;
     const { region } = this.pickRealm();
     const plan = topology.regions.find(({ number }) => number === region) ?? assert.fail();
-    const next = new Life(this.setting, { topology, edition: this.edition, wallMs: this.nowMs + DOWN_MS });
     const played = {
       plan,
       commands: entriesOf(this.moments(), plan.number),
       end: endOfState(await cut.read(plan.number)),
     };
     const { stored, reachedMs } = restoreRegion(this.rules, played, ms);
-    await writeCut(next.game, { ...cut, read: async (log) => (log === plan.number ? stored : cut.read(log)) });
+    const read: WorldCut['read'] = async (log) => (log === plan.number ? stored : cut.read(log));
+    return { next: await this.#startedFrom({ ...cut, read }), reachedMs };
+  }
+
+  /** Starts this stopped world again, as it was. */
+  async restarted(): Promise<Life> {
+    return this.#startedFrom(await findCut(this.bucket, {}));
+  }
+
+  async #startedFrom(cut: WorldCut): Promise<Life> {
+    const next = new Life(this.setting, { topology: cut.topology, edition: this.edition, wallMs: this.#nextStartMs });
+    await writeCut(next.game, cut);
     await next.game.start();
-    return { next, reachedMs };
+    return next;
   }
 
   /** Returns whether all logs have applied the world's first erasures. */
@@ -224,6 +265,11 @@ export class Life {
   #isBeforeCut(moment: Moment): boolean {
     return moment.kind === 'entry' && moment.entry.index <= (this.#cutAt.get(moment.entry.log) ?? 0);
   }
+}
+
+/** Draws the time from a life's start to its season's end. Players have won some points by then. */
+export function drawSeasonLeadMs(random: Random): number {
+  return random.integer(5_000, 12_000);
 }
 
 export function entriesOf(moments: readonly Moment[], log: number): readonly RecordedEntry[] {

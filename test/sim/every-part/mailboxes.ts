@@ -1,7 +1,8 @@
 // The players of a drawn world who log in by e-mail. Some are heroes, and the others only sign up and reset passwords.
 import type { Outcome } from '../../../src/base/errors.ts';
+import type { Face } from './hero.ts';
 import type { Life } from './life.ts';
-import type { Face, NotedCall } from './players.ts';
+import type { NotedCall } from './players.ts';
 
 const [FIRST, SECOND, STOLEN] = ['the first password', 'the second password', "a stranger's password"];
 const NOT_SENT: Outcome<never> = { kind: 'unavailable', retryAfterMs: 0 };

@@ -1,6 +1,7 @@
 // Plants mistakes in the results of a seed that has passed, and demands that the checks notice each.
 import assert from 'node:assert/strict';
 import { FIRST_BAG } from '../../../src/wire/economy/bags.ts';
+import { USED_UP } from './actions.ts';
 import { addGoods, type Census, rowsOf } from './census.ts';
 import { CHECKS } from './checks.ts';
 import { fateOf, type Known } from './fates.ts';
@@ -145,12 +146,54 @@ export const LATER_MISTAKES: readonly Mistake[] = [
   ['accounts', 'an erased player gets in', ({ erasedLogIns }) => erasedLogIns.push(7)],
 ];
 
+/** These need a world with settings, purchases, seasons and shares, which has lost a site. */
+export const LIVE_MISTAKES: readonly Mistake[] = [
+  ['settings', 'a confirmed entry is lost', ({ tables }) => delete tables['$calendar.past']],
+  ['settings', 'a rule sees half of an entry', (census) => Object.assign(markOf(census, 'heard'), { value: 9_999 })],
+  ['settings', 'a log misses an event', (census) => Object.assign(markOf(census, 'feasted'), { step: 'fasted' })],
+  ['settings', 'a watch misses a change', ({ edicts }) => edicts.set(1, [{ edict: -1 }])],
+  ['purchases', 'a payment is lost', ({ tables }) => delete tables['purchases.orders']],
+  ['purchases', 'a stranger gets an order', (_, { payments }) => Object.assign(payments[0] ?? {}, { buyer: 99 })],
+  ['purchases', 'an event comes twice', (census) => Object.assign(markOf(census, 'thanked'), { times: 99 })],
+  ['goods', 'a debt is invented', ({ tables }) => (tables['purchases.debts'] = [{ player: 1, count: 999 }])],
+  ['seasons', 'a prize is paid twice', (census) => Object.assign(markOf(census, 'placed'), { times: 2 })],
+  ['seasons', 'a prize is lost', (census) => Object.assign(markOf(census, 'placed'), { step: '' })],
+  ['seasons', 'a realm shows another ranking', ({ standings }) => standings.set(99, [])],
+  [
+    'seasons',
+    'points come from nowhere',
+    ({ tables }) => [delete tables['duels.marks'], delete tables['ladder.marks']],
+  ],
+  ['shares', 'a granted row is lost', ({ tables }) => tables['cellar.junk']?.pop()],
+  ['shares', 'a share has no end', ({ logsWithJunk }) => (logsWithJunk['cellar'] = 0)],
+  [
+    'calls',
+    "another player's share is used up",
+    (_, { calls }) =>
+      Object.assign(calls.find(({ action }) => !action.steps) ?? {}, {
+        outcome: { kind: 'rejected', reason: USED_UP },
+      }),
+  ],
+  [
+    'calls',
+    'a lost site loses an older call',
+    (census, known) =>
+      Object.assign(
+        confirmedMark(census, {
+          ...known,
+          calls: known.calls.filter(({ endedMs }) => endedMs < (known.lost?.fromMs ?? 0)),
+        }),
+        { times: 0 },
+      ),
+  ],
+];
+
 export function assertMistakesNoticed(play: SeedPlay, mistakes: readonly Mistake[]): void {
-  const { census, calls, erased, erasedNames, posts, dropped, undone } = play;
+  const { census, calls, erased, erasedNames, barred, feasts, payments, posts, dropped, undone, lost } = play;
   for (const [check, what, plant] of mistakes) {
     const copies = structuredClone([
       census ?? assert.fail(),
-      { calls, erased, erasedNames, posts, dropped, undone },
+      { calls, erased, erasedNames, barred, feasts, payments, posts, dropped, undone, lost },
     ] as const);
     plant(...copies);
     assert.throws(() => CHECKS[check](...copies), assert.AssertionError, `${check} misses that ${what}`);
@@ -175,7 +218,9 @@ function confirmedMark(census: Census, { calls, dropped }: Known): Mark {
 }
 
 function markOf(census: Census, step: string): Mark {
-  return rowsOf<Mark>(census, '.marks').findLast((mark) => mark.step === step) ?? assert.fail(`no mark says ${step}`);
+  return (
+    rowsOf<Mark>(census, '.marks').findLast((mark) => mark.step.startsWith(step)) ?? assert.fail(`no mark says ${step}`)
+  );
 }
 
 /** A player has stored wood in a chest that is gone, and its bag still has the wood. */

@@ -1,11 +1,15 @@
 // The operator of a drawn world. Each operation first makes what it needs, so that any order works.
 import assert from 'node:assert/strict';
+import type { TopologyChange } from '../../../src/services/changes/changes.ts';
 import { findRealm, nodesOfRealm, realmOfNode, realmsOf } from '../../../src/services/topology/realms.ts';
 import { shardsOf } from '../../../src/services/topology/shards.ts';
+import { drawChange, drawPreparations } from '../../../src/sim/nemesis/drawn-changes.ts';
+import { requestChange } from '../../../src/sim/realms/site-loss.ts';
 import { ChangeError } from '../../../src/sim/simulate/change-error.ts';
 import type { Group } from '../../../src/sim/simulate/places.ts';
 import { PLACES } from '../backup/noted-players.ts';
 import { ACTIONS } from './actions.ts';
+import { CLIFFS } from './bridge.ts';
 import { MAPS } from './drawn-world.ts';
 import { PLAZA } from './later-features.ts';
 import type { Life } from './life.ts';
@@ -25,10 +29,19 @@ export const CHANGES = [
   'add a realm',
   'merge a realm',
   'cut a realm off',
+  'grow to three',
 ] as const;
 export type Change = (typeof CHANGES)[number];
 export const SHARD_CHANGES: readonly string[] = ['add a shard', 'drain a shard'];
 export const REALM_CHANGES: readonly string[] = ['add a realm', 'merge a realm', 'cut a realm off'];
+/** A world on one node refuses these. */
+export const CHANGES_OF_THREE: readonly string[] = [
+  ...SHARD_CHANGES,
+  ...REALM_CHANGES,
+  'split',
+  'merge',
+  'drain a node',
+];
 
 /** A realm learns of a cut within ten seconds, so some cuts last longer. */
 export const CUT_MS_MAX = 14_000;
@@ -67,6 +80,8 @@ export class Operator {
 
   /** Repeats a refused change, because it may need a node that is down. */
   async make(change: Change): Promise<void> {
+    // A restore may have gone back to one node.
+    if (CHANGES_OF_THREE.includes(change) && this.#life.isOnOneNode) await this.make('grow to three');
     const command = this.#commandOf(change);
     for (let tries = 1; ; tries++) {
       try {
@@ -93,7 +108,7 @@ export class Operator {
       case 'remove a feature':
         return () => life.publish({ hasFair: change === 'add a feature' });
       case 'add a node': {
-        const join = (['economy', 'eu'] as const).filter(() => random.chance(1, 2));
+        const join = (['economy', 'eu'] as const).filter(() => random.chance(1, 2) && !life.isOnOneNode);
         const { site } = life.pickRealm();
         const place = site === null ? { join } : { site };
         return () => game.addNode(`added-${rules.topology.revision ?? 0}`, { kind: 'combined', ...place });
@@ -102,7 +117,11 @@ export class Operator {
         return () => game.addShard({ name: `economy-${Math.max(1, shardsOf(rules.topology).length) + 1}` });
       case 'split': {
         const area = this.#areas.pop() ?? 0;
-        const copied = [parts.includes('instances') && 'vault', parts.includes('channels') && PLAZA];
+        const copied = [
+          parts.includes('instances') && 'vault',
+          parts.includes('channels') && PLAZA,
+          parts.includes('levels') && CLIFFS,
+        ];
         const map = copied.find((name) => name && random.chance(1, 3)) || (MAPS[area] ?? '');
         const { name } = life.pickRealm();
         return () => game.split(name, parts.includes('maps') ? { map } : { at: PLACES[area] ?? assert.fail(), km: 1 });
@@ -122,7 +141,22 @@ export class Operator {
       }
       case 'cut a realm off':
         return () => this.#cutOff();
+      case 'grow to three':
+        return () => this.#growToThree();
     }
+  }
+
+  /** Adds two machines, and repeats `world members all --spread`, which changes nothing while one of them is down. */
+  async #growToThree(): Promise<void> {
+    const life = this.#life;
+    const draw = { topology: life.rules.topology, random: life.setting.random, number: 0, motion: undefined };
+    const send = (change: TopologyChange) => requestChange(life.game, change);
+    for (const change of drawPreparations('grow-to-three', draw))
+      await life.until('a machine joins', () => send(change));
+    await life.until('each log has three copies', async () => {
+      await send(drawChange('grow-to-three', draw));
+      return !life.isOnOneNode && life.game.topology.unfinished.length === 0;
+    });
   }
 
   /** The cut lasts until the realm has answered a hero of its own. */

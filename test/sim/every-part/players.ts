@@ -2,33 +2,17 @@
 import assert from 'node:assert/strict';
 import { InvalidInputError, type Outcome } from '../../../src/base/errors.ts';
 import { CallError } from '../../../src/client/call-error.ts';
-import type { Position } from '../../../src/client/player.ts';
-import type { AnyCalls, Player } from '../../../src/sim/simulate/index.ts';
+import type { AnyCalls } from '../../../src/sim/simulate/index.ts';
 import { PLACES } from '../backup/noted-players.ts';
 import { type Action, ACTIONS } from './actions.ts';
 import { LATER_PARTS, type Part } from './drawn-world.ts';
+import { ask, type Face, type Hero } from './hero.ts';
 import type { Life } from './life.ts';
+import { buy, decree, reverse } from './live-calls.ts';
 import { Mailboxes } from './mailboxes.ts';
 
 const THINK_MS_MAX = 900;
-
-export type Face = Pick<Player<unknown, Position>, 'session' | 'account'> & {
-  readonly position: Position & { layer(name: string): { get(tile: object): object | undefined } };
-};
-
-export interface Hero {
-  /** The name of the account. */
-  readonly name: string;
-  readonly player: number;
-  readonly face: Face;
-  readonly isLaterCharacter: boolean;
-  /** The last result of the hero's live query. */
-  watchedLevel?: unknown;
-  /** The last result of the live query that has guesses. */
-  watchedCheers?: unknown;
-  /** The hero begins no travel, because one is under way or the test needs them where they are. */
-  isHeld?: boolean;
-}
+const GREEDY = 'gus';
 
 /** A watch with guesses has shown this. */
 export interface Sighting {
@@ -41,14 +25,20 @@ export interface Sighting {
 
 type Watched = { watch(...listeners: ((seen: unknown) => void)[]): void };
 
+type Watching = { heroes: { level: Watched }; fame: { cheers: Watched }; gate: { tuning: Watched } };
+
 export interface NotedCall {
   readonly note: number;
   readonly action: Action;
   readonly player: number;
   readonly parts: readonly Part[];
+  /** The hero's client has named this realm when the call began. */
+  readonly realm: string | undefined;
   readonly beganMs: number;
   endedMs: number;
   outcome: Outcome<unknown>;
+  /** A site that was lost soon afterwards may have decided it. */
+  mayBeLost?: true;
   /** A travel leads to another realm than the client's own. */
   way?: { readonly to: string };
   /** A sign-up or a reset uses this code. */
@@ -60,6 +50,8 @@ export class Players {
   all: readonly Hero[] = [];
   readonly sightings: Sighting[] = [];
   readonly mailboxes: Mailboxes;
+  /** This hero makes only the calls of shares, and staff leave them alone. */
+  #greedy: Hero | undefined;
   readonly #life: Life;
   readonly #calls: NotedCall[];
   readonly #invitedBy = new Map<number, number>();
@@ -70,20 +62,29 @@ export class Players {
     this.mailboxes = new Mailboxes(life, calls);
   }
 
+  get everybody(): readonly Hero[] {
+    return this.all.concat(this.#greedy ?? []);
+  }
+
   get #actions(): readonly Action[] {
     const { setting, edition } = this.#life;
     return ACTIONS.filter(({ part, isOfFair }) => (isOfFair ? edition.hasFair : !part || setting.parts.includes(part)));
   }
 
+  async enterAll(names: Iterable<string>): Promise<void> {
+    const greedy = this.#life.setting.parts.includes('shares') ? [GREEDY] : [];
+    await Promise.all([...names, ...greedy].map((name) => this.enter(name)));
+  }
+
   /** Logs an account in. In a world with characters, it plays two at once. */
   async enter(name: string): Promise<void> {
     const life = this.#life;
-    const isByEmail = life.setting.parts.includes('email') && name !== 'ann';
+    const isByEmail = life.setting.parts.includes('email') && name !== 'ann' && name !== GREEDY;
     const face = (await life.until(`${name} logs in`, () =>
       isByEmail ? this.mailboxes.enter(name) : life.game.player(name, life.pickRealm().name).catch(unlessDown),
     )) as Face;
     await this.#join(name, face, false);
-    if (!life.setting.parts.includes('characters')) return;
+    if (!life.setting.parts.includes('characters') || name === GREEDY) return;
     const { characters } = face.account;
     const known = (await this.insist('the list of characters', () => characters.list())).characters[1];
     const { player } = known ?? (await this.insist('a new character', () => characters.create()));
@@ -127,10 +128,10 @@ export class Players {
   async useParts(): Promise<void> {
     const byPart = Map.groupBy(this.#actions, ({ part }) => part);
     const actions = [...byPart].flatMap(([part, own]) => (part === 'parties' ? own : own.slice(0, 1)));
-    // Requests and travels are often refused. Fewer seeds plan the pairs of a world with later parts, so those need a second try.
-    const isLater = LATER_PARTS.some((part) => this.#life.setting.parts.includes(part));
+    // Requests and travels are often refused. Few seeds plan some pairs of these worlds, so those need a second try.
+    const isRare = [...LATER_PARTS, 'one node' as const].some((part) => this.#life.setting.parts.includes(part));
     const tries = actions.flatMap((each) =>
-      isLater && (each.part === 'requests' || each.part === 'realms') ? [each, each] : each,
+      isRare && (each.part === 'requests' || each.part === 'realms') ? [each, each] : each,
     );
     await Promise.all(tries.map((action) => this.act(action)));
   }
@@ -140,18 +141,28 @@ export class Players {
     await Promise.all(this.#actions.map((action) => this.act(action)));
   }
 
-  /** Sends all heroes to the map with channels, at the same time. */
-  async gather(): Promise<void> {
-    const action = ACTIONS.find(({ part }) => part === 'channels');
+  /** Sends all heroes to the map with channels or to the level, at the same time. */
+  async gather(where: 'channels' | 'levels'): Promise<void> {
+    const action = ACTIONS.find(({ part }) => part === where);
     await Promise.all(this.all.map((hero) => this.act(action, hero)));
   }
 
-  async act(action: Action | undefined, hero = this.#life.setting.random.pick(this.all)): Promise<Outcome<unknown>> {
+  async act(action: Action | undefined, hero = this.#heroFor(action)): Promise<Outcome<unknown>> {
     assert.ok(action !== undefined && hero !== undefined);
     const { player, isLaterCharacter } = hero;
     const parts = [action.part ?? [], isLaterCharacter ? ('characters' as const) : []].flat();
     const [note, beganMs] = [this.#calls.length + 1, this.#life.nowMs];
-    const call: NotedCall = { note, action, player, parts, beganMs, endedMs: Infinity, outcome: { kind: 'uncertain' } };
+    const { realm } = hero.face.session;
+    const call: NotedCall = {
+      note,
+      action,
+      player,
+      parts,
+      realm,
+      beganMs,
+      endedMs: Infinity,
+      outcome: { kind: 'uncertain' },
+    };
     this.#calls.push(call);
     call.outcome = await this.#make(call, hero).catch(unlessRemoved);
     call.endedMs = this.#life.nowMs;
@@ -171,10 +182,17 @@ export class Players {
     return value;
   }
 
+  #heroFor(action: Action | undefined): Hero | undefined {
+    return action?.part === 'shares' ? this.#greedy : this.#life.setting.random.pick(this.all);
+  }
+
   #make(call: NotedCall, hero: Hero): Promise<Outcome<unknown>> {
     const { action } = call;
     if (action.call === 'email.signUp') return this.mailboxes.signUp(call);
     if (action.call === 'email.resetPassword') return this.mailboxes.resetPassword(call);
+    if (action.call === 'calendar.plan') return decree(this.#life, call);
+    if (action.call === 'purchases.begin') return buy(this.#life, call, hero, this.all);
+    if (action.call === 'store.reverse') return reverse(this.#life, this.all);
     if (action.part === 'realms') return this.#travel(call, hero);
     return action.part === 'guesses' ? this.#guess(call, hero) : ask(hero, action.call, this.#argsOf(call));
   }
@@ -208,7 +226,7 @@ export class Players {
       ['done', 'rejected'].includes((await ask(hero, 'holdings.open')).kind),
     );
     await this.insist(`${name} enters`, () => (place ? face.position.enter(place) : face.position.enter()));
-    const { heroes, fame } = face as unknown as { heroes: { level: Watched }; fame: { cheers: Watched } };
+    const { heroes, fame, gate } = face as unknown as Watching;
     const show = (seen: unknown) => void (hero.watchedLevel = seen);
     heroes.level.watch(show, show);
     const sight = (shown: unknown): void => {
@@ -216,7 +234,10 @@ export class Players {
       this.sightings.push({ player: hero.player, atMs: this.#life.nowMs, shown });
     };
     if (parts.includes('guesses')) fame.cheers.watch(sight, sight);
-    this.all = [...this.all, hero];
+    const hear = (seen: unknown) => void (hero.watchedEdict = seen);
+    if (parts.includes('settings')) gate.tuning.watch(hear, hear);
+    if (name === GREEDY) this.#greedy = hero;
+    else this.all = [...this.all, hero];
   }
 
   #argsOf({ action, note, player }: NotedCall): object | null {
@@ -243,11 +264,6 @@ export class Players {
 
 export function mottoOf(player: number): string {
   return `the motto of ${player}.`;
-}
-
-export async function ask({ face }: Hero, call: string, args: unknown = null): Promise<Outcome<unknown>> {
-  const [feature = '', name = ''] = call.split('.');
-  return (face as unknown as AnyCalls)[feature]?.[name]?.(args) ?? assert.fail(call);
 }
 
 /** The checks allow this refusal only for a feature that comes and goes. */

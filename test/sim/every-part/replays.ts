@@ -11,17 +11,19 @@ import type { Feature } from '../../../src/world/core/feature.ts';
 import { RESHAPED } from './drawn-world.ts';
 import { digestOf, entriesOf, type Life } from './life.ts';
 
+/** Each log grants a share of its own, so these may be refused in the divided world alone. */
+const BY_SHARE = ['attic.hoard', 'cellar.hoard'];
+
 /** The whole world has the first tables throughout, and runs each rule in the version that the divided world ran. */
 export function checkTwin({ rules: { topology, code }, edition }: Life, moments: readonly Moment[]): void {
   const { live: _, ...studio } = code.studio ?? assert.fail();
   const digest = digestOf({ ...edition, isLater: false });
   const first = studio.featuresOf?.(digest)?.map(takingLaterRows) ?? [];
   const features = code.features.map((feature) => first.find(({ name }) => name === feature.name) ?? feature);
-  const { difference, isComplete, rules } = judgeTwin(
-    { topology, features, studio: { ...studio, digest } },
-    moments,
-    RESHAPED,
-  );
+  const { difference, isComplete, rules } = judgeTwin({ topology, features, studio: { ...studio, digest } }, moments, [
+    ...RESHAPED,
+    ...BY_SHARE,
+  ]);
   if (difference !== null) assert.fail(describeDifference(difference));
   assert.ok(isComplete && rules.some(({ succeeded }) => succeeded > 0), "the twin hasn't compared all rules");
 }

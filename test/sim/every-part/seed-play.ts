@@ -2,6 +2,7 @@
 //
 // The restore divides the operations between two lives of the world. Each life ends at rest, where all checks run.
 // A region's restore comes last, because the twin and the audit can't replay across it. It begins a third life.
+// A site is lost only in that life, for the same reason.
 import assert from 'node:assert/strict';
 import { MOMENT_EVERY_MS, momentAt, timeOfMoment } from '../../../src/base/moment.ts';
 import { Random } from '../../../src/base/random.ts';
@@ -13,15 +14,20 @@ import { listBackup } from '../../../src/services/backup/reader.ts';
 import type { Topology } from '../../../src/services/topology/topology.ts';
 import { WALL_START_MS } from '../../../src/sim/machine/queue.ts';
 import { drawPlan, drawTopology, SHORT_LOGS, strike, untilShipped } from '../backup/troubled-world.ts';
+import { USED_UP } from './actions.ts';
+import type { Payment } from './app-store.ts';
 import { type Census, takeCensus } from './census.ts';
 import { CHECKS } from './checks.ts';
 import { FIRST_REALM, worldOf } from './drawn-world.ts';
 import { fateOf, type Known } from './fates.ts';
-import { codeOf, digestOf, Life } from './life.ts';
+import { codeOf, digestOf, drawSeasonLeadMs, Life } from './life.ts';
+import { type Feast, planFeasts } from './live-calls.ts';
+import { doubtAnswers, loseSite, type LostSite, releaseHeld } from './lost-site.ts';
 import { type Change, CHANGES, CUT_MS_MAX, Operator, SHARD_CHANGES } from './operator.ts';
 import { type NotedCall, Players } from './players.ts';
 import { checkAudit, checkTwin } from './replays.ts';
 import { type Operation, planOf } from './seed-plan.ts';
+import { HOUR_MS } from './staff-desk.ts';
 import { Staff } from './staff.ts';
 
 /** This many calls are under way beside those that meet the start of an operation. */
@@ -32,9 +38,20 @@ const FAULT_MS_MAX = 2_000;
 const AIMED_MS_MAX = 100;
 /** Other faults follow each other within this time, and each life lasts at least as long. */
 const CALM_MS_MAX = 4_000;
+/** An operation waits this long for a season's end. It then begins before the end, or while the prizes go out. */
+const SEASON_WAIT_MS_MAX = 6_000;
 const SKEW_MS_MAX = 40;
 /** A lost reservation or a silent gateway takes up to a minute. */
 const REST_MS_MAX = 100_000;
+
+/** An operation that has succeeded. */
+interface Finished {
+  readonly operation: Operation;
+  readonly fromMs: number;
+  readonly untilMs: number;
+  /** The world had one node when it began. */
+  readonly isOnOneNode: boolean;
+}
 
 export class SeedPlay implements Known {
   life: Life;
@@ -43,11 +60,14 @@ export class SeedPlay implements Known {
   readonly calls: NotedCall[] = [];
   readonly erased = new Set<number>();
   readonly erasedNames = new Set<string>();
+  readonly barred = new Set<number>();
+  readonly feasts: Feast[] = [];
+  readonly payments: Payment[] = [];
   readonly posts = new Map<number, Set<string>>();
   dropped: Known['dropped'];
   undone: Known['undone'];
-  /** These operations have succeeded. */
-  readonly finished: { readonly operation: Operation; readonly fromMs: number; readonly untilMs: number }[] = [];
+  lost: Known['lost'];
+  readonly finished: Finished[] = [];
   faults = 0;
   /** The last census, which has passed all checks. */
   census: Census | undefined;
@@ -62,26 +82,34 @@ export class SeedPlay implements Known {
     const random = new Random(`every part ${seed}`);
     const { parts, operations } = planOf(seed);
     this.#order = operations;
+    const seasonEndsAtMs = WALL_START_MS + (parts.includes('seasons') ? drawSeasonLeadMs(random) : 0);
+    const design = { parts, payments: this.payments, seasonEndsAtMs };
     const editions = [false, true].flatMap((isLater) => [false, true].map((hasFair) => ({ isLater, hasFair })));
-    const codes = editions.map((each) => ({ digest: digestOf(each), features: worldOf(parts, each) }));
+    const codes = editions.map((each) => ({ digest: digestOf(each), features: worldOf(design, each) }));
     const edition = { isLater: false, hasFair: random.chance(1, 2) };
     const plan = { ...drawPlan(random), ...(random.chance(1, 2) && SHORT_LOGS) };
     const code = codeOf({ codes }, edition);
     const hasRealms = parts.includes('realms');
-    const shards = random.integer(1, hasRealms ? 1 : 2);
+    const name = parts.includes('one node') ? 'one' : undefined;
+    const shards = random.integer(1, hasRealms || name ? 1 : 2);
     // A world that is founded with realms takes no further shards. The others begin as one realm.
-    const isFounded = hasRealms && !operations.some((each) => SHARD_CHANGES.includes(each)) && random.chance(1, 2);
+    const isFounded =
+      hasRealms && !name && !operations.some((each) => SHARD_CHANGES.includes(each)) && random.chance(1, 2);
     const founded = (topology: Topology) =>
       isFounded ? withFirstRealms(topology, [FIRST_REALM, 'asia'], worldFeatures(code.features)) : topology;
-    const beginning = { topology: drawTopology(random, code, shards, founded), edition, wallMs: WALL_START_MS };
-    this.life = new Life({ seed, random, parts, codes, plan, posts: this.posts }, beginning);
+    const beginning = {
+      topology: drawTopology(random, code, shards, { grown: founded, name }),
+      edition,
+      wallMs: WALL_START_MS,
+    };
+    this.life = new Life({ ...design, seed, random, codes, plan, posts: this.posts }, beginning);
     this.replayable = this.life;
     this.#random = random;
     this.#areas = [...shuffled([0, 1, 2], random)];
   }
 
   async play(): Promise<void> {
-    const order = this.#order;
+    const order = this.#order.filter((each) => each !== 'lose a site');
     const { game, bucket } = this.life;
     const { cluster } = game.judged;
     for (const node of cluster.nodes) cluster.machine(node).jumpWall(this.#random.integer(-SKEW_MS_MAX, SKEW_MS_MAX));
@@ -92,6 +120,8 @@ export class SeedPlay implements Known {
       await this.#restore();
       await this.#live(order.slice(order.indexOf('restore') + 1));
       if (order.includes('restore a region')) await this.#restoreRegion();
+      else if (order.length < this.#order.length) await this.#restart();
+      if (this.life !== this.replayable) await this.#live(order.length < this.#order.length ? ['lose a site'] : []);
     } catch (cause) {
       throw this.life.game.explain(cause);
     } finally {
@@ -101,17 +131,22 @@ export class SeedPlay implements Known {
 
   /** A part meets an operation if one of its calls succeeds meanwhile. It meets a restore by calls on both sides. */
   meetings(): readonly string[] {
-    const done = this.calls.filter(({ outcome }) => outcome.kind === 'done');
+    // A share that refuses its player works, too.
+    const done = this.calls.filter(
+      ({ outcome }) => outcome.kind === 'done' || (outcome.kind === 'rejected' && outcome.reason === USED_UP),
+    );
     const partsOf = (counts: (call: NotedCall) => boolean) =>
       new Set(done.filter(counts).flatMap(({ parts }) => parts));
-    return this.finished.flatMap(({ operation, fromMs, untilMs }) => {
-      const kept = partsOf((call) => call.beganMs < fromMs && fateOf(call, this.dropped) === 'done');
-      const parts = operation.startsWith('restore')
-        ? kept.intersection(partsOf(({ beganMs }) => beganMs > untilMs))
-        : partsOf(({ beganMs, endedMs }) => beganMs <= untilMs && endedMs >= fromMs);
+    return this.finished.flatMap(({ operation, fromMs, untilMs, isOnOneNode }) => {
+      const kept = partsOf((call) => call.beganMs < fromMs && fateOf(call, this.dropped) === call.outcome.kind);
+      const parts =
+        operation.startsWith('restore') || operation === 'lose a site'
+          ? kept.intersection(partsOf(({ beganMs }) => beganMs > untilMs))
+          : partsOf(({ beganMs, endedMs }) => beganMs <= untilMs && endedMs >= fromMs);
       // Nobody can travel across a cut, so a try counts.
       const tries = this.calls.filter(({ way, beganMs, endedMs }) => way && beganMs <= untilMs && endedMs >= fromMs);
       if (operation === 'cut a realm off' && tries.length > 0) parts.add('realms');
+      if (isOnOneNode && parts.size > 0) parts.add('one node');
       return [...parts].map((part) => `${part}: ${operation}`);
     });
   }
@@ -122,16 +157,18 @@ export class SeedPlay implements Known {
     const [operator, staff] = [new Operator(life, this.#areas, players), new Staff(life, players)];
     // The restore may have gone back to the time of a ban.
     for (const player of new Set(this.calls.map((call) => call.player)))
-      await staff.ask('moderation.unban', { player });
-    await Promise.all([...this.#names].map((name) => players.enter(name)));
+      await life.desk.ask('moderation.unban', { player });
+    if (life.setting.parts.includes('settings')) this.feasts.push(...(await planFeasts(life)));
+    await players.enterAll(this.#names);
     if (life.setting.parts.includes('realms') && life.openRealms.length < 2) await operator.make('add a realm');
     if (life.setting.parts.includes('realms') && this.dropped === undefined) await this.#settle(players);
     // Half of all worlds have a zone from the start, so that more operations meet one.
-    if (this.dropped === undefined && this.#random.chance(1, 2)) await operator.make('split');
+    if (this.dropped === undefined && this.#random.chance(1, 2) && !life.isOnOneNode) await operator.make('split');
     let isOver = false;
     const work = Promise.all([
       this.#operate(operations, operator, players),
       this.#moderate(operations, staff, players),
+      operations.includes('lose a site') && this.#loseSite(players),
       life.game.wait(CALM_MS_MAX),
     ]);
     await Promise.all([
@@ -140,14 +177,18 @@ export class SeedPlay implements Known {
       ...Array.from({ length: HANDS }, () => players.play(() => isOver)),
     ]);
     await life.game.heal();
+    if (this.lost !== undefined) await this.#repair(players, this.lost);
     // A region can't go back past a move between its zones, so most of them merge before the last calls.
-    const isRegionNext = this.dropped && !this.undone && this.#order.includes('restore a region');
+    const isRegionNext = this.dropped && life === this.replayable && this.#order.includes('restore a region');
     if (isRegionNext && this.#random.chance(3, 4)) await operator.mergeAll();
     // The census reads only running features. Their rows must have outlasted all that happened while they were away.
     if (!life.edition.hasFair && this.calls.some(({ action }) => action.isOfFair)) await operator.make('add a feature');
     if (this.dropped !== undefined) await players.tryAll();
     // Only players on other maps show their layers, so half of all lives end there.
-    if (life.setting.parts.includes('channels') && this.#random.chance(1, 2)) await players.gather();
+    if (life.setting.parts.includes('channels') && this.#random.chance(1, 2)) await players.gather('channels');
+    else if (life.setting.parts.includes('levels') && this.#random.chance(1, 2)) await players.gather('levels');
+    // The world would read the store's list by itself within 15 minutes.
+    if (life.setting.parts.includes('purchases')) await life.desk.valueOf('purchases.reread', { sinceMs: 0 });
     life.record.mark('stopped');
     await this.#checkAtRest(players);
   }
@@ -171,6 +212,8 @@ export class SeedPlay implements Known {
   async #moderate(operations: readonly Operation[], staff: Staff, players: Players): Promise<void> {
     for (const operation of operations) {
       const hero = this.#random.pick(players.all) ?? assert.fail();
+      if (operation === 'ban' || operation === 'erase')
+        for (const { player } of players.of(hero.name)) this.barred.add(player);
       if (operation === 'ban' || operation === 'undo')
         await this.#perform(operation, players, () => staff[operation](hero));
       else if (operation === 'erase') {
@@ -183,13 +226,34 @@ export class SeedPlay implements Known {
     }
   }
 
+  async #loseSite(players: Players): Promise<void> {
+    const { game, bucket, nowMs } = this.life;
+    // The log-ins must outlast the hub's loss.
+    await Promise.all([players.useParts(), untilShipped(game, bucket, momentAt(nowMs) + 1)]);
+    await this.#perform('lose a site', players, async () => void (this.lost = await loseSite(this.life)));
+  }
+
+  /** The hub looks for lost prizes and deliveries within an hour, and staff release the held players. */
+  async #repair(players: Players, lost: LostSite): Promise<void> {
+    doubtAnswers(this.calls, lost);
+    await releaseHeld(
+      this.life,
+      players.everybody.map(({ player }) => player),
+      lost,
+    );
+    this.life.skip(HOUR_MS);
+    await players.useParts();
+  }
+
   async #perform(operation: Operation, players: Players, work: () => Promise<void>): Promise<void> {
     const { life } = this;
     await life.game.wait(this.#random.integer(1, 500));
+    if (life.seasonEndsInMs < SEASON_WAIT_MS_MAX)
+      await life.game.wait(Math.max(1, life.seasonEndsInMs + this.#random.integer(-500, 2_000)));
     const timed = async () => {
       await life.game.wait(RUSH_MS / 3);
-      const fromMs = life.nowMs;
-      const finish = () => this.finished.push({ operation, fromMs, untilMs: life.nowMs });
+      const { nowMs: fromMs, isOnOneNode } = life;
+      const finish = () => this.finished.push({ operation, fromMs, untilMs: life.nowMs, isOnOneNode });
       await Promise.all([players.useParts(), work().then(finish)]);
     };
     const isStruck = this.#random.chance(1, 2);
@@ -228,20 +292,28 @@ export class SeedPlay implements Known {
     this.dropped = { fromMs: timeOfMoment(moment), untilMs: this.life.nowMs };
     this.life = await this.life.restored(moment);
     this.replayable = this.life;
-    this.finished.push({ operation: 'restore', ...this.dropped });
+    this.finished.push({ operation: 'restore', ...this.dropped, isOnOneNode: this.life.isOnOneNode });
   }
 
-  /** Goes back to some call since the world's restore, and plays on. */
+  /** Goes back to some call since the world's restore. */
   async #restoreRegion(): Promise<void> {
-    // The last moment must lie after the last call.
-    await this.life.game.wait(MOMENT_EVERY_MS);
-    await this.#stop();
+    await this.#stopLate();
     const call = this.#random.pick(this.calls.filter(({ beganMs }) => beganMs > (this.dropped?.untilMs ?? 0)));
     const { next, reachedMs } = await this.life.withRegionAt(call?.beganMs ?? assert.fail());
     this.undone = { fromMs: reachedMs, untilMs: this.life.nowMs };
     this.life = next;
-    this.finished.push({ operation: 'restore a region', ...this.undone });
-    await this.#live([]);
+    this.finished.push({ operation: 'restore a region', ...this.undone, isOnOneNode: next.isOnOneNode });
+  }
+
+  async #restart(): Promise<void> {
+    await this.#stopLate();
+    this.life = await this.life.restarted();
+  }
+
+  /** The last moment must lie after the last call. */
+  async #stopLate(): Promise<void> {
+    await this.life.game.wait(MOMENT_EVERY_MS);
+    await this.#stop();
   }
 
   async #stop(): Promise<void> {
@@ -256,6 +328,13 @@ export class SeedPlay implements Known {
     const { life } = this;
     for (let waitMs = 1_500; ; waitMs *= 2) {
       await life.game.wait(waitMs);
+      // The shards may find a half-done trade late.
+      if (this.lost)
+        await releaseHeld(
+          life,
+          players.everybody.map(({ player }) => player),
+          this.lost,
+        );
       try {
         this.census = await takeCensus(life, players, this.erasedNames);
         for (const check of Object.values(CHECKS)) check(this.census, this);

@@ -1,15 +1,17 @@
 // Every part meets every operation. `PART_SEEDS=17` repeats a seed, and `PART_SEEDS=1-100` plays a range.
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { untilNight } from '../../support/nightly.ts';
 import { ACTIONS } from './actions.ts';
-import { assertMistakesNoticed, assertTornReplayNoticed, LATER_MISTAKES, MISTAKES } from './mistakes.ts';
-import { ALL_PAIRS, pairsOf, planOf } from './seed-plan.ts';
+import { assertMistakesNoticed, assertTornReplayNoticed, LATER_MISTAKES, LIVE_MISTAKES, MISTAKES } from './mistakes.ts';
+import { ALL_PAIRS, LIVE_SEED, pairsOf, planOf } from './seed-plan.ts';
 import { SeedPlay } from './seed-play.ts';
 
-/** The first world lacks the later parts, and restores its region. The second has all parts. Both erase a player. */
+/** The first world lacks the later parts, and restores its region. The second has them, and the third a live game's. */
 const PLANTED = new Map([
   [10, MISTAKES],
   [11, LATER_MISTAKES],
+  [LIVE_SEED, LIVE_MISTAKES],
 ]);
 /** Such a run plans each pair several times. A fault may keep a part's calls from succeeding in some of them. */
 const LONG_RUN = 24;
@@ -20,7 +22,10 @@ assert.ok(first <= last, `PART_SEEDS=${range} names no seed`);
 
 const seen = new Set<string>();
 
-for (let seed = first; seed <= last; seed++) {
+const seeds = Array.from({ length: last - first + 1 }, (_, at) => first + at);
+if (process.env['PART_SEEDS'] === undefined && !untilNight) seeds.push(LIVE_SEED);
+
+for (const seed of seeds) {
   test(`goods, rows and the twin stay right through operations and faults: seed ${seed}`, async (t) => {
     const play = new SeedPlay(seed);
     await play.play();

@@ -1,23 +1,20 @@
-// The staff of a drawn world. They call a gateway with a key, and a second person confirms, as in a real world.
+// The staff of a drawn world. They ban, erase and undo while their players call.
 import assert from 'node:assert/strict';
 import type { ReadMore } from '../../../src/host/audit/lines-in-order.ts';
 import { carryOut } from '../../../src/host/staff/undo/carrying-out.ts';
 import { follow } from '../../../src/host/staff/undo/follow.ts';
 import { SavedPlans } from '../../../src/host/staff/undo/saved-plans.ts';
 import { lossOf } from '../../../src/host/staff/undo/shown-plan.ts';
-import { issueKey } from '../../../src/services/outside/service-key.ts';
 import { logRules } from '../../../src/services/topology/log-rules.ts';
 import { surroundingsOf } from '../../../src/services/topology/surroundings.ts';
-import { quickSecrets } from '../../../src/sim/machine/quick-secrets.ts';
 import type { AuditLine } from '../../../src/wire/staff/audit-log.ts';
-import type { OutsideCall, StaffAnswer } from '../../../src/wire/staff/outside-call.ts';
 import { createVersionedMachine } from '../../../src/world/group-machine.ts';
 import { ACTIONS } from './actions.ts';
+import type { Hero } from './hero.ts';
 import { entriesOf, type Life } from './life.ts';
-import type { Hero, Players } from './players.ts';
+import type { Players } from './players.ts';
+import { HOUR_MS, WHY } from './staff-desk.ts';
 
-const HOUR_MS = 3_600_000;
-const WHY = 'a seed says so';
 const EXPLOITS = [
   { call: 'heroes.loot' },
   { call: 'armory.forge', item: 'sword' },
@@ -27,37 +24,25 @@ const EXPLOITS = [
 export class Staff {
   readonly #life: Life;
   readonly #players: Players;
-  #calls = 0;
 
   constructor(life: Life, players: Players) {
     this.#life = life;
     this.#players = players;
   }
 
-  async valueOf<Value>(call: string, args: unknown): Promise<Value> {
-    const answer = await this.ask(call, args);
-    return answer.kind === 'done' ? (answer.value as Value) : assert.fail(`${call}: ${JSON.stringify(answer)}`);
-  }
-
-  async ask(call: string, args: unknown): Promise<StaffAnswer> {
-    const answer = await this.#decided('mia', { call, args });
-    if (answer.kind !== 'waiting') return answer;
-    return this.#decided('ole', { call: 'staff.confirm', args: null, confirms: answer.staffCall ?? 0 });
-  }
-
   /** Bans an account until each of its heroes has been refused, and lets it back in. */
   async ban({ name, player }: Hero): Promise<void> {
-    await this.valueOf('moderation.ban', { player, reason: WHY, forMs: HOUR_MS });
+    await this.#life.desk.valueOf('moderation.ban', { player, reason: WHY, forMs: HOUR_MS });
     await this.#untilRefused(name);
     this.#players.leave(name);
-    await this.valueOf('moderation.unban', { player });
+    await this.#life.desk.valueOf('moderation.unban', { player });
     await this.#players.enter(name);
   }
 
   /** Erases an account while it plays. `count` is the number of erased players afterwards. */
   async erase({ name, player }: Hero, count: number): Promise<void> {
     for (const hero of this.#players.of(name)) await this.#succeed(hero, 'heroes.sign', 'field.sign');
-    await this.valueOf('erasures.erase', { player, days: 0 });
+    await this.#life.desk.valueOf('erasures.erase', { player, days: 0 });
     await this.#life.until('the erasure ends', () => this.#life.hasErased(count));
     await this.#untilRefused(name);
     this.#players.leave(name);
@@ -76,7 +61,7 @@ export class Staff {
     );
     // Only its calls need a folder and a clock.
     const plans = new SavedPlans(undefined as never, undefined as never);
-    plans.try = (call, args) => this.ask(call, args) as Promise<never>;
+    plans.try = (call, args) => this.#life.desk.ask(call, args) as Promise<never>;
     const plan = await plans.save(exploit.call, suspects.map(lossOf));
     for (const { player, verdict } of await plans.allLosses(plan))
       if (verdict === 'perhaps') await plans.ask('undo.judge', { plan, player, isGuilty: true });
@@ -127,19 +112,5 @@ export class Staff {
       logs.set(plan.name, async () => (lines.length > 0 ? lines.splice(0, 50) : undefined));
     }
     return logs;
-  }
-
-  /** Repeats a call under one ID at any gateway, as the commands do. */
-  #decided(by: string, call: Pick<OutsideCall, 'call' | 'args' | 'confirms'>): Promise<StaffAnswer> {
-    const life = this.#life;
-    const { regions, world } = life.game.judged.cluster;
-    const id = `${life.nowMs}-${++this.#calls}`;
-    return life.until(`${call.call} is decided`, async () => {
-      const { node, running } = life.setting.random.pick([...regions.values()]) ?? assert.fail();
-      const { salts } = world.folders.topologyOf(node, world.topology);
-      const key = issueKey(quickSecrets, { name: by, endsAtMs: life.nowMs + HOUR_MS, calls: undefined }, salts);
-      const answer = await life.atNode(node, () => running?.call?.({ ...call, key, id, by, why: WHY }));
-      return answer?.kind !== 'unavailable' && answer?.kind !== 'uncertain' && answer;
-    });
   }
 }
