@@ -63,6 +63,8 @@ interface DueRule extends DueRun {
   /** Its rows travel under this name. */
   readonly table: string;
   readonly rowShape: ArgumentShape;
+  /** Only such a rule can bring a debtor goods. */
+  readonly isInEconomy: boolean;
   /** Has the marks of its rows, if they have texts. */
   readonly texts: PersonalMarks | undefined;
 }
@@ -87,7 +89,8 @@ export function dueRules(o: Described): ReadonlyMap<string, DueRule> {
     const [part = ''] = rule.at.split('.');
     const rows = o.plan.parts[part];
     const [rowShape, texts] = [shapeOfPart(rows), isTable(rows) ? textMarks(erasedMarks(rows)) : undefined];
-    rules.set(name, { ...rule, run: fromOwnRow(o, rule), options, table: `${o.name}.${part}`, rowShape, texts });
+    const [table, isInEconomy] = [`${o.name}.${part}`, o.plan.guarantee === 'linearizable'];
+    rules.set(name, { ...rule, run: fromOwnRow(o, rule), options, table, rowShape, texts, isInEconomy });
   }
   return rules;
 }
@@ -175,7 +178,7 @@ function runDue(state: FeatureState, entry: Entry, { due, rule, work }: DueTask,
     }
     if (decision.kind === 'rejected') work.postpone(due, againMs);
     else work.done(due);
-    within.collectDebts(moved);
+    if (rule.isInEconomy) within.collectDebts(moved);
   } catch (cause) {
     if (guard?.wasAbsent() === true) return waitForRows();
     takeBack();
