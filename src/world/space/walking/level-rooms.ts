@@ -12,6 +12,7 @@ import type { At, Movement } from '../../../base/levels/level.ts';
 import type { Place } from '../../../wire/calls/calls.ts';
 import type { OpenLevel } from '../../terrain/open-level.ts';
 import type { Stay } from '../../terrain/terrain.ts';
+import { jumpOf } from './air.ts';
 import { LevelCourse } from './level-course.ts';
 import { standing } from './lines.ts';
 
@@ -27,10 +28,43 @@ const SIDES = [
   [0, -1],
 ] as const;
 
-export type Mover = Pick<Stay, 'map' | 'speed' | 'movement'>;
+/** A player over a gap has jumped from a ledge at most this far away. The search looks in steps of `LEDGE_STEP_CM`. */
+const LEDGE_CM_MAX = 600;
+const LEDGE_STEP_CM = 100;
+const AROUND = [-1, 0, 1].flatMap((east) => [-1, 0, 1].map((south) => [east, south] as const));
 
-/** Returns where a new primary lets a player go on who was at this place, or `undefined` if no body can be there. */
-export function footingOn(level: OpenLevel, place: Place, movement: Movement | undefined): Place | undefined {
+export type Mover = Pick<Stay, 'map' | 'speed' | 'movement' | 'place'>;
+
+/**
+ * Returns where a new primary lets a player go on who was at this place, or `undefined` if they must go back to their
+ * saved place. A jump across a gap must not end at its bottom, only because a server has failed.
+ */
+export function footingOn(level: OpenLevel, { movement, place: saved }: Mover, place: Place): Place | undefined {
+  const { frame } = level;
+  const [end, { reachCm }] = [landingOn(level, place, movement), jumpOf(level.body)];
+  const [at, back] = [frame.atOf(place), frame.atOf(saved)];
+  const bottom = end && frame.atOf(end).y;
+  if (bottom === undefined || bottom >= at.y - reachCm) return end;
+  const ledge = ledgeNear(level, at, back);
+  if (ledge !== undefined && bottom < frame.atOf(ledge).y - reachCm) return ledge;
+  return at.y >= back.y && bottom < back.y - reachCm ? undefined : end;
+}
+
+/** Returns ground from which a jump reaches `at`. It prefers the side of `back`, from which the player has come. */
+function ledgeNear(level: OpenLevel, at: At, back: At): Place | undefined {
+  const [room, { reachCm }] = [new BodyRoom(level.solids, level.body, level.closed), jumpOf(level.body)];
+  const spots: At[] = [];
+  for (let cm = LEDGE_STEP_CM; cm <= LEDGE_CM_MAX; cm += LEDGE_STEP_CM)
+    for (const [east, south] of AROUND) spots.push({ x: at.x + east * cm, y: at.y, z: at.z + south * cm });
+  const costOf = (spot: At): number => 2 * flatCm(at, spot) + flatCm(back, spot);
+  const ledge = spots
+    .toSorted((one, other) => costOf(one) - costOf(other))
+    .find((spot) => room.under(spot, reachCm)?.kind === 'firm' && room.isFree(at, spot));
+  return ledge && landingOn(level, level.frame.placeAt(ledge), undefined);
+}
+
+/** Returns where a body comes to rest that is let go at this place, or `undefined` if no body can be there. */
+function landingOn(level: OpenLevel, place: Place, movement: Movement | undefined): Place | undefined {
   const room = new BodyRoom(level.solids, level.body, level.closed);
   const at = level.frame.atOf(place);
   const floats = movement === 'fly' || (movement === 'swim' && room.meets(level.water, at, at));
@@ -79,7 +113,7 @@ export function areJoinedOn(level: OpenLevel, mover: Mover, saved: Place, claime
   const floorsAround = ({ x, y, z }: At): readonly Place[] =>
     SIDES.flatMap(([east, south]) => {
       const floor = footingOf(patches, { x: x + east * JUMP_CM, y, z: z + south * JUMP_CM });
-      return (floor && footingOn(level, frame.placeAt(floor.at), undefined)) ?? [];
+      return (floor && landingOn(level, frame.placeAt(floor.at), undefined)) ?? [];
     });
   const starts = floorsAround(from).filter((place) => steps(saved, place));
   const ends = floorsAround(room.landing(to) ?? to).filter((place) => steps(place, claimed));

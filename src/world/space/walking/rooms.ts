@@ -27,8 +27,9 @@ export function hasFixedRooms({ tiles, level }: OpenMap): boolean {
 }
 
 /** Returns where a player goes on who was at this place, or `undefined` if nobody can be there. From the air, they land. */
-export function footingOf({ map, movement }: Mover, place: Place): Place | undefined {
-  if (map.level !== undefined) return footingOn(map.level, place, movement);
+export function footingOf(mover: Mover, place: Place): Place | undefined {
+  const { map } = mover;
+  if (map.level !== undefined) return footingOn(map.level, mover, place);
   return !hasHeight(place) && drawnAt(map.tiles.grid, map.tiles.tileAt(place)) === GROUND ? place : undefined;
 }
 

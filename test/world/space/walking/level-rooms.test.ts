@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { ANN, LevelPrimary } from '../../../support/level-primary.ts';
-import { boxOf, meshesOf, SAMPLE_DOOR, SAMPLE_PLAN, SAMPLE_WATER } from '../../../support/levels.ts';
+import { box, boxOf, meshesOf, ramp, SAMPLE_DOOR, SAMPLE_PLAN, SAMPLE_WATER } from '../../../support/levels.ts';
 
 const SAMPLE = { ...(await meshesOf(SAMPLE_PLAN)), doors: [boxOf(SAMPLE_DOOR)], water: [boxOf(SAMPLE_WATER)] };
 
@@ -18,6 +18,31 @@ test('a player in mid-jump goes on without a correction, also in another log', (
     assert.ok(ann.failOver([10, 1.2, 6], from));
     assert.deepEqual([ann.stands, ann.step([10.6, 1, 6])], [[10, 0, 6], 'taken']);
   }
+});
+
+test('a player in a jump over a chasm goes on from a ledge, and one who falls deep in it lands', async () => {
+  const canyon = await meshesOf({
+    solids: [
+      box({ x: [-30, -10], y: [-10, -8], z: [-3, 3] }),
+      ramp({ x: [-22, -10], y: [-8, 0], z: [-3, 3] }, '+x'),
+      box({ x: [-10, 0], y: [-10, 0], z: [-3, 3] }),
+      box({ x: [4, 10], y: [-10, 0], z: [-3, 3] }),
+      box({ x: [0, 30], y: [-11, -10], z: [-3, 3] }),
+    ],
+  });
+  for (const saved of [
+    [-5, 0, 0],
+    [-28, -8, 0],
+  ] as const) {
+    for (const from of [undefined, [1, 0.8, 0] as const]) {
+      const ann = new LevelPrimary(canyon, saved);
+      assert.ok(ann.failOver([1.5, 1, 0], from));
+      assert.deepEqual([ann.stands, ann.step([2.1, 1, 0])], [[-0.5, 0, 0], 'taken']);
+    }
+  }
+  const ann = new LevelPrimary(canyon, [-5, 0, 0]);
+  assert.deepEqual([ann.failOver([20, 1, 0]), ann.stands], [false, [-5, 0, 0]]);
+  assert.deepEqual([ann.failOver([2, -5, 0]), ann.stands], [true, [2, -10, 0]]);
 });
 
 test('a claim gains no height, no roof, no closed room and no place in a wall', () => {
