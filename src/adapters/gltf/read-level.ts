@@ -63,7 +63,7 @@ export async function readUnbaked(bytes: Buffer, read: ReadLinked): Promise<Unba
   const objects = [...marked.values()];
   const measures = measuresOf(bodies);
   const bake: UnbakedLevel['bake'] = async () => {
-    const floor = await bakeFloor(solids, measures, passableAmong(marked, parts));
+    const floor = await bakeFloor(solids, measures, passableAmong(marked, parts), warnings);
     if (floor.corners.length === 0) throw noFloor(solids, measures, collider);
     return floor;
   };

@@ -9,7 +9,7 @@ import { creatureOf, type FlooredLevel, floorOf } from '../../base/levels/floor.
 import { type At, type FloorMesh, LEVEL_CM_MAX, type Mesh, type Point3 } from '../../base/levels/level.ts';
 import { Solids } from '../../base/levels/solids.ts';
 import { bakeTile } from './bake-tile.ts';
-import { type FloorMeasures, tilesOf } from './floor-tiles.ts';
+import { closedDoorways, type FloorMeasures, tilesOf } from './floor-tiles.ts';
 import { loadRecast } from './recast-library.ts';
 
 export type { FloorMeasures } from './floor-tiles.ts';
@@ -20,16 +20,20 @@ const ROUNDING_CM = 20;
 /**
  * Returns the triangles on which creatures of these measures can stand. There are none if the level has no floor.
  * Floor inside a closed block is left out, unless one of the `objects` stands on it. It loads `recast-navigation`.
+ * It adds to `warnings` if the level is too large to keep all doorways.
  */
 export async function bakeFloor(
   mesh: Mesh,
   measures: FloorMeasures,
   objects: readonly Point3[] = [],
+  warnings: string[] = [],
 ): Promise<FloorMesh> {
   const recast = await loadRecast();
   const solids = new Solids(mesh);
   const floor = new GrowingMesh();
-  for (const tile of tilesOf(mesh, measures)) {
+  const tiles = tilesOf(mesh, measures);
+  warnings.push(...closedDoorways(tiles));
+  for (const tile of tiles) {
     const onGround = (at: At): At => {
       const y = solids.below({ ...at, y: at.y + ROUNDING_CM }, 2 * (ROUNDING_CM + Math.ceil(tile.cellCm)));
       return { ...at, y: y ?? at.y };

@@ -68,6 +68,18 @@ export function tilesOf(solids: Mesh, measures: FloorMeasures): Tile[] {
   return all;
 }
 
+/** Returns a warning if some tiles have walls, and cells that are too coarse for doorways. */
+export function closedDoorways(tiles: readonly Tile[]): readonly string[] {
+  const coarse = tiles.filter(({ walls, cellCm }) => walls > 0 && cellCm > FINE_CM);
+  const [worst] = coarse.toSorted((one, other) => other.walls - one.walls);
+  if (worst === undefined) return [];
+  const [x, z] = [worst.x, worst.z].map((cm) => (cm + TILE_CM / 2) / 100);
+  return [
+    `The level has walls in more than ${FINE_TILES_MAX} squares of ${TILE_CM / 100} m. In ${coarse.length} of them, ` +
+      `creatures can't pass narrow doorways, as around x ${x}, z ${z}. Divide the level, or remove colliders that no creature meets.`,
+  ];
+}
+
 /**
  * Returns how many cells a floor keeps from walls. It's a little less than the radius, as a wall fills whole cells.
  * With a single cell, the floor would touch a wall's corner.

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { tilesOf } from '../../../src/adapters/recast/floor-tiles.ts';
+import { closedDoorways, tilesOf } from '../../../src/adapters/recast/floor-tiles.ts';
 import { islandAt } from '../../../src/base/levels/floor-connection.ts';
 import { type Body, type Point3, USUAL_BODY } from '../../../src/base/levels/level.ts';
 import { unpackLevel } from '../../../src/base/levels/packed-level.ts';
@@ -113,6 +113,15 @@ test('in the largest level, only the tiles around a house have fine cells', () =
     fine.map(({ x, z, cellCm }) => [x, z, cellCm]),
     [[0, 0, 12.5]],
   );
+  assert.deepEqual(closedDoorways(tiles), []);
+});
+
+test('a level with more houses than fine tiles says how many lose their doorways, and where', () => {
+  const houses = Array.from({ length: 1_030 }, (_, at) => {
+    const [x, z] = [32 * (at % 40) + 14, 32 * Math.floor(at / 40) + 14];
+    return box({ x: [x, x + 4], y: [0, 3], z: [z, z + 4] });
+  });
+  assert.match(closedDoorways(tilesOf(meshOf(houses), USUAL_BODY)).join(), /In 6 of them, .* around x 784, z 816/);
 });
 
 test('a creature walks from coarse hills through a fine doorway', { skip: untilNight }, async () => {
