@@ -13,7 +13,6 @@ import { openAuditLog } from '../adapters/node/audit/audit-log-file.ts';
 import type { AuditLogWriter } from '../wire/staff/audit-log.ts';
 import { openFailedCalls } from '../adapters/node/files/failed-calls.ts';
 import { openIncidents } from '../adapters/node/files/incident-file.ts';
-import { overdueFile } from '../adapters/node/files/overdue-file.ts';
 import { answerOfSupervisor } from '../adapters/node/processes/control.ts';
 import { openIssuers } from '../adapters/issuers/open-issuers.ts';
 import { changeInPlace } from '../host/publish/publishing.ts';
@@ -262,7 +261,6 @@ export class DevWorld {
       noteIncident: openIncidents(`${folder.path}/${plan.name}`, (cause) =>
         this.#o.reachedLimit?.(`A failed or slow call can't be kept for the console: ${String(cause)}`),
       ),
-      followUps: overdueFile(`${folder.path}/${plan.name}`, this.#logger),
       adopted: (later) => folder.adopt(later),
       issuers: this.#issuers,
       askSupervisor: (question) => answerOfSupervisor(folder.path, question),

@@ -582,17 +582,3 @@ export interface Bucket {
   /** Ends the calls that are under way, and closes all connections. */
   close(): Promise<void>;
 }
-
-/** The text that `status` shows for a while after a trouble has ended. */
-export interface KeptFollowUp {
-  readonly about: string;
-  readonly text: string;
-  /** Unix ms, by the machine's own clock. */
-  readonly untilMs: number;
-}
-
-/** Keeps a node's follow-ups for its next process. Neither method throws. */
-export interface FollowUpStore {
-  read(): readonly KeptFollowUp[];
-  write(all: readonly KeptFollowUp[]): void;
-}

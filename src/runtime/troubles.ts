@@ -3,15 +3,13 @@
 // `services/node` makes one and hands it to whatever runs there; `/v1/status` lists it, and the screen
 // shows it. A trouble is a sentence that says what is wrong and, where it does not mend itself, what to do.
 import type { TroubleStatus } from '../wire/status/status.ts';
-import type { Clock, FollowUpStore } from './ports.ts';
+import type { Clock } from './ports.ts';
 
 /** Enough for every log and every other node of a large world; one more trouble counts the rest. */
 const TROUBLES_MAX = 256;
 const MORE = 'more troubles';
 /** No log waits longer before it repeats failed work. The limit matters only if this node's clock is wrong. */
 const FOLLOW_UP_MS_MAX = 75_000;
-/** Kept times are rounded up to this, so that a timer with many failing rows doesn't cause a write for each. */
-const KEPT_STEP_MS = 1_000;
 /** Stands in for a rule's message, which may hold players' data. */
 export const HIDDEN_MESSAGE = '`bluemarble status` shows the message';
 
@@ -30,7 +28,6 @@ export class Troubles {
   readonly #clock: Pick<Clock, 'monotonicMs'>;
   /** By what they are about, the oldest first. */
   readonly #standing = new Map<string, OpenTrouble>();
-  #keep: ((about: string, text: string, forMs: number) => void) | undefined;
 
   constructor(clock: Pick<Clock, 'monotonicMs'>) {
     this.#clock = clock;
@@ -60,29 +57,14 @@ export class Troubles {
     if (known === undefined) return;
     const restMs = Math.min(forMs, FOLLOW_UP_MS_MAX);
     known.followUp = { text, untilMs: Math.max(known.followUp?.untilMs ?? 0, this.#clock.monotonicMs() + restMs) };
-    if (restMs > 0) this.#keep?.(about, text, restMs);
   }
 
-  /**
-   * Lists the follow-ups of the node's last process, and stores new ones. A checkpoint can't bring them back, because a
-   * timer's row looks the same whether its rule has thrown or rejected.
-   */
-  keepFollowUps(store: FollowUpStore, clock: Pick<Clock, 'wallMs'>): void {
-    let kept = store.read();
-    for (const { about, text, untilMs } of kept) {
-      this.report(about, text);
-      this.setFollowUp(about, text, untilMs - clock.wallMs());
-      this.end(about);
-    }
-    this.#keep = (about, text, forMs) => {
-      const untilMs = Math.ceil((clock.wallMs() + forMs) / KEPT_STEP_MS) * KEPT_STEP_MS;
-      if (kept.some((each) => each.about === about && each.untilMs >= untilMs)) return;
-      kept = [
-        ...kept.filter((each) => each.about !== about && this.#standing.has(each.about)),
-        { about, text, untilMs },
-      ];
-      store.write(kept);
-    };
+  /** Lists the follow-up of a trouble that this process hasn't seen. */
+  resumeFollowUp(about: string, text: string, forMs: number): void {
+    if (this.#standing.has(about)) return;
+    this.report(about, text);
+    this.setFollowUp(about, text, forMs);
+    this.end(about);
   }
 
   /** It is over, if it was there. */

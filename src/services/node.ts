@@ -314,7 +314,6 @@ function sharedParts(
   // Before all else that follows it: they read the topology.
   live?.watch(() => known.hold(live.logs));
   const troubles = new Troubles(own);
-  if (given.ports.followUps !== undefined) troubles.keepFollowUps(given.ports.followUps, own);
   const closed = (other: NodeId): void => {
     troubles.end(`link ${other}`);
     releases?.lost(other);

@@ -424,6 +424,7 @@ export class FeatureMachine implements StateMachine {
     });
     this.settings.restore(saved);
     this.#faults = faults;
+    for (const [at, againMs] of faults.overdue) this.#rules.overdue?.(at, againMs);
     this.moves.replace(moves);
     this.#parts = parts;
     this.#scopes = new LogScopes(parts.all);

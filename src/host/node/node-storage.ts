@@ -3,7 +3,6 @@ import { AuditHistoryFiles } from '../../adapters/node/audit/audit-history.ts';
 import { lookInto, openDisk, openFolder, setAside } from '../../adapters/node/files/disk.ts';
 import { openIncidents } from '../../adapters/node/files/incident-file.ts';
 import { openFailedCalls } from '../../adapters/node/files/failed-calls.ts';
-import { overdueFile } from '../../adapters/node/files/overdue-file.ts';
 import { pathIn } from '../../adapters/node/files/paths.ts';
 import type { OwnedLogger } from '../../adapters/node/log.ts';
 import { endBroken } from '../../adapters/node/processes/node-exit.ts';
@@ -34,7 +33,6 @@ type FolderPorts =
   | 'openReach'
   | 'keepFailedCall'
   | 'noteIncident'
-  | 'followUps'
   | 'openStore'
   | 'setStoreAside'
   | 'setCopyAside';
@@ -72,7 +70,6 @@ export function foldersOf(
     openReach: () => openFolder(pathIn(folder, REACH_FOLDER), (sentence) => endBroken(logger, sentence)),
     keepFailedCall: openFailedCalls(folder, (cause) => logger.log('warn', 'call-not-kept', { cause: String(cause) })),
     noteIncident: openIncidents(folder, (cause) => logger.log('warn', 'call-not-kept', { cause: String(cause) })),
-    followUps: overdueFile(folder, logger),
     openStore: () => openCopyFolder(pathIn(folder, STORE_NAME), STORE_NAME, { world, logger }),
     setStoreAside: () => setAside(folder, STORE_NAME),
     setCopyAside: (region) => setAside(pathIn(folder, COPIES_FOLDER), region),

@@ -65,6 +65,14 @@ export function forgetFailures(troubles: NodeSetting['troubles'], log: string): 
   troubles.endAll((about, text) => about.endsWith(` in ${log}`) && text.startsWith(OF_STUDIO));
 }
 
+/** Lists work that has failed before this node loaded the log's state. */
+export function reportOverdue(
+  { ports, troubles }: NodeSetting,
+  { log, at, againMs }: { readonly log: string; readonly at: string; readonly againMs: number },
+): void {
+  troubles.resumeFollowUp(`${at} in ${log}`, overdueText(at), againMs - ports.clock.wallMs());
+}
+
 function overdueText(at: string): string {
   return `${at} has failed, so its work is overdue. Just wait: unless you have removed that rule, the world runs it again within about a minute`;
 }

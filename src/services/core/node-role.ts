@@ -29,7 +29,6 @@ import type {
   DiskRoom,
   Disk,
   Entropy,
-  FollowUpStore,
   HeapUse,
   Issuers,
   Logger,
@@ -159,8 +158,6 @@ export interface NodePorts {
   keepFailedCall?(place: CallPlace): void;
   /** Keeps a call that threw or was slow. Without it, the console's charts list none. */
   noteIncident?(incident: NotedIncident): void;
-  /** Keeps the names of failed timers. Without it, `status` misses them after a restart, until they fail again. */
-  readonly followUps?: FollowUpStore;
   /**
    * Opens a group's log in an external service. Global nodes call it if the topology puts the log there.
    * Logs with different suffixes must share nothing.

@@ -7,7 +7,7 @@ import { CROWDED_SESSIONS, FIRST_LIMITS } from '../../protocols/sessions.ts';
 import type { FeatureRegistry } from '../../world/core/feature-versions.ts';
 import { holdersIn } from '../../world/changes/removed-stock.ts';
 import { REVISION } from '../../world/core/revision.ts';
-import { forgetFailures } from './failed-features.ts';
+import { forgetFailures, reportOverdue } from './failed-features.ts';
 import type { NodeSetting } from './node-role.ts';
 import { Opening } from './opening.ts';
 import { worldRevision } from './releases.ts';
@@ -73,7 +73,6 @@ export function openRules(
   };
   releases?.watch(opening.whileOpen(notify));
   opening.atClose(() => troubles.end(about));
-  opening.atClose(() => forgetFailures(troubles, name));
   return logRules(plan, setting, {
     mayChange,
     ...engineGoals(setting, plan.number),
@@ -82,6 +81,7 @@ export function openRules(
     realms: () => ('members' in plan && plan.site !== undefined ? undefined : setting.topology.realms),
     watch: (changed) => setting.studio?.live?.watch(opening.whileOpen(changed)),
     watchSkips: (skipped) => setting.studio?.live?.watchSkips(opening.whileOpen(skipped)),
+    overdue: toldOfFailures(setting, name, opening),
     entropy: (count) => ports.entropy.bytes(count),
     settled(isSettled) {
       preparation?.settled(isSettled);
@@ -211,4 +211,10 @@ function toldOfRoom(
     isHeldBack = isSo;
     notify();
   };
+}
+
+/** `status` names the failures of a log's rules only while the node has that log. */
+function toldOfFailures(setting: NodeSetting, log: string, opening: Opening): FeatureRegistry['overdue'] {
+  opening.atClose(() => forgetFailures(setting.troubles, log));
+  return (at, againMs) => reportOverdue(setting, { log, at, againMs });
 }

@@ -170,6 +170,7 @@ export type RulesListener = Pick<
   | 'changed'
   | 'watch'
   | 'watchSkips'
+  | 'overdue'
 >;
 
 /** Returns the rules of a group or region. Without `topology`, a home replays its entries but wants no change. */

@@ -168,8 +168,9 @@ export class EntryWork {
     mark: () => this.#marks.mark().takeBack,
     changed: () => this.#scope?.changeCount ?? 0,
     failed: (at, cause, againMs) => {
-      if (this.#isRepeating) return;
-      if (!this.#division.isJobLacking) this.#o.failed({ log: this.#o.here.name, at, cause, againMs });
+      if (this.#isRepeating || this.#division.isJobLacking) return;
+      this.#noteOverdue(at, againMs);
+      this.#o.failed({ log: this.#o.here.name, at, cause, againMs });
     },
     restrictionOf: (owner, purpose) =>
       purpose === 'order'
@@ -644,7 +645,12 @@ export class EntryWork {
     if (this.#division.job === undefined) keepOutputOfCall();
     // An `after` may fail the command when other work has run since.
     if (at === command?.call && failedCall(at, cause) === undefined) noteCall(at, command.player);
+    if (!this.#isRepeating) this.#noteOverdue(at, againMs);
     this.#o.failed({ log: this.#o.here.name, at, cause, isStock: !this.#hasStudioCode(), againMs });
+  }
+
+  #noteOverdue(at: string, againMs: number | undefined): void {
+    if (againMs !== undefined && isRevised(this.#o.here, 'overdue-kept')) this.#o.faults().workFailed(at, againMs);
   }
 }
 

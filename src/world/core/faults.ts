@@ -17,6 +17,8 @@ const FAILED_MAX = 1_000;
 /** Starts the key of a rule. The key of a player's call starts with a digit. */
 const OUT_OF_STEPS = 'steps ';
 const OF_PLAYER = '\n';
+/** A snapshot lists overdue work among the idle features, with this before its name. */
+const OVERDUE = 'overdue ';
 /** If more players overrun a rule, its budget falls for everybody. One account's characters can't cause that. */
 export const OVERRUN_PLAYERS_MAX: number = CHARACTERS_MAX;
 const NONE: ReadonlySet<string> = new Set();
@@ -31,15 +33,17 @@ export class Faults {
   readonly #idleUntilMs = new Map<string, number>();
   /** By player and call: as `paidAtMs` of `base/pace`. */
   readonly #paidAtMs = new Map<string, number>();
+  /** Says when the log repeats work that has failed. Only `status` reads it, also after a restart or a restore. */
+  readonly overdue: Map<string, number> = new Map();
 
   get isEmpty(): boolean {
-    return this.#idleUntilMs.size === 0 && this.#paidAtMs.size === 0;
+    return this.#idleUntilMs.size + this.#paidAtMs.size + this.overdue.size === 0;
   }
 
   /** Forgets what is over by then. */
   expire(nowMs: number): void {
     if (this.isEmpty) return;
-    for (const untilMs of [this.#idleUntilMs, this.#paidAtMs]) {
+    for (const untilMs of [this.#idleUntilMs, this.#paidAtMs, this.overdue]) {
       for (const [name, ms] of untilMs) if (ms <= nowMs) untilMs.delete(name);
     }
   }
@@ -56,6 +60,11 @@ export class Faults {
 
   advanceFailed(feature: string, nowMs: number): void {
     this.#idleUntilMs.set(feature, nowMs + ADVANCE_AGAIN_MS);
+  }
+
+  /** `at` names a rule, so the code bounds this list. */
+  workFailed(at: string, againMs: number): void {
+    this.overdue.set(at, Math.max(Math.ceil(againMs), this.overdue.get(at) ?? 0));
   }
 
   /** The rule with this key throws instead of running, until it's turned on. See `skipKey` and `messageKey`. */
@@ -127,7 +136,8 @@ export class Faults {
   }
 
   save(writer: ByteWriter): void {
-    for (const untilMs of [this.#idleUntilMs, this.#paidAtMs]) {
+    const overdue = Array.from(this.overdue, ([at, ms]) => [OVERDUE + at, ms] as const);
+    for (const untilMs of [new Map([...this.#idleUntilMs, ...overdue]), this.#paidAtMs]) {
       writer.varint(untilMs.size);
       for (const [name, ms] of untilMs) writer.text(name).varint(ms);
     }
@@ -139,6 +149,8 @@ export class Faults {
       const count = reader.varint();
       for (let i = 0; i < count; i++) untilMs.set(reader.text(), reader.varint());
     }
+    for (const [key, ms] of faults.#idleUntilMs)
+      if (key.startsWith(OVERDUE) && faults.#idleUntilMs.delete(key)) faults.overdue.set(key.slice(OVERDUE.length), ms);
     return faults;
   }
 }

@@ -136,6 +136,8 @@ export interface FeatureRegistry {
   changed?(since: number): void;
   /** Hears what a coming or present change of rules takes away, even if the log then refuses the change. */
   readonly loses?: ((lost: readonly LostValues[]) => void) | undefined;
+  /** Hears of each piece of work that a loaded state names as failed. The log repeats it at `againMs`, in Unix time. */
+  readonly overdue?: ((at: string, againMs: number) => void) | undefined;
   /** Returns what operators have skipped in this log's family. A skip of its own entry comes only with a restart. */
   skips?(): readonly Skip[] | undefined;
   /** `skipped` is called whenever `skips` may have more. */

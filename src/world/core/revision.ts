@@ -53,6 +53,10 @@ export const FIRST_REVISIONS = {
   'all-texts-erased': 3,
   /** A refusal takes a command's rows back, and a log keeps the events that a handler rejects. */
   'rows-taken-back': 3,
+  /** A command for a thing in another zone is sent there however often it comes back. */
+  'patient-bounces': 3,
+  /** A log's state names the timers that have failed, until it runs them again. */
+  'overdue-kept': 3,
   /** A realm's logs close a call, or impose a sanction, without the hub. */
   'realm-closings': 3,
   /** A realm's player pledges what a job may take, and doesn't lend their slot to the hub. */

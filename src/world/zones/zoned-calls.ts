@@ -4,7 +4,7 @@
 // The thing is the row that the rule asks for by key, or else the first place around which it looks. Where the caller
 // stands doesn't matter, so a player can strike across an edge.
 // A call for a row that this log knows nothing of goes to the log that made the row: `birth-logs.ts`.
-// Invariant: a log sends a player's command after a thing that has left at most `BOUNCES_MAX` times. Then it refuses for good.
+// Invariant: a log refuses a command for good only if that has needed things of two logs `BOUNCES_MAX` times.
 import { rejected } from '../../base/errors.ts';
 import { type CommandEnvelope, encodeReply, SERVICE_SESSIONS, type QueryEnvelope } from '../../wire/calls/command.ts';
 import { callerOf } from '../../wire/calls/query-caller.ts';
@@ -12,6 +12,7 @@ import type { Schema } from '../../wire/schema.ts';
 import { UNDER_WAY } from '../../wire/calls/under-way.ts';
 import { ACROSS_ZONES, ELSEWHERE } from '../../wire/zones/zones.ts';
 import { refusal } from '../core/replies.ts';
+import { isRevised } from '../core/revision.ts';
 import { askEarlier, hasEnded, remember, replyWithoutRunning, sessionOf } from './answers.ts';
 import { isPaused } from './letters.ts';
 import { claim, noteUse } from './player-moves.ts';
@@ -115,9 +116,11 @@ function acrossZones({ index: order }: Zone): Uint8Array {
 function mayBounce(zone: Zone, { session, number }: CommandEnvelope, needs: Needs): boolean {
   if (confirmedLog(zone, needs) === undefined) return true;
   const { bounces } = zone.state;
-  const id = `${session} ${number}`;
+  // A command for one thing also comes back while that thing's zone is down.
+  const mayGoOn = !needs.hasFound && isRevised(zone.here, 'patient-bounces');
+  const id = `${session} ${number}${mayGoOn ? ' on' : ''}`;
   const count = bounces.get(id)?.count ?? 0;
-  if (count >= BOUNCES_MAX) return false;
+  if (count >= BOUNCES_MAX) return mayGoOn;
   // The command has come back, so the row may have ended in a log that has forgotten it.
   if (count > 0 && needs.pointer !== undefined) doubt(zone, needs.pointer);
   bounces.put({ id, count: count + 1 });

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, t, table, world } from '../../../src/index.ts';
-import type { KeptFollowUp } from '../../../src/runtime/ports.ts';
 import { Troubles } from '../../../src/runtime/troubles.ts';
 import { failedFeatures } from '../../../src/services/core/failed-features.ts';
 import type { NodeSetting } from '../../../src/services/core/node-role.ts';
@@ -70,8 +69,6 @@ function afterTimerFailed(agoMs: number) {
   const features = world({ tower }).filter(({ name }) => name === 'tower');
   const here = { number: 1, name: 'eu', otherRegions: [], homeOf: () => undefined };
   const clock = { nowMs: 0, monotonicMs: () => clock.nowMs, wallMs: () => log.timeMs + agoMs };
-  const writes: (readonly KeptFollowUp[])[] = [];
-  const store = { read: () => writes.at(-1) ?? [], write: (all: readonly KeptFollowUp[]) => void writes.push(all) };
   let troubles = new Troubles(clock);
   const ports = { clock, logger: { log: () => {} } };
   const setting = {
@@ -82,19 +79,20 @@ function afterTimerFailed(agoMs: number) {
     memory,
   } as unknown as NodeSetting;
   const failed = failedFeatures(setting);
-  const log = new AskedGroup(features, here, () => createVersionedMachine(onlyThese(features), here, failed).machine);
-  troubles.keepFollowUps(store, clock);
+  const plan = { name: 'eu', number: 1, features: [] } as unknown as GroupPlan;
+  const rules = () => ({ ...onlyThese(features), overdue: openRules({ ...setting, troubles }, plan).overdue });
+  const log = new AskedGroup(features, here, () => createVersionedMachine(rules(), here, failed).machine);
   for (let row = 0; row < 3; row++) log.ask(7, 'tower.wind');
   log.timeMs += 1;
   log.ask(7, 'tower.wind');
-  openRules(setting, { name: 'eu', number: 1, features: [] } as unknown as GroupPlan).changed?.(7);
+  openRules(setting, plan).changed?.(7);
+  // A restore or a power cut leaves the node nothing but the log's state.
   const restart = (downMs: number): void => {
     log.timeMs += downMs;
-    log.restart();
     troubles = new Troubles(clock);
-    troubles.keepFollowUps(store, clock);
+    log.restart();
   };
-  return { clock, log, writes, restart, texts: () => troubles.list().map(({ text }) => text) };
+  return { clock, log, restart, texts: () => troubles.list().map(({ text }) => text) };
 }
 
 test('after a publish, status names a timer that failed before it, until the log runs it again', () => {
@@ -113,7 +111,7 @@ test('a timer that fails in the new code too stays a trouble', () => {
   assert.match(texts().join(), /^your feature code failed in tower\.bells\.ringsAt/);
 });
 
-test('after restarts from a checkpoint, status names a failed timer until the log runs it again', () => {
+test('after restarts with nothing but a checkpoint, status names a failed timer until the log runs it again', () => {
   const { clock, restart, texts } = afterTimerFailed(0);
   restart(10_000);
   restart(10_000);
@@ -128,10 +126,6 @@ test("a clock that went back during a restart doesn't keep a timer overdue", () 
   restart(-3_600_000);
   clock.nowMs = 75_000;
   assert.deepEqual(texts(), []);
-});
-
-test('rows that fail together cost one write, and the replay of an old failure costs none', () => {
-  assert.deepEqual([afterTimerFailed(0).writes.length, afterTimerFailed(3_600_000).writes.length], [1, 0]);
 });
 
 test('a replay of an old failure and its publish leaves no trouble', () => {

@@ -71,6 +71,15 @@ test('a command waits while its thing is under way, is sent after it, and viewer
   assert.equal(text(region.append('board.remove', { id: 1 }, by(1, 2))), `in-another-zone ${EAST}`);
 });
 
+test("a command is sent after its thing however often it comes back, as it does while that thing's zone is down", () => {
+  const { region, settle } = zoned(signs());
+  region.append('board.write', { id: 1, quarter: 0 }, by(1, 1));
+  region.append('$zones.seal', SEAL);
+  settle();
+  const answers = Array.from({ length: 40 }, () => text(region.append('board.remove', { id: 1 }, by(1, 2))));
+  assert.deepEqual([...new Set(answers)], [`in-another-zone ${EAST}`]);
+});
+
 test('a command that needs things of two zones is refused in the end', () => {
   const { region, settle } = zoned(signs());
   for (const id of [0, 1]) region.append('board.write', { id, quarter: id }, by(1, id + 1));
