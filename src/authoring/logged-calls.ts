@@ -42,7 +42,7 @@ import { bagRefusalsOf, catalogueListedBy } from './region-goods/region-part.ts'
 import { withoutBags } from '../wire/economy/bags.ts';
 import { querySight } from './queries/query-sight.ts';
 import { type Described, optionsOf } from './core/described.ts';
-import { askedAgain, pendingCommand, type RunCommand } from './pending/pending-command.ts';
+import { askedAgain, pendingCommand, type RunCommand, runForStaff } from './pending/pending-command.ts';
 import { meetsUnpaid, pendingHandler, type RunHandler } from './pending/pending-work.ts';
 import { RejectedEvent } from '../world/core/skipped-events.ts';
 import { fateOf } from './events/rejected-events.ts';
@@ -101,8 +101,9 @@ export function commandOf(o: Assembled, call: string, own: Run): Command<Feature
     ? pendingCommand(options, run.keepsRows === true)
     : (state, context, work) => runRule(state, context, options, work);
   const written = { run, options, runCommand };
+  const runOwn = meetsUnpaid(o) ? runForStaff : runRule;
   const apply = (state: FeatureState, args: unknown, context: CommandContext): Decision<unknown> =>
-    runRule(state, context, options, (given) => run(given, args));
+    runOwn(state, context, options, (given) => run(given, args));
   const waiting: typeof apply =
     requests === undefined
       ? (state, args, context) => runCommand(state, context, (given) => run(given, args))

@@ -81,6 +81,8 @@ function yardOf(isChanged: boolean) {
     return undefined;
   };
   const hear = (it: Context, { kind }: { kind: string }, rule: Rule): void => {
+    const others = rule.writes.includes('copy') ? it.marks.by('mill', rule.mill) : [];
+    for (const mark of others) if (mark.number !== rule.number) it.copies.put(mark);
     if (kind === 'rejected' && rule.hearer === 'undoes' && it.mills.get(rule.mill)) count(it, rule, -rule.number);
   };
   return parts

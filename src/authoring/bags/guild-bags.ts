@@ -20,7 +20,8 @@ import type { Value } from '../../world/tables/slots.ts';
 import type { Table } from '../../world/tables/table.ts';
 import { hasSpareRoom, NO_ROOM_MS } from '../../world/visits/spare-room.ts';
 import { type Described, optionsOf } from '../core/described.ts';
-import { type RuleOptions, runRule } from '../core/entry.ts';
+import type { RuleOptions } from '../core/entry.ts';
+import { waitingRunOf } from '../core/unpaid-waits.ts';
 import { type FeatureState, tableNamed } from '../core/feature-state.ts';
 import { claimKeepersIn } from '../mirrors/mirror-source.ts';
 import { type GuildTable, guildTablesOf, passOn } from './guild-tables.ts';
@@ -171,7 +172,10 @@ function tryHeir(state: State, { tables, options }: Rules, claim: Claimed, conte
   const [takeBack, guard] = [within.mark(), state.owner.call.guard?.follow(context, true)];
   noteCall(options.at, 0);
   try {
-    runRule(state.owner, context, options, (given) => passOn(given, table, row, claim.heir ?? 0));
+    // The next try comes after the outcome of an unpaid row.
+    waitingRunOf(state.owner)(context, options, (given) => passOn(given, table, row, claim.heir ?? 0), {
+      isFinal: true,
+    });
     if (guard?.wasAbsent() === true) takeBack();
   } catch (cause) {
     takeBack();

@@ -14,8 +14,8 @@ import { nestedContextOf } from '../../world/core/nested-context.ts';
 import { withPlayer } from '../../world/visits/region-visits.ts';
 import { ofTables } from '../../world/tables/of-tables.ts';
 import { ABSENT_MS } from '../../world/division/zone-guard.ts';
-import { type FollowedRule, type RuleOptions, runRule } from '../core/entry.ts';
-import { UNPAID_MS, WAITS_FOR_ROWS, type WithPendingWork } from '../core/unpaid-waits.ts';
+import type { FollowedRule, RuleOptions } from '../core/entry.ts';
+import { UNPAID_MS, WAITS_FOR_ROWS, waitingRunOf } from '../core/unpaid-waits.ts';
 import type { FeatureState } from '../core/feature-state.ts';
 import { type Described, optionsOf } from '../core/described.ts';
 import { playersPlan } from '../mirrors/copies.ts';
@@ -120,14 +120,14 @@ function tryRules(
 ): boolean {
   const within = nestedContextOf(entry);
   const takeBack = within.mark();
-  const { runOther = runRule.bind(undefined, state.owner) } = state.owner as WithPendingWork;
+  const runOther = waitingRunOf(state.owner);
   let [isDone, againMs] = [false, AGAIN_MS];
   noteCall(options.at, entry.player);
   try {
     isDone = isPerRealm(runs[0]?.run)
       ? sendChange(feature, entry.player, entry)
       : runs.every(({ run }) => {
-          const decision = runOther(entry, options, (given) => run(given), true);
+          const decision = runOther(entry, options, (given) => run(given));
           if (decision === WAITS_FOR_ROWS) againMs = UNPAID_MS;
           return decision.kind === 'done';
         });

@@ -4,7 +4,7 @@
 // 1. A feature gets `opened` once for each edition of each map and instance.
 //    After an edit, it gets only the changed objects, and doesn't run if there are none.
 // 2. If its rule throws or rejects, nothing changes, and it runs again a minute later.
-import { done } from '../../base/errors.ts';
+import { type Decision, done } from '../../base/errors.ts';
 import { noteCall } from '../../base/rule-call.ts';
 import { REGION_VISITS } from '../../wire/accounts/region-visits.ts';
 import { nothing } from '../../wire/schema.ts';
@@ -31,7 +31,8 @@ import { PLOTS, saveStays } from '../../world/terrain/terrain.ts';
 import { nestedContextOf } from '../../world/core/nested-context.ts';
 import type { Visitors } from '../../world/visits/region-visits.ts';
 import { ABSENT_MS, attempt, zoneGuardOf, zoneHooksOf } from '../../world/division/zone-guard.ts';
-import { type RuleOptions, runRule } from '../core/entry.ts';
+import type { RuleOptions } from '../core/entry.ts';
+import { waitingRunOf, WAITS_FOR_ROWS } from '../core/unpaid-waits.ts';
 import { type FeatureState, tableNamed } from '../core/feature-state.ts';
 import type { OpenedRun } from '../core/plan.ts';
 import { ground } from '../zones/rule-ground.ts';
@@ -154,7 +155,9 @@ function openMaps(plots: Plots, hearers: readonly OpenedRules[], context: EntryC
     const told = hearers.filter((_, at) => ends[at] === 'done');
     // A rule may have closed the instance.
     const isOwed = told.length < hearers.length && register.open(row.id) !== undefined;
-    const opensAtMs = isOwed ? context.nowMs + (ends.includes('absent') ? ABSENT_MS : AGAIN_MS) : null;
+    const opensAtMs = isOwed
+      ? context.nowMs + (ends.includes('absent') || ends.includes('unpaid') ? ABSENT_MS : AGAIN_MS)
+      : null;
     register.rows.update(row.id, { told: told.map(({ feature }) => feature), opensAtMs });
     if (edit === undefined) continue;
     if (isOwed) edits.rows.put(edit);
@@ -178,12 +181,15 @@ function tryOpened(rules: OpenedRules, opening: Opening, context: EntryContext):
   return end;
 }
 
-/** With `done`, all rules of the feature have taken effect, and otherwise none. `absent` ones needed a player of another zone. */
+/**
+ * With `done`, all rules of the feature have taken effect, and otherwise none. `absent` ones needed a player of another
+ * zone, and `unpaid` ones have met an unpaid row.
+ */
 function runOpened(
   { feature, runs, options }: OpenedRules,
   { plots: { register, resets }, map, edit }: Opening,
   context: EntryContext,
-): 'done' | 'failed' | 'absent' {
+): 'done' | 'failed' | 'absent' | 'unpaid' {
   const running = runningFeaturesOf(context).find((part) => part.feature.name === feature);
   const state = running?.state as FeatureState;
   const metTables = running?.feature.looking?.met.flatMap(({ of }) => tableNamed(state, of) ?? []) ?? [];
@@ -195,14 +201,22 @@ function runOpened(
     const takeBack = within.mark();
     const noteResets = resets?.watch(metTables, state.undoLog, map.plot);
     const [shown, needsAll] = [objects.nextMap(), objects.watchDeletions(state)];
-    const isDone = (run: OpenedRun): boolean =>
-      runRule(state, context, { ...options, staysHere: true }, (given) => {
+    const waiting = { isFinal: true, goesFirst: { undo: takeBack, againMs: ABSENT_MS } } as const;
+    const decide = (run: OpenedRun): Decision<unknown> => {
+      const work = (given: object): unknown => {
         ground.startAtThing();
         ground.usesMap('the map that opens', map.spawn);
         return run(given, shown);
-      }).kind === 'done';
+      };
+      return waitingRunOf(state)(context, { ...options, staysHere: true }, work, waiting);
+    };
     try {
-      const areDone = runs.every(isDone) && !isAbsent();
+      const refusal = runs
+        .values()
+        .map(decide)
+        .find(({ kind }) => kind !== 'done');
+      if (refusal === WAITS_FOR_ROWS) return isAbsent() ? 'absent' : 'unpaid';
+      const areDone = refusal === undefined && !isAbsent();
       if (areDone && !needsAll()) {
         noteResets?.();
         return 'done';

@@ -19,6 +19,8 @@ interface Changed {
   readonly after: Row | null;
   /** These players have texts in either row. */
   readonly authors: readonly number[];
+  /** The change is `back` while the report of its refusal waits, and `redone` while that report runs. */
+  readonly stage?: 'back' | 'redone';
 }
 
 export interface RowChange extends Changed {
@@ -84,6 +86,8 @@ export interface Use {
   readonly found?: Readonly<Record<string, readonly unknown[]>>;
   /** The row has come to these places, or left them. */
   readonly places?: readonly Spot[];
+  /** Names the rows with a place that take the row to another zone, as pointers name them. */
+  readonly things?: readonly string[];
 }
 
 /** Names the row or tile. A report may run under newer code, so the caller passes the present names. */

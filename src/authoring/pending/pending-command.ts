@@ -9,11 +9,13 @@ import { isRevised } from '../../world/core/revision.ts';
 import { type RuleOptions, runRule } from '../core/entry.ts';
 import type { FeatureState } from '../core/feature-state.ts';
 import { zonedRulesOf } from '../zones/zoned-rules.ts';
-import { WAITS_FOR_ROWS } from '../core/unpaid-waits.ts';
+import { waitingRunOf, WAITS_FOR_ROWS } from '../core/unpaid-waits.ts';
 import { PendingRule } from './pending-rule.ts';
 
 export type RunCommand = (state: FeatureState, context: CommandContext, work: Work) => Decision<unknown>;
 type Work = (context: object) => unknown;
+
+const FINAL = { isFinal: true } as const;
 
 /** With `keepsRows`, the command's changes stay after a refusal. It still waits for the rows of other commands. */
 export function pendingCommand(options: RuleOptions, keepsRows: boolean): RunCommand {
@@ -24,6 +26,16 @@ export function pendingCommand(options: RuleOptions, keepsRows: boolean): RunCom
     if (decision.kind === 'done' && command.outstanding !== undefined) command.keep(options.at, command.changed());
     return decision;
   };
+}
+
+/** Runs a command of staff or of a service. It waits for unpaid rows too, but no refusal takes it back. */
+export function runForStaff(
+  state: FeatureState,
+  context: CommandContext,
+  options: RuleOptions,
+  work: Work,
+): Decision<unknown> {
+  return askedAgain(waitingRunOf(state)(context, options, work, FINAL), state, context);
 }
 
 /** Lets the entry's own command count as not asked, if it has to wait. Its gateway then asks again. */

@@ -1,8 +1,9 @@
 // Keeps the changes of rules that wait for the economy, and the locks that keep other rules off those rows.
 //
 // `$orders` and `$replies` each have these tables. Source: `docs/internals/goods.md`.
-// 1. A command's record is in its player's partition, and so is the lock on a player's row. All else stays in its log.
-// 2. The tables take no saved bytes while they're empty.
+// 1. A command's record is in its player's partition, and so is the lock on a player's row.
+// 2. Any other lock stays in its log. If its thing leaves, the next log gets a copy: see `pending-zoning.ts`.
+// 3. The tables take no saved bytes while they're empty.
 import { boolean, integer, list, text } from '../../wire/schema.ts';
 import { playerTable, type ZonedTable } from '../../world/partitions/table-zoning.ts';
 import { createTable } from '../../world/tables/of-tables.ts';
@@ -33,6 +34,8 @@ const recordColumns = {
   log: count,
   /** This many outcomes are still to come. */
   outcomes: count,
+  /** An outcome has come, and its report has had to wait. So other reports don't wait for this record. */
+  isAside: boolean(),
   /** The command's rows stay with an order that stands alone, and no rule hears of its outcome. */
   isHalfDone: boolean(),
   /** Holds the JSON of a list of `PendingEntry`. */
@@ -42,14 +45,41 @@ const recordColumns = {
   dueMs: count,
 };
 export type PendingRecord = RowOf<typeof recordColumns>;
-const lockColumns = { record: anyText, subject: anyText, table: anyText, player: count, use: anyText, dueMs: count };
-type Lock = RowOf<typeof lockColumns>;
-/** Each rule that reads a locked table asks for its uses. */
-const parsed = new WeakMap<Lock, Use>();
+const lockColumns = {
+  record: anyText,
+  subject: anyText,
+  table: anyText,
+  player: count,
+  /** Holds the JSON of a `Use`. It's empty for a pause. */
+  use: anyText,
+  /** Reports pass this lock, because its record stands aside. */
+  isAside: boolean(),
+  /** These logs have the lock too. */
+  sharedWith: list(count, 2 ** 20),
+  dueMs: count,
+};
+export type Lock = RowOf<typeof lockColumns>;
+const NEW_LOCK = { isAside: false, sharedWith: [] } as const;
 
-function useOf(lock: Lock): Use {
-  if (!parsed.has(lock)) parsed.set(lock, JSON.parse(lock.use) as Use);
-  return parsed.get(lock) as Use;
+/** Says how a waiting rule has used something. */
+export interface LockedUse extends Use, Pick<Lock, 'record' | 'isAside'> {
+  readonly sinceMs: number;
+}
+
+/** Each rule that reads a locked table asks for its uses. */
+const parsed = new WeakMap<Lock, LockedUse>();
+
+function useOf(lock: Lock): LockedUse {
+  const { use, record, isAside, dueMs } = lock;
+  if (!parsed.has(lock))
+    parsed.set(lock, Object.assign(JSON.parse(use) as Use, { record, isAside, sinceMs: dueMs - LOCKED_MS_MAX }));
+  return parsed.get(lock) as LockedUse;
+}
+
+/** Ends a record's locks, or only lets reports pass them. */
+export interface Release {
+  readonly id: string;
+  readonly isAside: boolean;
 }
 
 function plansOf(feature: string) {
@@ -63,7 +93,7 @@ function plansOf(feature: string) {
   } as const;
 }
 
-export function pendingZoning(feature: string): readonly ZonedTable[] {
+export function pendingTables(feature: string): readonly ZonedTable[] {
   return Object.values(plansOf(feature)).map((plan) => playerTable(plan.name, plan));
 }
 
@@ -109,18 +139,18 @@ export class PendingRows {
   }
 
   /** Returns how waiting commands have used this row, tile or bag. */
-  usesOf(subject: string): readonly Use[] {
+  usesOf(subject: string): readonly LockedUse[] {
     return this.#locks.by('subject', subject).map(useOf);
   }
 
   /** Returns how waiting commands have used the rows of this table. */
-  usesIn(table: string): readonly Use[] {
+  usesIn(table: string): readonly LockedUse[] {
     return this.#locks.by('table', table).map(useOf);
   }
 
   /** Notes that the named work must wait until this time. The note travels with `player`. */
   pause(work: string, player: number, dueMs: number): void {
-    this.#locks.put({ record: work, subject: work, table: '', player, use: '', dueMs });
+    this.#locks.put({ ...NEW_LOCK, record: work, subject: work, table: '', player, use: '', dueMs });
   }
 
   pausedUntilMs(work: string): number {
@@ -128,15 +158,22 @@ export class PendingRows {
   }
 
   keep(
-    record: Omit<PendingRecord, 'changes' | 'owners' | 'dueMs'>,
+    record: Omit<PendingRecord, 'changes' | 'owners' | 'isAside' | 'dueMs'>,
     { changes, uses }: { readonly changes: readonly PendingEntry[]; readonly uses: readonly Use[] },
     nowMs: number,
   ): void {
     const owners = uses.map(({ owner }) => owner);
-    this.records.put({ ...record, changes: JSON.stringify(changes), owners, dueMs: nowMs + KEPT_MS_MAX });
+    this.records.put({
+      ...record,
+      changes: JSON.stringify(changes),
+      owners,
+      isAside: false,
+      dueMs: nowMs + KEPT_MS_MAX,
+    });
     for (const use of uses) {
       const { subject, table = '', owner: player } = use;
       this.#locks.put({
+        ...NEW_LOCK,
         record: record.id,
         subject,
         table,
@@ -147,11 +184,39 @@ export class PendingRows {
     }
   }
 
-  /** Ends the locks of a record in this log, and returns how many it has found. */
-  unlock(record: string): number {
-    const locks = this.#locks.by('record', record);
-    for (const lock of locks) this.#locks.delete(this.#locks.keyOf(lock));
-    return locks.length;
+  /** Releases the record's locks that only this log has, and returns their number. */
+  releaseOwn(release: Release): number {
+    const own = this.#locks.by('record', release.id).filter(({ sharedWith }) => sharedWith.length === 0);
+    for (const lock of own) this.#release(lock, release);
+    return own.length;
+  }
+
+  /** Releases all locks of the record in this log. Returns the logs that must do the same. */
+  releaseAll(release: Release): ReadonlySet<number> {
+    const locks = this.#locks.by('record', release.id).filter(({ isAside }) => !isAside || !release.isAside);
+    for (const lock of locks) this.#release(lock, release);
+    return new Set(locks.flatMap(({ sharedWith }) => sharedWith));
+  }
+
+  #release(lock: Lock, { isAside }: Release): void {
+    if (isAside) this.#locks.put({ ...lock, isAside });
+    else this.#locks.delete(this.#locks.keyOf(lock));
+  }
+
+  /** Returns the locks on these things that the log `to` lacks, and notes that it gets them. `undefined` names all. */
+  share(to: number, things: ReadonlySet<string> | undefined): readonly Lock[] {
+    const isLeaving = (lock: Lock): boolean =>
+      things === undefined || useOf(lock).things?.some((each) => things.has(each)) === true;
+    const locks = this.#locks
+      .by('player', 0)
+      .filter((lock) => lock.use !== '' && !lock.sharedWith.includes(to) && isLeaving(lock));
+    for (const lock of locks) this.#locks.put({ ...lock, sharedWith: [...lock.sharedWith, to] });
+    return locks;
+  }
+
+  /** Keeps a lock that another log shares, unless it has come by another way. */
+  takeShared(lock: Lock): void {
+    if (!this.#locks.has(this.#locks.keyOf(lock))) this.#locks.insert(lock);
   }
 
   expire(nowMs: number): void {

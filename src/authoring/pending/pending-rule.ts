@@ -5,6 +5,7 @@
 // 2. If a waiting rule has done more than change rows, it runs again at once, and holds those calls back.
 import { type Decision, InvalidInputError } from '../../base/errors.ts';
 import { outputMark, undoOutput } from '../../base/rule-output.ts';
+import { StepLimitError } from '../../base/step-budget.ts';
 import { ORDERS } from '../../wire/economy/orders.ts';
 import { REPLIES } from '../../wire/events/requests.ts';
 import { isSameValue } from '../../wire/staff/row-search.ts';
@@ -15,14 +16,15 @@ import { nestedContextOf } from '../../world/core/nested-context.ts';
 import type { RunningFeature } from '../../world/core/running-features.ts';
 import { type Entry, type Outstanding, type RuleOptions, runRule, type UndoableRule } from '../core/entry.ts';
 import type { FeatureState } from '../core/feature-state.ts';
-import { WAITS_FOR_ROWS } from '../core/unpaid-waits.ts';
-import { type HeldCall, mustWait, subjectOf, type TakenEvent, type Use, useOfBag } from './changes.ts';
+import { type Waiting, WAITS_FOR_ROWS } from '../core/unpaid-waits.ts';
+import { type HeldCall, subjectOf, type TakenEvent, type Use, useOfBag } from './changes.ts';
 import { holdCalls, makeCalls } from './held-calls.ts';
 import { recordIdOf, standInId } from './outcomes.ts';
 import { PENDING_CHANGES_MAX, type PendingRows, type WithPending } from './pending-rows.ts';
 import { mayLock } from './refused-locks.ts';
+import { isKeptClear, keepClear } from './right-of-way.ts';
 import { RuleWrites, type Write } from './rule-writes.ts';
-import { UnsettledReads } from './unsettled-reads.ts';
+import { type Obstacle, UnsettledReads } from './unsettled-reads.ts';
 
 type Work = (context: object) => unknown;
 
@@ -101,23 +103,43 @@ export class PendingRule implements UndoableRule {
   }
 
   /** Returns `WAITS_FOR_ROWS` if the rule would build on an unpaid change. */
-  runOrWait(options: RuleOptions, work: Work): Decision<unknown> {
-    const [context, lockers] = [this.#context as Entry, lockersIn(this.#context)];
-    if (lockers.length === 0) return this.run(options, work);
-    const [takeBack, reads] = [nestedContextOf(context).mark(), new UnsettledReads(lockers, context.nowMs)];
-    const decision = reads.during(() => this.run(options, work));
+  runOrWait(options: RuleOptions, work: Work, { isFinal, hears, goesFirst }: Waiting = {}): Decision<unknown> {
+    const [context, lockers] = [this.#context, lockersIn(this.#context)];
+    const run = (): Decision<unknown> =>
+      isFinal ? this.writes.during(() => runRule(this.#state, context, options, work)) : this.run(options, work);
+    if (lockers.length === 0) return run();
+    const [{ nowMs }, takeBack] = [context, nestedContextOf(context).mark()];
+    const reads = new UnsettledReads(lockers, nowMs, hears);
+    const wait = (obstacles: readonly Obstacle[]): Decision<never> => {
+      takeBack();
+      undoOutput(this.#printed);
+      goesFirst?.undo();
+      if (goesFirst !== undefined) keepClear(lockers, obstacles, { nowMs, untilMs: nowMs + 2 * goesFirst.againMs });
+      return WAITS_FOR_ROWS;
+    };
+    let decision: Decision<unknown>;
+    try {
+      decision = reads.during(run);
+    } catch (cause) {
+      // The rule may have thrown only because of the unpaid change. An endless rule costs too much to repeat.
+      if (cause instanceof StepLimitError || reads.obstacles([]).length === 0) throw cause;
+      return wait(reads.obstacles([]));
+    }
     // A player can repeat a refused command, but nobody repeats another rule so soon.
-    if (decision.kind !== 'done') return options.hasCaller !== true && reads.mustWait([]) ? WAITS_FOR_ROWS : decision;
-    const [writes, bags] = [this.changed(), this.#state.call.orders?.bags() ?? []];
-    const uses = [...writes.flatMap((write) => write.uses), ...bags.map(useOfBag)];
-    const isLocked = (use: Use): boolean =>
-      lockers.some((each) => each.usesOf(use.subject).some((first) => mustWait(use, first)));
-    const wouldLock = this.outstanding !== undefined && writes.length > 0 && options.hasCaller === true;
-    const rests = wouldLock && !mayLock(lockers, context.player ?? 0, context.nowMs);
-    if (!rests && !uses.some(isLocked) && !reads.mustWait(uses)) return decision;
-    takeBack();
-    undoOutput(this.#printed);
-    return WAITS_FOR_ROWS;
+    if (decision.kind !== 'done' && options.hasCaller === true && !isFinal) return decision;
+    const written = decision.kind === 'done' ? this.changed().flatMap(({ uses }) => uses) : [];
+    const bags = decision.kind === 'done' ? (this.#state.call.orders?.bags() ?? []) : [];
+    const obstacles = reads.obstacles([...written, ...bags.map(useOfBag)]);
+    return obstacles.length > 0 || (!goesFirst && this.#mayNotLock(written, options, lockers))
+      ? wait(obstacles)
+      : decision;
+  }
+
+  #mayNotLock(uses: readonly Use[], { hasCaller }: RuleOptions, lockers: readonly PendingRows[]): boolean {
+    if (this.outstanding === undefined || uses.length === 0) return false;
+    const { player = 0, nowMs } = this.#context as Entry;
+    if (hasCaller === true && !mayLock(lockers, player, nowMs)) return true;
+    return !this.keepsRows && uses.some((use) => isKeptClear(lockers, use, nowMs));
   }
 
   /** Lists the rows and tiles that the rule has changed. */

@@ -1,6 +1,7 @@
 // Runs the regional rules without a caller, in worlds with orders or requests: such as timers, turns and handlers.
+// Staff's commands come here too, because they only wait.
 //
-// 1. A refusal of their orders takes them back. A timer or a handler then runs again after a minute, as in the economy.
+// 1. A refusal of their orders takes most kinds back. A timer or a handler then runs again after a minute, as in the economy.
 // 2. One that would build on an unpaid change is undone, and runs again soon.
 import { octetText } from '../../base/bytes.ts';
 import type { Decision } from '../../base/errors.ts';
@@ -71,10 +72,10 @@ export function pendingWork(o: InWorld, state: FeatureState): WithPendingWork & 
   return {
     heldOptions: { ...optionsOf(o, o.name), findings: undefined, staysHere: true },
     runDue: (entry, options, due) => runDue(state, entry, options, due),
-    runOther(entry, options, work, mayWait = false) {
+    runOther(entry, options, work, waiting) {
       if (isPlain(state, entry)) return runRule(state, entry, options, work);
       const rule = new PendingRule(state, entry, false);
-      const decision = mayWait ? rule.runOrWait(options, work) : rule.run(options, work);
+      const decision = rule.runOrWait(options, work, waiting);
       if (decision.kind === 'done' && rule.outstanding !== undefined) rule.keep(options.at, rule.changed());
       return decision;
     },

@@ -43,7 +43,7 @@ export function targetOf({ feature, part }: Change, context: EntryContext): Targ
 
 /** Returns `false` if the change may need another zone. A rule can fetch players, but it can follow only one thing. */
 export function isHere(change: Change, guard: ZoneGuard | undefined, context: EntryContext): boolean {
-  if (guard === undefined || change.owner > 0) return true;
+  if (guard === undefined || change.owner > 0 || change.stage === 'redone') return true;
   if (change.kind === 'tile') return guard.serves(change.spawn);
   return targetOf(change, context)?.stored.has(change.key) !== false;
 }
@@ -54,8 +54,14 @@ export function putBack(change: Change, rule: string, context: EntryContext): st
   if (target === undefined || !isMapOpen(change, target)) return undefined;
   const { part } = namesOf(target.stored.name);
   const takeBack = nestedContextOf(context).mark();
+  // Only the report says where a redone change is needed.
+  const options = {
+    ...OPTIONS,
+    at: `${rule} taken back`,
+    ...(change.stage === 'redone' && { staysHere: true as const }),
+  };
   try {
-    const decision = runRule(target.state, context, { ...OPTIONS, at: `${rule} taken back` }, (given) => {
+    const decision = runRule(target.state, context, options, (given) => {
       const view = (given as Readonly<Record<string, unknown>>)[part];
       return change.kind === 'row' ? rowBack(view as WrittenRows, target, change) : tileBack(view as never, change);
     });
@@ -68,6 +74,27 @@ export function putBack(change: Change, rule: string, context: EntryContext): st
     takeBack();
     return cause.message;
   }
+}
+
+/** Makes a change again that has gone back, because the report of its refusal expects it. Returns its new stage. */
+export function redo(change: Change, rule: string, guard: ZoneGuard | undefined, context: EntryContext): Change {
+  if (change.owner > 0) guard?.touches(change.owner);
+  const redone = { ...change, stage: 'redone' } as const;
+  const reverse = (from: Row | null): Change =>
+    ({ ...redone, before: change.after, after: from, ran: [], hidden: [] }) as Change;
+  if (change.kind === 'tile')
+    return isHere(change, guard, context) && putBack(reverse(change.before), rule, context) === undefined
+      ? redone
+      : change;
+  const now = targetOf(change, context)?.stored.get(change.key);
+  if (change.before === null || (change.isTally === true && now === undefined))
+    return now === undefined && putBack(reverse(null), rule, context) === undefined ? redone : change;
+  if (now === undefined) return change;
+  // Another report may have changed the row. A deleted row must return as that one has left it.
+  if (change.after === null)
+    return putBack(reverse(now), rule, context) === undefined ? { ...redone, before: now } : change;
+  putBack(reverse(change.before), rule, context);
+  return redone;
 }
 
 /** Another instance may lie on the same plot by now. */

@@ -48,6 +48,7 @@ export class RuleWrites {
       return rule();
     } finally {
       tileWrites.list = outer;
+      if (outer !== undefined) for (const tile of this.#tiles) outer.push(tile);
     }
   }
 
@@ -103,7 +104,8 @@ function ownTable(state: FeatureState, name: string): OwnTable | undefined {
 function rowWrite(table: OwnTable, { key, before, after }: WrittenRow): readonly Write[] {
   const [{ state, stored, rows }, row] = [table, after ?? before];
   if (row === undefined) return [];
-  const owner = zonedRulesOf(state.call as Call)?.ownerOf(stored.name, row) ?? 0;
+  const zoned = zonedRulesOf(state.call as Call);
+  const owner = zoned?.ownerOf(stored.name, row) ?? 0;
   const tally = before === undefined ? blankTally(table, row) : undefined;
   const first = before ?? tally;
   const place = after === undefined ? WrittenRows.placeIn(rows, row) : undefined;
@@ -132,10 +134,14 @@ function rowWrite(table: OwnTable, { key, before, after }: WrittenRow): readonly
     .flatMap((name) =>
       both.flatMap((each) => (each[name] === null ? [] : useOfUnique(`${stored.name}.${name}`, each[name], owner))),
     );
+  const things = [...new Set(both.flatMap((each) => zoned?.thingOf(stored.name, each) ?? []))];
+  const writeOf = (uses: readonly Use[]): readonly Write[] => [
+    { change, uses: things.length === 0 ? uses : uses.map((each) => ({ ...each, things })) },
+  ];
   if (first !== undefined && after !== undefined)
-    return [{ change, uses: [{ ...use, columns: columnUses(rows, first, after) }, ...unique] }];
+    return writeOf([{ ...use, columns: columnUses(rows, first, after) }, ...unique]);
   const bags = after === undefined ? [] : (stored.plan.bags ?? []).map((column) => after[column]).filter(isBag);
-  return [{ change, uses: [use, ...unique, ...bags.map((bag) => useOfBag(bagNumber(bag)))] }];
+  return writeOf([use, ...unique, ...bags.map((bag) => useOfBag(bagNumber(bag)))]);
 }
 
 /** Says which searches give another result if the change goes back. */

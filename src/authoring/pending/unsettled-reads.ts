@@ -1,4 +1,4 @@
-// Finds out whether a rule has read a change that a refusal may still take back.
+// Finds out whether a rule has read or overwritten a change that a refusal may still take back.
 //
 // Otherwise a player could order a stall that they can't pay, and a friend could empty it before the refusal comes.
 import { distanceMm, type LatLon } from '../../base/earth.ts';
@@ -8,23 +8,33 @@ import type { Table } from '../../world/tables/table.ts';
 import { reading, type ReadWatch } from '../core/read-watch.ts';
 import type { Row } from '../core/rows.ts';
 import type { TileWrite } from '../layers/tile-writes.ts';
-import { nameOfSubject, type Use } from './changes.ts';
-import type { PendingRows } from './pending-rows.ts';
+import { mustWait, nameOfSubject, type Use } from './changes.ts';
+import type { LockedUse, PendingRows } from './pending-rows.ts';
+
+/** A rule must wait for this lock. `by` names the row, tile or bag that the rule has used, or the table of its search. */
+export interface Obstacle {
+  readonly lock: LockedUse;
+  readonly by: string;
+}
 
 export class UnsettledReads implements ReadWatch {
   readonly #lockers: readonly PendingRows[];
   readonly #nowMs: number;
+  readonly #hears: string | undefined;
   /** Most tables have no locks, so their rows need no name. */
-  readonly #byTable = new Map<string, readonly Use[]>();
+  readonly #byTable = new Map<string, readonly LockedUse[]>();
   /** Lets a rule that reads a row twice get the same object. */
   readonly #given = new Map<Row, Row>();
   /** Has the changed columns that the rule has read, by their row. */
-  readonly #columns = new Map<string, Set<string>>();
-  #hasRead = false;
+  readonly #columns = new Map<string, Map<string, LockedUse>>();
+  /** Has one lock for each `by`. */
+  readonly #met = new Map<string, LockedUse>();
 
-  constructor(lockers: readonly PendingRows[], nowMs: number) {
+  /** A report passes the record that it `hears` of. */
+  constructor(lockers: readonly PendingRows[], nowMs: number, hears?: string) {
     this.#lockers = lockers;
     this.#nowMs = nowMs;
+    this.#hears = hears;
   }
 
   during<Result>(rule: () => Result): Result {
@@ -38,23 +48,25 @@ export class UnsettledReads implements ReadWatch {
   }
 
   /** `writes` are the rule's own. For their columns the locks decide, so that counters still add up without waiting. */
-  mustWait(writes: readonly Use[]): boolean {
+  obstacles(writes: readonly Use[]): readonly Obstacle[] {
     const isWritten = (row: string, column: string): boolean =>
       writes.some(({ subject, columns = {} }) => subject === row && Object.hasOwn(columns, column));
-    const hasUnwritten = ([row, read]: [string, Set<string>]) => read.values().some((name) => !isWritten(row, name));
-    return this.#hasRead || this.#columns.entries().some(hasUnwritten);
+    for (const [row, read] of this.#columns)
+      for (const [column, lock] of read) if (!isWritten(row, column)) this.#met.set(row, lock);
+    for (const use of writes) this.#meet(this.#locksOn(use.subject).find((first) => mustWait(use, first)));
+    return Array.from(this.#met, ([by, lock]) => ({ by, lock }));
   }
 
   finds(table: Table<Row>, key: Value): void {
-    this.#hasRead ||= this.#usesOf(table, key).some(isWholeRow);
+    this.#meet(this.#usesOf(table, key).find(isWholeRow));
   }
 
   startsAt(table: Table<Row>, key: Value, column: string): void {
-    this.#hasRead ||= this.#usesOf(table, key).some((use) => hasChanged(use, column));
+    this.#meet(this.#usesOf(table, key).find((use) => hasChanged(use, column)));
   }
 
   findsTile(layer: string, at: TileWrite['at']): void {
-    this.#hasRead ||= this.#lockers.some((each) => each.usesOf(nameOfSubject(layer, at)).length > 0);
+    this.#meet(this.#locksOn(nameOfSubject(layer, at))[0]);
   }
 
   searches({ name, plan }: Table<Row>, index?: string, value?: unknown): void {
@@ -67,44 +79,60 @@ export class UnsettledReads implements ReadWatch {
       const mayMatch = (each: unknown): boolean => value === undefined || each === value || Array.isArray(each);
       return (isNewOrGone || hasChanged(use, index)) && (use.found?.[index]?.some(mayMatch) ?? true);
     };
-    this.#hasRead ||= this.#usesIn(name).some(isFound);
+    if (!this.#met.has(name)) this.#meet(this.#usesIn(name).find(isFound), name);
   }
 
   looksAround({ name }: Table<Row>, middle: LatLon, metres: number): void {
-    this.#hasRead ||= this.#usesIn(name).some(({ places = [] }) =>
-      places.some((place) => distanceMm(middle, placeAt(place, this.#nowMs)) <= metres * 1_000),
-    );
+    const isNear = ({ places = [] }: Use): boolean =>
+      places.some((place) => distanceMm(middle, placeAt(place, this.#nowMs)) <= metres * 1_000);
+    if (!this.#met.has(name)) this.#meet(this.#usesIn(name).find(isNear), name);
   }
 
   gives(table: Table<Row>, row: Row): Row {
     const uses = this.#usesOf(table, table.keyOf(row));
     if (uses.length === 0) return row;
-    this.#hasRead ||= uses.some(isWholeRow);
+    this.#meet(uses.find(isWholeRow));
     if (!this.#given.has(row)) this.#given.set(row, this.#watched(row, uses));
     return this.#given.get(row) as Row;
   }
 
-  #usesIn(table: string): readonly Use[] {
+  #meet(lock: LockedUse | undefined, table?: string): void {
+    if (lock !== undefined) this.#met.set(table ?? lock.subject, lock);
+  }
+
+  #heeded(locks: readonly LockedUse[]): readonly LockedUse[] {
+    const hears = this.#hears;
+    return hears === undefined ? locks : locks.filter(({ record, isAside }) => record !== hears && !isAside);
+  }
+
+  #locksOn(subject: string): readonly LockedUse[] {
+    return this.#heeded(this.#lockers.flatMap((each) => each.usesOf(subject)));
+  }
+
+  #usesIn(table: string): readonly LockedUse[] {
     let uses = this.#byTable.get(table);
-    if (uses === undefined) this.#byTable.set(table, (uses = this.#lockers.flatMap((each) => each.usesIn(table))));
+    if (uses === undefined)
+      this.#byTable.set(table, (uses = this.#heeded(this.#lockers.flatMap((each) => each.usesIn(table)))));
     return uses;
   }
 
-  #usesOf({ name }: Table<Row>, key: Value): readonly Use[] {
+  #usesOf({ name }: Table<Row>, key: Value): readonly LockedUse[] {
     const inTable = this.#usesIn(name);
-    return inTable.length === 0 ? inTable : this.#lockers.flatMap((each) => each.usesOf(nameOfSubject(name, key)));
+    return inTable.length === 0 ? inTable : this.#locksOn(nameOfSubject(name, key));
   }
 
   /** Copies the row, with a getter for each changed column. */
-  #watched(row: Row, uses: readonly Use[]): Row {
+  #watched(row: Row, uses: readonly LockedUse[]): Row {
     const fields: PropertyDescriptorMap = Object.getOwnPropertyDescriptors(row);
     const { subject } = uses[0] as Use;
-    const read = this.#columns.get(subject) ?? new Set<string>();
+    const read = this.#columns.get(subject) ?? new Map<string, LockedUse>();
     this.#columns.set(subject, read);
-    for (const name of Object.keys(row).filter((column) => uses.some((use) => hasChanged(use, column)))) {
-      fields[name] = { enumerable: true, get: () => (read.add(name), row[name]) };
+    for (const name of Object.keys(row)) {
+      const lock = uses.find((use) => hasChanged(use, name));
+      if (lock === undefined) continue;
+      fields[name] = { enumerable: true, get: () => (read.set(name, lock), row[name]) };
       // Such a row exists only because of its counters.
-      if (uses.some(({ isTally }) => isTally)) read.add(name);
+      if (uses.some(({ isTally }) => isTally)) read.set(name, lock);
     }
     return Object.create(Object.getPrototypeOf(row) as object | null, fields) as Row;
   }

@@ -3,7 +3,7 @@
 // `region-goods.ts` adds it to a world whose regional features list the goods.
 // 1. An outcome runs its rule of `.reported()` and answers its player in one entry. So it takes effect once.
 // 2. The economy sends a bag's contents ahead of the outcome, and both follow the row. So a player reads their own move.
-import { type Decision, done, InvalidInputError, rejected } from '../../base/errors.ts';
+import { type Decision, done, rejected } from '../../base/errors.ts';
 import { noteCall } from '../../base/rule-call.ts';
 import { formOfColumns, OutcomeShape } from '../core/argument-shapes.ts';
 import { shape } from '../../wire/calls/call-shape.ts';
@@ -21,14 +21,16 @@ import { integer, nothing, object } from '../../wire/schema.ts';
 import { command, type EventContext, type Feature, taker } from '../../world/core/feature.ts';
 import { isIdle, vouched } from '../../world/core/idle-promise.ts';
 import { ofTables, withLaterTables } from '../../world/tables/of-tables.ts';
-import { playerTable, TableZoning } from '../../world/partitions/table-zoning.ts';
-import { type RuleOptions, runRule } from '../core/entry.ts';
+import { playerTable } from '../../world/partitions/table-zoning.ts';
+import type { RuleOptions } from '../core/entry.ts';
 import type { FeatureState } from '../core/feature-state.ts';
 import type { ReportedRun } from '../core/plan.ts';
 import { partNamed } from '../core/part-named.ts';
-import { endOutcome, hearOutcome, pendingTakers, recordIdOf, releaseCalls, standInId } from '../pending/outcomes.ts';
+import { waitingRunOf } from '../core/unpaid-waits.ts';
+import type { RejectedEvent } from '../../world/core/skipped-events.ts';
+import { type Hearer, pendingTakers, recordIdOf, standInId, takeOutcome } from '../pending/outcomes.ts';
 import { pendingPersonal } from '../pending/erased-changes.ts';
-import { pendingZoning } from '../pending/pending-rows.ts';
+import { PendingZoning } from '../pending/pending-zoning.ts';
 import { isRevised } from '../../world/core/revision.ts';
 import { answerCommand, replyTo } from '../requests/replies-feature.ts';
 import { checkCopies, sendReviews } from './copied-bags.ts';
@@ -65,7 +67,7 @@ export function ordersFeature(
     promise: 'regional',
     version: 1,
     needs: [],
-    zoning: new TableZoning([playerTable(costsPlan.name, costsPlan), ...pendingZoning(ORDERS)]),
+    zoning: new PendingZoning<OrdersState>(ORDERS, [playerTable(costsPlan.name, costsPlan)]),
     tables: ({ whole }) => whole.tables,
     commands: {
       ...ending.commands,
@@ -83,7 +85,7 @@ export function ordersFeature(
         if (isMerged(context.here)) state.ending.put({ id: 0 });
       }),
       taker(withNoteMarks(decided, rules), (state: OrdersState, outcome, context) =>
-        takeOutcome(state, outcome, rules, context),
+        takeDecided(state, outcome, rules, context),
       ),
       taker(expectedEnded, (state: OrdersState, ended, context) => {
         state.zoned.follow(context);
@@ -114,43 +116,49 @@ function dueMsOf({ doubts, ending, reviews, costs, pending }: OrdersState): numb
 }
 
 /** If the rule throws, the log keeps the outcome as a skipped event, and the player waits until a retry. */
-function takeOutcome(
+function takeDecided(
   state: OrdersState,
   sent: OrderOutcome,
   rules: readonly ReportRule[],
   context: EventContext,
-): void {
-  const { by, isAwaited, report, refusal } = sent;
-  const outcome = (): Decision<null> => (refusal === null ? done(null) : rejectionOf(refusal));
-  const part = report === null ? undefined : partNamed(report.feature, context);
-  const rule = rules.find(({ feature, name }) => feature === part?.feature.name && name === report?.name);
+): RejectedEvent | undefined {
+  const { by, isAwaited, bags, refusal } = sent;
   const [guard, id] = [state.zoned.follow(context), by.player === 0 ? standInId(by.number, context) : recordIdOf(by)];
   // The player's partition has the command's earlier rows.
   if (by.player > 0 && isRevised(context.here, 'rows-taken-back')) guard?.touches(by.player);
-  if (refusal === null) releaseCalls(state, id, context);
-  if (rule === undefined || report === null) {
-    // The search sends the outcome to the bag's zone, behind the bag's contents.
-    // A rule without a caller has left its earlier rows in this log.
-    for (const bag of by.player === 0 && isAwaited ? [] : sent.bags.slice(0, 1)) state.find(bag);
-  } else {
-    const { run, options, read } = rule;
-    const own = part?.state as FeatureState;
-    const got = { outcome: outcome(), values: JSON.parse(report.note) as unknown };
-    noteCall(options.at, by.player, got, new OutcomeShape(() => ({ values: formOfColumns(rule.values) })));
-    hearOutcome(state, { id, state: own }, context, () => {
-      runRule(own, context, options, (given) => {
-        own.call.payer = { kind: 'report', player: by.player };
-        noteGiven(textMarks(erasedMarks({ columns: rule.values })), got.values, by.player || undefined);
-        return run(given, got.outcome, read(got.values));
-      });
-    });
-    if (own.call.isOutboxFull)
-      throw new InvalidInputError('the event that it sends found no room, because too many wait for another log');
-  }
-  endOutcome(state, id, refusal !== null, context);
-  if (!isAwaited || by.player === 0) return;
+  const hearers = reportFor(sent, rules, context);
+  // The search sends the outcome to the bag's zone, behind the bag's contents.
+  // A rule without a caller has left its earlier rows in this log.
+  if (hearers.length === 0) for (const bag of by.player === 0 && isAwaited ? [] : bags.slice(0, 1)) state.find(bag);
+  const line = String(by.player || (bags[0] ?? by.call));
+  const waits = takeOutcome(state, { id, isRefused: refusal !== null, player: by.player, line, hearers }, context);
+  if (waits !== undefined || !isAwaited || by.player === 0) return waits;
   const kept = takeKeptReply(state, by, context);
-  const answer = refusal?.reason === OTHER_REFUSED ? rejected(refusal.detail) : outcome();
+  const answer = refusal?.reason === OTHER_REFUSED ? rejected(refusal.detail) : decisionOf(sent);
   const reply = (refusal === null ? kept : undefined) ?? replyTo(namesIn(by.call), answer, context);
-  answerCommand({ ...by, feature: ORDERS, reply }, context);
+  return void answerCommand({ ...by, feature: ORDERS, reply }, context);
+}
+
+function decisionOf({ refusal }: OrderOutcome): Decision<null> {
+  return refusal === null ? done(null) : rejectionOf(refusal);
+}
+
+/** Returns the rule of `.reported()` that the order names, if the world still has it. */
+function reportFor(sent: OrderOutcome, rules: readonly ReportRule[], context: EventContext): readonly Hearer[] {
+  const { by, report } = sent;
+  const part = report === null ? undefined : partNamed(report.feature, context);
+  const rule = rules.find(({ feature, name }) => feature === part?.feature.name && name === report?.name);
+  if (rule === undefined || report === null) return [];
+  const [{ run, options, read }, state] = [rule, part?.state as FeatureState];
+  const got = { outcome: decisionOf(sent), values: JSON.parse(report.note) as unknown };
+  const work = (given: object): unknown => {
+    state.call.payer = { kind: 'report', player: by.player };
+    noteGiven(textMarks(erasedMarks({ columns: rule.values })), got.values, by.player || undefined);
+    return run(given, got.outcome, read(got.values));
+  };
+  const hear: Hearer['run'] = (waiting) => {
+    noteCall(options.at, by.player, got, new OutcomeShape(() => ({ values: formOfColumns(rule.values) })));
+    return waitingRunOf(state)(context, options, work, waiting);
+  };
+  return [{ state, run: hear }];
 }

@@ -40,16 +40,19 @@ import { createTable, ofTables, withLaterTables } from '../../world/tables/of-ta
 import type { RowOf } from '../../world/tables/plan.ts';
 import type { Table } from '../../world/tables/table.ts';
 import { UndoLog } from '../../world/tables/undo-log.ts';
-import { playerTable, TableZoning } from '../../world/partitions/table-zoning.ts';
+import { playerTable } from '../../world/partitions/table-zoning.ts';
 import { type LateReply, zoneHooksOf } from '../../world/division/zone-guard.ts';
 import { anything } from '../core/answer.ts';
 import { OutcomeShape } from '../core/argument-shapes.ts';
-import { type RuleOptions, runRule } from '../core/entry.ts';
+import type { RuleOptions } from '../core/entry.ts';
 import type { FeatureState } from '../core/feature-state.ts';
 import { partNamed } from '../core/part-named.ts';
-import { endOutcome, hearOutcome, pendingTakers, recordIdOf as idOf, releaseCalls } from '../pending/outcomes.ts';
+import { type Waiting, waitingRunOf } from '../core/unpaid-waits.ts';
+import type { RejectedEvent } from '../../world/core/skipped-events.ts';
+import { type Hearer, pendingTakers, recordIdOf as idOf, takeOutcome } from '../pending/outcomes.ts';
 import { pendingPersonal } from '../pending/erased-changes.ts';
-import { PendingRows, pendingZoning } from '../pending/pending-rows.ts';
+import { PendingRows } from '../pending/pending-rows.ts';
+import { PendingZoning } from '../pending/pending-zoning.ts';
 import type { RepliedRun } from '../core/plan.ts';
 import { TOO_BUSY } from '../core/reject.ts';
 import { type KnownRequest, readArgs, type Requests } from './requests.ts';
@@ -89,11 +92,12 @@ const PASSED = '>';
 /** With this mark, support and exports find a player's open requests. */
 const personal = { player: { kind: 'player' } } as const;
 const openPlan = { name: OPEN_REQUESTS, columns, key: 'id', told: [], isFrozen: false, personal } as const;
-const zoning = new TableZoning([
+const zoning = new PendingZoning<State>(REPLIES, [
   { ...playerTable(OPEN_REQUESTS, openPlan), travels: ({ id }) => String(id).startsWith(PASSED) },
-  ...pendingZoning(REPLIES),
 ]);
 
+/** It's set if a rule must wait for an unpaid row. The request then stays open, and the log takes the reply again. */
+type Wait = RejectedEvent | undefined;
 type Reply = Pick<Answer, 'session' | 'number' | 'reply' | 'isUndone'>;
 
 function create() {
@@ -142,43 +146,32 @@ export function repliesFeature(
   askers: readonly string[],
   rules: readonly ReplyRule[],
 ): Feature<State> {
-  const runRules = (state: State, open: OpenRequest, answer: Reply, context: EventContext): void => {
-    close(state, open);
-    const [outcome, asker] = [outcomeOf(answer), partNamed(open.feature, context)];
-    const request = requests.find(open.call);
-    const [id, own] = [idOf(answer), asker?.state as FeatureState];
-    if (outcome.kind === 'done') releaseCalls(state, id, context);
-    for (const rule of open.args === ERASED_ARGS ? [] : rules) {
-      if (rule.request === request && rule.feature === asker?.feature.name)
-        hearOutcome(state, { id, state: own }, context, () => runReplied(rule, own, { open, outcome, context }));
-    }
-    endOutcome(state, id, outcome.kind === 'rejected', context);
-    const reply = replyTo(open, forCaller(outcome), context);
-    const { session, number } = answer;
-    answerCommand({ feature: REPLIES, player: open.player, session, number, reply }, context);
-  };
+  const runRules = rulesOfReplies(requests, rules);
   // A passed reply is a new event, so the request names the seed.
   const finish: typeof runRules = (state, open, answer, context) => {
     const reruns = zoneHooksOf(context)?.reruns;
-    if (reruns === undefined) runRules(state, open, answer, context);
-    else reruns.seeded(`reply ${open.player} ${idOf(answer)}`, () => runRules(state, open, answer, context));
+    if (reruns === undefined) return runRules(state, open, answer, context);
+    return reruns.seeded(`reply ${open.player} ${idOf(answer)}`, () => runRules(state, open, answer, context));
   };
-  const take = (state: State, answer: Answer, context: EventContext): void => {
+  const take = (state: State, answer: Answer, context: EventContext): Wait => {
     const open = openWith(state, idOf(answer));
     // A region that went back to an older checkpoint doesn't know the request.
-    if (open === undefined) return;
+    if (open === undefined) return undefined;
     const guard = state.zoned.follow(context);
     if (guard === undefined) return finish(state, open, answer, context);
     guard.touches(open.player);
-    if (!runsHere(guard, context, () => finish(state, open, answer, context))) passOn(state, open, answer, context);
+    let waits: Wait;
+    const hasRun = runsHere(guard, context, () => void (waits = finish(state, open, answer, context)));
+    if (!hasRun) passOn(state, open, answer, context);
     // The trial has cleared the guard. If the partition is absent, `$zones` undoes all this, and the reply waits for
     // the partition.
     guard.touches(open.player);
+    return hasRun ? waits : undefined;
   };
-  const takePassed = (state: State, answer: Reply & { readonly player: number }, context: EventContext): void => {
+  const takePassed = (state: State, answer: Reply & { readonly player: number }, context: EventContext): Wait => {
     state.zoned.follow(context)?.touches(answer.player);
     const open = openWith(state, PASSED + idOf(answer));
-    if (open !== undefined) finish(state, open, answer, context);
+    return open && finish(state, open, answer, context);
   };
   return vouched<Feature<State>>({
     ...withLaterTables(ofTables<State>(create), ({ pending }) => pending.tables),
@@ -196,6 +189,27 @@ export function repliesFeature(
     due: dueMsOf,
     [isIdle]: () => true,
   });
+}
+
+/** Returns the function that gives a reply to its rules, and then answers the player. */
+function rulesOfReplies(requests: Requests, rules: readonly ReplyRule[]) {
+  return (state: State, open: OpenRequest, answer: Reply, context: EventContext): Wait => {
+    const [outcome, asker] = [outcomeOf(answer), partNamed(open.feature, context)];
+    const [request, own, { player }] = [requests.find(open.call), asker?.state as FeatureState, open];
+    const hearers = (open.args === ERASED_ARGS ? [] : rules)
+      .filter((rule) => rule.request === request && rule.feature === asker?.feature.name)
+      .map((rule): Hearer => ({
+        state: own,
+        run: (waiting) => runReplied(rule, own, { open, outcome, context, waiting }),
+      }));
+    const heard = { id: idOf(answer), isRefused: outcome.kind === 'rejected', player, line: String(player), hearers };
+    const waits = takeOutcome(state, heard, context);
+    if (waits !== undefined) return waits;
+    close(state, open);
+    const reply = replyTo(open, forCaller(outcome), context);
+    const { session, number } = answer;
+    return void answerCommand({ feature: REPLIES, player, session, number, reply }, context);
+  };
 }
 
 /** Replaces `AWAITS_REPLY` in the player's session. With zones, the entry then needs their partition. */
@@ -284,9 +298,14 @@ function forCaller(outcome: Decision<unknown>): Decision<unknown> {
 function runReplied(
   { request, run, options }: ReplyRule,
   state: FeatureState,
-  o: { readonly open: OpenRequest; readonly outcome: Decision<unknown>; readonly context: EventContext },
-): void {
-  const { open, outcome, context } = o;
+  o: {
+    readonly open: OpenRequest;
+    readonly outcome: Decision<unknown>;
+    readonly context: EventContext;
+    readonly waiting: Waiting;
+  },
+): Decision<unknown> {
+  const { open, outcome, context, waiting } = o;
   const checked = readArgs(request, open.args);
   // After a publish, the request may no longer take these arguments. The rule must still undo the first step.
   const args: unknown = checked instanceof InvalidInputError ? JSON.parse(open.args) : checked;
@@ -294,12 +313,11 @@ function runReplied(
   // Each rule gets its own copy, so that none changes the player's answer.
   const copy: unknown = JSON.parse(JSON.stringify(outcome));
   noteCall(options.at, open.player, { outcome, args }, new OutcomeShape(() => ({ args: formOf(request.args) })));
-  runRule(state, entry, options, (given) => {
+  const work = (given: object): unknown => {
     noteGiven(textMarks(argumentMarks(request.run)), args, open.player);
     return run(given, copy, args);
-  });
-  if (state.call.isOutboxFull)
-    throw new InvalidInputError('the event that it sends found no room, because too many wait for another log');
+  };
+  return waitingRunOf(state)(entry, options, work, waiting);
 }
 
 /** Writes the outcome as the asking command's answer. It has this entry's place, so the player reads what the rules did. */

@@ -14,8 +14,9 @@ import { type Correctable, SENTENCE_MAX } from '../../world/rows/corrections.ts'
 import { type Command, command, type CommandContext } from '../../world/core/feature.ts';
 import { visibleRow } from '../../world/rows/row-filter.ts';
 import { type Fields, keysOf, type Plan } from '../../world/tables/plan.ts';
-import { type RuleOptions, runRule } from '../core/entry.ts';
+import type { RuleOptions } from '../core/entry.ts';
 import type { FeatureState } from '../core/feature-state.ts';
+import { runForStaff } from '../pending/pending-command.ts';
 import { reject } from '../core/reject.ts';
 import { type Row, WrittenRows } from '../core/rows.ts';
 
@@ -25,7 +26,7 @@ export function correctCommand(rules: CorrectionRules, options: RuleOptions): Co
   const apply = (state: FeatureState, edit: RowCorrection, context: CommandContext): Decision<unknown> => {
     const rows = state.parts[edit.table];
     if (!(rows instanceof WrittenRows)) return refusal(`there is no table ${edit.table}`);
-    return runRule(state, context, options, () =>
+    return runForStaff(state, context, options, () =>
       orRefusal(() => {
         // A key alone may not name the row's player.
         rows.watch?.writes(edit.was);

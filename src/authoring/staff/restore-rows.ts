@@ -28,8 +28,11 @@ import { doubt, rowId } from '../../world/zones/pointers.ts';
 import { type Home, keyText, type ZonedState } from '../../world/partitions/table-zoning.ts';
 import { zoneHooksOf } from '../../world/division/zone-guard.ts';
 import type { Zone } from '../../world/zones/zone.ts';
-import { type RuleOptions, runRule } from '../core/entry.ts';
+import type { RuleOptions } from '../core/entry.ts';
 import type { FeatureState } from '../core/feature-state.ts';
+import { WAITS_FOR_ROWS } from '../core/unpaid-waits.ts';
+import { runForStaff } from '../pending/pending-command.ts';
+import { nestedContextOf } from '../../world/core/nested-context.ts';
 import type { Described } from '../core/described.ts';
 import { type Row, WrittenRows } from '../core/rows.ts';
 import { type Table, having } from '../core/table.ts';
@@ -47,10 +50,17 @@ export function restoreCommand(o: Described, rules: Rules, options: RuleOptions)
     const fault = rules.tableFault(table, features);
     if (fault !== undefined) return refusal(fault);
     const restore = new TableRestore({ ...o, rules, state, context, part: table, features });
-    const results = rows.map((row): RowResult => {
-      const decision = runRule(state, context, staying, () => orRefusal(() => restore.put(row)));
-      return decision.kind === 'done' ? (decision.value as RowResult) : { refused: decision.detail ?? decision.reason };
-    });
+    const [takeBack, results] = [nestedContextOf(context).mark(), new Array<RowResult>()];
+    for (const row of rows) {
+      const decision = runForStaff(state, context, staying, () => orRefusal(() => restore.put(row)));
+      if (decision === WAITS_FOR_ROWS) {
+        takeBack();
+        return decision;
+      }
+      results.push(
+        decision.kind === 'done' ? (decision.value as RowResult) : { refused: decision.detail ?? decision.reason },
+      );
+    }
     return done(packedResults(results));
   };
   return command('operator', restoreRows, apply as never);

@@ -7,16 +7,24 @@ import { NOT_HERE, REGION_VISITS } from '../../wire/accounts/region-visits.ts';
 import { nothing } from '../../wire/schema.ts';
 import { JOINED, LEFT, visitor, VISITS } from '../../wire/accounts/visit-calls.ts';
 import { type Command, command, type CommandContext, type Feature } from '../../world/core/feature.ts';
+import { nestedContextOf } from '../../world/core/nested-context.ts';
 import { holdsMaps, type WorldMaps } from '../../world/maps/plots.ts';
-import { runRule, type RuleOptions } from '../core/entry.ts';
+import type { RuleOptions } from '../core/entry.ts';
 import type { FeatureState } from '../core/feature-state.ts';
 import type { StateExtension } from '../core/state-extension.ts';
 import { atlasesIn } from '../maps/world-maps.ts';
 import type { FeaturePlan, Run } from '../core/plan.ts';
-import { hasJoined, isWaiting, regionVisits, type Visitors, type Waiting } from '../../world/visits/region-visits.ts';
+import {
+  COMPARE_MS,
+  hasJoined,
+  isWaiting,
+  regionVisits,
+  type Visitors,
+  type Waiting,
+} from '../../world/visits/region-visits.ts';
 import { realmVisits, visits } from './visits-feature.ts';
 import { whereabouts } from '../events/whereabouts.ts';
-import type { WithPendingWork } from '../core/unpaid-waits.ts';
+import { waitingRunOf, WAITS_FOR_ROWS } from '../core/unpaid-waits.ts';
 import { ground } from '../zones/rule-ground.ts';
 import { mirroredIn } from '../mirrors/mirror-source.ts';
 import type { Copies } from '../mirrors/copies.ts';
@@ -109,15 +117,19 @@ export function hearing(
   };
 }
 
+/** If one rule must wait for an unpaid row, none takes effect. `region-visits.ts` then calls again. */
 function heard(runs: readonly Run[], options: RuleOptions): Command<FeatureState> {
   const apply = (state: FeatureState, { player }: { readonly player: number }, context: CommandContext) => {
-    const { runOther = runRule.bind(undefined, state) } = state as WithPendingWork;
-    for (const run of runs)
-      runOther({ ...context, player }, options, (given) => {
+    const runOther = waitingRunOf(state);
+    const goesFirst = { undo: nestedContextOf(context).mark(), againMs: COMPARE_MS };
+    for (const run of runs) {
+      const work = (given: object): unknown => {
         ground.startAtPlayer(player);
         return run(given);
-      });
+      };
+      if (runOther({ ...context, player }, options, work, { goesFirst }) === WAITS_FOR_ROWS) return WAITS_FOR_ROWS;
+    }
     return done(null);
   };
-  return command('service', { args: visitor, value: nothing, refusals: [] }, apply);
+  return command('service', { args: visitor, value: nothing, refusals: [] as readonly string[] }, apply);
 }

@@ -5,6 +5,8 @@ import { reach } from '../../world/findings/rule-reach.ts';
 import { runningFeaturesOf } from '../../world/core/log-features.ts';
 import type { RunningFeature } from '../../world/core/running-features.ts';
 import { zoneGuardOf } from '../../world/division/zone-guard.ts';
+import { rowId } from '../../world/zones/pointers.ts';
+import { keyText } from '../../world/partitions/table-zoning.ts';
 import { zonedFeatures } from '../../world/zones/zoned-features.ts';
 import type { ZoneGuard } from '../../world/partitions/zoning.ts';
 import type { ReadRows, Row } from '../core/rows.ts';
@@ -93,6 +95,15 @@ export class ZonedRules implements Guarded, RuleGuard {
   ownerOf(name: string, row: Row): number | undefined {
     const home = this.#tables.find((each) => each.name === name)?.home;
     return home?.kind === 'player' ? (row[home.column] as number) : undefined;
+  }
+
+  /** Names the thing with which this row travels, as a pointer does. That may be the row itself. */
+  thingOf(name: string, row: Row): string | undefined {
+    const { home, stored } = this.#tables.find((each) => each.name === name) ?? {};
+    if (home === undefined || stored === undefined || home.kind === 'player') return undefined;
+    return home.kind === 'row'
+      ? rowId(home.of, keyText(row[home.column] as Value))
+      : rowId(name, keyText(stored.keyOf(row)));
   }
 
   /** Looks for findings in the rule that has just begun, if the feature would run in zones. */

@@ -4,6 +4,7 @@
 // own. So a new primary continues where the last one stopped. Without `world/visits/region-visits.ts`, it sets no timer.
 import {
   changesToReport,
+  COMPARE_MS,
   hasJoined,
   isWaiting,
   type Standing,
@@ -21,8 +22,6 @@ import type { Plots } from '../../world/maps/plots.ts';
 import { PLOTS } from '../../world/terrain/terrain.ts';
 import { readable } from '../../world/core/replies.ts';
 
-/** A primary compares this often. A newcomer's command doesn't wait for that. */
-export const COMPARE_MS = 200;
 /** A newcomer repeats a call after this time. */
 const JOIN_MS = 20;
 

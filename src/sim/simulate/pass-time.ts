@@ -7,7 +7,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import type { StateMachine } from '../../protocols/state-machine.ts';
 import { KEEP_EVERY_MS } from '../../services/realms/realm-seats.ts';
 import { SEAT_KEPT_MS } from '../../services/realms/seats.ts';
-import { COMPARE_MS } from '../../services/space/arrivals.ts';
+import { COMPARE_MS } from '../../world/visits/region-visits.ts';
 import { serviceQuery, serviceValue } from '../../wire/calls/command.ts';
 import { pendingEvents } from '../../wire/events/events.ts';
 import { REGION_VISITS } from '../../wire/accounts/region-visits.ts';

@@ -1,29 +1,37 @@
 // Runs a feature's `joined` or `left` within the current entry, for the features that track players.
+import { waitsForRows } from '../../wire/calls/under-way.ts';
 import { encodeWith } from '../../wire/schema.ts';
 import { visitor, VISITS } from '../../wire/accounts/visit-calls.ts';
 import type { EntryContext } from './feature.ts';
 import type { NestedCommandContext } from './nested-context.ts';
 import type { RunningFeature } from './running-features.ts';
 
+export type HandlerEnd = 'done' | 'absent' | 'unpaid';
+
 /**
- * Calls one feature's handler. If it throws, only that call rolls back, and the log continues. Returns `false` if it
- * needed a player whom another log has. The caller must then undo it.
+ * Calls one feature's handler. If it throws, only that call rolls back, and the log continues. Returns `absent` if
+ * it needed a player whom another log has, and the caller must undo it. With `unpaid`, it has done nothing, and must
+ * run again.
  */
 export function callHandler(
   within: NestedCommandContext,
   call: string,
   player: number,
   guard?: { wasAbsent(): boolean },
-): boolean {
+): HandlerEnd {
   const takeBack = within.mark();
+  let waits = false;
   try {
-    within.decide({ session: 0, number: 0, player: 0, call, args: encodeWith(visitor, { player }) });
+    waits = waitsForRows(
+      within.decide({ session: 0, number: 0, player: 0, call, args: encodeWith(visitor, { player }) }),
+    );
   } catch (cause) {
     takeBack();
-    if (guard?.wasAbsent() === true) return false;
+    if (guard?.wasAbsent() === true) return 'absent';
     within.failed(call, cause);
   }
-  return guard?.wasAbsent() !== true;
+  if (guard?.wasAbsent() === true) return 'absent';
+  return waits ? 'unpaid' : 'done';
 }
 
 /** The state of the feature that tracks who is online. */

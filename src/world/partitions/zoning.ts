@@ -30,6 +30,14 @@ export interface CarriedRow {
   readonly bytes: Uint8Array;
 }
 
+/** Things are about to leave a log. */
+export interface Departure {
+  readonly from: number;
+  readonly to: number;
+  /** Names them as pointers do. It's `undefined` for a whole tile. */
+  readonly things: ReadonlySet<string> | undefined;
+}
+
 /** What a zoned feature offers to `$zones`. Every change goes through the feature's undo log. */
 export interface Zoning<State = unknown> {
   /** Has one sentence for each table that can't be zoned. No tile moves unless it's empty. */
@@ -40,6 +48,8 @@ export interface Zoning<State = unknown> {
   readonly homes?: ReadonlyMap<string, string>;
   /** Deletes the rows of a partition and returns them, with the rows that belong to them. No rule runs. */
   take(state: State, partition: Partition): readonly CarriedRow[];
+  /** Returns rows that the next log must `put` before it gets the things. No pointer follows them. */
+  sendsAhead?(state: State, departure: Departure): readonly CarriedRow[];
   /** Returns whether more rows or bytes than `max` belong to one thing of this tile. */
   hasLargeThing?(state: State, tile: ZoneTile, max: Portion): boolean;
   /** Inserts a row as it was. Returns a sentence instead, and changes nothing, if its key is taken or it doesn't fit. */

@@ -7,6 +7,7 @@
 // 3. A feature can delay its `joined`. The primary reports the player again once the feature is ready.
 // 4. The economy learns each player's latest state, however long it was unreachable.
 // 5. In a region with zones, a player's rows belong to their slot. So `joined` and `left` don't notice an edge.
+// 6. If a handler meets an unpaid row, it runs again later, and so do those of the later features.
 import { done, rejected } from '../../base/errors.ts';
 import { firstOf } from '../../base/slices.ts';
 import {
@@ -30,13 +31,15 @@ import { hasSpareRoom, NO_ROOM_MS } from './spare-room.ts';
 import { createTable, ofTables } from '../tables/of-tables.ts';
 import type { Table } from '../tables/table.ts';
 import { UndoLog } from '../tables/undo-log.ts';
-import { callHandler } from '../core/visit-handler.ts';
+import { callHandler, type HandlerEnd } from '../core/visit-handler.ts';
 import { playerTable, TableZoning } from '../partitions/table-zoning.ts';
 import { ABSENT_MS, attempt, zoneGuardOf, playerSubject } from '../division/zone-guard.ts';
 import { realmsIn } from '../realms/realms-feature.ts';
 
 /** A player may be missing for this long before they count as gone. */
 export const RETURN_MS = 5_000;
+/** A primary compares this often. A newcomer's command doesn't wait for that. */
+export const COMPARE_MS = 200;
 /** An entry makes at most this many calls of `joined`, and as many of `left`. It has 256 call numbers for both. */
 const CALLS_PER_ENTRY_MAX = 120;
 /** No log has more features. */
@@ -102,10 +105,14 @@ export const regionVisits: Feature<Visitors> = vouched<Feature<Visitors>>({
         if (room === 0) break;
         if (!isHere) miss(state, player, context);
         // After a report that is done, the primary would report this player again at once.
-        if (isHere && isSent('hasSentOn', player, hearers, context)) absent += 1;
-        else if (!isHere || withPlayer(JOINED, player, context, () => arrive(state, player, hearers, context)))
-          room -= 1;
-        else absent += 1;
+        const isAway = isHere && isSent('hasSentOn', player, hearers, context);
+        const end = isAway
+          ? 'absent'
+          : isHere
+            ? endOf(JOINED, player, context, () => arrive(state, player, hearers, context))
+            : 'done';
+        if (end !== 'done') absent += 1;
+        if (end !== 'absent') room -= 1;
       }
       sendNews(state, context);
       return absent > 0 && absent === changes.length ? rejected(ROWS_ABSENT) : done(null);
@@ -207,22 +214,29 @@ export function withPlayer(rule: string, player: number, context: EntryContext, 
   });
 }
 
+function endOf(rule: string, player: number, context: EntryContext, work: () => HandlerEnd): HandlerEnd {
+  let end: HandlerEnd = 'absent';
+  return withPlayer(rule, player, context, () => (end = work()) !== 'absent') ? end : 'absent';
+}
+
 /** A feature that was published while the player stood here gets its `joined` now, too. */
 function arrive(
   { players, unsent }: Visitors,
   player: number,
   hearers: readonly RunningFeature[],
   context: EntryContext,
-): boolean {
+): HandlerEnd {
   const known = players.get(player);
-  if (known === undefined && isSent('sendsOn', player, hearers, context)) return true;
+  if (known === undefined && isSent('sendsOn', player, hearers, context)) return 'done';
   if (known?.leavesAtMs !== null) unsent.put({ player, atMs: context.nowMs });
   const ready = hearers.filter(
     ({ feature, state }) => isAmong(known?.told ?? [], feature) || !isWaiting(state, player),
   );
   const untold = ready.filter(({ feature }) => !isAmong(known?.told ?? [], feature));
-  players.put({ player, told: ready.map(({ feature }) => feature.name), leavesAtMs: null });
-  return untold.every(({ feature }) => notify(feature, JOINED, player, context));
+  players.put({ player, told: namesOf(ready), leavesAtMs: null });
+  const { end, rest } = notify(untold, JOINED, player, context);
+  if (end === 'unpaid') players.update(player, { told: namesOf(ready.filter((each) => !rest.includes(each))) });
+  return end;
 }
 
 /** Such a player joins in the log that they go to, so `joined` finds the things around them. */
@@ -255,15 +269,36 @@ function letGo({ players, unsent }: Visitors, context: EntryContext): void {
     const leave = (): boolean => {
       players.delete(player);
       if (zoneGuardOf(context) !== undefined) unsent.put({ player, atMs: nowMs });
-      return hearers.every(({ feature }) => !isAmong(told, feature) || notify(feature, LEFT, player, context));
+      const { end, rest } = notify(
+        hearers.filter(({ feature }) => isAmong(told, feature)),
+        LEFT,
+        player,
+        context,
+      );
+      if (end === 'unpaid') players.put({ player, told: namesOf(rest), leavesAtMs: nowMs + COMPARE_MS });
+      return end !== 'absent';
     };
     if (!withPlayer(LEFT, player, context, leave)) players.update(player, { leavesAtMs: nowMs + ABSENT_MS });
   }
 }
 
-function notify({ name, commands }: Feature, call: string, player: number, context: EntryContext): boolean {
-  if (!Object.hasOwn(commands, call)) return true;
-  return callHandler(nestedContextOf(context), `${name}.${call}`, player, zoneGuardOf(context));
+/** Stops at the first handler that doesn't end as `done`. `rest` begins with its feature. */
+function notify(
+  hearers: readonly RunningFeature[],
+  call: string,
+  player: number,
+  context: EntryContext,
+): { readonly end: HandlerEnd; readonly rest: readonly RunningFeature[] } {
+  for (const [at, { feature }] of hearers.entries()) {
+    if (!Object.hasOwn(feature.commands, call)) continue;
+    const end = callHandler(nestedContextOf(context), `${feature.name}.${call}`, player, zoneGuardOf(context));
+    if (end !== 'done') return { end, rest: hearers.slice(at) };
+  }
+  return { end: 'done', rest: [] };
+}
+
+function namesOf(hearers: readonly RunningFeature[]): readonly string[] {
+  return hearers.map(({ feature }) => feature.name);
 }
 
 /** Sends one event to the economy. If the outbox has no room, the players wait in `unsent`. */

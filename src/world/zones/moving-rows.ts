@@ -14,7 +14,7 @@ import { movingTo } from './moving-maps.ts';
 import { point, rowId, unpoint } from './pointers.ts';
 import { sendRules } from './waiting-rules.ts';
 import type { Zone } from './zone.ts';
-import type { Partition } from '../partitions/zoning.ts';
+import type { CarriedRow, Partition, Zoning } from '../partitions/zoning.ts';
 
 /** Rows that fit no table are tried again this often. */
 const KEPT_AGAIN_MS = 1_000;
@@ -27,8 +27,20 @@ export function versionName({ name, version }: Pick<Feature, 'name' | 'version'>
 }
 
 export function takeRows(zone: Zone, partition: Partition): readonly MovingRow[] {
+  return movingRows(zone, (zoning, state) => zoning.take(state, partition));
+}
+
+/** Call it before the letter with these rows, which belong to no player. `isTile` says that their place leaves too. */
+export function sendAhead(zone: Zone, to: number, rows: readonly MovingRow[], isTile: boolean): void {
+  sendRules(zone, to, rows);
+  const departure = { from: zone.number, to, things: isTile ? undefined : new Set(rows.map(({ anchor }) => anchor)) };
+  const ahead = movingRows(zone, (zoning, state) => zoning.sendsAhead?.(state, departure) ?? []);
+  if (ahead.length > 0) post(zone, to, 'rows', ahead);
+}
+
+function movingRows(zone: Zone, rowsOf: (zoning: Zoning, state: unknown) => readonly CarriedRow[]): MovingRow[] {
   return zone.zoned.flatMap(({ feature: { name: feature, version, zoning }, state }) =>
-    (zoning?.take(state, partition) ?? []).map(({ table, key, anchor, bytes }) => {
+    (zoning === undefined ? [] : rowsOf(zoning, state)).map(({ table, key, anchor, bytes }) => {
       return {
         feature,
         version,
@@ -133,6 +145,6 @@ export function sendStrays(zone: Zone): void {
 
 export function sendRows(zone: Zone, to: number, rows: readonly MovingRow[]): void {
   invariant(to !== zone.number, 'rows leave for another log');
-  sendRules(zone, to, rows);
+  sendAhead(zone, to, rows, false);
   point(zone, rows, to, post(zone, to, 'rows', rows));
 }

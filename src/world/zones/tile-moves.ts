@@ -17,11 +17,10 @@ import type { LetterBody, MovingRow } from '../../wire/zones/zone-letters.ts';
 import { afterOpening, beforeSeal } from './copied-news.ts';
 import { isBehind, post } from './letters.ts';
 import { movesInPortions, PORTION } from './moving-maps.ts';
-import { putPlaced, takeRows } from './moving-rows.ts';
+import { putPlaced, sendAhead, takeRows } from './moving-rows.ts';
 import { sendAlong } from './player-moves.ts';
 import { point } from './pointers.ts';
 import { isFull } from '../partitions/table-zoning.ts';
-import { sendRules } from './waiting-rules.ts';
 import type { Zone } from './zone.ts';
 
 /** The target puts all rows of a tile in one entry, which may change 100,000 rows. */
@@ -106,7 +105,7 @@ function sendPortion(zone: Zone, owner: TileOwner): void {
     zone.state.moving.delete(id);
     return sendLast(zone, owner, rows);
   }
-  sendRules(zone, owner.log, rows);
+  sendAhead(zone, owner.log, rows, true);
   const stamp = post(zone, owner.log, 'portion', { owner, rows });
   zone.state.moving.put({ id, owner, stamp });
   point(zone, rows, owner.log, stamp);
@@ -114,7 +113,7 @@ function sendPortion(zone: Zone, owner: TileOwner): void {
 
 function sendLast(zone: Zone, owner: TileOwner, rows: readonly MovingRow[]): void {
   invariant(owner.log !== zone.number, 'a tile leaves for another log');
-  sendRules(zone, owner.log, rows);
+  sendAhead(zone, owner.log, rows, true);
   const stamp = post(zone, owner.log, 'tile', { owner, rows });
   zone.setPeer(owner.log, { tile: stamp });
   point(zone, rows, owner.log, stamp);
