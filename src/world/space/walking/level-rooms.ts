@@ -42,9 +42,11 @@ export type Mover = Pick<Stay, 'map' | 'speed' | 'movement' | 'place'>;
 export function footingOn(level: OpenLevel, { movement, place: saved }: Mover, place: Place): Place | undefined {
   const { frame } = level;
   const [end, { reachCm }] = [landingOn(level, place, movement), jumpOf(level.body)];
-  const [at, back] = [frame.atOf(place), frame.atOf(saved)];
+  const at = frame.atOf(place);
   const bottom = end && frame.atOf(end).y;
   if (bottom === undefined || bottom >= at.y - reachCm) return end;
+  // A publish may have lowered the saved place too.
+  const back = frame.atOf(landingOn(level, saved, undefined) ?? saved);
   const ledge = ledgeNear(level, at, back);
   if (ledge !== undefined && bottom < frame.atOf(ledge).y - reachCm) return ledge;
   return at.y >= back.y && bottom < back.y - reachCm ? undefined : end;
