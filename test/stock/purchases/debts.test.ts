@@ -131,3 +131,11 @@ test('a debt follows its player to another realm, and a divided world collects i
   assert.deepEqual(await books(), { held: 0, gold: 80, gems: 100, mount: 1 });
   assert.equal((await game.twin()).difference, null);
 });
+
+test('a realm that is cut off collects debts by itself', async () => {
+  const { game, bao, books } = await openDebt({ realms: ['eu', 'asia'] });
+  game.cut('asia');
+  await bao.game.earn({ gold: 10 }).orThrow();
+  await bao.land.loot().orThrow();
+  assert.deepEqual(await books(), { held: 0, gold: 90, gems: 90, mount: 1 });
+});
