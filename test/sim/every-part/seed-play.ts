@@ -164,11 +164,15 @@ export class SeedPlay implements Known {
     if (life.setting.parts.includes('realms') && this.dropped === undefined) await this.#settle(players);
     // Half of all worlds have a zone from the start, so that more operations meet one.
     if (this.dropped === undefined && this.#random.chance(1, 2) && !life.isOnOneNode) await operator.make('split');
+    // The log-ins must outlast the hub's loss.
+    if (operations.includes('lose a site'))
+      await players.useParts().then(() => untilShipped(life.game, life.bucket, momentAt(life.nowMs) + 1));
     let isOver = false;
     const work = Promise.all([
       this.#operate(operations, operator, players),
       this.#moderate(operations, staff, players),
-      operations.includes('lose a site') && this.#loseSite(players),
+      operations.includes('lose a site') &&
+        this.#perform('lose a site', players, async () => void (this.lost = await loseSite(life))),
       life.game.wait(CALM_MS_MAX),
     ]);
     await Promise.all([
@@ -224,13 +228,6 @@ export class SeedPlay implements Known {
         await players.enter('dee');
       } else await this.life.game.wait(this.#random.integer(1, 1_500));
     }
-  }
-
-  async #loseSite(players: Players): Promise<void> {
-    const { game, bucket, nowMs } = this.life;
-    // The log-ins must outlast the hub's loss.
-    await Promise.all([players.useParts(), untilShipped(game, bucket, momentAt(nowMs) + 1)]);
-    await this.#perform('lose a site', players, async () => void (this.lost = await loseSite(this.life)));
   }
 
   /** The hub looks for lost prizes and deliveries within an hour, and staff release the held players. */
