@@ -66,6 +66,11 @@ export class Duties {
   }
 }
 
+/** Whether a copy may skip the feature at this time. One that has just loaded its state visits it anyway. */
+export function mayBeSkipped(part: RunningFeature, nowMs: number): boolean {
+  return promisesIdle(part.feature) && wakeMsOf(part) > nowMs;
+}
+
 function wakeMsOf({ feature, state }: RunningFeature): number {
   return feature[isIdle]?.(state) === true ? (feature.due?.(state) ?? Infinity) : AWAKE;
 }

@@ -9,6 +9,7 @@ import { ACCEPT_LOSS, HOMES, type RoutedEvent, SHARD_AWAY } from '../../wire/eco
 import { RESTRICTIONS } from '../../wire/economy/restriction-calls.ts';
 import { LATER } from '../../wire/economy/journeys.ts';
 import { type Request, requested } from '../../wire/events/requests.ts';
+import { mayBeSkipped } from '../core/duties.ts';
 import { readEvent } from '../core/events.ts';
 import type { Command, Feature } from '../core/feature.ts';
 import type { NestedCommand } from '../core/nested-context.ts';
@@ -191,8 +192,11 @@ export class HomeLog implements HomeHooks {
   runHook(feature: Feature, hook: 'advance' | 'after', run: (nowMs: number) => void): void {
     const { shard } = this;
     const { name } = feature;
-    if (shard.guarded(name) === undefined) return run(shard.nowMs);
+    const part = shard.guarded(name);
+    if (part === undefined) return run(shard.nowMs);
     if (hook === 'advance' && runsAtHome(feature)) return this.isPaused(feature) ? undefined : run(shard.nowMs);
+    // While shards compare, a hook becomes a job without a try. Only some copies would make one for an idle feature.
+    if (shard.isComparing && mayBeSkipped(part, shard.nowMs)) return;
     const rule = `${name}.${hook}`;
     // Only some copies visit an idle feature, so a hook must not change the seeds of other work.
     const seed = `${rule} ${shard.step.index} ${shard.nowMs}`;
