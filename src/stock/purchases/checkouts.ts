@@ -154,6 +154,8 @@ const PRETENDED = {
 export function takePretended(desk: InShop, order: Order, news: keyof typeof PRETENDED): void {
   const { store, receipt, number, sku } = order;
   if (receipt === null || number === null) return;
+  // A real store answers with the order's present state, in which a full refund outranks any dispute.
+  if (order.standing === 'refunded') return;
   const answer: StoreAnswer = {
     id: receipt,
     receipt,
@@ -175,5 +177,5 @@ export function takePretended(desk: InShop, order: Order, news: keyof typeof PRE
 }
 
 function guestRefusal(): Rejection<'link-first'> {
-  return reject('link-first', 'a guest calls account.link first, and a code of support takes a day');
+  return reject('link-first', 'guests sign up before they buy, and a player who used a code from support waits a day');
 }

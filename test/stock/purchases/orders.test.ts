@@ -350,13 +350,13 @@ test('without keys, the pretend store pays, refunds and disputes, and it never t
   const ann = await game.player('ann');
   const { order } = await ann.purchases.begin({ product: 'purse', store: 'web' }).orThrow();
   const gold = [];
-  for (const news of ['pay', 'pay', 'dispute', 'pay', 'reinstate', 'refund']) {
+  for (const news of ['pay', 'pay', 'dispute', 'pay', 'reinstate', 'refund', 'reinstate', 'dispute', 'reinstate']) {
     await game.pass('1 s');
     await game.call('purchases.pretend', { order, news }).orThrow();
     await game.pass('1 s');
     gold.push((await ann.holdings.mine().orThrow()).gold);
   }
-  assert.deepEqual([gold, stores.web.begun], [[100, 100, 0, 0, 100, 0], []]);
+  assert.deepEqual([gold, stores.web.begun], [[100, 100, 0, 0, 100, 0, 0, 0, 0], []]);
   assert.deepEqual(await game.call('purchases.revenue', { fromMs: 0, toMs: ann.session.now }).orThrow(), []);
   const real = await openShop();
   const begun = await real.begin(real.ann, 'gems');
