@@ -15,6 +15,8 @@ const NAMED_MAX = 10;
 /** The JSON lists all rules that need the hub. */
 const HUB_RULES_MAX = 3;
 const TABLE = /^[\w-]+\.\w+$/;
+/** A studio can't change the engine's rules, or those of these stock features. */
+const FIXED_RULE = /^(?:\$|(?:holdings|purchases|seasons)[. ])/;
 const SEND_ADVICE =
   'Only the hub sends the events of a linearizable rule. Make it a regional command with `costs`, or add { perRealm: true }';
 
@@ -34,8 +36,7 @@ export function homesIn(audits: readonly GroupAudit[], { groups }: Pick<Topology
 /** Names the rules that need the hub most often. A studio can act on shared tables, so those come first. */
 export function hubSentences(homes: readonly Pick<HomeView, 'inHub'>[]): readonly string[] {
   const all = homes.flatMap(({ inHub }) => inHub);
-  // A studio can't change the engine's rules and tables, or the stock rules that open holdings.
-  const own = all.filter(({ rule, cause }) => !/^(\$|holdings[. ])/.test(rule) && !cause.startsWith('$'));
+  const own = all.filter(({ rule, cause }) => !FIXED_RULE.test(rule) && !cause.startsWith('$'));
   const onTables = own.filter(({ cause }) => TABLE.test(cause));
   const shown = [...new Set([...onTables, ...own])].slice(0, HUB_RULES_MAX);
   const tables = [...new Set(shown.map(({ cause }) => cause))].filter((cause) => TABLE.test(cause));

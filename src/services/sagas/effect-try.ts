@@ -44,10 +44,7 @@ export function tryEffect(
   if (host === undefined) return answer(refused(EFFECTS_OFF));
   if (effect === undefined) return answer(failed(NO_SUCH_EFFECT));
   const secrets = Object.fromEntries(effect.secrets.map((name) => [name, host.secret(name) ?? '']));
-  const pretended =
-    host.pretends && Object.values(secrets).every((value) => value === '')
-      ? pretendedAnswer(effect, args, host.pretends.checkout)
-      : undefined;
+  const pretended = isPretended(effect, host) ? pretendedAnswer(effect, args, host.pretends?.checkout) : undefined;
   if (pretended !== undefined) return answer(pretended);
   const controller = new AbortController();
   let [fault, message] = ['its input no longer fits `takes`', ''];
@@ -74,6 +71,13 @@ export function tryEffect(
     }
   };
   void host.contain(run).then(end);
+}
+
+/** Under `dev`, an effect that can pretend does so while none of its secrets is set. */
+export function isPretended({ pretend, secrets }: TriedEffect, host: NonNullable<TryPorts['effects']>): boolean {
+  return (
+    host.pretends !== undefined && pretend !== undefined && secrets.every((name) => (host.secret(name) ?? '') === '')
+  );
 }
 
 /** Returns `undefined` for an effect that can't pretend. Only stock features have effects that can. */

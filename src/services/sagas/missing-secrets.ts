@@ -6,6 +6,7 @@ import { webhookSecrets } from '../../world/core/named-calls.ts';
 import type { NodeSetting } from '../core/node-role.ts';
 import { featuresNow } from '../topology/log-rules.ts';
 import { isSealed } from '../topology/rewind.ts';
+import { isPretended } from './effect-try.ts';
 
 /** Returns the trouble's text, or `undefined`. */
 export function missingSecrets(setting: NodeSetting): string | undefined {
@@ -14,8 +15,9 @@ export function missingSecrets(setting: NodeSetting): string | undefined {
   if (host === undefined || effects === undefined || isSealed(topology)) return undefined;
   if (!topology.groups.some(({ features, members }) => features.includes(EFFECTS) && members.includes(node)))
     return undefined;
-  const names = new Set(effects.values().flatMap(({ secrets }) => secrets));
-  const missing = [...names].filter((name) => (host.secret(name) ?? '') === '').join(', ');
+  const isUnset = (name: string): boolean => (host.secret(name) ?? '') === '';
+  const real = effects.values().filter((effect) => !isPretended(effect, host));
+  const missing = [...new Set(real.flatMap(({ secrets }) => secrets))].filter(isUnset).join(', ');
   const troubles = host.pretends === undefined ? [...effects.values()].map(({ realTrouble }) => realTrouble) : [];
   if (missing === '') return troubles.find((text) => text !== undefined);
   return `the environment lacks ${missing}, so effects fail while this node leads the economy. Set it, and run \`bluemarble up\` again on this machine`;

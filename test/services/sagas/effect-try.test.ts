@@ -4,7 +4,7 @@ import test from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { effect, type EffectTry, reject, t } from 'bluemarble';
 import { openEffectHost, WITHOUT_EFFECTS } from '../../../src/adapters/node/processes/effect-host.ts';
-import { tryEffect } from '../../../src/services/sagas/effect-try.ts';
+import { isPretended, tryEffect } from '../../../src/services/sagas/effect-try.ts';
 import { openOutside } from '../../../src/services/sagas/outside.ts';
 import { EFFECTS, toJsonBytes } from '../../../src/world/sagas/effects.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
@@ -75,4 +75,20 @@ test("an effect that keeps failing doesn't flood the log, or hide another one", 
   const feature = { name: EFFECTS, effects: new Map(['a', 'b'].map((name) => [name, known['~effect']])) };
   for (const call of `${'a'.repeat(100)}b`) ask(feature as never, { call } as never, () => {});
   assert.equal(logged.join(''), `${'a'.repeat(20)}b`);
+});
+
+test('an effect that can pretend needs no secret under dev, unless one of its secrets is set', () => {
+  const real = { ...known['~effect'], secrets: ['KEY', 'HOOK'] };
+  const able = { ...real, pretend: () => null };
+  const hostOf = (environment: NodeJS.ProcessEnv) => openEffectHost({ environment }) ?? assert.fail();
+  const dev = (environment: NodeJS.ProcessEnv) => ({ ...hostOf(environment), pretends: { checkout: '' } });
+  assert.deepEqual(
+    [
+      isPretended(able, dev({})),
+      isPretended(able, dev({ KEY })),
+      isPretended(real, dev({})),
+      isPretended(able, hostOf({})),
+    ],
+    [true, false, false, false],
+  );
 });

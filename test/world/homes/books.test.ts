@@ -186,3 +186,13 @@ test('status says how to keep a rule that sends an event out of the hub', () => 
   assert.equal(named, "shop.buy needs send('bought') (1 ×)");
   assert.match(advice, /regional command with `costs`, or add \{ perRealm: true \}/);
 });
+
+test("status gives no advice on the rules of purchases, which a studio can't change", () => {
+  const stock = [
+    { rule: 'purchases on purchases.pretendStore', cause: 'purchases.orders', count: 4 },
+    { rule: 'purchases.orders.dueAtMs', cause: 'purchases.orders', count: 4 },
+  ];
+  assert.deepEqual(hubSentences([{ inHub: stock }]), []);
+  const own = { rule: 'purchasesLog.add', cause: 'purchasesLog.lines', count: 1 };
+  assert.match(hubSentences([{ inHub: [...stock, own] }]).join(), /If the rows of purchasesLog\.lines belong/);
+});
