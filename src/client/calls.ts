@@ -137,6 +137,11 @@ export class CallBook {
     return this.#inFlight.length > 0;
   }
 
+  /** Whether a call has had its turn, and has no outcome yet. */
+  get isBusy(): boolean {
+    return this.awaiting || this.#active.length > 0;
+  }
+
   /** The number that the session's next command will bear. */
   get nextNumber(): number {
     return this.#nextNumber;

@@ -24,6 +24,7 @@ import {
   formatPlayerFrame,
   LONG_ANSWER_PUSH,
   longAnswer,
+  RENEW_PUSH,
   type ServerFrame,
   serverFrameOf,
 } from '../wire/clients/player.ts';
@@ -59,6 +60,10 @@ export class ClientSession {
   #again: Proof | undefined;
   /** The session that takes the place of this one. */
   #renewed: LoggedIn | undefined;
+  /** The gateway has offered to renew the session that ends at this time. */
+  #offered: number | undefined;
+  /** Each end gets one try, because a try costs the link, and may give a session with the same end. */
+  #tried: number | undefined;
   #firstNumber: number;
   readonly #told: ToldPlaces;
   readonly #patience: Patience = new Patience();
@@ -137,6 +142,11 @@ export class ClientSession {
   /** The world itself knows whether a device was signed out. */
   get #nextProof(): Proof | undefined {
     return this.#isSignedOut && hasPassword(this.#again) ? undefined : this.#again;
+  }
+
+  /** Whether the client logs in again, although its session still works. */
+  get #isRenewing(): boolean {
+    return !!this.#loggedIn && !!this.#login && this.#login.account.call !== 'account.resume';
   }
 
   /** When `time` must be called, if nothing else happens before; infinity for never. */
@@ -279,6 +289,7 @@ export class ClientSession {
         if (frame.push === RANK_PUSH) return this.#heardOfRank(frame.value, nowMs);
         if (frame.push === SENT_ON_PUSH) return this.#sentOn(Object(frame.value) as SentOn, nowMs);
         if (frame.push === REALM_PUSH) return void (this.realm ??= realmOf(frame.value));
+        if (frame.push === RENEW_PUSH) return void (this.#offered = this.#loggedIn?.expiresAtMs);
         if (frame.push === CALLS_PUSH) this.#options.heardCalls?.heard(frame.value);
         if (frame.push === LONG_ANSWER_PUSH)
           this.#link?.announced(knownFields(longAnswer, frame.value, frame.push).bytes, nowMs);
@@ -352,6 +363,7 @@ export class ClientSession {
 
   #loginAnswered(frame: number, outcome: Outcome<unknown>, nowMs: number): void {
     // Before the answer counts: one without a session is none, and leaves the log-in undecided.
+    if (this.#isRenewing && outcome.kind !== 'done') return this.#dropLink(nowMs);
     const login = this.#login;
     const isShut = outcome.kind === 'rejected' && isDoorRefusal(outcome.reason);
     if (isShut && login?.waitsAtDoor(frame, outcome.reason, nowMs + this.#doorPauseMs)) return;
@@ -427,12 +439,23 @@ export class ClientSession {
     this.#book.expire(nowMs);
     if (this.#link !== undefined && this.#link.deadAtMs(this.#awaitingSinceMs) <= nowMs) this.#dropLink(nowMs);
     if (this.#over && !this.#book.awaiting) this.#endSession(nowMs);
+    if (this.#offered !== this.#tried) this.#renewEarly(nowMs);
     if (this.#link === undefined) this.#openWhenDue(nowMs);
     else this.#sendWhatIsDue(this.#link, nowMs);
     if (this.provenLink !== 0) this.#state = 'ready';
     else if (this.#wanted()) this.#state = 'connecting';
     else if (this.#state !== 'replaced') this.#state = 'logged-out';
     return this.#takeEffects();
+  }
+
+  /** Waits for a pause between calls, because no command can be repeated under another session. */
+  #renewEarly(nowMs: number): void {
+    const proof = this.#nextProof;
+    if (!proof || !this.provenLink || this.#book.isBusy || this.#offered !== this.#loggedIn?.expiresAtMs) return;
+    this.#tried = this.#offered;
+    this.#dropLink(nowMs);
+    this.#login = this.#newLogin(proof);
+    this.#dialer.hurry(nowMs);
   }
 
   #openWhenDue(nowMs: number): void {
@@ -489,6 +512,8 @@ export class ClientSession {
     this.#link = undefined;
     if (link.stage === 'opening') this.#dialer.notReached(link.deadAtMs(Infinity) <= nowMs);
     this.#book.linkLost();
+    // A renewal that fails leaves the player their old session.
+    if (this.#isRenewing) this.#login = undefined;
     this.#login?.linkLost();
     this.#takeRenewed();
     if (this.#loggedIn !== undefined) this.#login ??= this.#newLogin(this.#resumption(this.#loggedIn.token));

@@ -470,3 +470,40 @@ test('a regional command that is repeated goes to the region of its first attemp
   world.calm();
   for (const ticket of [first, second]) assert.notEqual(world.settled.get(ticket), undefined);
 });
+
+const RENEW = formatPush('renew', 'null');
+
+function callsOnce(world: ModelWorld): string | undefined {
+  const ticket = world.call();
+  world.calm();
+  assert.notEqual(world.settled.get(ticket)?.kind, 'unavailable');
+  assert.equal(world.server.applied.get(world.words.get(ticket) ?? ''), 1);
+  return world.client.stored?.token;
+}
+
+test('a client that is offered a renewal first finishes its doubtful command, and then logs in again', () => {
+  const world = loggedIn();
+  const ticket = world.call();
+  world.deliverUp(1, 'doubt-applied');
+  world.deliverDown(1);
+  world.hear(1, RENEW);
+  assert.equal(world.client.state, 'ready');
+  world.calm();
+  assert.equal(world.settled.get(ticket)?.kind, 'done');
+  assert.equal(callsOnce(world), '2000');
+});
+
+for (const fault of ['unavailable', 'rejected', 'cut short'] as const) {
+  test(`a client whose renewal is ${fault} goes on in its old session, and doesn't try again`, () => {
+    const world = loggedIn();
+    callsOnce(world);
+    world.hear(1, RENEW);
+    world.open(2, true);
+    world.server.passwordIsGood = false;
+    if (fault === 'unavailable') world.refuseLogIn(2);
+    if (fault === 'cut short') world.break(2);
+    assert.equal(callsOnce(world), '1000');
+    world.hear(3, RENEW);
+    assert.deepEqual([world.client.state, world.wires.size], ['ready', 3]);
+  });
+}

@@ -117,6 +117,19 @@ export class Sanctions {
     this.missed(0);
   }
 
+  /** Calls `then` if the log of accounts, which also decides sanctions, answers now. */
+  ifAccountsAnswer(then: () => void): void {
+    const [call, log] = [this.#o.calls.find(knownSanctions.name), this.#decider];
+    if (call === undefined || log === undefined) return;
+    this.#o.calls.ask({
+      call,
+      value: knownSanctions.shape.value,
+      body: serviceQuery(knownSanctions, { after: Number.MAX_SAFE_INTEGER }),
+      log,
+      settle: ({ kind }) => void (kind === 'done' && then()),
+    });
+  }
+
   #askDecider(): void {
     const decider = this.#decider;
     if (this.#awaitsDecider && decider !== undefined)

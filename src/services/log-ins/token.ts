@@ -120,6 +120,16 @@ export function shardIn(token: string): number {
   return readToken(UNCHECKED, token)?.shard ?? 0;
 }
 
+/** Returns when the token's session ends. It checks no signature either. */
+export function expiryIn(token: string): number | undefined {
+  return readToken(UNCHECKED, token)?.expiresAtMs;
+}
+
+/** Returns whether the session ends before its usual time, as a character's does. It checks no signature either. */
+export function isShortened(token: string): boolean {
+  return (readToken(UNCHECKED, token)?.shorterByMs ?? 0) > 0;
+}
+
 /** Returns whether that shard is the session's home. It checks no signature either. */
 export function namesHome(token: string): boolean {
   return readToken(UNCHECKED, token)?.isHome === true;

@@ -98,6 +98,8 @@ const SMALL_STATE_BYTES = 64 * 1_024;
 const FOLLOW_MS_MAX = 200;
 /** A client that waits at the door has asked again by then. */
 const RETURN_MS_MAX = 65_000;
+/** A log-in takes a few round trips, unless a cut prevents it. */
+const RENEWAL_MS_MAX = 5_000;
 const FOREVER_MS = 1_000_000_000_000;
 const REGIONS: ReadonlySet<Feature['promise']> = new Set(['regional', 'convergent', 'tunable']);
 
@@ -577,8 +579,13 @@ export class SimulatedGame implements Growth {
     this.#mustLive();
     const ms = msOf(span);
     this.#story.happens('world', `${span} pass`);
-    const world = { cluster: this.#judged.cluster, time: this.#time, erasures: this.#erasures, space: this.#space };
+    const renewing: TestPlayer[] = [];
+    const jumped = () => renewing.push(...this.#players.values().filter((each) => each.catchUpOnSession(this.#wallMs)));
+    const { cluster } = this.#judged;
+    const world = { cluster, time: this.#time, erasures: this.#erasures, space: this.#space, jumped };
     const thinning = await (this.#isWalking ? passWithWalkers(world, ms) : passTime(world, ms, exact === true));
+    if (renewing.some((each) => !each.isSettled))
+      await this.#time.untilTrue(() => renewing.every((each) => each.isSettled), RENEWAL_MS_MAX);
     if (thinning !== undefined) {
       const sentence = describeThinning(span, thinning);
       this.#story.happens('world', sentence);

@@ -63,6 +63,8 @@ export interface PassingWorld {
   readonly time: VirtualTime;
   readonly erasures: ErasureWatch;
   readonly space: Pick<FaithfulSpace, 'holdsTurns' | 'lingerMs'>;
+  /** Called after the last jump of the clocks. */
+  readonly jumped?: () => void;
 }
 
 interface LeadingCopy {
@@ -143,6 +145,7 @@ class Passage {
       if (!isExact && (isTurn || mayMeet) && !budget.spend(this.#ranMs - ranMs, this.#nowMs))
         thinning ??= await this.#passThinned();
     }
+    if (this.#jumpedMs > 0) this.#world.jumped?.();
     await time.untilTrue(() => this.#nowMs >= this.#endMs, WHOLE_MS);
     await erasures.finishNew();
     return thinning;

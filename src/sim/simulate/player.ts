@@ -1,6 +1,8 @@
 // A player in a studio's test. It carries the test's calls to the player's client, and writes them into the timeline.
 //
 // `game.ts` makes one for each name. The client logs in at a real gateway, which applies its limits and sanctions.
+import { expiryIn } from '../../services/log-ins/token.ts';
+import { isDueForRenewal } from '../../wire/accounts/session-length.ts';
 import { InvalidInputError, type Outcome, rejected } from '../../base/errors.ts';
 import type { Ping } from '../../base/ping.ts';
 import type { Random } from '../../base/random.ts';
@@ -285,6 +287,14 @@ export class TestPlayer implements Carrier {
     if (this.#client.state === 'closed') return;
     this.#o.story.happens(this.name, 'logs out');
     this.#client.close();
+  }
+
+  /** Makes up for the heartbeats that a jump of the clocks has left out. Returns whether the session needed one. */
+  catchUpOnSession(nowMs: number): boolean {
+    const { state, token = '' } = this.#client;
+    if (state !== 'ready' || !isDueForRenewal(expiryIn(token) ?? Infinity, nowMs)) return false;
+    void this.#askGateway('position.of', { players: [] });
+    return true;
   }
 
   /** Moves the player to another gateway if theirs has died. */

@@ -4,3 +4,8 @@
 
 /** A session lasts this long from the log-in, by the log's time. Then the player logs in again. */
 export const SESSION_OPEN_MS: number = 24 * 60 * 60 * 1000;
+
+/** Returns whether half of a session is over. Its client should then log in again, while the accounts are in reach. */
+export function isDueForRenewal(expiresAtMs: number, nowMs: number): boolean {
+  return expiresAtMs - nowMs <= SESSION_OPEN_MS / 2;
+}

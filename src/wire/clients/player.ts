@@ -33,6 +33,8 @@ export const REGION_LOST_PUSH = 'region-lost';
 export const WATCHED_PUSH = 'watched';
 /** Sent before an answer or a push that a slow link takes long to bring, so that nobody takes the link for dead. */
 export const LONG_ANSWER_PUSH = 'long-answer';
+/** Half of the session is over, and a log-in would work now. */
+export const RENEW_PUSH = 'renew';
 /** From so many bytes on an answer is a long one. */
 export const LONG_ANSWER_BYTES: number = 32 * 1024;
 /** The detail of `session-expired` and `token-expired` if somebody has ended the session before its time. */

@@ -43,3 +43,26 @@ for (const call of ['a query', 'nothing'] as const) {
     assert.equal(await bao.fight.strike().orThrow(), 1);
   });
 }
+
+for (const span of ['1438 min', '1 d'] as const) {
+  test(`a player who has been connected for ${span} plays on through a cut of 11 hours`, async () => {
+    const game = await simulate(file, { realms: ['eu', 'asia'], pingMs: 150 });
+    const bao = await game.player('bao', 'asia');
+    await bao.position.enter();
+    await game.pass(span);
+    game.cut('asia');
+    await game.pass('11 h');
+    assert.equal(await bao.fight.strike().orThrow(), 1);
+  });
+}
+
+test('a player whose session gets half old during a cut keeps it', async () => {
+  const game = await simulate(file, { realms: ['eu', 'asia'] });
+  const bao = await game.player('bao', 'asia');
+  await bao.position.enter();
+  await game.pass('11 h');
+  game.cut('asia');
+  await game.pass('2 h');
+  assert.equal(bao.session.state, 'ready');
+  assert.equal(await bao.fight.strike().orThrow(), 1);
+});
