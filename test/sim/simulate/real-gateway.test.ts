@@ -117,7 +117,8 @@ test('a player stays in their region when their session ends, and when their gat
     await ann.wall.mark().orThrow();
     game.kill('primary of eu');
     await ann.wall.mark().orThrow();
-    await game.pass('5 s');
+    // A watch that met the failover asks again after 2 s, by a clock that doesn't jump.
+    for (let second = 0; second < 5; second++) await game.pass('1 s');
     assert.equal(seen, 3);
   });
 });
