@@ -27,6 +27,7 @@ import { retiredLine } from './retired-stock.ts';
 import { giftLines, welcomeLosses } from './welcome-change.ts';
 import { StockChange } from './stock-change.ts';
 import { type FormerWorld, type NamedFeatures, remembered } from './former-world.ts';
+import { olderShardFaults } from '../../services/topology/older-shard-faults.ts';
 import { realmFaults } from '../../services/topology/realm-faults.ts';
 
 export interface WorldChange {
@@ -44,9 +45,14 @@ export function planFeatureChange(
   stock: readonly Feature[] = stockFeatures,
 ): WorldChange | string {
   const change = new Change(world, file, stock);
-  const faults = [...change.faults(), ...realmFaults(world.topology, file?.features ?? [])];
+  const listed = file?.features ?? [];
+  const faults = [
+    ...change.faults(),
+    ...realmFaults(world.topology, listed),
+    ...olderShardFaults(world.topology, listed),
+  ];
   if (faults.length > 0) return faults.join('\n');
-  const forbidden = shardsOf(world.topology).length > 1 ? shardsForbidden(file?.features ?? []) : undefined;
+  const forbidden = shardsOf(world.topology).length > 1 ? shardsForbidden(listed) : undefined;
   if (forbidden !== undefined) return forbidden;
   const lines = [...change.featureLines(), ...change.codeLines()];
   const topology = lines.length === 0 ? world.topology : change.topology();

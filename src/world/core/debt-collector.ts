@@ -4,7 +4,7 @@
 // slot is still here, and both count together or not at all. A scope has one only if a feature of it keeps debts.
 // The ledger can't collect in the middle of a rule, which may go on to pass a fee or to change the item that it made.
 import type { Move } from '../../wire/staff/audit-log.ts';
-import type { CommandContext } from './feature.ts';
+import type { CommandContext, Feature } from './feature.ts';
 import type { RunningFeature } from './running-features.ts';
 
 /** A feature that keeps debts has this method. `gains` are the moves that have ended in somebody's free goods. */
@@ -12,12 +12,16 @@ export interface KeepsDebts<State = unknown> {
   '~collect'?(state: State, gains: readonly Move[], context: () => CommandContext): void;
 }
 
+export function keepsDebts(feature: Feature): boolean {
+  return '~collect' in feature;
+}
+
 export class DebtCollector {
   readonly #ledger: RunningFeature;
   readonly #creditor: RunningFeature;
 
   static of(parts: readonly RunningFeature[]): DebtCollector | undefined {
-    const creditor = parts.find(({ feature }) => '~collect' in feature);
+    const creditor = parts.find(({ feature }) => keepsDebts(feature));
     const ledger = creditor && parts.find(({ feature }) => feature.movesSoFar !== undefined);
     return creditor && ledger && new DebtCollector(ledger, creditor);
   }

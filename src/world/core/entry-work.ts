@@ -422,7 +422,9 @@ export class EntryWork {
         continue;
       this.#blame.finishing = part.feature;
       this.#announce(part.feature, part.feature.name, NO_CALLER);
+      const moved = scope.debts?.moved ?? 0;
       this.#division.after(part, this.#contexts.of(step, NO_COMMAND));
+      scope.debts?.collect(moved, this.means.context);
     }
     return reply;
   }

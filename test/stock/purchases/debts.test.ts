@@ -4,6 +4,10 @@ import test from 'node:test';
 import { event, feature, holdings, reject, t, table, takes, tilemaps, world } from 'bluemarble';
 import { auctions, mail, purchases } from 'bluemarble/stock';
 import { type Player, simulate, type SimulateOptions } from 'bluemarble/test';
+import { isBagNumber } from '../../../src/wire/economy/bags.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
+import { type Ledger, ledgerOf } from '../../../src/world/ledger/ledger.ts';
+import { olderShards } from '../../support/older-shards.ts';
 
 const goods = holdings.with({ kinds: [{ kind: 'mount' }], currencies: ['gems'] });
 const unless = <Reason extends string>(refused: Reason | undefined) => refused && reject(refused);
@@ -138,4 +142,56 @@ test('a realm that is cut off collects debts by itself', async () => {
   await bao.game.earn({ gold: 10 }).orThrow();
   await bao.land.loot().orThrow();
   assert.deepEqual(await books(), { held: 0, gold: 90, gems: 90, mount: 1 });
+});
+
+test('older shards refuse purchases until they have switched, because a refund would leave the goods there', async () => {
+  const own = { game: feature('linearizable', { goods }) };
+  const selling = world(own, { stock: [shop] });
+  await assert.rejects(simulate(selling, olderShards(2)), /purchases needs shards with homes/);
+  const older = await simulate(world(own, { stock: [] }), olderShards(2));
+  await assert.rejects(older.publish(selling), /purchases needs shards with homes.*shard switch/);
+  await older.switchShards();
+  await older.publish(selling);
+});
+
+test("a debt takes the goods from a player's own bag, and from a hand-written feature's `after`", async () => {
+  const bank = feature('linearizable', {
+    goods,
+    chests: table({ player: t.player.key, bag: goods.bag(9, { owner: 'player', ifOwnerGone: 'keep' }) }),
+  }).commands({
+    store: ({ goods, chests, player }) => unless(goods.move(player, chests.put({ player }).bag, 'all')),
+    fetch: ({ goods, chests, player }) => unless(goods.move(chests.put({ player }).bag, player, { gold: 10 })),
+  });
+  // It pays 1 gold to each player who has fetched goods from a bag.
+  const bonus: Feature<Ledger> = {
+    name: 'bonus',
+    promise: 'linearizable',
+    version: 1,
+    needs: ['holdings'],
+    commands: {},
+    queries: {},
+    create: ledgerOf,
+    save() {},
+    *load(_reader, needed) {
+      return ledgerOf(needed);
+    },
+    advance() {},
+    after(ledger) {
+      const to = ledger.moves.find(({ from }) => isBagNumber(from))?.to ?? 0;
+      const holder = ledger.holder(to);
+      if (holder !== undefined) ledger.move(ledger.mint, holder.gold, 1);
+    },
+  };
+  const game = await simulate(world({ bank }, { stock: [shop] }, bonus));
+  const bao = await game.player('bao');
+  const { order } = await bao.purchases.begin({ product: 'pack', store: 'pretend' }).orThrow();
+  for (const news of ['pay', 'refund']) {
+    await game.pass('2 s');
+    await game.call('purchases.pretend', { order, news }).orThrow();
+    await game.pass('2 s');
+    await bao.bank.store().orThrow();
+  }
+  await bao.bank.fetch().orThrow();
+  const owed = (await bao.purchases.owed().orThrow()).find(({ kind }) => kind === 'gold')?.count;
+  assert.deepEqual([(await bao.holdings.mine().orThrow()).gold, owed], [0, 89]);
 });
