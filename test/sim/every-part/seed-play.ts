@@ -41,8 +41,8 @@ const CALM_MS_MAX = 4_000;
 /** An operation waits this long for a season's end. It then begins before the end, or while the prizes go out. */
 const SEASON_WAIT_MS_MAX = 6_000;
 const SKEW_MS_MAX = 40;
-/** A lost reservation or a silent gateway takes up to a minute. */
-const REST_MS_MAX = 100_000;
+/** A lost reservation or a silent gateway takes up to a minute. A moved slot's copy keeps erased texts for three. */
+const REST_MS_MAX = 400_000;
 
 /** An operation that has succeeded. */
 interface Finished {
