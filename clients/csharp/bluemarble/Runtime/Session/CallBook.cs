@@ -52,6 +52,9 @@ namespace BlueMarble
 
         public bool IsAwaiting => _inFlight.Count > 0;
 
+        /// <summary>Whether a call has had its turn, and has no outcome yet.</summary>
+        public bool IsBusy => IsAwaiting || _active.Count > 0;
+
         public double AwaitingSinceMs => IsAwaiting ? _inFlight[0].SentAtMs : double.PositiveInfinity;
 
         private bool HasRoom => Math.Max(_active.Count, _inFlight.Count) < OutstandingMax && NextNumber - AnsweredBelow() < NumbersAheadMax;

@@ -1,4 +1,4 @@
-// The part of the session that proves its player: the first log-in, each resumption, and the log-in after 24 hours.
+// The part of the session that proves its player: the first log-in, each resumption, and the log-in that renews it.
 //
 // `Login` has the repeats of one attempt, and `Proof` what is sent.
 using System;
@@ -8,6 +8,8 @@ namespace BlueMarble
 {
     internal sealed partial class Session
     {
+        private const string RenewPush = "renew";
+
         private readonly bool _keepsCredentials;
         // What proves the player on the connection. Null once that is done.
         private Login _login;
@@ -15,6 +17,11 @@ namespace BlueMarble
         private Proof _again;
         // The session that takes the place of this one.
         private LoggedIn _renewed;
+        private long _endsAtMs;
+        // The gateway has offered to renew the session that ends at this time.
+        private long _offeredEndMs;
+        // Each end gets one try, because a try costs the connection, and may give a session with the same end.
+        private long _triedEndMs;
         private long _firstNumber = 1;
         // Keeps the place in the line of log-ins, at whichever gateway.
         private string _slip;
@@ -39,6 +46,9 @@ namespace BlueMarble
 
         // The world itself knows whether a device was signed out.
         private Proof NextProof => _isSignedOut && _again != null && _again.HasPassword ? null : _again;
+
+        // Whether the client logs in again, although its session still works.
+        private bool IsRenewing => LoggedIn != null && _login != null && !_login.Proof.IsResumption;
 
         /// <summary>Ends what went on before, and logs in. With `inLine` it waits for its turn. Returns what gives it up.</summary>
         public Action LogIn(Proof proof, Action<long> inLine, EnterOptions options, Action<Outcome> settle)
@@ -120,6 +130,11 @@ namespace BlueMarble
 
         private void LoginAnswered(ServerFrame frame)
         {
+            if (IsRenewing && !frame.Outcome.IsDone)
+            {
+                DropLink();
+                return;
+            }
             Login login = _login;
             if (login == null || login.WaitsAtDoor(frame.Id, frame.Outcome, NowMs + _doorPauseMs)) return;
             LoggedIn loggedIn = frame.Outcome.IsDone && !login.Proof.OpensNoSession ? new LoggedIn(frame.Outcome.Json) : null;
@@ -166,6 +181,7 @@ namespace BlueMarble
         private void Admitted(Proof proof, LoggedIn loggedIn, Outcome outcome)
         {
             Accept(proof, loggedIn);
+            _endsAtMs = outcome.Json["expiresAtMs"].AsLong;
             _book.Home = loggedIn.Region;
             if (Realm != null && loggedIn.Realm != Realm) _book.FollowHome();
             Realm = loggedIn.Realm;
@@ -196,6 +212,11 @@ namespace BlueMarble
 
         private void FailLogin(Outcome outcome)
         {
+            if (IsRenewing)
+            {
+                DropLink();
+                return;
+            }
             SettleLogin(outcome);
             ForgetPlayer(Outcome.Rejected(NotLoggedIn));
         }
@@ -216,6 +237,16 @@ namespace BlueMarble
             if (isRenewed) _dialer.Hurry(NowMs);
             else if (NextProof == null) ForgetPlayer(Outcome.Rejected(NotLoggedIn));
             else _login = new Login(NextProof, _limits);
+        }
+
+        // Waits for a pause between calls, because no command can be repeated under another session.
+        private void RenewEarly()
+        {
+            if (NextProof == null || ProvenSocket == null || _book.IsBusy || _offeredEndMs != _endsAtMs) return;
+            _triedEndMs = _offeredEndMs;
+            DropLink();
+            _login = new Login(NextProof, _limits);
+            _dialer.Hurry(NowMs);
         }
 
         private void TakeRenewed()

@@ -271,6 +271,11 @@ namespace BlueMarble
                 Realm = Realm ?? value.AsString;
                 return;
             }
+            if (push == RenewPush)
+            {
+                _offeredEndMs = _endsAtMs;
+                return;
+            }
             if (push == KnownCalls.Push) Calls.Read(value);
             if (push == RegionLost.Push) _atOne.Forget(new RegionLost(value));
             if (push == "long-answer") link.Announced(value["bytes"].AsLong, NowMs);
@@ -325,6 +330,7 @@ namespace BlueMarble
             {
                 double nowMs = NowMs;
                 if (_isOver && !_book.IsAwaiting) EndSession();
+                if (_offeredEndMs != _triedEndMs) RenewEarly();
                 if (_link != null) SendWhatIsDue(_link, nowMs);
                 else if (IsWanted && _dialer.DialAtMs <= nowMs) _link = new Link(Open(_dialer.Gateway), nowMs, _dialer.OpeningMs);
                 if (ProvenSocket != null) State = ClientState.Ready;
@@ -373,6 +379,8 @@ namespace BlueMarble
             link.Flush();
             link.Socket.Dispose();
             _book.LinkLost();
+            // A renewal that fails leaves the player their old session.
+            if (IsRenewing) _login = null;
             _login?.LinkLost();
             TakeRenewed();
             if (LoggedIn != null && _login == null) _login = new Login(Proof.ByToken(LoggedIn.Token, _atOne), _limits);

@@ -50,6 +50,11 @@ func is_awaiting() -> bool:
 	return not _in_flight.is_empty()
 
 
+## Whether a call has had its turn, and has no outcome yet.
+func is_busy() -> bool:
+	return is_awaiting() or not _active.is_empty()
+
+
 func awaiting_since_ms() -> float:
 	return INF if _in_flight.is_empty() else _in_flight[0].sent_at_ms
 

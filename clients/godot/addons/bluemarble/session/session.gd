@@ -236,6 +236,8 @@ func _receive_push(link: _Link, push: String, value: Variant) -> void:
 		REALM_PUSH:
 			if realm.is_empty():
 				realm = BlueMarbleJson.as_string(value)
+		RENEW_PUSH:
+			_offered_end_ms = _ends_at_ms
 		"long-answer":
 			link.announced(BlueMarbleJson.as_int(BlueMarbleJson.at(value, "bytes")), now_ms)
 		_KnownCalls.PUSH when not calls.read(value):
@@ -293,6 +295,8 @@ func _advance() -> void:
 		var at_ms := now_ms
 		if _is_over and not _book.is_awaiting():
 			_end_session()
+		if _offered_end_ms != _tried_end_ms:
+			_renew_early()
 		if _link != null:
 			_send_what_is_due(_link, at_ms)
 		elif _is_wanted() and _dialer.dial_at_ms <= at_ms:

@@ -100,6 +100,11 @@ func _is_proven() -> bool:
 	return _link != null and _link.stage == _Link._Stage.PROVEN
 
 
+# Whether the client logs in again, although its session still works.
+func _is_renewing() -> bool:
+	return logged_in != null and _login != null and not _login.proof.is_resumption()
+
+
 func _open(url: String) -> BlueMarbleSocket:
 	return _options.open(_Gateways.asking_for_lists(url))
 
@@ -118,6 +123,9 @@ func _drop_link(goes_elsewhere := true) -> void:
 	link.flush()
 	link.socket.close()
 	_book.link_lost()
+	# A renewal that fails leaves the player their old session.
+	if _is_renewing():
+		_login = null
 	if _login != null:
 		_login.link_lost()
 	_take_renewed()

@@ -1,6 +1,6 @@
 extends "session_base.gd"
 ## The part of the session that proves its player: the first log-in, each resumption, and the log-in
-## after 24 hours.
+## that renews it.
 ##
 ## `login.gd` has the repeats of one attempt, and `proof.gd` what is sent.
 
@@ -9,6 +9,7 @@ const _ServerFrame := preload("server_frame.gd")
 
 const NO_SESSION := "A gateway sent a log-in without its session."
 const REALM_MAX := 64
+const RENEW_PUSH := "renew"
 
 ## The player who was let in last. It stays after their session has ended.
 var last_player := 0
@@ -32,6 +33,11 @@ var stored: String:
 
 # It logs in when the session is over.
 var _again: _Proof = null
+var _ends_at_ms := 0
+# The gateway has offered to renew the session that ends at this time.
+var _offered_end_ms := 0
+# Each end gets one try, because a try costs the connection, and may give the same end again.
+var _tried_end_ms := 0
 # It keeps the place in the line of log-ins, at whichever gateway.
 var _slip := ""
 var _place_in_line := 0
@@ -155,6 +161,9 @@ func _send_login(link: _Link, at_ms: float) -> void:
 func _login_answered(frame: _ServerFrame) -> void:
 	var login := _login
 	var outcome := frame.outcome
+	if _is_renewing() and not outcome.is_done:
+		_drop_link()
+		return
 	if login == null or login.waits_at_door(frame.id, outcome, now_ms + _door_pause_ms):
 		return
 	var admitted: BlueMarbleLoggedIn = null
@@ -209,6 +218,7 @@ func _accept(proof: _Proof, admitted: BlueMarbleLoggedIn) -> void:
 
 func _admit(proof: _Proof, admitted: BlueMarbleLoggedIn, outcome: BlueMarbleOutcome) -> void:
 	_accept(proof, admitted)
+	_ends_at_ms = BlueMarbleJson.as_int(BlueMarbleJson.at(outcome.json, "expiresAtMs"))
 	_book.home = admitted.region
 	if not realm.is_empty() and admitted.realm != realm:
 		_book.follow_home()
@@ -253,6 +263,9 @@ func _give_up_login(detail: String) -> void:
 
 
 func _fail_login(outcome: BlueMarbleOutcome) -> void:
+	if _is_renewing():
+		_drop_link()
+		return
 	_settle_login(outcome)
 	_forget_player(BlueMarbleOutcome.rejected(NOT_LOGGED_IN))
 
@@ -276,6 +289,17 @@ func _end_session() -> void:
 		_forget_player(BlueMarbleOutcome.rejected(NOT_LOGGED_IN))
 	else:
 		_login = _Login.new(_next_proof(), _options)
+
+
+# It waits for a pause between calls, because no command can be repeated under another session.
+func _renew_early() -> void:
+	var proof := _next_proof()
+	if proof == null or proven_socket == null or _book.is_busy() or _offered_end_ms != _ends_at_ms:
+		return
+	_tried_end_ms = _offered_end_ms
+	_drop_link()
+	_login = _Login.new(proof, _options)
+	_dialer.hurry(now_ms)
 
 
 # Nothing is left to prove a player with. Calls that never left end as `unsent`.
