@@ -39,8 +39,8 @@ export type Mover = Pick<Stay, 'map' | 'speed' | 'movement' | 'place'>;
  * Returns where a new primary lets a player go on who was at this place, or `undefined` if they must go back to their
  * saved place. A jump across a gap must not end at its bottom, only because a server has failed.
  */
-export function footingOn(level: OpenLevel, { movement, place: saved }: Mover, place: Place): Place | undefined {
-  const { frame } = level;
+export function footingOn(level: OpenLevel, mover: Mover, place: Place): Place | undefined {
+  const [{ frame }, { movement, place: saved }] = [level, mover];
   const [end, { reachCm }] = [landingOn(level, place, movement), jumpOf(level.body)];
   const at = frame.atOf(place);
   const bottom = end && frame.atOf(end).y;
@@ -48,7 +48,9 @@ export function footingOn(level: OpenLevel, { movement, place: saved }: Mover, p
   // A publish may have lowered the saved place too.
   const back = frame.atOf(landingOn(level, saved, undefined) ?? saved);
   const ledge = ledgeNear(level, at, back);
-  if (ledge !== undefined && bottom < frame.atOf(ledge).y - reachCm) return ledge;
+  // The nearest ledge may lie beyond a gap that no jump crosses.
+  if (ledge !== undefined && bottom < frame.atOf(ledge).y - reachCm)
+    return areJoinedOn(level, mover, saved, ledge) ? ledge : undefined;
   return at.y >= back.y && bottom < back.y - reachCm ? undefined : end;
 }
 

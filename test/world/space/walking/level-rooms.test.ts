@@ -45,6 +45,19 @@ test('a player in a jump over a chasm goes on from a ledge, and one who falls de
   assert.deepEqual([ann.failOver([2, -5, 0]), ann.stands], [true, [2, -10, 0]]);
 });
 
+test('a change of logs carries no jumper to a ledge that is out of their reach', async () => {
+  const canyon = await meshesOf({
+    solids: [
+      box({ x: [-10, 0], y: [-10, 0], z: [-30, 3] }),
+      box({ x: [7, 20], y: [-10, 0], z: [-3, 3] }),
+      box({ x: [0, 7], y: [-11, -10], z: [-3, 3] }),
+    ],
+  });
+  const ann = new LevelPrimary(canyon, [-1, 0, -25]);
+  ann.failOver([4.2, 0.3, 0], [4, 0.5, 0]);
+  assert.deepEqual(ann.stands, [-1, 0, -25]);
+});
+
 test('a claim gains no height, no roof, no closed room and no place in a wall', () => {
   const ann = new LevelPrimary(SAMPLE, [23, 0, 10]);
   for (const claimed of [
