@@ -3,7 +3,8 @@
 // `$orders` and `$replies` each have these tables. Source: `docs/internals/goods.md`.
 // 1. A command's record is in its player's partition, and so is the lock on a player's row.
 // 2. Any other lock stays in its log. If its thing leaves, the next log gets a copy: see `pending-zoning.ts`.
-// 3. The tables take no saved bytes while they're empty.
+// 3. A record and its locks last until the outcome, unless a loss may have taken that: see `lost-outcomes.ts`.
+// 4. The tables take no saved bytes while they're empty.
 import { boolean, integer, list, text } from '../../wire/schema.ts';
 import { playerTable, type ZonedTable } from '../../world/partitions/table-zoning.ts';
 import { createTable } from '../../world/tables/of-tables.ts';
@@ -14,10 +15,12 @@ import type { Change, PendingEntry, Use } from './changes.ts';
 
 /** One command can keep this many rows and tiles for its outcome. */
 export const PENDING_CHANGES_MAX = 4_096;
-/** A lost outcome, or a report that throws, blocks a row for no longer than this. */
-const LOCKED_MS_MAX = 600_000;
-/** An operator has this long to retry a report that threw. */
-const KEPT_MS_MAX: number = 8 * 86_400_000;
+/** After a loss, a lock waits this much longer for its outcome. */
+const DOUBTED_LOCK_MS = 600_000;
+/** A record then waits as long as a restored region waits for replies. */
+const DOUBTED_RECORD_MS: number = 8 * 86_400_000;
+/** A row with this time waits for its outcome. */
+const NEVER_MS: number = Number.MAX_SAFE_INTEGER;
 const EXPIRED_PER_ENTRY_MAX = 4_096;
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
@@ -42,6 +45,8 @@ const recordColumns = {
   changes: anyText,
   /** Has the owner of each lock. */
   owners: list(count, 2 ** 20),
+  /** The rule has run at this time. */
+  sinceMs: count,
   dueMs: count,
 };
 export type PendingRecord = RowOf<typeof recordColumns>;
@@ -50,7 +55,7 @@ const lockColumns = {
   subject: anyText,
   table: anyText,
   player: count,
-  /** Holds the JSON of a `Use`. It's empty for a pause. */
+  /** Holds the JSON of a `Use`, with `sinceMs`. It's empty for a pause. */
   use: anyText,
   /** Reports pass this lock, because its record stands aside. */
   isAside: boolean(),
@@ -70,9 +75,8 @@ export interface LockedUse extends Use, Pick<Lock, 'record' | 'isAside'> {
 const parsed = new WeakMap<Lock, LockedUse>();
 
 function useOf(lock: Lock): LockedUse {
-  const { use, record, isAside, dueMs } = lock;
-  if (!parsed.has(lock))
-    parsed.set(lock, Object.assign(JSON.parse(use) as Use, { record, isAside, sinceMs: dueMs - LOCKED_MS_MAX }));
+  const { use, record, isAside } = lock;
+  if (!parsed.has(lock)) parsed.set(lock, Object.assign(JSON.parse(use) as LockedUse, { record, isAside }));
   return parsed.get(lock) as LockedUse;
 }
 
@@ -105,11 +109,6 @@ export function changesIn(record: PendingRecord): readonly Change[] {
   return entriesOf(record).filter((each) => each.kind === 'row' || each.kind === 'tile');
 }
 
-/** Returns when the rule has run. */
-export function keptAtMs({ dueMs }: PendingRecord): number {
-  return dueMs - KEPT_MS_MAX;
-}
-
 export interface WithPending {
   readonly pending: PendingRows;
 }
@@ -135,7 +134,8 @@ export class PendingRows {
 
   get dueMs(): number {
     if (this.records.size + this.#locks.size === 0) return Infinity;
-    return Math.min(...this.tables.map((table) => Number(table.least('dueMs') ?? Infinity)));
+    const dueMs = Math.min(...this.tables.map((table) => Number(table.least('dueMs') ?? NEVER_MS)));
+    return dueMs === NEVER_MS ? Infinity : dueMs;
   }
 
   /** Returns how waiting commands have used this row, tile or bag. */
@@ -158,7 +158,7 @@ export class PendingRows {
   }
 
   keep(
-    record: Omit<PendingRecord, 'changes' | 'owners' | 'isAside' | 'dueMs'>,
+    record: Omit<PendingRecord, 'changes' | 'owners' | 'isAside' | 'sinceMs' | 'dueMs'>,
     { changes, uses }: { readonly changes: readonly PendingEntry[]; readonly uses: readonly Use[] },
     nowMs: number,
   ): void {
@@ -168,7 +168,8 @@ export class PendingRows {
       changes: JSON.stringify(changes),
       owners,
       isAside: false,
-      dueMs: nowMs + KEPT_MS_MAX,
+      sinceMs: nowMs,
+      dueMs: NEVER_MS,
     });
     for (const use of uses) {
       const { subject, table = '', owner: player } = use;
@@ -178,8 +179,8 @@ export class PendingRows {
         subject,
         table,
         player,
-        use: JSON.stringify(use),
-        dueMs: nowMs + LOCKED_MS_MAX,
+        use: JSON.stringify({ ...use, sinceMs: nowMs }),
+        dueMs: NEVER_MS,
       });
     }
   }
@@ -219,10 +220,23 @@ export class PendingRows {
     if (!this.#locks.has(this.#locks.keyOf(lock))) this.#locks.insert(lock);
   }
 
-  expire(nowMs: number): void {
+  /** Gives an end to each record and lock that has none. */
+  doubt(nowMs: number): void {
+    const isOpen = ({ dueMs }: { readonly dueMs: number }): boolean => dueMs === NEVER_MS;
+    for (const { id } of [...this.records].filter(isOpen))
+      this.records.update(id, { dueMs: nowMs + DOUBTED_RECORD_MS });
+    for (const lock of [...this.#locks].filter(isOpen)) this.#locks.put({ ...lock, dueMs: nowMs + DOUBTED_LOCK_MS });
+  }
+
+  /** Deletes the rows that are due. If outcomes `areLate`, only pauses end. */
+  expire(nowMs: number, areLate: () => boolean): void {
     if (this.dueMs > nowMs) return;
+    let stays: boolean | undefined;
     for (const table of this.tables)
-      for (const row of table.inOrder('dueMs', { below: nowMs + 1, max: EXPIRED_PER_ENTRY_MAX }))
-        table.delete(table.keyOf(row));
+      for (const row of table.inOrder('dueMs', { below: nowMs + 1, max: EXPIRED_PER_ENTRY_MAX })) {
+        const isPause = (row as Partial<Lock>).use === '';
+        if (!isPause && (stays ??= areLate())) table.put({ ...row, dueMs: nowMs + DOUBTED_LOCK_MS });
+        else table.delete(table.keyOf(row));
+      }
   }
 }

@@ -11,6 +11,7 @@ import {
   contentsSent,
   decided,
   expectedEnded,
+  GOODS,
   type OrderOutcome,
   ORDERS,
   OTHER_REFUSED,
@@ -19,6 +20,7 @@ import {
 } from '../../wire/economy/orders.ts';
 import { integer, nothing, object } from '../../wire/schema.ts';
 import { command, type EventContext, type Feature, taker } from '../../world/core/feature.ts';
+import { nestedContextOf } from '../../world/core/nested-context.ts';
 import { isIdle, vouched } from '../../world/core/idle-promise.ts';
 import { ofTables, withLaterTables } from '../../world/tables/of-tables.ts';
 import { playerTable } from '../../world/partitions/table-zoning.ts';
@@ -30,6 +32,7 @@ import { waitingRunOf } from '../core/unpaid-waits.ts';
 import type { RejectedEvent } from '../../world/core/skipped-events.ts';
 import { type Hearer, pendingTakers, recordIdOf, standInId, takeOutcome } from '../pending/outcomes.ts';
 import { pendingPersonal } from '../pending/erased-changes.ts';
+import { doubtOutcomes, expirePending } from '../pending/lost-outcomes.ts';
 import { PendingZoning } from '../pending/pending-zoning.ts';
 import { isRevised } from '../../world/core/revision.ts';
 import { answerCommand, replyTo } from '../requests/replies-feature.ts';
@@ -52,6 +55,8 @@ export interface ReportRule extends ReportedRun, NotedRule {
 /** `settling-calls.ts` expects these counts. No job of a player waits here. */
 const wentBack = shape(nothing, object({ asked: integer(0, 0), unasked: integer(0, 0) }), []);
 
+const OUTCOMES = { decider: GOODS, events: [decided.name] };
+
 export function ordersFeature(
   rules: readonly ReportRule[],
   alerts: OrderAlerts,
@@ -71,8 +76,9 @@ export function ordersFeature(
     tables: ({ whole }) => whole.tables,
     commands: {
       ...ending.commands,
-      wentBack: command('service', wentBack, (state: OrdersState, _none, { nowMs }) => {
-        state.doubts.put({ id: 0, beforeMs: nowMs + 1 });
+      wentBack: command('service', wentBack, (state: OrdersState, _none, context) => {
+        state.doubts.put({ id: 0, beforeMs: context.nowMs + 1 });
+        doubtOutcomes(state, context);
         doubtOrdered(state);
         return done({ asked: 0, unasked: 0 });
       }),
@@ -84,9 +90,12 @@ export function ordersFeature(
         state.store(piece);
         if (isMerged(context.here)) state.ending.put({ id: 0 });
       }),
-      taker(withNoteMarks(decided, rules), (state: OrdersState, outcome, context) =>
-        takeDecided(state, outcome, rules, context),
-      ),
+      {
+        ...taker(withNoteMarks(decided, rules), (state: OrdersState, outcome, context) =>
+          takeDecided(state, outcome, rules, context),
+        ),
+        dropped: dropReport,
+      },
       taker(expectedEnded, (state: OrdersState, ended, context) => {
         state.zoned.follow(context);
         state.endExpected(ended);
@@ -102,7 +111,7 @@ export function ordersFeature(
       checkCopies(state);
       sendReviews(state, context);
       pursueCosts(state, context);
-      state.pending.expire(context.nowMs);
+      expirePending(state.pending, OUTCOMES, context);
     },
     due: dueMsOf,
     [isIdle]: () => true,
@@ -137,6 +146,12 @@ function takeDecided(
   const answer = refusal?.reason === OTHER_REFUSED ? rejected(refusal.detail) : decisionOf(sent);
   const reply = (refusal === null ? kept : undefined) ?? replyTo(namesIn(by.call), answer, context);
   return void answerCommand({ ...by, feature: ORDERS, reply }, context);
+}
+
+/** The outcome comes again without its report. So a refusal still takes the rows back, and the locks end. */
+function dropReport(state: OrdersState, sent: OrderOutcome, context: EventContext): void {
+  if (sent.report === null) doubtOutcomes(state, context);
+  else nestedContextOf(context).emitSurely(decided, { ...sent, report: null }, context.here.number);
 }
 
 function decisionOf({ refusal }: OrderOutcome): Decision<null> {

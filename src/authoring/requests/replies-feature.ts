@@ -51,6 +51,7 @@ import { type Waiting, waitingRunOf } from '../core/unpaid-waits.ts';
 import type { RejectedEvent } from '../../world/core/skipped-events.ts';
 import { type Hearer, pendingTakers, recordIdOf as idOf, takeOutcome } from '../pending/outcomes.ts';
 import { pendingPersonal } from '../pending/erased-changes.ts';
+import { doubtOutcomes, expirePending, lostIfDropped } from '../pending/lost-outcomes.ts';
 import { PendingRows } from '../pending/pending-rows.ts';
 import { PendingZoning } from '../pending/pending-zoning.ts';
 import type { RepliedRun } from '../core/plan.ts';
@@ -89,6 +90,10 @@ const ERASED_ARGS = '';
 /** Begins the ID of a request whose reply is on its way to another zone. */
 const PASSED = '>';
 
+/** Brings a reply again that an operator has dropped. It runs no rule, but still ends its request and its locks. */
+const replyDropped: typeof replyPassed = { name: `${REPLIES}.dropped`, args: replyPassed.args };
+const OUTCOMES = { decider: REQUESTS, events: [answered.name, replyPassed.name] };
+
 /** With this mark, support and exports find a player's open requests. */
 const personal = { player: { kind: 'player' } } as const;
 const openPlan = { name: OPEN_REQUESTS, columns, key: 'id', told: [], isFrozen: false, personal } as const;
@@ -99,6 +104,7 @@ const zoning = new PendingZoning<State>(REPLIES, [
 /** It's set if a rule must wait for an unpaid row. The request then stays open, and the log takes the reply again. */
 type Wait = RejectedEvent | undefined;
 type Reply = Pick<Answer, 'session' | 'number' | 'reply' | 'isUndone'>;
+type PassedReply = Reply & { readonly player: number };
 
 function create() {
   const undoLog = new UndoLog();
@@ -168,10 +174,15 @@ export function repliesFeature(
     guard.touches(open.player);
     return hasRun ? waits : undefined;
   };
-  const takePassed = (state: State, answer: Reply & { readonly player: number }, context: EventContext): Wait => {
+  const takePassed = (state: State, answer: PassedReply, context: EventContext): Wait => {
     state.zoned.follow(context)?.touches(answer.player);
     const open = openWith(state, PASSED + idOf(answer));
     return open && finish(state, open, answer, context);
+  };
+  const takeDropped = (state: State, answer: PassedReply, context: EventContext): Wait => {
+    state.zoned.follow(context)?.touches(answer.player);
+    const open = openWith(state, PASSED + idOf(answer)) ?? openWith(state, idOf(answer));
+    return open && finish(state, { ...open, args: ERASED_ARGS }, answer, context);
   };
   return vouched<Feature<State>>({
     ...withLaterTables(ofTables<State>(create), ({ pending }) => pending.tables),
@@ -184,8 +195,14 @@ export function repliesFeature(
     tables: ({ whole }) => whole.tables,
     commands: { restored: commandBy('service', regionRestored.shape, doubtOpenRequests) },
     queries: {},
-    events: [taker(answered, take), taker(replyPassed, takePassed), ...pendingTakers<State>(REPLIES)],
-    advance: countDays,
+    events: [
+      { ...taker(answered, take), dropped: dropAnswer },
+      { ...taker(replyPassed, takePassed), dropped: dropPassed },
+      lostIfDropped<State>(taker(replyDropped, takeDropped)),
+      ...pendingTakers<State>(REPLIES),
+    ],
+    // oxlint-disable-next-line eslint/max-params -- logs hand the context to those that name it
+    advance: (state, _nowMs, _tell, _here, context) => context && countDays(state, context),
     due: dueMsOf,
     [isIdle]: () => true,
   });
@@ -238,7 +255,19 @@ function passOn(state: State, request: OpenRequest, answer: Reply, { here, emit 
     throw new InvalidInputError('the reply found no room on its way to another zone, because too many events wait');
 }
 
-function doubtOpenRequests({ open, doubtful }: State, _none: null, { nowMs }: CommandContext): Decision<number, never> {
+function dropAnswer(state: State, answer: Answer, context: EventContext): void {
+  const open = openWith(state, idOf(answer));
+  if (open !== undefined) dropPassed(state, { ...answer, player: open.player }, context);
+}
+
+function dropPassed(_state: State, answer: PassedReply, context: EventContext): void {
+  const { session, number, player, reply, isUndone } = answer;
+  nestedContextOf(context).emitSurely(replyDropped, { session, number, player, reply, isUndone }, context.here.number);
+}
+
+function doubtOpenRequests(state: State, _none: null, context: CommandContext): Decision<number, never> {
+  const [{ open, doubtful }, { nowMs }] = [state, context];
+  doubtOutcomes(state, context);
   // A passed request has its reply, and must still travel with its player.
   const requests = [...open].filter(({ id }) => !id.startsWith(PASSED));
   for (const request of requests) {
@@ -253,8 +282,9 @@ function dueMsOf({ doubtful, pending }: State): number | undefined {
   return dueMs === Infinity ? undefined : dueMs;
 }
 
-function countDays({ doubtful, pending }: State, nowMs: number): void {
-  pending.expire(nowMs);
+function countDays({ doubtful, pending }: State, context: EntryContext): void {
+  const { nowMs } = context;
+  expirePending(pending, OUTCOMES, context);
   for (let row = doubtful.first('nextDayMs'); row && row.nextDayMs <= nowMs; row = doubtful.first('nextDayMs')) {
     if (row.daysLeft === 1) doubtful.delete(row.id);
     else doubtful.update(row.id, { daysLeft: row.daysLeft - 1, nextDayMs: nowMs + DAY_MS });

@@ -14,6 +14,9 @@ import type { TroubleView, WorldView } from '../../wire/status/world-view.ts';
 import { mostAdvancedCopies, readFact } from './audits.ts';
 import { count } from '../core/lines.ts';
 
+/** Matches the events that bring the outcome of an order or a request. */
+const OUTCOME = /^(\$orders\.decided|\$replies\.|shards\.answered)/;
+
 /** Waiting events are no trouble, because a player with a full bag causes one. */
 export function waitingView(audits: readonly GroupAudit[]): Pick<WorldView, 'waitingEvents'> {
   const counts = mostAdvancedCopies(audits).map(({ facts }) => readFact(waitingEvents.value, facts[WAITING_EVENTS]));
@@ -32,6 +35,7 @@ export function keptEvents(audits: readonly GroupAudit[]): readonly TroubleView[
         `\`bluemarble feature call ${call} '${JSON.stringify(args)}' --region ${group} --why skipped\``;
       const text =
         `the log keeps ${count(kept, 'skipped event')} "${event}", so players may be missing gold or items. ` +
+        (OUTCOME.test(event) ? 'Calls that need the unpaid rows of such an outcome are unavailable meanwhile. ' : '') +
         `Correct the rules, then run ${command(RETRY_EVENTS, { after: 0 })}. ` +
         `To delete them instead, run ${command(DROP_EVENTS, { event })}`;
       return { node: group, about: 'events', text, times: 1, lastsMs: 0 };

@@ -346,7 +346,7 @@ export class EntryWork {
     return Object.create(rules, { find: { value: find } }) as FeatureRegistry;
   }
 
-  #guardedTaker({ event, take, spoiled, ownerOf, inRealm }: EventTaker, feature: Feature): EventTaker {
+  #guardedTaker({ event, take, spoiled, dropped, ownerOf, inRealm }: EventTaker, feature: Feature): EventTaker {
     const name = isOwnFeature(feature) ? event.name : '';
     const handler = `${feature.name} on ${event.name}`;
     const failed = (...words: Parameters<typeof take>): TakerFailure | undefined => {
@@ -356,6 +356,7 @@ export class EntryWork {
     };
     return {
       event,
+      ...(dropped === undefined ? {} : { dropped }),
       ...(ownerOf === undefined ? {} : { ownerOf }),
       ...(inRealm === undefined ? {} : { inRealm }),
       take: (...words) => {

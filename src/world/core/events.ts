@@ -243,10 +243,21 @@ function skippedCommands(takers: Takers): Feature<EventState>['commands'] {
       };
       return done(state.skipped.retry(after, takeAgain));
     }),
-    drop: command('operator', dropEvents, (state: EventState, { event }, context) =>
-      isUnknown(state, context) ? rejected('unknown-call') : done({ dropped: state.skipped.drop(event) }),
-    ),
+    drop: command('operator', dropEvents, (state: EventState, { event }, context) => {
+      if (isUnknown(state, context)) return rejected('unknown-call');
+      const told = isRevised(context.here, 'rows-taken-back') ? (takers.byName.get(event) ?? []) : [];
+      const tell = ({ origin, body }: SkippedEvent): void => {
+        for (const bound of told) tellDropped(bound, body, takingOf({ takers, state, context }, origin));
+      };
+      return done({ dropped: state.skipped.drop(event, tell) });
+    }),
   };
+}
+
+function tellDropped(bound: BoundTaker, body: Uint8Array, context: Taking): void {
+  const { taker } = bound;
+  const read = taker.dropped && readEvent(body, () => wideFormOf(taker.event));
+  if (read?.kind === 'read') taker.dropped?.(bound.state(), read.args, context);
 }
 
 /** Returns the takers that still need a skipped event. `taker` names the only one, if the others have had it. */

@@ -265,6 +265,8 @@ export interface EventTaker<State = unknown, Args = unknown> {
   take(state: State, args: Args, context: EventContext): void;
   /** Runs in place of `take` if `take` threw. Without it, the event then has no effect. */
   spoiled?(state: State, args: Args, context: EventContext): void;
+  /** BlueMarble fills it in for outcomes. It runs when an operator drops the skipped event, and must not throw. */
+  dropped?(state: State, args: Args, context: EventContext): void;
   /** Returns the player in whose home the handler runs. BlueMarble fills it in for `{ owner }`. */
   ownerOf?(args: Args): number;
   /** BlueMarble fills it in for the orders of regions. */

@@ -186,9 +186,10 @@ export class SkippedEvents {
   }
 
   /** Returns how many skipped events had this name. Waiting ones stay, because the operator hasn't seen them. */
-  drop(name: string): number {
+  drop(name: string, dropped?: (event: SkippedEvent) => void): number {
     const named = this.#skipped.filter(({ event }) => event === name);
     for (const { id } of named) this.#delete(id);
+    for (const event of named) dropped?.(event);
     return named.length;
   }
 

@@ -1,0 +1,153 @@
+// An unpaid row stays locked while its outcome can still come, and no longer.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { feature, holdings, reject, t, table, takes, world } from 'bluemarble';
+import { simulate } from 'bluemarble/test';
+import { keptEvents } from '../../../src/host/status/skipped-events.ts';
+import { type AskLog, eraseInLog } from '../../../src/services/erasures/erase-in-log.ts';
+import { worldFeatures } from '../../../src/presets/registry.ts';
+import { SETUP } from '../../../src/world/core/world-setup.ts';
+import { DROP_EVENTS, dropEvents, SKIPPED_EVENTS, skippedEvents } from '../../../src/wire/events/skipped-events.ts';
+import { placeIn } from '../../sim/steps/zones/zone-game.ts';
+import { GROUP, type TailedLog } from '../../sim/steps/zones/zoned-region.ts';
+import { by, SEAL, zoned } from '../../support/zoned-logs.ts';
+
+const [ANN, BOB] = [1, 2];
+const [MINUTE_MS, DAY_MS] = [60_000, 86_400_000];
+const goods = holdings.with({ kinds: [{ kind: 'deed' }] });
+const land = feature('regional', { goods, houses: table({ plot: t.int.key }) })
+  .commands({
+    buy: takes({ isReported: t.flag }, ({ houses, goods, player }, { isReported }) => {
+      houses.insert({ plot: 1 });
+      const order = goods.take(player, { gold: 1_000 });
+      return isReported ? order.reportTo('bought', {}) : order;
+    }),
+    sell: ({ houses, goods, player }) => (houses.delete(1) ? goods.earn(player, 1_000) : reject('no-house')),
+  })
+  .reported('bought', {}, () => assert.fail('a faulty report'));
+
+const reasonOf = (outcome: { kind: string; reason?: string }): string => outcome.reason ?? outcome.kind;
+
+test('nobody sells an unpaid house, although the economy is down for an hour', async () => {
+  const game = await simulate(world({ land }, { stock: [], newPlayers: { gold: 100 } }), { seed: 1 });
+  const [ann, bob] = [await game.player('ann', 'eu'), await game.player('bob', 'eu')];
+  await game.setMembers('economy', game.topology.members['economy']?.slice(0, 3) ?? []);
+  for (let killed = 0; killed < 2; killed++) {
+    game.kill('leader of economy');
+    await game.pass('2 s');
+  }
+  assert.equal((await ann.land.buy({ isReported: false })).kind, 'uncertain');
+  await game.pass('1 h');
+  await bob.land.sell();
+  await game.heal();
+  await game.pass('5 s');
+  assert.equal(reasonOf(await bob.land.sell()), 'no-house');
+  assert.equal((await bob.holdings.mine().orThrow()).gold, 100);
+});
+
+test('a report that throws keeps its rows locked, and they go back when an operator drops it', () => {
+  const own = world({ land });
+  const names = new Set([SETUP, 'holdings', ...own.map(({ name }) => name)]);
+  const { all, region, settle } = zoned(
+    [...names].flatMap((each) => worldFeatures(own).filter(({ name }) => name === each)),
+  );
+  all.shapes.set(DROP_EVENTS, dropEvents);
+  all.group.append('holdings.open', null, by(ANN, 1));
+  region.append('land.buy', { isReported: true }, by(ANN, 1));
+  settle();
+  settle(10 * DAY_MS);
+  assert.equal(reasonOf(region.append('land.sell', null, by(BOB, 1))), 'rows-under-way');
+  all.shapes.set(SKIPPED_EVENTS, skippedEvents);
+  const facts = { [SKIPPED_EVENTS]: (region.query(SKIPPED_EVENTS) as { value: unknown }).value };
+  const [trouble] = keptEvents([{ group: 'eu', applied: 1, epoch: undefined, stateHash: 0, facts }]);
+  assert.match(trouble?.text ?? '', /unpaid rows.*events\.retry.*events\.drop '\{"event":"\$orders\.decided"\}'/);
+  region.append(DROP_EVENTS, { event: '$orders.decided' });
+  settle();
+  assert.equal(reasonOf(region.append('land.sell', null, by(BOB, 2))), 'no-house');
+  assert.match(all.faults.join(), /a faulty report/);
+});
+
+const shop = feature('linearizable', {}).requests({ pay: takes({}, () => reject('no')) });
+
+/** Ann has ordered a cart, and her request waits in the region's outbox. */
+function ordered(isFaulty = false) {
+  const yard = feature('regional', { carts: table({ id: t.id, place: t.place }) })
+    .commands({
+      buy: ({ carts, ask }) => (carts.insert({ place: placeIn(0) }), ask(shop, 'pay', {})),
+      use: ({ carts }) => (carts.near(placeIn(0), 10).length > 0 ? null : reject('no-cart')),
+    })
+    .replied(shop, 'pay', () => assert.ok(!isFaulty), { perZone: true });
+  const logs = zoned(world({ shop, yard }));
+  const { all, region } = logs;
+  all.shapes.set(DROP_EVENTS, dropEvents);
+  logs.settle();
+  region.append('yard.buy', null, by(ANN, 1));
+  region.commit();
+  let number = 0;
+  return {
+    ...logs,
+    use: (): string => reasonOf(region.append('yard.use', null, by(BOB, ++number))),
+    /** Lets time pass in one log, which reaches no other meanwhile. */
+    isLockedAfter(ms: number, log: TailedLog = region): boolean {
+      all.nowMs += ms;
+      log.tick();
+      return log.rows<{ use: string }>('$replies.locks').some(({ use }) => use !== '');
+    },
+    /** The economy takes the request, and then loses that entry. */
+    loseRequest(): void {
+      const before = all.group.primary.machine.snapshot();
+      for (const batch of region.pending.filter(({ to }) => to === GROUP)) all.deliver(batch);
+      all.group.commit();
+      all.group.restore(before);
+    },
+  };
+}
+
+test('a lock ends minutes after the loss of its outcome is accepted, and never before', () => {
+  const { region, use, isLockedAfter, loseRequest } = ordered();
+  loseRequest();
+  assert.ok(isLockedAfter(10 * DAY_MS));
+  region.append('$replies.restored', null);
+  assert.deepEqual([isLockedAfter(9 * MINUTE_MS), isLockedAfter(MINUTE_MS), use()], [true, false, 'done']);
+});
+
+test('a loss ends no lock whose request still waits for the economy', () => {
+  const { region, settle, use, isLockedAfter } = ordered();
+  region.append('$replies.restored', null);
+  assert.ok(isLockedAfter(DAY_MS));
+  settle();
+  assert.equal(use(), 'no-cart');
+});
+
+test('a loss ends no lock whose reply is skipped, but dropping the reply takes the row back', () => {
+  const { region, settle, use, isLockedAfter } = ordered(true);
+  settle();
+  region.append('$replies.restored', null);
+  assert.ok(isLockedAfter(DAY_MS));
+  region.append(DROP_EVENTS, { event: 'shards.answered' });
+  settle();
+  assert.deepEqual([use(), isLockedAfter(0), region.rows('$replies.pending')], ['no-cart', false, []]);
+});
+
+test("a zone's copy of a lock ends after a loss in the log that made it", () => {
+  const { region, east, settle, isLockedAfter, loseRequest } = ordered();
+  loseRequest();
+  region.append('$zones.seal', SEAL);
+  settle();
+  assert.ok(isLockedAfter(DAY_MS, east));
+  region.append('$replies.restored', null);
+  settle();
+  assert.ok(!isLockedAfter(10 * MINUTE_MS, east));
+});
+
+test('the outcome ends a lock although its player is erased meanwhile', async () => {
+  const { all, region, settle, isLockedAfter } = ordered();
+  const { machine } = region.primary;
+  const ask: AskLog = async (mode, command) =>
+    mode === 'query'
+      ? machine.query(command, region.index, region.nowMs)
+      : machine.apply({ index: ++region.index, timeMs: region.nowMs, command }).reply;
+  assert.ok(await eraseInLog(ANN, ask, []));
+  settle();
+  assert.deepEqual([isLockedAfter(0), all.faults], [false, []]);
+});
