@@ -1,4 +1,4 @@
-// The manual's examples keep working with shards and zones, at the API level of a new project.
+// The manual's examples keep working with shards and zones.
 //
 // It needs its own process, because the import hooks of `bluemarble/register` stay.
 import assert from 'node:assert/strict';
@@ -20,11 +20,14 @@ const NAMES = ['ann', 'bob', 'cid', 'dan'];
 
 const LISTING = /^```(ts|json)\n(?:\/\/ ([\w.-]+)\n)?([^]*?)^```$/gm;
 const WORLD_FILE = /^import [^]*\bworld\b[^]*^export default world\(/m;
+/** Listings import these examples, which their own page doesn't list. */
+const IMPORTED = ['data', 'forest.ts', 'three/level/valley.glb'];
 
 /** Saves a page's listings as a reader would, and loads one of its world files. */
 async function loadListing(t: TestContext, page: string, worldFile: string): Promise<readonly Feature[]> {
   const folder = studioFolder(t);
-  cpSync(join(import.meta.dirname, '../../../examples/data'), join(folder, 'data'), { recursive: true });
+  for (const path of IMPORTED)
+    cpSync(join(import.meta.dirname, '../../../examples', path), join(folder, path), { recursive: true });
   for (const [, language, name, source = ''] of readPage(page).matchAll(LISTING)) {
     const file = name ?? (language === 'json' ? 'town.tmj' : 'unnamed.ts');
     writeFileSync(join(folder, file), source);
