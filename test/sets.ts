@@ -91,6 +91,7 @@ export const TOO_SLOW: readonly string[] = [
   'test/stock/purchases/faults.test.ts',
   'test/stock/purchases/losses.test.ts',
   'test/stock/purchases/orders.test.ts',
+  'test/stock/seasons/losses.test.ts',
   'test/stock/seasons/realms.test.ts',
   'test/stock/seasons/seeds.test.ts',
 ];

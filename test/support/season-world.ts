@@ -3,8 +3,11 @@ import assert from 'node:assert/strict';
 import { feature, holdings, reject, t, table, takes, tilemaps, world } from 'bluemarble';
 import { type SeasonOptions, seasons } from 'bluemarble/stock';
 import { type Player as PlayerOf, type SimulateOptions, simulate } from 'bluemarble/test';
+import { BACKUP_WAIT_MS } from '../../src/stock/seasons/closing.ts';
 
 export const DAY_MS = 86_400_000;
+/** A season is paid this long after its last report, also in a world with several shards. */
+export const PAID_MS = BACKUP_WAIT_MS + 10_000;
 const room = { rows: ['....', '....'], objects: [{ type: 'spawn', x: 0.5, y: 0.5 }] };
 const goods = holdings.with({ kinds: [{ kind: 'crown' }, { kind: 'rock' }], currencies: ['gems'], bag: 2 });
 const amount = { points: t.int };
@@ -44,6 +47,9 @@ export function seasonWorld(options: Partial<SeasonOptions> = {}, realms = true)
   }).commands({
     earn: takes(amount, ({ points, player }, args) => points.award(player, args.points)),
     praise: takes({ player: t.player }, ({ points }, { player }) => points.award(player, 9)),
+    praiseStrangers: takes({ count: t.int }, ({ points }, { count }) => {
+      for (let at = 0; at < count; at++) points.award(1_000 + at, 1);
+    }),
     descend: ({ maps, move, player }) => move(player, maps.get('cave').spawn),
     buy: takes(
       { isPaid: t.flag },
@@ -86,11 +92,11 @@ export async function passToEnd(game: Game, player: Player, afterMs: number): Pr
   await game.pass(`${Math.round(endsAt + afterMs - player.session.now)} ms`);
 }
 
-interface Status {
+export interface SeasonStatus {
   readonly seasons: readonly { season: number; state: string; waitsFor: { name: string; realm: string | null }[] }[];
   readonly owed: readonly { realm: string; prizes: number }[];
 }
 
-export async function statusOf(game: Game): Promise<Status> {
-  return (await game.call('seasons.status').orThrow()) as Status;
+export async function statusOf(game: Game): Promise<SeasonStatus> {
+  return (await game.call('seasons.status').orThrow()) as SeasonStatus;
 }

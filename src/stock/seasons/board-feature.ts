@@ -54,7 +54,7 @@ export function boardFeature(schedule: Schedule, hasRegions: boolean): Feature {
       taker(sharesSent, takeShares),
       taker(resultsSent, takeResults),
       taker(calendarSent, takeCalendar),
-      taker(reported, (board: Board, report, { origin }) => takeReport(board, origin, report)),
+      taker(reported, takeReport),
     ],
     dueMs: (board) => Math.min(headOf(board).dueMs, (board.logs.least('dueMs') as number | undefined) ?? Infinity),
     work(board, context) {

@@ -90,11 +90,13 @@ const ownSeasonColumns = {
   /** It has looked at `passed` scores, and has given out `ranked` ranks. */
   passed: count,
   ranked: count,
+  /** It has given out all ranks, and keeps them to itself until this time. */
+  finalAt: nullable(count),
   /** It had listed all prizes by then. */
   listedAt: nullable(count),
 };
 export type OwnSeason = RowOf<typeof ownSeasonColumns>;
-export const NO_PROGRESS = { askAt: 0, passed: 0, ranked: 0, listedAt: null } as const;
+export const NO_PROGRESS = { askAt: 0, passed: 0, ranked: 0, finalAt: null, listedAt: null } as const;
 
 // oxlint-disable-next-line typescript/explicit-module-boundary-types -- the tables' types are inferred
 export function createBoard(needed: NeededStates, schedule: Schedule) {

@@ -1,11 +1,15 @@
 // Closes an ended season in the hub: it waits for every log's report, and then gives out the ranks.
 //
 // `board-feature.ts` calls it, and staff can end the wait. From the first rank on, the season's scores never change.
+// A restored hub may rank differently, because its own realm has lost points. Two rules keep the prizes right:
+// 1. No rank leaves the hub until the backup has them all. So a hub that ranks again has paid nothing.
+// 2. A report counts only if its log knew the hub's era. An earlier one may follow totals that the hub has lost.
 import { noteLimit } from '../../base/reached-limits.ts';
 import { realmWithLog } from '../../wire/topology/realms.ts';
-import type { EntryContext, Surroundings } from '../../world/core/feature.ts';
+import type { EntryContext, EventContext, Surroundings } from '../../world/core/feature.ts';
 import { homeHooksOf } from '../../world/division/home-hooks.ts';
 import { realmsIn } from '../../world/realms/realms-feature.ts';
+import { eraOf } from '../../world/rewinds/lost-numbers.ts';
 import {
   type Board,
   headOf,
@@ -24,6 +28,8 @@ import { DAY_MS } from './season-options.ts';
 // Logs replay by these figures, so they must stay.
 const RANKS_PER_STEP = 500;
 const STEP_MS = 200;
+/** This is longer than any `--max-loss`, which a log doesn't know. */
+export const BACKUP_WAIT_MS = 130_000;
 /** Logs report by themselves. The hub asks in case a restore has lost a report, and then tells `status` of the wait. */
 const ASK_EVERY_MS = 300_000;
 const NAMED_MAX = 5;
@@ -36,7 +42,10 @@ export interface AwaitedLog {
   readonly realm: string | null;
 }
 
-export function takeReport(board: Board, log: number, { through, era, zones, ...named }: Report): void {
+/** The hub answers with its calendar. That names its era, so the log repeats a report that didn't count. */
+export function takeReport(board: Board, report: Report, { origin: log, here }: EventContext): void {
+  const { through: claimed, era, hubEra, zones, ...named } = report;
+  const through = hubEra === eraOf(here) ? claimed : 0;
   for (const zone of zones) board.logs.put({ ...knownLog(board, zone), region: log });
   const known = knownLog(board, log);
   const latest = { through: Math.max(known.through, through), era: Math.max(known.era, era) };
@@ -68,8 +77,7 @@ export function closeSeasons(hub: Hub, context: EntryContext): number {
   if (dropLostShares(board, context)) return nowMs + STEP_MS;
   const unfinished = board.seasons.inOrder().filter(({ state, endsAt }) => state !== 'final' && endsAt <= nowMs);
   const ranking = unfinished.find(({ state }) => state === 'ranking');
-  if (ranking !== undefined) rankSome(board, ranking, context);
-  let dueMs = ranking === undefined ? Infinity : nowMs + STEP_MS;
+  let dueMs = ranking === undefined ? Infinity : continueRanking(board, ranking, context);
   for (const season of unfinished.filter(({ state }) => state === 'open')) {
     const awaited = awaitedLogs(hub, season, here);
     if (awaited.length === 0) beginRanking(board, season);
@@ -115,7 +123,18 @@ export function beginRanking(board: Board, { beginsAt }: Season): void {
   wake(board);
 }
 
-function rankSome(board: Board, season: OwnSeason, context: EntryContext): void {
+/** Returns when the next step is due. */
+function continueRanking(board: Board, season: OwnSeason, context: EntryContext): number {
+  const { nowMs } = context;
+  const { beginsAt, ranked, finalAt } = season.finalAt === null ? rankSome(board, season, context) : season;
+  if (finalAt !== null && finalAt <= nowMs && announcePrizes(season, context)) {
+    board.seasons.update(beginsAt, { state: 'final', players: ranked });
+    teachAll(board);
+  }
+  return Math.max(finalAt ?? 0, nowMs + STEP_MS);
+}
+
+function rankSome(board: Board, season: OwnSeason, context: EntryContext): OwnSeason {
   const { seasons, scores, results, ranks } = board;
   const { beginsAt, passed } = season;
   const next = scores.inOrder(
@@ -129,11 +148,13 @@ function rankSome(board: Board, season: OwnSeason, context: EntryContext): void 
     const rank = ++ranked;
     results.put({ season: beginsAt, rank, player: score.player, points: pointsOf(score), change: nextChange(board) });
   }
-  seasons.update(beginsAt, { passed: passed + next.length, ranked });
-  copySoon(board, context);
-  if (next.length === RANKS_PER_STEP || !announcePrizes(season, context)) return;
-  seasons.update(beginsAt, { state: 'final', players: ranked });
-  teachAll(board);
+  const finalAt = next.length === RANKS_PER_STEP ? null : context.nowMs + backupWaitMs(board, context);
+  return seasons.update(beginsAt, { passed: passed + next.length, ranked, finalAt });
+}
+
+/** A hub that is the only shard loses its prizes together with their ranks. */
+function backupWaitMs({ logs }: Board, { here }: EntryContext): number {
+  return Array.from(logs).some(({ log, isShard }) => isShard && log !== here.number) ? BACKUP_WAIT_MS : 0;
 }
 
 function announcePrizes({ number }: Season, { emit, here }: EntryContext): boolean {

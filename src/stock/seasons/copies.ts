@@ -4,6 +4,7 @@
 // memory. A score that changes often travels once.
 import { nextTickMs } from '../../base/ticks.ts';
 import type { EntryContext } from '../../world/core/feature.ts';
+import { eraOf } from '../../world/rewinds/lost-numbers.ts';
 import type { Board, Hub, KnownLog, Moment, Score } from './board.ts';
 import {
   AWAY_WAIT_MS,
@@ -28,13 +29,13 @@ export function knownLog({ logs }: Board, log: number): KnownLog {
   return logs.get(log) ?? logs.insert({ log, name: '', region: log, isShard: false, through: 0, era: 0, ...unsent });
 }
 
-/** Call it when scores or results have changed. */
+/** Call it when scores have changed. */
 export function copySoon({ logs }: Board, { here, nowMs }: Moment): void {
   for (const { log, isShard, dueMs } of logs)
     if (isShard && dueMs === null && log !== here.number) logs.update(log, { dueMs: nextTickMs(nowMs, COPY_EVERY_MS) });
 }
 
-/** Call it when the calendar has changed. */
+/** Call it when the calendar has changed. The results of a season that has become final follow it. */
 export function teachAll({ logs }: Board): void {
   for (const { log } of logs) logs.update(log, { isTaught: false, dueMs: 0 });
 }
@@ -60,13 +61,20 @@ export function sendCopies({ board, hasRegions }: Hub, context: EntryContext): v
 function sendTo({ seasons, scores, results }: Board, known: KnownLog, context: EntryContext): Partial<KnownLog> {
   const { log: to } = known;
   if (!known.isTaught || known.isAsked) {
-    const calendar = { seasons: seasons.inOrder().slice(-SEASONS_MAX), wantsAll: known.isAsked };
+    const calendar = {
+      seasons: seasons.inOrder().slice(-SEASONS_MAX),
+      wantsAll: known.isAsked,
+      hubEra: eraOf(context.here),
+    };
     context.emit(calendarSent, calendar, { to, keep: 'always' });
   }
   const taught = { isTaught: true, isAsked: false };
   if (!known.isShard || to === context.here.number) return { ...taught, dueMs: null };
   const changed = scores.inOrder('change', { from: known.scoresSent + 1, max: ROWS_PER_COPY });
-  const ranked = results.inOrder('change', { from: known.resultsSent + 1, max: ROWS_PER_COPY });
+  const unsent = results.inOrder('change', { from: known.resultsSent + 1, max: ROWS_PER_COPY });
+  // A restored hub may still give out other ranks for such a season.
+  const heldFrom = unsent.findIndex(({ season }) => seasons.get(season)?.state === 'ranking');
+  const ranked = heldFrom < 0 ? unsent : unsent.slice(0, heldFrom);
   sendRows(context, sharesSent, changed.flatMap(sharesOf), to);
   sendRows(context, resultsSent, ranked, to);
   const hasMore = Math.max(changed.length, ranked.length) === ROWS_PER_COPY;

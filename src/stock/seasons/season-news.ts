@@ -59,6 +59,8 @@ const report = object({
   isShard: boolean(),
   through: count,
   era: count,
+  /** The log has sent those totals since it learned of this era of the hub. */
+  hubEra: count,
   zones: list(count, ZONES_MAX),
 });
 export type Report = Infer<typeof report>;
@@ -78,10 +80,10 @@ export const seasonColumns = {
 const season = object(seasonColumns);
 export type Season = Infer<typeof season>;
 
-const calendar = object({ seasons: list(season, SEASONS_MAX), wantsAll: boolean() });
+const calendar = object({ seasons: list(season, SEASONS_MAX), wantsAll: boolean(), hubEra: count });
 export type Calendar = Infer<typeof calendar>;
 
-/** The hub tells a log its seasons, oldest first. With `wantsAll`, the log sends its totals and its report again. */
+/** The hub tells a log its seasons, oldest first. With `wantsAll` or a new era, the log sends all again, and reports. */
 export const calendarSent: EventShape<Calendar> = { name: `${BOARD}.calendar`, args: calendar, isShared: true };
 
 /** The hub tells itself that a season's prizes are due, or are in doubt after an accepted loss. */

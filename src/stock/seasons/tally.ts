@@ -5,6 +5,7 @@
 // 2. A log's time never goes back. So once a period has ended here, its totals are complete.
 // 3. A total waits in its row, and not in an outbox. So the hub's work has a limit, however many points players earn.
 // 4. A log that may have gone back sends all totals again. So the ranking loses the points that the log has lost.
+// 5. It does the same once it learns that the hub may have gone back.
 import { nextTickMs } from '../../base/ticks.ts';
 import { nullable } from '../../wire/schema.ts';
 import { type EntryContext, type Feature, taker } from '../../world/core/feature.ts';
@@ -57,6 +58,8 @@ const periodColumns = {
   /** The log's era, and the last change before it. */
   era: count,
   beforeEra: count,
+  /** The hub's last calendar has named this era. */
+  hubEra: count,
   /** Nobody will ask for the totals of periods before this time. The log drops some at `dropAt`. */
   keepFrom: count,
   dropAt: nullable(count),
@@ -123,14 +126,14 @@ function periodNow(tally: Tally, context: EntryContext): Period {
   let last = period.get(0);
   if (last !== undefined && era > last.era) last = beginEra(tally, era, context);
   if (last !== undefined && nowMs < last.endsAt) return last;
-  const { change = 0, earlier = 0, beforeEra = 0, keepFrom = 0, dropAt = null } = last ?? {};
+  const { change = 0, earlier = 0, beforeEra = 0, hubEra = 0, keepFrom = 0, dropAt = null } = last ?? {};
   if (last === undefined && here.realm !== undefined)
     feeds.put({ to: here.realm.shard, sent: 0, owesReport: 0, dueMs: null });
   // A restored hub may lack totals that it once had. So it gets all of the ended period again.
   oweReport(tally, earlier, context);
   const from = last === undefined ? nowMs : Math.max(last.endsAt, schedule.lastEnd(nowMs));
   const endsAt = schedule.nextEnd(nowMs);
-  return period.put({ id: 0, from, endsAt, change, earlier: change, era, beforeEra, keepFrom, dropAt });
+  return period.put({ id: 0, from, endsAt, change, earlier: change, era, beforeEra, hubEra, keepFrom, dropAt });
 }
 
 function beginEra(tally: Tally, era: number, context: EntryContext): Period {
@@ -150,7 +153,7 @@ function oweReport({ feeds }: Tally, after: number, { here, nowMs }: EntryContex
 }
 
 /** The hub decides when a season ends, because a publish reaches the logs at different times. */
-function learn(tally: Tally, { seasons, wantsAll }: Calendar, context: EntryContext): void {
+function learn(tally: Tally, { seasons, wantsAll, hubEra }: Calendar, context: EntryContext): void {
   const { period, feeds } = tally;
   // The second round corrects the period that the first one has begun.
   for (let round = 0; round < 2; round++) {
@@ -160,13 +163,16 @@ function learn(tally: Tally, { seasons, wantsAll }: Calendar, context: EntryCont
   const ended = seasons.filter(({ endsAt }) => endsAt <= context.nowMs);
   const keepFrom = (ended.find(({ state }) => state !== 'final') ?? ended.at(-1))?.beginsAt ?? 0;
   if (keepFrom > periodNow(tally, context).keepFrom) period.update(0, { keepFrom, dropAt: context.nowMs });
-  if (wantsAll && Array.from(feeds).every(({ owesReport }) => owesReport === 0)) oweReport(tally, 0, context);
+  const isNewEra = hubEra !== periodNow(tally, context).hubEra;
+  if (isNewEra) period.update(0, { hubEra });
+  if (isNewEra || (wantsAll && Array.from(feeds).every(({ owesReport }) => owesReport === 0)))
+    oweReport(tally, 0, context);
 }
 
 function send({ period, totals, feeds }: Tally, feed: Feed, context: EntryContext): void {
   const [{ to }, { here, nowMs }] = [feed, context];
   if (!takesNews(context, to)) return void feeds.update(to, { dueMs: nowMs + AWAY_WAIT_MS });
-  const { from, earlier, era, beforeEra } = period.get(0) as Period;
+  const { from, earlier, era, beforeEra, hubEra } = period.get(0) as Period;
   const rows = totals.inOrder('change', { from: feed.sent + 1, max: ROWS_PER_SEND });
   const shares = rows.map(({ player, points, at, from }) => ({
     player,
@@ -183,7 +189,7 @@ function send({ period, totals, feeds }: Tally, feed: Feed, context: EntryContex
     return void feeds.update(to, { sent, dueMs: nextTickMs(nowMs, REPORT_EVERY_MS) });
   if (feed.owesReport === 1) {
     const [region, isShard] = [here.zoneOf ?? here.number, here.holds === undefined];
-    const report = { name: here.name, region, isShard, through: from, era, zones: zonesOf(context) };
+    const report = { name: here.name, region, isShard, through: from, era, hubEra, zones: zonesOf(context) };
     context.emit(reported, report, { to, keep: 'always' });
   }
   feeds.update(to, { sent, owesReport: 0, dueMs: hasMore ? nextTickMs(nowMs, SEND_EVERY_MS) : null });

@@ -8,6 +8,7 @@ import {
   goldOf,
   goldOfAll,
   idOf,
+  PAID_MS,
   passToEnd,
   seasonWorld,
   startSeasons,
@@ -46,7 +47,7 @@ test('a cut realm scores and reads on, and its late points decide the season in 
   assert.deepEqual(await goldOfAll(ann, bao), [0, 0]);
 
   await game.heal();
-  await game.pass('1 min');
+  await game.pass('3 min');
   assert.deepEqual(await goldOfAll(ann, bao), [100, 1_000]);
   for (const player of [ann, bao]) {
     assert.deepEqual(await boardOf(player, 1), [
@@ -68,7 +69,7 @@ test('staff close a season without a lost realm, whose players get their prizes 
   await game.pass('7 min');
   assert.match(game.timeline, /season 1, which waits for asia, reached the limit season-wait/);
   for (let times = 0; times < 2; times++) await game.call('seasons.close', { season: 1 }).orThrow();
-  await game.pass('1 min');
+  await game.pass('3 min');
   assert.deepEqual(await goldOfAll(ann, bao), [1_000, 0]);
   assert.deepEqual((await statusOf(game)).owed, [{ realm: 'asia', prizes: 1 }]);
 
@@ -100,7 +101,7 @@ test('points add up through a travel and a merge, and a later realm sees the ran
 
   await bao.field.earn({ points: 20 }).orThrow();
   await game.mergeRealm('asia', 'us');
-  await passToEnd(game, uma, 30_000);
+  await passToEnd(game, uma, PAID_MS);
   assert.deepEqual(await goldOfAll(bao, ann, uma), [1_000, 100, 10]);
   game.check();
 });
@@ -115,7 +116,7 @@ test('a season waits for a zone, also for one that was merged', async () => {
   await game.split('eu', { map: 'cave' });
   await passToEnd(game, ann, -1_000);
   await ann.field.earn({ points: 10 }).orThrow();
-  await game.pass('10 s');
+  await game.pass(`${PAID_MS} ms`);
   assert.deepEqual(await boardOf(bao, 1), [
     [idOf(ann), 25],
     [idOf(bao), 3],
@@ -132,7 +133,7 @@ test("after a publish of another length, a later realm keeps the running season'
   for (const [at, player] of [ann, bao, uma].entries()) await player.field.earn({ points: 3 - at }).orThrow();
   const ends = await Promise.all([ann, bao, uma].map(async (each) => (await each.seasons.top({}).orThrow()).endsAt));
   assert.ok(new Set(ends).size === 1 && Math.max(...ends) - ann.session.now <= DAY_MS);
-  await passToEnd(game, ann, 10_000);
+  await passToEnd(game, ann, PAID_MS);
   await uma.field.earn({ points: 9 }).orThrow();
   await game.pass('15 s');
   assert.deepEqual([await boardOf(bao), await goldOf(uma)], [[[idOf(uma), 9]], 10]);

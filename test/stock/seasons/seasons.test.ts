@@ -13,6 +13,7 @@ import {
   goldOf,
   goldOfAll,
   idOf,
+  PAID_MS,
   passToEnd,
   seasonWorld,
   startSeasons,
@@ -49,7 +50,7 @@ for (const [shape, options] of Object.entries({ 'one log': {}, 'shards and a pin
     const { mine, rows } = await dan.seasons.around({ max: 3 }).orThrow();
     assert.deepEqual([mine?.rank, rows.map(({ rank }) => rank)], [4, [2, 3, 4]]);
 
-    await passToEnd(game, ann, 10_000);
+    await passToEnd(game, ann, 'shards' in options ? PAID_MS : 10_000);
     assert.deepEqual(await goldOfAll(ann, bob, cid, dan), [100, 1_000, 10, 0]);
     assert.deepEqual([await boardOf(cid), await boardOf(cid, 1), paid], [[], ranking, [1]]);
     assert.equal((await dan.seasons.around({ season: 1 }).orThrow()).mine?.rank, 4);
@@ -117,7 +118,7 @@ for (const [shape, options] of Object.entries({ 'one log': {}, realms: { realms:
     await game.call('seasons.reinstate', { player: 778 }).orThrow();
     await game.pass('15 s');
     assert.deepEqual(await boardOf(bao), [[idOf(bao), 1]]);
-    await passToEnd(game, bao, 10_000);
+    await passToEnd(game, bao, PAID_MS);
     assert.deepEqual([await boardOf(bao, 1), await goldOf(bao)], [[[idOf(bao), 1]], 1_000]);
   });
 }
@@ -232,7 +233,7 @@ test('banned, erased and removed players get no rank, and the others move up', a
   assert.deepEqual(removed, { season: 1, rank: null, points: 8, isRemoved: true });
   await game.call('seasons.reinstate', { player: idOf(eve) }).orThrow();
 
-  await passToEnd(game, fay, 10_000);
+  await passToEnd(game, fay, PAID_MS);
   assert.deepEqual(await boardOf(fay, 1), [
     [idOf(dan), 7],
     [idOf(eve), 6],
@@ -253,7 +254,7 @@ test('a publish changes the prizes and later seasons, but not the end of the run
   await passToEnd(game, ann, 10_000);
   await ann.field.earn({ points: 5 }).orThrow();
   assert.partialDeepStrictEqual(await ann.seasons.top({}).orThrow(), { beginsAt: endsAt, endsAt: endsAt + 3_600_000 });
-  await passToEnd(game, ann, 10_000);
+  await passToEnd(game, ann, PAID_MS);
   assert.deepEqual([await boardOf(ann, 1), await boardOf(ann, 2)], [[[idOf(ann), 2]], [[idOf(ann), 5]]]);
   assert.equal(await goldOf(ann), 14);
   game.check();
@@ -265,7 +266,7 @@ test('an old season keeps its best hundred, and the world remembers fifty season
   for (let player = 1; player <= 120; player++)
     await game.call('seasons.award', { player, points: player, key: `${player}` }).orThrow();
   const lastOf = async () => (await ann.seasons.top({ season: 1, offset: 95, max: 50 }).orThrow()).rows.at(-1)?.rank;
-  await passToEnd(game, ann, 10_000);
+  await passToEnd(game, ann, PAID_MS);
   assert.equal(await lastOf(), 120);
   await game.pass('9 d');
   assert.equal(await lastOf(), 100);

@@ -1,7 +1,7 @@
 // The twin test finds no difference in a world with seasons, although each shard has its own copy of the ranking.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { enter, goldOf, idOf, passToEnd, seasonWorld, startSeasons } from '../../support/season-world.ts';
+import { enter, goldOf, idOf, PAID_MS, passToEnd, seasonWorld, startSeasons } from '../../support/season-world.ts';
 
 /** Simulated worlds begin at 1,800,000,000,000, and the twin test judges every entry until the season's end. */
 const SOON = { days: 1, beginsAt: 1_800_000_020_000 };
@@ -15,7 +15,7 @@ for (const shape of [{ shards: 3 }, { realms: ['eu', 'asia'] }]) {
     await game.pass('13 s');
     assert.equal((await bao.seasons.around({}).orThrow()).mine?.rank, 1);
     await game.call('seasons.remove', { player: idOf(ann) }).orThrow();
-    await passToEnd(game, ann, 5_000);
+    await passToEnd(game, ann, PAID_MS);
     assert.equal(await goldOf(bao), 1_000);
     assert.equal((await game.twin()).difference, null);
   });
