@@ -396,7 +396,9 @@ function matches(party: ReturnType<typeof parties>, maps: Maps, hasInstances: bo
 }
 
 function effects() {
-  const post = () => effect({ takes: noted }, () => Promise.reject(new Error('a stand-in answers')));
+  // A world with seasons is down for a day before each life, and an effect gives up after an hour by default.
+  const withinMs = 7 * 86_400_000;
+  const post = () => effect({ takes: noted, withinMs }, () => Promise.reject(new Error('a stand-in answers')));
   const herald = feature('regional', { marks: zonedMarks(), post: post() })
     .commands({
       boast: takes(note, (it, { note }) => {
