@@ -5,7 +5,7 @@ import { SiteLoss } from '../../../src/sim/realms/site-loss.ts';
 import { LOCAL_CALLS } from './actions.ts';
 import { MARGIN_MS } from './fates.ts';
 import type { Life } from './life.ts';
-import type { NotedCall } from './players.ts';
+import type { NotedCall, Players } from './players.ts';
 
 /** After ten seconds, the other shards count the lost one as away. */
 const OUTAGES_MS = [1_000, 3_000, 12_000];
@@ -42,8 +42,10 @@ export function doubtAnswers(calls: readonly NotedCall[], { realm, hasHub, fromM
   }
 }
 
-export async function releaseHeld({ desk }: Life, players: Iterable<number>, { held }: LostSite): Promise<void> {
-  for (const player of players) {
-    if ((await desk.ask('moderation.release', { player })).kind === 'done') held.add(player);
+/** A hold covers all characters of an account, and one release ends it for them all. */
+export async function releaseHeld({ desk }: Life, { everybody }: Players, { held }: LostSite): Promise<void> {
+  for (const { name, player } of everybody) {
+    if ((await desk.ask('moderation.release', { player })).kind !== 'done') continue;
+    for (const hero of everybody) if (hero.name === name) held.add(hero.player);
   }
 }

@@ -233,11 +233,7 @@ export class SeedPlay implements Known {
   /** The hub looks for lost prizes and deliveries within an hour, and staff release the held players. */
   async #repair(players: Players, lost: LostSite): Promise<void> {
     doubtAnswers(this.calls, lost);
-    await releaseHeld(
-      this.life,
-      players.everybody.map(({ player }) => player),
-      lost,
-    );
+    await releaseHeld(this.life, players, lost);
     this.life.skip(HOUR_MS);
     await players.useParts();
   }
@@ -327,12 +323,7 @@ export class SeedPlay implements Known {
       if (life.setting.parts.includes('seasons')) hasSkipped ||= await skipBackupWait(life);
       await life.game.wait(waitMs);
       // The shards may find a half-done trade late.
-      if (this.lost)
-        await releaseHeld(
-          life,
-          players.everybody.map(({ player }) => player),
-          this.lost,
-        );
+      if (this.lost) await releaseHeld(life, players, this.lost);
       try {
         this.census = await takeCensus(life, players, this.erasedNames);
         for (const check of Object.values(CHECKS)) check(this.census, this);
