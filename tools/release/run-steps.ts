@@ -44,17 +44,18 @@ export async function runSteps(steps: readonly Step[], o: RunOptions): Promise<v
     }
   };
   const taken: Step[] = [];
+  const runWhile = async (isSimulated: boolean): Promise<void> => {
+    for (let [step] = open; step && (step.isSimulated ?? false) === isSimulated && mayGoOn(); [step] = open) {
+      open.shift();
+      o.say(`step ${steps.length - open.length} of ${steps.length}: ${step.name}`);
+      if (await settle(step)) continue;
+      taken.push(step);
+      o.say(`  Another run is doing ${step.name}. This run waits for its result at the end.`);
+    }
+  };
   while (open.length > 0 && mayGoOn()) {
-    const finished = steps.length - open.length;
-    const next = open.splice(0, open[0]?.usesOneCore && open[1]?.usesOneCore ? 2 : 1);
-    o.say(`step ${finished + 1} of ${steps.length}: ${next.map(({ name }) => name).join(' and ')}`);
-    await Promise.all(
-      next.map(async (step) => {
-        if (await settle(step)) return;
-        taken.push(step);
-        o.say(`  Another run is doing ${step.name}. This run waits for its result at the end.`);
-      }),
-    );
+    await Promise.all([runWhile(true), runWhile(true)]);
+    await runWhile(false);
   }
   // Two runs that claim at the same moment may both fail, so they pause for different times.
   for (const step of taken) while (mayGoOn() && !(await settle(step))) await sleep(LOOK_AGAIN_MS * (1 + Math.random()));

@@ -7,8 +7,8 @@ export interface Step {
   readonly name: string;
   readonly command: readonly [program: string, ...words: string[]];
   readonly env?: Readonly<Record<string, string>>;
-  /** Two such steps run side by side. Each other step has the machine to itself. */
-  readonly usesOneCore?: boolean;
+  /** Load can't change the step's result, so two such steps run side by side. Each other step runs alone. */
+  readonly isSimulated?: boolean;
 }
 
 /** Each commit gets a range of this many seeds. */
@@ -27,7 +27,7 @@ export function stepsFrom(seed: number, isNightly: boolean): readonly Step[] {
   return [
     npm('tests-checks', 'test -- --nightly --checks'),
     // New seeds fail most often, and a fix makes other steps run again. So they come early.
-    ...seedSteps(seed, isNightly ? SEED_STEPS_AT_NIGHT : 1),
+    ...seedSteps(seed, isNightly ? SEED_STEPS_AT_NIGHT : 1).map((step): Step => ({ ...step, isSimulated: true })),
     ...testSteps(isNightly),
     ...inGroups(names, PLANTED_IN_STEP, (some) => npm('planted', `run sim -- --planted ${some.join(' ')}`)),
     ...drillSteps(seed / SEEDS_IN_RANGE, isNightly),
@@ -56,12 +56,11 @@ function seedSteps(seed: number, steps: number): readonly Step[] {
     numbered(steps, (at) => ({
       ...npm(name, `test -- ${name}/seeds`),
       env: { [variable]: `${seed + at * seeds}-${seed + (at + 1) * seeds - 1}` },
-      usesOneCore: true,
     }));
   return [
-    { ...npm('fuzz', `run fuzz -- --from ${seed}`), usesOneCore: true },
-    // From 24 seeds on, this test requires that each part has met each operation.
+    // From 24 seeds on, this test requires that each part has met each operation. It takes longest, so it comes first.
     ...tested('every-part', 'PART_SEEDS', 24),
+    npm('fuzz', `run fuzz -- --from ${seed}`),
     ...tested('backup', 'BACKUP_SEEDS', 50),
     ...tested('zones', 'ZONE_SEEDS', 500),
     ...played('sim', 100, 'fault sim'),

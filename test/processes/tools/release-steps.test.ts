@@ -62,6 +62,20 @@ test('a stopped step counts as not run, although it exits with 0', async (t) => 
   assert.equal(read('ran'), 'abbc');
 });
 
+test('short simulated steps pass a long one, and any other step waits for them all', async (t) => {
+  const root = folderOf(t);
+  const step = (name: string, script: string, isSimulated: boolean): Step => ({
+    name,
+    command: ['sh', '-c', `${script}; printf ${name} >>ended`],
+    isSimulated,
+  });
+  const long = 'until grep -qs c ended; do sleep 0.02; done';
+  const steps = [step('a', long, true), step('b', ':', true), step('c', ':', true), step('d', ':', false)];
+  const [results, stop] = [new Results(root, CHECK, steps), new AbortController().signal];
+  await runSteps(steps, { root, results, stop, stepMsMax: PATIENCE_MS, isSameCode: () => true, say() {} });
+  assert.equal(readFileSync(join(root, 'ended'), 'utf8'), 'bcad');
+});
+
 test('a forgotten step runs again, and the others keep their results', async (t) => {
   const { run, read, results } = runOf(t, { a: '', ab: '' });
   await run();
