@@ -33,7 +33,7 @@ import { type AnsweredGold, collectGold, goldCollected, goldPaid, payGold } from
 import { guildTraits } from './guild-traits.ts';
 import { isActive, isGone } from '../world/core/player-status.ts';
 import { isRevised } from '../world/core/revision.ts';
-import { fairlyListed } from '../world/core/sender-shares.ts';
+import { fairlyListed } from '../system/sender-shares.ts';
 import { hasForfeited, heirOf } from './guild-heirs.ts';
 import { noteLimit } from '../base/reached-limits.ts';
 import { noTradeRefusal } from '../world/ledger/trade-limits.ts';

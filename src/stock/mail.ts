@@ -31,7 +31,7 @@ import { PLAYER_MARK, TEXT_MARK } from '../world/hooks/personal-rules.ts';
 import { goodsInRows } from './held-goods.ts';
 import { isGone } from '../world/core/player-status.ts';
 import { isRevised } from '../world/core/revision.ts';
-import { fairlyListed } from '../world/core/sender-shares.ts';
+import { fairlyListed } from '../system/sender-shares.ts';
 import {
   type DealMoment,
   dealRefusal,

@@ -38,7 +38,7 @@ import {
   removeMember,
 } from './party-tables.ts';
 import { removed } from '../authoring/core/table.ts';
-import { fairlyListed } from '../world/core/sender-shares.ts';
+import { fairlyListed } from '../system/sender-shares.ts';
 import { reach } from '../world/findings/rule-reach.ts';
 import { OTHER_REALM } from '../world/findings/realm-bounds.ts';
 

@@ -25,7 +25,7 @@ import { decodeWith, encodeWith } from '../wire/schema.ts';
 import { staffName } from '../wire/staff/staff-calls.ts';
 import { PLAYER_MARK } from '../world/hooks/personal-rules.ts';
 import { isRevised } from '../world/core/revision.ts';
-import { fairlyListed } from '../world/core/sender-shares.ts';
+import { fairlyListed } from './sender-shares.ts';
 import { rewinds } from './rewinds.ts';
 
 const DAY_MS = 86_400_000;

@@ -50,7 +50,7 @@ import { forgetOffer, isHere, offerSlots } from './offer-slots.ts';
 import type { Guests, Withdrawal } from '../world/hooks/stock-traits.ts';
 import { isGone } from '../world/core/player-status.ts';
 import { isRevised } from '../world/core/revision.ts';
-import { fairlyListed } from '../world/core/sender-shares.ts';
+import { fairlyListed } from './sender-shares.ts';
 import { dealRefusal, hadUsedShare, hasUsedShare, tradeLimitsOf } from '../world/ledger/trade-limits.ts';
 
 /** An offer stays open this long, by the log's time. */

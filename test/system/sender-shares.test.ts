@@ -1,7 +1,7 @@
 // A flood hides its own rows first.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { fairlyListed } from '../../../src/world/core/sender-shares.ts';
+import { fairlyListed } from '../../src/system/sender-shares.ts';
 
 const listed = (senders: readonly number[], max: number, rankOf?: (sender: number) => number) => {
   const rows = senders.map((from) => ({ from }));
