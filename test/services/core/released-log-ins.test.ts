@@ -17,7 +17,8 @@ async function gateway(root: string, self: number) {
   const topology = code.withAllFeatures(code.seedTopology({ world: 'seed' }), []);
   const sent: Uint8Array[] = [];
   const peers = { send: (_to: number, frame: Uint8Array) => sent.push(frame), flush() {}, connected: () => true };
-  const releases = new code.Releases({ release: root, topology, self, peers, features: code.stockFeatures });
+  const release = root === TODAY ? 'today' : PREVIOUS;
+  const releases = new code.Releases({ release, topology, self, peers, features: code.stockFeatures });
   releases.up(nodeId(1));
   const auth = topology.groups.find(({ name }: { name: string }) => name === 'auth').number;
   return {
