@@ -16,7 +16,7 @@ import { allUp, end, until, upBy } from '../../support/real-world.ts';
 import { serve } from '../../support/vite-project.ts';
 
 const ROOT = join(import.meta.dirname, '../../..');
-const TESTS = { waves: 1, quest: 7, homestead: 7, three: 5, godot: 5 };
+const TESTS = { waves: 1, quest: 9, homestead: 7, three: 5, godot: 5 };
 const user = mkdtempSync(join(tmpdir(), 'bm-new-'));
 after(() => rmSync(user, { recursive: true, force: true }));
 /** A user's shell lacks what npm and the test runner tell their children. */
