@@ -1,6 +1,6 @@
-// `npm run release` checks one commit: all test files, all planted faults, new seeds and drills. Then it packs the archive.
+// `npm run release` checks one commit: all test files, new seeds, drills and a share of the planted faults. Then it packs the archive.
 //
-// `npm run nightly` adds the night tests, more seeds and longer drills, and packs nothing.
+// `npm run nightly` adds the night tests, all planted faults, more seeds and longer drills, and packs nothing.
 // The commit's hash picks the seeds, and `TEST_SAMPLE` overrides it. After a fix, `--since` continues the same check.
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -50,7 +50,7 @@ function readOptions(): Options {
     .addOption(new Option('--again', "forget the chosen steps' results first").conflicts('list'))
     .option('--since <commit>', 'keep the seeds and passed steps of the check that began at this ancestor')
     .option('--part <part/parts>', 'run only one share of the steps, such as 2/12', readPart)
-    .option('--nightly', 'add the night tests, more seeds and longer drills, and pack nothing')
+    .option('--nightly', 'add the night tests, all planted faults, more seeds and longer drills, and pack nothing')
     .option('--import <file>', 'first take the results that --json printed on another machine')
     .option('--json', 'print the results as one line of JSON')
     .addHelpText('after', HELP)

@@ -12,6 +12,7 @@ const count = integer(0, Number.MAX_SAFE_INTEGER);
 const hash = text(1, 40);
 const RESULT = object({
   hasPassed: boolean(),
+  startMs: count,
   seconds: count,
   failures: count,
   commit: hash,

@@ -9,19 +9,30 @@ export type Row = { readonly name: string; readonly command: string } & Partial<
 /** What `--json` prints. */
 export interface Report extends Omit<Check, 'commits'> {
   readonly ok: boolean;
+  /** The time in which any step ran. Steps that ran side by side count once, and pauses don't count. */
+  readonly minutes: number;
   readonly steps: readonly Row[];
 }
 
 export function reportOf({ commit, since, seed }: Check, steps: readonly Step[], results: Results): Report {
   const rows = steps.map((step): Row => ({ name: step.name, command: commandLine(step), ...results.of(step.name) }));
-  return { ok: rows.every(({ hasPassed }) => hasPassed), commit, since, seed, steps: rows };
+  return { ok: rows.every(({ hasPassed }) => hasPassed), minutes: minutesOf(rows), commit, since, seed, steps: rows };
 }
 
-export function textOf({ commit, steps }: Report): string {
+function minutesOf(rows: readonly Row[]): number {
+  let [ms, endMs] = [0, 0];
+  for (const { startMs = 0, seconds = 0 } of rows.toSorted((a, b) => (a.startMs ?? 0) - (b.startMs ?? 0))) {
+    const fromMs = Math.max(endMs, startMs);
+    endMs = Math.max(endMs, startMs + seconds * 1_000);
+    ms += endMs - fromMs;
+  }
+  return Math.round(ms / 60_000);
+}
+
+export function textOf({ commit, minutes, steps }: Report): string {
   const passed = steps.filter(({ hasPassed }) => hasPassed);
   const earlier = passed.filter((row) => row.commit !== commit).length;
   const where = earlier === 0 ? ` at ${commit}` : ` (${passed.length - earlier} at ${commit}, ${earlier} before it)`;
-  const minutes = Math.round(steps.reduce((sum, { seconds = 0 }) => sum + seconds, 0) / 60);
   return [...steps.map(lineOf), `${passed.length} of ${steps.length} steps passed${where}, in ${minutes} min.`].join(
     '\n',
   );

@@ -8,6 +8,7 @@ import { commandLine, type Step } from './steps.ts';
 
 export interface Result {
   readonly hasPassed: boolean;
+  readonly startMs: number;
   readonly seconds: number;
   /** The commit at which the step last ran. */
   readonly commit: string;
@@ -41,11 +42,12 @@ export class Results {
     return join(this.#folder, `${step}.${this.#failuresOf(step) + 1}.log`);
   }
 
-  record(step: string, hasPassed: boolean, seconds: number): void {
+  record(step: string, hasPassed: boolean, startMs: number, seconds: number): void {
     const { commit } = this.#check;
     const failures = this.#failuresOf(step) + (hasPassed ? 0 : 1);
     this.#write(step, {
       hasPassed,
+      startMs,
       seconds,
       commit,
       failures,

@@ -44,8 +44,8 @@ export async function runSteps(steps: readonly Step[], o: RunOptions): Promise<v
     }
   };
   const taken: Step[] = [];
-  const runWhile = async (isSimulated: boolean): Promise<void> => {
-    for (let [step] = open; step && (step.isSimulated ?? false) === isSimulated && mayGoOn(); [step] = open) {
+  const runWhile = async (isLight: boolean): Promise<void> => {
+    for (let [step] = open; step && (step.isLight ?? false) === isLight && mayGoOn(); [step] = open) {
       open.shift();
       o.say(`step ${steps.length - open.length} of ${steps.length}: ${step.name}`);
       if (await settle(step)) continue;
@@ -62,11 +62,11 @@ export async function runSteps(steps: readonly Step[], o: RunOptions): Promise<v
 }
 
 async function runStep(step: Step, o: RunOptions): Promise<void> {
-  const [log, startMs] = [o.results.nextLogOf(step.name), performance.now()];
+  const [log, startMs] = [o.results.nextLogOf(step.name), Date.now()];
   const failure = await failureOf(step, log, o);
   if (o.stop.aborted || !o.isSameCode()) return;
-  const seconds = Math.round((performance.now() - startMs) / 1_000);
-  o.results.record(step.name, failure === undefined, seconds);
+  const seconds = Math.round((Date.now() - startMs) / 1_000);
+  o.results.record(step.name, failure === undefined, startMs, seconds);
   if (failure === undefined) o.say(`  ${step.name} passed in ${seconds} s`);
   else o.say(`  ${step.name} FAILED (${failure}). Read ${log}, or repeat it:\n    ${commandLine(step)}`);
 }

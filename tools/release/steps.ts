@@ -7,46 +7,59 @@ export interface Step {
   readonly name: string;
   readonly command: readonly [program: string, ...words: string[]];
   readonly env?: Readonly<Record<string, string>>;
-  /** Load can't change the step's result, so two such steps run side by side. Each other step runs alone. */
-  readonly isSimulated?: boolean;
+  /** The step leaves a core idle, so two such steps run side by side. Each other step runs alone. */
+  readonly isLight?: boolean;
 }
 
 /** Each commit gets a range of this many seeds. */
 export const SEEDS_IN_RANGE = 10_000;
 /** The night has this many steps for each step with seeds of a release. */
-const SEED_STEPS_AT_NIGHT = 20;
+const SEED_STEPS_AT_NIGHT = 30;
 const DRILL_TIMES_AT_NIGHT = 10;
-const PLANTED_IN_STEP = 40;
+const PLANTED_IN_STEP = 70;
 const NEMESES_IN_STEP = 8;
 const LOOT = '--world examples/loot.ts --shards 3';
 const QUEST = '--world examples/quest/world.ts';
 
 /** A release must fit into two hours on two cores, so the longer campaigns run only at night. */
 export function stepsFrom(seed: number, isNightly: boolean): readonly Step[] {
+  const checks = npm('tests-checks', 'test -- --nightly --checks');
+  const seeded = seedSteps(seed, isNightly ? SEED_STEPS_AT_NIGHT : 1).map(light);
+  const drills = drillSteps(seed / SEEDS_IN_RANGE, isNightly);
   const names = plantedFaults.map(({ name }) => name);
+  const planted = inGroups(names, PLANTED_IN_STEP, (some) => npm('planted', `run sim -- --planted ${some.join(' ')}`));
+  // New seeds fail most often, and a fix makes other steps run again. So they come early.
+  if (isNightly) {
+    const tests = [...inParts('tests-pure', 6, '--nightly --unit'), ...inParts('tests', 12, '--nightly --processes')];
+    return [checks, ...seeded, ...tests, ...planted, ...drills];
+  }
+  // Every user meets one of these two first, so a release also runs their night tests.
+  const upgrades = npm('upgrades', 'test -- --nightly upgrade/upgrade upgrade/former-engine');
+  const templates = npm('templates', 'test -- --nightly processes/templates/');
   return [
-    npm('tests-checks', 'test -- --nightly --checks'),
-    // New seeds fail most often, and a fix makes other steps run again. So they come early.
-    ...seedSteps(seed, isNightly ? SEED_STEPS_AT_NIGHT : 1).map((step): Step => ({ ...step, isSimulated: true })),
-    ...testSteps(isNightly),
-    ...inGroups(names, PLANTED_IN_STEP, (some) => npm('planted', `run sim -- --planted ${some.join(' ')}`)),
-    ...drillSteps(seed / SEEDS_IN_RANGE, isNightly),
+    checks,
+    // The first seeded step lasts as long as all drills, so no two of them meet.
+    ...seeded.slice(0, 1),
+    ...[...drills, upgrades, templates].map(light),
+    ...seeded.slice(1),
+    // Each part ends with idle cores, so a release has few.
+    ...inParts('tests', 6, '--processes'),
+    ...inParts('tests-pure', 2, '--unit'),
+    ...oneOf(planted, seed / SEEDS_IN_RANGE),
   ];
 }
 
-function testSteps(isNightly: boolean): readonly Step[] {
-  const inParts = (name: string, parts: number, words: string): Step[] =>
-    numbered(parts, (at) => npm(name, `test -- ${words} --part ${at + 1}/${parts}`));
-  if (isNightly)
-    return [...inParts('tests-pure', 6, '--nightly --unit'), ...inParts('tests', 12, '--nightly --processes')];
-  return [
-    // Each part ends with idle cores, so a release has few.
-    ...inParts('tests-pure', 2, '--unit'),
-    ...inParts('tests', 6, '--processes'),
-    // Every user meets one of these first, so a release also runs their night tests.
-    npm('templates', 'test -- --nightly processes/templates/'),
-    npm('upgrades', 'test -- --nightly upgrade/upgrade upgrade/former-engine'),
-  ];
+function light(step: Step): Step {
+  return { ...step, isLight: true };
+}
+
+function inParts(name: string, parts: number, words: string): Step[] {
+  return numbered(parts, (at) => npm(name, `test -- ${words} --part ${at + 1}/${parts}`));
+}
+
+/** Releases take turns with the steps that the night runs all. */
+function oneOf(steps: readonly Step[], seed: number): readonly Step[] {
+  return steps.filter((_, at) => at === seed % steps.length);
 }
 
 function seedSteps(seed: number, steps: number): readonly Step[] {
@@ -61,12 +74,12 @@ function seedSteps(seed: number, steps: number): readonly Step[] {
     // From 24 seeds on, this test requires that each part has met each operation. It takes longest, so it comes first.
     ...tested('every-part', 'PART_SEEDS', 24),
     npm('fuzz', `run fuzz -- --from ${seed}`),
-    ...tested('backup', 'BACKUP_SEEDS', 50),
+    ...tested('backup', 'BACKUP_SEEDS', 30),
     ...tested('zones', 'ZONE_SEEDS', 500),
-    ...played('sim', 100, 'fault sim'),
-    ...played('sim-small', 50, 'fault sim --topology small'),
-    ...played('sim-one', 50, 'fault sim --topology one'),
-    ...played('sim-realms', 50, 'fault sim --realms'),
+    ...played('sim', 60, 'fault sim'),
+    ...played('sim-small', 30, 'fault sim --topology small'),
+    ...played('sim-one', 30, 'fault sim --topology one'),
+    ...played('sim-realms', 40, 'fault sim --realms'),
     ...played('sim-lost-sites', 30, 'fault sim --lose-sites'),
     ...played('sim-loot', 10, `fault sim ${LOOT}`),
     ...played('sim-quest', 10, `fault sim ${QUEST}`),
@@ -82,8 +95,8 @@ function drillSteps(seed: number, isNightly: boolean): readonly Step[] {
     npm(`chaos-${name}`, `run bluemarble -- fault chaos --seed ${seed} --for ${seconds * times}s ${words}`);
   const alone = inGroups(NEMESES, NEMESES_IN_STEP, (some) => chaos('each', 20, `--each --nemesis ${some.join()}`));
   const drills = [
-    // Each fault alone needs a world of its own. So the seed picks one group for a release.
-    ...alone.filter((_, at) => isNightly || at === seed % alone.length),
+    // Each fault alone needs a world of its own.
+    ...(isNightly ? alone : oneOf(alone, seed)),
     chaos('all', 60, ''),
     chaos('small', 40, '--topology small'),
     chaos('one', 40, '--topology one'),

@@ -62,12 +62,12 @@ test('a stopped step counts as not run, although it exits with 0', async (t) => 
   assert.equal(read('ran'), 'abbc');
 });
 
-test('short simulated steps pass a long one, and any other step waits for them all', async (t) => {
+test('short light steps pass a long one, and any other step waits for them all', async (t) => {
   const root = folderOf(t);
-  const step = (name: string, script: string, isSimulated: boolean): Step => ({
+  const step = (name: string, script: string, isLight: boolean): Step => ({
     name,
     command: ['sh', '-c', `${script}; printf ${name} >>ended`],
-    isSimulated,
+    isLight,
   });
   const long = 'until grep -qs c ended; do sleep 0.02; done';
   const steps = [step('a', long, true), step('b', ':', true), step('c', ':', true), step('d', ':', false)];
@@ -252,21 +252,32 @@ test('a step has no result if the code changed while it ran', async (t) => {
 
 const wordsOf = (steps: readonly Step[]) => new Set(steps.flatMap((step) => commandLine(step).split(/[ ,]/)));
 
-test('a release and the night each name their steps apart, and cover each planted fault', () => {
+test('the report counts steps that ran side by side once, and no pause', (t) => {
+  const { results, text } = runOf(t, { a: '', b: '', c: '', d: '', e: '' });
+  const minutes = { a: [0, 10], b: [2, 3], c: [8, 4], d: [60, 1] };
+  for (const [name, [start, length]] of Object.entries(minutes))
+    results.record(name, true, start * 60_000, length * 60);
+  assert.match(text(), /4 of 5 steps passed at c0ffee, in 13 min/);
+});
+
+test('a release and the night each name their steps apart', () => {
   for (const isNightly of [false, true]) {
     const steps = stepsFrom(SEEDS_IN_RANGE, isNightly);
     assert.equal(new Set(steps.map(({ name }) => name)).size, steps.length);
-    const words = wordsOf(steps);
-    for (const { name } of plantedFaults) assert.ok(words.has(name), name);
   }
 });
 
-test('the night drills each kind of fault alone, and releases take turns', () => {
-  const drilled = (range: number, isNightly: boolean) =>
-    wordsOf(stepsFrom(range * SEEDS_IN_RANGE, isNightly).filter(({ name }) => name.startsWith('chaos-each')));
-  const [night, releases] = [drilled(1, true), NEMESES.map((_, at) => drilled(at + 1, false))];
-  for (const name of NEMESES) {
-    assert.ok(night.has(name), name);
-    assert.ok(releases.some((words) => words.has(name)) && !releases.every((words) => words.has(name)), name);
-  }
-});
+for (const [kind, names] of [
+  ['chaos-each', NEMESES],
+  ['planted', plantedFaults.map(({ name }) => name)],
+] as const) {
+  test(`the night tries each fault of ${kind}, and releases take turns`, () => {
+    const tried = (range: number, isNightly: boolean) =>
+      wordsOf(stepsFrom(range * SEEDS_IN_RANGE, isNightly).filter(({ name }) => name.startsWith(kind)));
+    const [night, releases] = [tried(1, true), NEMESES.map((_, at) => tried(at + 1, false))];
+    for (const name of names) {
+      assert.ok(night.has(name), name);
+      assert.ok(releases.some((words) => words.has(name)) && !releases.every((words) => words.has(name)), name);
+    }
+  });
+}
