@@ -119,6 +119,7 @@ export class Login {
       holdings: holdings === true ? true : undefined,
       reads: FORMATS,
       device: account.device,
+      renews: account.renews,
       realm: this.realm,
       version,
     });

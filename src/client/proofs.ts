@@ -23,6 +23,8 @@ export interface Proof {
   readonly nonce?: string;
   /** The device that the world shall know from then on. */
   readonly device?: NewDevice | undefined;
+  /** A password from memory comes with the last token, so that it undoes no sign-out. */
+  readonly renews?: string | undefined;
   /** The call needs no log-in, and makes none. The client is logged out after its answer. */
   readonly opensNoSession?: true;
   /** Asked for each attempt. */

@@ -139,9 +139,11 @@ export class ClientSession {
     return this.#link?.stage === 'proven' ? this.#book.awaitingSinceMs : (this.#login?.awaitingSinceMs ?? Infinity);
   }
 
-  /** The world itself knows whether a device was signed out. */
+  /** The world itself knows whether a device was signed out. Read this before the session is dropped. */
   get #nextProof(): Proof | undefined {
-    return this.#isSignedOut && hasPassword(this.#again) ? undefined : this.#again;
+    const again = this.#again;
+    if (!again || !hasPassword(again)) return again;
+    return this.#isSignedOut ? undefined : { ...again, renews: this.#loggedIn?.token };
   }
 
   /** Whether the client logs in again, although its session still works. */
@@ -392,8 +394,8 @@ export class ClientSession {
       this.#settleLogin(decided);
       this.#proven(nowMs);
     } else if (isResumption && this.#nextProof !== undefined) {
-      this.#loggedIn = undefined;
       this.#login = this.#newLogin(this.#nextProof);
+      this.#loggedIn = undefined;
     } else {
       const next = decided.kind === 'rejected' ? login.after(decided) : undefined;
       if (next !== undefined) return void (this.#login = next);
@@ -525,12 +527,13 @@ export class ClientSession {
   /** The session's time is over: the one that follows it, a new one by what proves the player, or nothing. */
   #endSession(nowMs: number): void {
     const isRenewed = this.#renewed !== undefined;
+    const proof = this.#nextProof;
     this.#over = false;
     if (!isRenewed) this.#loggedIn = undefined;
     this.#dropLink(nowMs);
     if (isRenewed) this.#dialer.hurry(nowMs);
-    else if (this.#nextProof === undefined) this.#forgetPlayer(notLoggedIn());
-    else this.#login = this.#newLogin(this.#nextProof);
+    else if (proof === undefined) this.#forgetPlayer(notLoggedIn());
+    else this.#login = this.#newLogin(proof);
   }
 
   /** The player goes on in another session. */

@@ -56,6 +56,7 @@ import { staffName } from '../wire/staff/staff-calls.ts';
 import { bannedOwnerOf, barIfBanned, barParts, checkBar, type Identity, unbar } from './identity-bans.ts';
 import { sessionEnder } from './moderation.ts';
 import { vouched } from '../world/core/idle-promise.ts';
+import { isRevised } from '../world/core/revision.ts';
 
 const DAY_MS = 86_400_000;
 /** A player can have this many devices. One more replaces the least recently used. */
@@ -363,7 +364,7 @@ const calls = desk
         signDeviceOut(state, device);
       },
     ),
-    /** Ends this session, the device that opened it, and the device that the game names. */
+    /** Ends this session and the player's earlier ones, the device that opened it, and the device that the game names. */
     logOut: call(
       { takes: leaving, refuses: logOut.refusals, fromGateway: true },
       (state, { player, session, device }) => {
@@ -371,6 +372,8 @@ const calls = desk
         for (const each of state.devices.by('player', player))
           if (!each.isEnded && (each.device === device || each.sessions.includes(session))) signDeviceOut(state, each);
         if (!state.sessions.hasEnded(player, session)) state.sessions.endSession(player, session);
+        // A renewal or a link leaves the former token working, and no row says which session that was.
+        if (isRevised(state.here, 'earlier-sessions')) state.sessions.endBefore(player, session);
       },
     ),
     /** Signs all other devices out. A first password ends only the links of `doubtful-links.ts`. */

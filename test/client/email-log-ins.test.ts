@@ -5,7 +5,12 @@ import { memoryStore } from '../../src/client/device-store.ts';
 import { connect } from '../../src/client/index.ts';
 import { rewindToBackup } from '../../src/services/topology/rewind.ts';
 import { GUESSES_MAX, MAILS_FROM_NETWORK, MAILS_TO_ADDRESS } from '../../src/system/emails.ts';
+import { proofs } from '../../src/system/proofs.ts';
 import { MAILED_CODE_MS } from '../../src/wire/accounts/email.ts';
+import { SESSION_OPEN_MS } from '../../src/wire/accounts/session-length.ts';
+import { serviceCommand } from '../../src/wire/calls/command.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
+import { callOf } from '../../src/world/core/named-calls.ts';
 import { ANN, email, MailingWorld, NEW, reasonOf, resultOf } from '../support/mailing-world.ts';
 import { socketTo } from '../support/tiny-socket.ts';
 import { TinyWorld } from '../support/tiny-world.ts';
@@ -270,4 +275,19 @@ test('a world without the option refuses with no-email', async () => {
   const entrance = connect<unknown>('ws://127.0.0.1:7408', { WebSocket: socketTo(new TinyWorld()) });
   assert.equal(reasonOf(await entrance.sendCode({ email, purpose: 'reset' })), 'no-email');
   assert.equal(await resultOf(entrance.logIn(ANN)), 'no-email');
+});
+
+test("a password in memory doesn't undo a sign-out that comes just before its renewal by address", async (t) => {
+  const w = new MailingWorld();
+  const signOut = serviceCommand(callOf(proofs as Feature, 'signOut'), { player: 1, by: 'mara' });
+  const entrance = w.at(memoryStore(), (text) => {
+    if (text.includes('"account.logInByEmail"')) w.tiny.group('auth').propose(signOut, () => {});
+    return false;
+  });
+  const { session, position } = await entrance.signUp({ ...ANN, code: await w.code('verify') });
+  t.after(() => session.close());
+  w.tiny.clock.skip(SESSION_OPEN_MS / 2);
+  void position.of({ players: [] });
+  const state = await new Promise((settle) => session.on((next) => next !== 'connecting' && settle(next)));
+  assert.equal(state, 'logged-out');
 });

@@ -6,6 +6,7 @@ import type { AuditLine } from '../../src/wire/staff/audit-log.ts';
 import { BOUND_SESSIONS, sessionPlace } from '../../src/wire/calls/command.ts';
 import type { Feature } from '../../src/world/core/feature.ts';
 import { onlyThese } from '../../src/world/core/feature-versions.ts';
+import { PREVIOUS_REVISION, REVISION } from '../../src/world/core/revision.ts';
 import { accounts, ACCOUNTS_MAX } from '../../src/system/accounts.ts';
 import { moderation } from '../../src/system/moderation.ts';
 import {
@@ -410,6 +411,18 @@ test("a log-out ends its own session and device, and never another player's devi
   assert.equal(desk.reason('logOut', leaving), 'session-ended');
   assert.equal(desk.reason('logInByDevice', keyOf('phone', 1)), 'signed-out');
   assert.equal(desk.proofsOf(bob.player).devices.length, 1);
+});
+
+test("a log-out ends the player's earlier sessions, unless nodes of the previous release may run", () => {
+  const reasons = [PREVIOUS_REVISION, REVISION].map((foundingRevision) => {
+    const desk = new Desk(
+      (features) => createVersionedMachine({ ...onlyThese(features), foundingRevision }, NOWHERE).machine,
+    );
+    const earlier = desk.session('identify', { ...steam, device: null });
+    desk.serve('proofs.logOut', { ...desk.session('identify', { ...steam, device: null }), device: null });
+    return desk.reason('openInSession', { ...earlier, device: null });
+  });
+  assert.deepEqual(reasons, ['done', 'session-ended']);
 });
 
 test('a session opens only by the present password, or after a session that goes on', () => {

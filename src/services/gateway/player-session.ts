@@ -727,11 +727,12 @@ export class PlayerSession implements Viewer, Visitor, Owner {
     frame: PlayerFrame,
     begin: (entrant: Entrant) => Promise<Outcome<Value>> | undefined,
   ): Promise<Outcome<Value>> | undefined {
-    const { commandId: nonce = '', device, slip = this.#slip } = frame;
+    const { commandId: nonce = '', device, renews, slip = this.#slip } = frame;
     try {
       return begin({
         nonce,
         device,
+        renews,
         address: this.#link.address,
         caller: { address: this.#link.address, isThere: () => !this.#isEnded, slip },
       });

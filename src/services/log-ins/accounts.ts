@@ -16,12 +16,13 @@ import {
   logInCalls,
   newDevice,
   type NewDevice,
+  type OpenedSession,
   type Ticket,
 } from '../../wire/calls/calls.ts';
 import type { Shape } from '../../wire/calls/call-shape.ts';
 import { playArgs } from '../../wire/accounts/character-calls.ts';
 import { emailCalls } from '../../wire/accounts/email.ts';
-import type { CommonRefusal } from '../../wire/clients/player.ts';
+import { type CommonRefusal, SIGNED_OUT } from '../../wire/clients/player.ts';
 import { type Infer, nullable } from '../../wire/schema.ts';
 import { readCredential, registerAccount } from '../../system/accounts.ts';
 import {
@@ -78,6 +79,8 @@ export interface Entrant {
   readonly nonce: string;
   /** Unchecked: the device that the world shall know from then on. */
   readonly device: unknown;
+  /** The client's last token, if it sends a password from memory. */
+  readonly renews?: string | undefined;
   /** As `PlayerLink` has it. */
   readonly address?: string | undefined;
   /** A ticket that would create a player gets this answer. */
@@ -217,7 +220,7 @@ export class Accounts {
   /** `wrong-credentials` tells neither by its words nor by its time whether the name exists. */
   async #logIn(
     who: LogIn,
-    { caller, device }: Known,
+    { caller, device, renews }: Known,
     find = (): Promise<Outcome<Credential>> =>
       this.#log.ask('accounts.readCredential', readCredential, { name: who.name }),
   ): Promise<Outcome<LoggedIn>> {
@@ -235,8 +238,21 @@ export class Accounts {
         turn.credential = credential;
         this.#guesses.passed(`log-in/${who.name}`, caller.address);
       }
+      const former = renews === undefined ? undefined : this.#log.factsIn(renews);
+      if (former?.player === known.value.player) return this.#renew(former, known.value, device);
       return this.#log.openByPassword(known.value, device);
     });
+  }
+
+  /** A client without a link hears of no sign-out. So the entry that opens its next session checks the former one. */
+  async #renew(former: OpenedSession, account: Credential, device: NewDevice | null): Promise<Outcome<LoggedIn>> {
+    // The log notes each use of a password (`doubtful-addresses.ts`).
+    const proven = await this.#log.openByPassword(account, null);
+    if (proven.kind !== 'done') return proven;
+    const opened = await this.#log.openInSession(former, device);
+    return opened.kind === 'rejected' && opened.reason === 'session-ended'
+      ? rejected('session-expired', SIGNED_OUT)
+      : opened;
   }
 
   /** A repeat with the same key finds the same player, since the client has made it. */

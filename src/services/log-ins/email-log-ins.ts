@@ -55,6 +55,7 @@ export interface Asker {
   readonly caller: Caller;
   readonly nonce: string;
   readonly device: NewDevice | null;
+  readonly renews?: string | undefined;
   /** The player's network. */
   readonly address?: string | undefined;
 }

@@ -163,6 +163,8 @@ export interface PlayerFrame {
   readonly realm?: string | undefined;
   /** A call that logs in may name the game's version. */
   readonly version?: string | undefined;
+  /** A client that sends a password from memory names its last token. The log-in fails if that session was signed out. */
+  readonly renews?: string | undefined;
   /** Of any call that logs in: the device that the world shall know from then on. Unchecked, as `args` are. */
   readonly device?: unknown;
 }
@@ -220,7 +222,7 @@ function bounded(text: string): string {
 /** Checks one frame of `playerFramesIn`, and throws like it. */
 export function playerFrameOf(given: unknown): PlayerFrame {
   const fields = fieldsOf(given);
-  const { id, call, args = null, slip, calls, step, realm, reads, version } = fields;
+  const { id, call, args = null, slip, calls, step, realm, reads, version, renews } = fields;
   const commandId = fields['commandId'] ?? undefined;
   const answeredBelow = fields['answeredBelow'] ?? 0;
   const device = fields['device'] ?? undefined;
@@ -246,6 +248,7 @@ export function playerFrameOf(given: unknown): PlayerFrame {
   if (Array.isArray(reads)) frame.reads = FORMATS.filter((format) => reads.includes(format));
   if (typeof realm === 'string') frame.realm = realm;
   if (typeof version === 'string') frame.version = version;
+  if (typeof renews === 'string') frame.renews = renews;
   if (device !== undefined) frame.device = device;
   return frame;
 }

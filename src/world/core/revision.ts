@@ -91,6 +91,8 @@ export const FIRST_REVISIONS = {
   'twin-sessions': 3,
   /** A refused trade between older shards names its page in the reference. Sessions keep that reply. */
   'moved-shards-page': 3,
+  /** A log-out also ends the player's earlier sessions. */
+  'earlier-sessions': 3,
 } as const;
 
 export type RevisedBehaviour = keyof typeof FIRST_REVISIONS;

@@ -54,6 +54,9 @@ namespace BlueMarble
         /// <summary>A new player wants to live in this realm.</summary>
         public string Realm { get; set; }
 
+        /// <summary>The last token, if the client logs in by itself. With it, a password from memory undoes no sign-out.</summary>
+        public string Renews { get; set; }
+
         /// <summary>Null if nobody waits for this log-in.</summary>
         public Asker Asker { get; }
 
@@ -85,7 +88,7 @@ namespace BlueMarble
             _sentAtMs = nowMs;
             return JsonValue.Object().With("id", frame).With("call", Proof.Call).With("args", args).WithOptional("commandId", Proof.Nonce)
                 .WithOptional("slip", Proof.IsResumption ? null : slip).With("calls", calls).WithOptional("device", Proof.Device).WithOptional("realm", Realm)
-                .WithOptional("version", version).With("holdings", true)
+                .WithOptional("version", version).WithOptional("renews", Proof.HasPassword ? Renews : null).With("holdings", true)
                 .With("reads", JsonValue.List("coded-tiles", "nested-edits", Door.Push));
         }
 

@@ -196,9 +196,13 @@ namespace BlueMarble
 
         private void Refused(Login login, Outcome outcome)
         {
-            Proof next = login.Proof.IsResumption && login.Asker == null ? NextProof : null;
-            if (next != null) LoggedIn = null;
-            else if (outcome.Kind == OutcomeKind.Rejected) next = login.Proof.Refused(outcome);
+            if (login.Proof.IsResumption && login.Asker == null && NextProof != null)
+            {
+                _login = NextLogin();
+                LoggedIn = null;
+                return;
+            }
+            Proof next = outcome.Kind == OutcomeKind.Rejected ? login.Proof.Refused(outcome) : null;
             if (next == null) FailLogin(outcome);
             else _login = login.With(next, NowMs);
         }
@@ -231,13 +235,17 @@ namespace BlueMarble
         private void EndSession()
         {
             bool isRenewed = _renewed != null;
+            Login next = NextLogin();
             _isOver = false;
             if (!isRenewed) LoggedIn = null;
             DropLink();
             if (isRenewed) _dialer.Hurry(NowMs);
-            else if (NextProof == null) ForgetPlayer(Outcome.Rejected(NotLoggedIn));
-            else _login = new Login(NextProof, _limits);
+            else if (next == null) ForgetPlayer(Outcome.Rejected(NotLoggedIn));
+            else _login = next;
         }
+
+        // Call it before the session is dropped. Returns null if nothing can log the player in again.
+        private Login NextLogin() => NextProof == null ? null : new Login(NextProof, _limits) { Renews = LoggedIn?.Token };
 
         // Waits for a pause between calls, because no command can be repeated under another session.
         private void RenewEarly()
@@ -245,7 +253,7 @@ namespace BlueMarble
             if (NextProof == null || ProvenSocket == null || _book.IsBusy || _offeredEndMs != _endsAtMs) return;
             _triedEndMs = _offeredEndMs;
             DropLink();
-            _login = new Login(NextProof, _limits);
+            _login = NextLogin();
             _dialer.Hurry(NowMs);
         }
 

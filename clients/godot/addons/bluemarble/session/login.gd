@@ -22,6 +22,8 @@ const READS: Array[String] = ["coded-tiles", "nested-edits", BlueMarbleDoor.PUSH
 var proof: _Proof
 ## A new player wants to live in this realm.
 var realm := ""
+## The last token, if the client logs in by itself. With it, a kept password undoes no sign-out.
+var renews := ""
 ## It's null if nobody waits for this log-in.
 var asker: _Asker
 var retry_at_ms := 0.0
@@ -80,6 +82,7 @@ func attempt(frame: int, args: Variant, now_ms: float, slip: String, calls: Stri
 		"slip": "" if proof.is_resumption() else slip,
 		"device": proof.device,
 		"realm": realm,
+		"renews": renews if proof.has_password else "",
 		"version": _options.version,
 		_NamedGateways.PUSH: _options.find_gateways,
 	}

@@ -234,12 +234,12 @@ func _admit(proof: _Proof, admitted: BlueMarbleLoggedIn, outcome: BlueMarbleOutc
 
 
 func _refused(login: _Login, outcome: BlueMarbleOutcome) -> void:
-	var next: _Proof = (
-		_next_proof() if login.proof.is_resumption() and login.asker == null else null
-	)
-	if next != null:
+	if login.proof.is_resumption() and login.asker == null and _next_proof() != null:
+		_login = _next_login()
 		logged_in = null
-	elif outcome.kind == BlueMarbleOutcome.Kind.REJECTED:
+		return
+	var next: _Proof = null
+	if outcome.kind == BlueMarbleOutcome.Kind.REJECTED:
 		next = login.proof.refused(outcome)
 	if next == null:
 		_fail_login(outcome)
@@ -253,6 +253,15 @@ func _refused(login: _Login, outcome: BlueMarbleOutcome) -> void:
 # The world itself knows whether a device was signed out.
 func _next_proof() -> _Proof:
 	return null if _is_signed_out and _again != null and _again.has_password else _again
+
+
+# Call it before the session is dropped. It returns null if nothing can log the player in again.
+func _next_login() -> _Login:
+	if _next_proof() == null:
+		return null
+	var login := _Login.new(_next_proof(), _options)
+	login.renews = "" if logged_in == null else logged_in.token
+	return login
 
 
 func _give_up_login(detail: String) -> void:
@@ -279,16 +288,17 @@ func _settle_login(outcome: BlueMarbleOutcome) -> void:
 # The session's time is over. Its successor follows, or a new log-in, or nothing.
 func _end_session() -> void:
 	var is_renewed := _renewed != null
+	var next := _next_login()
 	_is_over = false
 	if not is_renewed:
 		logged_in = null
 	_drop_link()
 	if is_renewed:
 		_dialer.hurry(now_ms)
-	elif _next_proof() == null:
+	elif next == null:
 		_forget_player(BlueMarbleOutcome.rejected(NOT_LOGGED_IN))
 	else:
-		_login = _Login.new(_next_proof(), _options)
+		_login = next
 
 
 # It waits for a pause between calls, because no command can be repeated under another session.
@@ -298,7 +308,7 @@ func _renew_early() -> void:
 		return
 	_tried_end_ms = _offered_end_ms
 	_drop_link()
-	_login = _Login.new(proof, _options)
+	_login = _next_login()
 	_dialer.hurry(now_ms)
 
 
