@@ -32,9 +32,7 @@ import {
   type PlayerFrame,
   playerFrameOf,
   playerFramesIn,
-  RENEW_PUSH,
 } from '../../wire/clients/player.ts';
-import { isDueForRenewal, SESSION_OPEN_MS } from '../../wire/accounts/session-length.ts';
 import { encodeWith, type Schema } from '../../wire/schema.ts';
 import { CATCH_UP, UNWATCH, WATCH } from '../../wire/clients/live-queries.ts';
 import { parsePlayersArgs, playerArgsRefusal } from '../calls/parse-args.ts';
@@ -43,7 +41,7 @@ import { Arrival } from './arrival.ts';
 import type { GatewayParts } from './gateway-parts.ts';
 import { type Owner, REFUSED_MS } from './holdings-opener.ts';
 import type { SessionGateway } from './session-gateway.ts';
-import { isShortened, namesHome, shardIn } from '../log-ins/token.ts';
+import { namesHome, shardIn } from '../log-ins/token.ts';
 import { type BucketLimits, CallPaces, TokenBucket } from './token-bucket.ts';
 import { commandBody, type GroupCall, isOfStore, misplacedIn, refusedToPlayers } from '../calls/group-calls.ts';
 import { type AppointedRegion, LostNotices } from './lost-notices.ts';
@@ -59,15 +57,12 @@ import { LIST_REALMS, SENT_ON_PUSH, type SentOn } from '../../wire/clients/realm
 import { versionNumbers } from '../../wire/clients/door.ts';
 import type { Visitor } from './world-door.ts';
 import type { Admission } from './realm-door.ts';
+import { firstOfferAtMs, offerRenewal } from './renewal-offers.ts';
 
 /** A person needs a few calls a second and a busy tool hundreds; neither may starve the others. */
 const CALL_LIMITS: BucketLimits = { perSecond: 1_000, burst: 2_000, debtMax: 4_000 };
 const OVER_RATE_RETRY_MS = 1_000;
 const FAILED_LOG_INS_MAX = 5;
-/** Each offer costs the log of accounts a query, and some clients never take it. */
-const OFFER_RENEWAL_EVERY_MS = 600_000;
-/** A character's session ends with its account's, so the account must renew first. */
-const CHARACTER_RENEWS_BEFORE_MS: number = SESSION_OPEN_MS / 2 - 3 * OFFER_RENEWAL_EVERY_MS;
 /** A player who leaves so much unread gets no pushes. */
 const SLOW_BYTES: number = 256 * 1024;
 /** And at so much no motion: a few seconds of a crowd's, which are worth nothing once they are old. */
@@ -338,21 +333,16 @@ export class PlayerSession implements Viewer, Visitor, Owner {
 
   /**
    * A client learns at its next heartbeat or query that its session has ended, and logs in again. Otherwise it would
-   * learn that from a later command, perhaps while its realm is cut off from the accounts. A session could also end
-   * during a cut, so the gateway offers a renewal long before.
+   * learn that from a later command, perhaps while its realm is cut off from the accounts. Long before that, the
+   * same frames bring the offers of `renewal-offers.ts`.
    */
   #isTimeToRenew({ commandId }: PlayerFrame): boolean {
     if (this.#identity === undefined || commandId !== undefined || this.#outstanding > 1) return false;
-    const [{ expiresAtMs }, nowMs] = [this.#identity, this.#gateway.parts.clock.wallMs()];
-    if (expiresAtMs <= nowMs) return true;
-    if (isDueForRenewal(expiresAtMs, nowMs) && nowMs >= this.#offersRenewalAtMs) this.#offerRenewal(nowMs);
+    const { clock, sanctions } = this.#gateway.parts;
+    const nowMs = clock.wallMs();
+    if (this.#identity.expiresAtMs <= nowMs) return true;
+    if (nowMs >= this.#offersRenewalAtMs) this.#offersRenewalAtMs = offerRenewal(this, sanctions, nowMs);
     return false;
-  }
-
-  /** In a cut, a client would give up its link for a log-in that fails. So the accounts must answer first. */
-  #offerRenewal(nowMs: number): void {
-    this.#offersRenewalAtMs = nowMs + OFFER_RENEWAL_EVERY_MS;
-    this.#gateway.parts.sanctions.ifAccountsAnswer(() => this.offer(formatPush(RENEW_PUSH, 'null')));
   }
 
   #ask(frame: PlayerFrame, call: GroupCall, decided?: (outcome: Outcome<unknown>) => void): void {
@@ -762,7 +752,7 @@ export class PlayerSession implements Viewer, Visitor, Owner {
       this.#slip = undefined;
       this.#shard = shardIn(outcome.value.token);
       this.#hasHome = namesHome(outcome.value.token);
-      if (isShortened(outcome.value.token)) this.#offersRenewalAtMs = expiresAtMs - CHARACTER_RENEWS_BEFORE_MS;
+      this.#offersRenewalAtMs = firstOfferAtMs(outcome.value);
       this.#cancelDeadline?.();
       this.#cancelDeadline = undefined;
       this.#gateway.admitted(this.player, this);
