@@ -50,9 +50,8 @@ const ESCAPE = '\x1b';
 const OWN_ESCAPE: string = randomUUID();
 
 export function openTerminal(): Terminal {
-  // A closed pipe (`| head`) or a terminal that went away is no reason to leave a world unattended.
-  process.stdout.on('error', () => {});
-  process.stderr.on('error', () => {});
+  // A process may open many terminals, and needs one listener.
+  for (const stream of [process.stdout, process.stderr]) stream.off('error', outlastReader).on('error', outlastReader);
   const isFile = fstatSync(STDOUT).isFile();
   return {
     isLive: process.stdout.isTTY === true && process.env['TERM'] !== 'dumb',
@@ -81,6 +80,9 @@ export function openTerminal(): Terminal {
     },
   };
 }
+
+/** A closed pipe (`| head`) or a terminal that went away is no reason to leave a world unattended. */
+function outlastReader(): void {}
 
 function writable(text: string, form: 'raw' | undefined): string {
   return (form === 'raw' ? text : escapeControls(text)).replaceAll(OWN_ESCAPE, ESCAPE);
