@@ -12,6 +12,7 @@ const objects = [
 ];
 const maps = tilemaps({ meadow: { rows: ['........'], objects } }, { start: 'meadow' });
 
+// docs/build/places.md quotes this feature. examples/woods.ts has the same rule on the Earth, without maps.
 const woods = feature('regional', {
   maps,
   herbs: table({ id: t.id, place: t.place, kind: t.text(32).seen }),
