@@ -38,7 +38,7 @@ const RETIRED: readonly RetiredWord[] = [
   {
     word: /slot/i,
     files: /^src\/\w+\/zones\//,
-    allowed: /\bslots?: [a-z]|`slots`|"slot"|(names|has) no slot|tables\/slots\.ts/g,
+    allowed: /\bslots?: [a-z]|`slots`|' no slot'|tables\/slots\.ts/g,
     instead: 'partition',
   },
   {

@@ -24,6 +24,6 @@ test('the check names the scans of zoned features, and no search by the partitio
       call.apply(state, null, { ...entryContext(), player: playerId(1) });
   }
   const { faults, scans } = check.report(features, ['inn', 'apart']);
-  assert.match(faults.join(), /^inn\.signs names no slot/);
+  assert.match(faults.join(), /^inn\.signs names no partition/);
   assert.deepEqual(scans, ['inn.toast reads inn.guests as a whole, and would find only the rows of one zone']);
 });

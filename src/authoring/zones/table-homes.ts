@@ -3,7 +3,7 @@
 // `feature-zoning.ts` asks once for each feature. A table names its partition with `.zonedBy()`. Without that, this file
 // infers the partition only where no rule could silently miss a row. Faults stop only `zone split`: the feature runs as
 // before.
-// The faults say "slot" for a partition. Logs reply with these sentences, so their wording must stay.
+// Logs reply with these sentences, so a new wording needs a gate in `zoned-rule-changes.ts`.
 import type { Home } from '../../world/partitions/table-zoning.ts';
 import type { FeaturePlan, SavedTable } from '../core/plan.ts';
 import { type Table, having } from '../core/table.ts';
@@ -38,7 +38,7 @@ export function tableHomes(feature: string, plan: FeaturePlan): TableHomes {
 
 /** Returns the end of a sentence instead, if the table has no partition. */
 function homeOf(table: Table, feature: string): Home | string {
-  if (table.zoned === undefined) return inferredHome(table) ?? `names no slot for its rows: ${adviceFor(table)}`;
+  if (table.zoned === undefined) return inferredHome(table) ?? `names no partition for its rows: ${adviceFor(table)}`;
   const { column, of } = table.zoned;
   if (!Object.hasOwn(table.columns, column))
     return `is zoned by "${column}", but has no such column: name one of its own`;
@@ -89,7 +89,7 @@ function anchorFault({ zoned }: Table, tables: ReadonlyMap<string, Table>, featu
 
 function homeFault(table: Table, { kind, column }: Home): string | undefined {
   if (having(table, 'optional').includes(column))
-    return `has no slot while "${column}" is null: remove .optional from that column`;
+    return `has no partition while "${column}" is null: remove .optional from that column`;
   if (kind !== 'place' && !hasId(table) && !having(table, 'key').includes(column))
     return `could have one key in two zones: add .key to "${column}", or make the key a t.id`;
   if (kind === 'player' && having(table, 'bag').length > 0 && !having(table, 'key').includes(column))
@@ -108,7 +108,7 @@ function homeFault(table: Table, { kind, column }: Home): string | undefined {
 }
 
 function savedFault(table: Table, saved: SavedTable | undefined): string | undefined {
-  if (saved?.isSingle === true) return `is saved as one row, which has no slot: ${APART}`;
+  if (saved?.isSingle === true) return `is saved as one row, which has no partition: ${APART}`;
   if (saved?.archivedLast !== undefined) return "has archivedLast, which can't tell a move from a delete: remove it";
   if (saved === undefined || having(table, 'auto').length === 0) return undefined;
   return 'numbers its rows by log position, so two zones would give one number: remove .savedAs()';

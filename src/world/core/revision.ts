@@ -93,6 +93,8 @@ export const FIRST_REVISIONS = {
   'moved-shards-page': 3,
   /** A log-out also ends the player's earlier sessions. */
   'earlier-sessions': 3,
+  /** The refusal of a table that can't be zoned says "partition". */
+  'named-partitions': 3,
 } as const;
 
 export type RevisedBehaviour = keyof typeof FIRST_REVISIONS;

@@ -10,6 +10,7 @@ import type { OutdatedVersion } from '../../wire/zones/zone-letters.ts';
 import { ZONES } from '../../wire/zones/zones.ts';
 import type { Feature, Surroundings } from '../core/feature.ts';
 import { hasMaps } from '../maps/plots.ts';
+import { isRevised } from '../core/revision.ts';
 import { type RunningFeature, type RunningFeatures, RulesRefused } from '../core/running-features.ts';
 import { isOwnFeature } from '../core/stock-mark.ts';
 import { shareAnswers } from './answers.ts';
@@ -57,7 +58,9 @@ export function checkZonedChange(before: RunningFeatures, next: RunningFeatures,
       ? strandings(featuresOf(before), features, hadState, isEmpty)
       : []),
   ];
-  if (reasons.length > 0) throw new RulesRefused(reasons.join('. '));
+  if (reasons.length === 0) return;
+  const text = reasons.join('. ');
+  throw new RulesRefused(isRevised(here, 'named-partitions') ? text : text.replaceAll(' no partition', ' no slot'));
 }
 
 /** Says whether a table has no rows. Without a table, it speaks of the whole feature. */

@@ -130,7 +130,7 @@ test('code that would strand the rows of a zone is refused before any node hears
   const unzonable = CAMP(`${TENTS}, prices: table({ name: t.int.key })`);
   assert.match(await publish(unzoned), /^Not published: eu has zones, and "camp" can't be removed.*Merge/);
   assert.match(await publish(CAMP(TENTS.replace('tents', 'huts'))), /camp\.tents can't be removed, renamed/);
-  assert.match(await publish(unzonable, { isSpare: true }), /camp\.prices names no slot/);
+  assert.match(await publish(unzonable, { isSpare: true }), /camp\.prices names no partition/);
   assert.equal(await publish(unzoned, { isSpare: true }), 'given to the nodes');
   assert.equal(await publish(unzoned, {}, 'the new rules were refused'), 'given to the nodes', 'it is the way back');
   assert.equal(await publish(CAMP(TENTS)), 'given to the nodes', 'the trial has found hats empty');

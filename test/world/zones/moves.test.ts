@@ -11,6 +11,7 @@ import { SERVICE_SESSIONS } from '../../../src/wire/calls/command.ts';
 import { EDIT_ROWS, ERASED, FIND_PERSONAL, findPersonal } from '../../../src/wire/personal.ts';
 import { FIND_PLAYED, findPlayed } from '../../../src/wire/accounts/played.ts';
 import type { Feature } from '../../../src/world/core/feature.ts';
+import { PREVIOUS_REVISION } from '../../../src/world/core/revision.ts';
 import { haveSameMoves, letterCountsIn } from '../../../src/world/zones/lost-moves.ts';
 import { SENT_ROWS_PER_ENTRY_MAX } from '../../../src/world/zones/moving-rows.ts';
 import { IDLE_MS } from '../../../src/world/zones/player-moves.ts';
@@ -58,7 +59,9 @@ test("a region with a table that can't be zoned refuses `$zones`, and names the 
     stalls: table({ id: t.id, place: t.place.seen }),
     prices: table({ name: t.int.key }),
   });
-  assert.match(text(new ZonedRegion(world({ market })).join()), /^rules-refused market\.prices names no slot/);
+  assert.match(text(new ZonedRegion(world({ market })).join()), /^rules-refused market\.prices names no partition/);
+  // Nodes of the previous release must give the same reply.
+  assert.match(text(new ZonedRegion(world({ market }), PREVIOUS_REVISION).join()), /prices names no slot for its rows/);
 });
 
 test('a command waits while its thing is under way, is sent after it, and viewers hear that the thing has moved', () => {
