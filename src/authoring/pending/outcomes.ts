@@ -22,8 +22,8 @@ import { UNPAID_MS, type Waiting, WAITS_FOR_ROWS } from '../core/unpaid-waits.ts
 import type { ZonedRules } from '../zones/zoned-rules.ts';
 import { type Change, subjectOf } from './changes.ts';
 import { makeCalls } from './held-calls.ts';
-import { doubtTaker, lostIfDropped } from './lost-outcomes.ts';
-import { changesIn, entriesOf, type PendingRecord, type WithPending } from './pending-rows.ts';
+import { lostIfDropped, regionProbeTaker } from './lost-outcomes.ts';
+import { changesIn, entriesOf, type Keeping, type PendingRecord, type WithPending } from './pending-rows.ts';
 import { isHere, putBack, redo, targetOf } from './put-back.ts';
 import { noteRefusal } from './refused-locks.ts';
 import { release, releaseTaker } from './releases.ts';
@@ -63,13 +63,17 @@ export interface Hearer {
 }
 
 /** Returns the handlers of the events by which a command's end reaches other zones. */
-export function pendingTakers<State extends Keeper>(feature: string): readonly EventTaker<State>[] {
+export function pendingTakers<State extends Keeper>(feature: Keeping): readonly EventTaker<State>[] {
   const followed = taker(followedOf(feature), (state: State, { id, player }, context) => {
     state.zoned.follow(context)?.touches(player);
     const record = state.pending.records.get(id);
     if (record !== undefined) takeBack(state, record, context, true);
   });
-  return [lostIfDropped<State>(followed), lostIfDropped(releaseTaker<State>(feature)), doubtTaker<State>(feature)];
+  return [
+    lostIfDropped<State>(followed),
+    lostIfDropped(releaseTaker<State>(feature)),
+    regionProbeTaker<State>(feature),
+  ];
 }
 
 /** Runs the rules, and counts the outcome. If a rule must wait, it returns when the log should take the event again. */

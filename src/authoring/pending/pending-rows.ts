@@ -3,8 +3,10 @@
 // `$orders` and `$replies` each have these tables. Source: `docs/internals/goods.md`.
 // 1. A command's record is in its player's partition, and so is the lock on a player's row.
 // 2. Any other lock stays in its log. If its thing leaves, the next log gets a copy: see `pending-zoning.ts`.
-// 3. A record and its locks last until the outcome, unless a loss may have taken that: see `lost-outcomes.ts`.
+// 3. A record and its locks last until the outcome, unless a loss has taken that: see `lost-outcomes.ts`.
 // 4. The tables take no saved bytes while they're empty.
+import type { ORDERS } from '../../wire/economy/orders.ts';
+import type { REPLIES } from '../../wire/events/requests.ts';
 import { boolean, integer, list, text } from '../../wire/schema.ts';
 import { playerTable, type ZonedTable } from '../../world/partitions/table-zoning.ts';
 import { createTable } from '../../world/tables/of-tables.ts';
@@ -15,10 +17,10 @@ import type { Change, PendingEntry, Use } from './changes.ts';
 
 /** One command can keep this many rows and tiles for its outcome. */
 export const PENDING_CHANGES_MAX = 4_096;
-/** After a loss, a lock waits this much longer for its outcome. */
-const DOUBTED_LOCK_MS = 600_000;
-/** A record then waits as long as a restored region waits for replies. */
-const DOUBTED_RECORD_MS: number = 8 * 86_400_000;
+/** A log sends a probe this long after a loss, and then as often until one comes through. */
+export const PROBE_AFTER_MS = 600_000;
+/** Names the record that stands for a loss. Each rule's record has a number in its ID. */
+const LOSS = 'loss';
 /** A row with this time waits for its outcome. */
 const NEVER_MS: number = Number.MAX_SAFE_INTEGER;
 const EXPIRED_PER_ENTRY_MAX = 4_096;
@@ -109,18 +111,21 @@ export function changesIn(record: PendingRecord): readonly Change[] {
   return entriesOf(record).filter((each) => each.kind === 'row' || each.kind === 'tile');
 }
 
+/** These features keep pending rows. */
+export type Keeping = typeof ORDERS | typeof REPLIES;
+
 export interface WithPending {
   readonly pending: PendingRows;
 }
 
 export class PendingRows {
   /** Names the feature that has the tables. */
-  readonly feature: string;
+  readonly feature: Keeping;
   readonly records: Table<PendingRecord, string>;
   readonly tables: readonly Table[];
   readonly #locks: Table<Lock>;
 
-  constructor(feature: string, undoLog: UndoLog) {
+  constructor(feature: Keeping, undoLog: UndoLog) {
     const plans = plansOf(feature);
     this.feature = feature;
     this.records = createTable(plans.records, undoLog);
@@ -220,23 +225,53 @@ export class PendingRows {
     if (!this.#locks.has(this.#locks.keyOf(lock))) this.#locks.insert(lock);
   }
 
-  /** Gives an end to each record and lock that has none. */
-  doubt(nowMs: number): void {
-    const isOpen = ({ dueMs }: { readonly dueMs: number }): boolean => dueMs === NEVER_MS;
-    for (const { id } of [...this.records].filter(isOpen))
-      this.records.update(id, { dueMs: nowMs + DOUBTED_RECORD_MS });
-    for (const lock of [...this.#locks].filter(isOpen)) this.#locks.put({ ...lock, dueMs: nowMs + DOUBTED_LOCK_MS });
+  /** Returns the time of the last loss, until a probe has found out which outcomes it took. */
+  get lossMs(): number | undefined {
+    return this.records.get(LOSS)?.sinceMs;
   }
 
-  /** Deletes the rows that are due. If outcomes `areLate`, only pauses end. */
-  expire(nowMs: number, areLate: () => boolean): void {
-    if (this.dueMs > nowMs) return;
-    let stays: boolean | undefined;
+  /** Keeps a record without changes, which is due until a probe ends it. */
+  noteLoss(log: number, nowMs: number): void {
+    const named = { id: LOSS, player: 0, carrier: 0, rule: '', log, outcomes: 0, isHalfDone: false };
+    this.keep(named, { changes: [], uses: [] }, nowMs);
+    this.records.update(LOSS, { dueMs: nowMs + PROBE_AFTER_MS });
+  }
+
+  /** Lets the rows from before `upToMs` cause a probe, wherever they go. */
+  doubt(upToMs: number, nowMs: number): void {
+    for (const [table, row] of this.#rowsUpTo(upToMs))
+      if (row.dueMs === NEVER_MS) table.put({ ...row, dueMs: nowMs + PROBE_AFTER_MS });
+  }
+
+  /** Deletes the rows from before `upToMs`, because their outcomes are lost. */
+  giveUp(upToMs: number): void {
+    for (const [table, row] of this.#rowsUpTo(upToMs)) {
+      // The outcome has come, and its report still needs the record.
+      if (table === this.tables[0] && row.isAside) table.put({ ...row, dueMs: NEVER_MS });
+      else table.delete(table.keyOf(row));
+    }
+  }
+
+  #rowsUpTo(upToMs: number): readonly (readonly [Table, PendingRecord | Lock])[] {
+    const [records, locks] = this.tables as readonly [Table, Table];
+    const isOld = (lock: Lock): boolean => lock.use !== '' && useOf(lock).sinceMs <= upToMs;
+    return [
+      ...[...this.records].filter(({ sinceMs }) => sinceMs <= upToMs).map((row) => [records, row] as const),
+      ...[...this.#locks].filter(isOld).map((row) => [locks, row] as const),
+    ];
+  }
+
+  /** Ends the pauses that are due. Returns whether a doubted row is due, which then waits for the next probe. */
+  expire(nowMs: number): boolean {
+    if (this.dueMs > nowMs) return false;
+    let isDoubted = false;
     for (const table of this.tables)
       for (const row of table.inOrder('dueMs', { below: nowMs + 1, max: EXPIRED_PER_ENTRY_MAX })) {
         const isPause = (row as Partial<Lock>).use === '';
-        if (!isPause && (stays ??= areLate())) table.put({ ...row, dueMs: nowMs + DOUBTED_LOCK_MS });
-        else table.delete(table.keyOf(row));
+        if (isPause) table.delete(table.keyOf(row));
+        else table.put({ ...row, dueMs: nowMs + PROBE_AFTER_MS });
+        isDoubted ||= !isPause;
       }
+    return isDoubted;
   }
 }

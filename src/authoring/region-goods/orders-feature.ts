@@ -11,7 +11,6 @@ import {
   contentsSent,
   decided,
   expectedEnded,
-  GOODS,
   type OrderOutcome,
   ORDERS,
   OTHER_REFUSED,
@@ -54,8 +53,6 @@ export interface ReportRule extends ReportedRun, NotedRule {
 
 /** `settling-calls.ts` expects these counts. No job of a player waits here. */
 const wentBack = shape(nothing, object({ asked: integer(0, 0), unasked: integer(0, 0) }), []);
-
-const OUTCOMES = { decider: GOODS, events: [decided.name] };
 
 export function ordersFeature(
   rules: readonly ReportRule[],
@@ -111,7 +108,7 @@ export function ordersFeature(
       checkCopies(state);
       sendReviews(state, context);
       pursueCosts(state, context);
-      expirePending(state.pending, OUTCOMES, context);
+      expirePending(state.pending, context);
     },
     due: dueMsOf,
     [isIdle]: () => true,

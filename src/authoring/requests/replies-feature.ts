@@ -5,7 +5,7 @@
 // 2. Open requests are replicated state, so a new primary takes their replies.
 // 3. A request never times out, because the other log may have done it.
 // 4. A restore or an accepted loss may lose replies. So the requests that were open then no longer count toward the
-//    limit, and are forgotten after some days. No rule runs for them without a reply: an undo could double goods.
+//    limit, and are forgotten after some days and a probe. No rule runs for them without a reply: an undo could double goods.
 // 5. With zones, a request stays open in the log that asked, which fetches the player's rows for the reply. If the rules
 //    need a row that has left, the request joins the player's partition, and the reply follows that row.
 import { type Decision, done, InvalidInputError, invariant, rejected } from '../../base/errors.ts';
@@ -92,7 +92,6 @@ const PASSED = '>';
 
 /** Brings a reply again that an operator has dropped. It runs no rule, but still ends its request and its locks. */
 const replyDropped: typeof replyPassed = { name: `${REPLIES}.dropped`, args: replyPassed.args };
-const OUTCOMES = { decider: REQUESTS, events: [answered.name, replyPassed.name] };
 
 /** With this mark, support and exports find a player's open requests. */
 const personal = { player: { kind: 'player' } } as const;
@@ -284,10 +283,11 @@ function dueMsOf({ doubtful, pending }: State): number | undefined {
 
 function countDays({ doubtful, pending }: State, context: EntryContext): void {
   const { nowMs } = context;
-  expirePending(pending, OUTCOMES, context);
+  expirePending(pending, context);
   for (let row = doubtful.first('nextDayMs'); row && row.nextDayMs <= nowMs; row = doubtful.first('nextDayMs')) {
-    if (row.daysLeft === 1) doubtful.delete(row.id);
-    else doubtful.update(row.id, { daysLeft: row.daysLeft - 1, nextDayMs: nowMs + DAY_MS });
+    // A refusal that is only late must still take its rows back.
+    if (row.daysLeft === 1 && pending.lossMs === undefined) doubtful.delete(row.id);
+    else doubtful.update(row.id, { daysLeft: Math.max(1, row.daysLeft - 1), nextDayMs: nowMs + DAY_MS });
   }
 }
 

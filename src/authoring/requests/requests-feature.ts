@@ -5,13 +5,17 @@
 // 2. Each request gets one reply, also if its rule throws or a publish has removed it.
 // 3. With homes, a request is a job of its player. With older shards, one with `spends` travels like their command.
 import { type Decision, done, InvalidInputError } from '../../base/errors.ts';
+import { SHARDS } from '../../wire/economy/journeys.ts';
 import { type Request, REQUEST_BYTES_MAX, requested, REQUESTS } from '../../wire/events/requests.ts';
 import { decodeWith, encodeExactly, encodeWith, nothing } from '../../wire/schema.ts';
 import { type Command, type EventContext, type Feature, taker } from '../../world/core/feature.ts';
 import { isIdle, vouched } from '../../world/core/idle-promise.ts';
 import { nestedContextOf } from '../../world/core/nested-context.ts';
 import { answerRequest, carryRequest } from '../../world/shards/older/remote-commands.ts';
-import { refused } from '../../world/shards/state.ts';
+import { refused, type Shards } from '../../world/shards/state.ts';
+import { runningFeaturesOf } from '../../world/core/log-features.ts';
+import { realmsIn } from '../../world/realms/realms-feature.ts';
+import { type Probe, probeTaker, type Stop } from '../../world/rewinds/outcome-probes.ts';
 import { ofTables, type TablesState } from '../../world/tables/of-tables.ts';
 import { UndoLog } from '../../world/tables/undo-log.ts';
 import { anything, fittingJson, plain } from '../core/answer.ts';
@@ -42,10 +46,21 @@ export function requestsFeature(requests: Requests): Feature<TablesState> {
     slots: { owned: [], watch() {} },
     commands: {},
     queries: {},
-    events: [{ ...taker({ ...requested, isUnderstood }, take), spoiled }],
+    events: [{ ...taker({ ...requested, isUnderstood }, take), spoiled }, probeTaker(REQUESTS, { visit: otherHomes })],
     advance() {},
     [isIdle]: () => true,
   });
+}
+
+/** Lists the shards that may have got a request. A realm's requests go only to its own shard, or to the hub. */
+function otherHomes(_state: TablesState, { stops }: Probe, context: EventContext): readonly Stop[] {
+  const ofRealms = new Set(realmsIn(context.here).map(({ shard }) => shard));
+  if (stops.some(({ log }) => ofRealms.has(log))) return [];
+  const shards = runningFeaturesOf(context).find(({ feature }) => feature.name === SHARDS)?.state as Shards | undefined;
+  const logs = new Set(
+    homeHooksOf(context)?.peers() ?? Iterator.from(shards?.tables.homes ?? []).map(({ log }) => log),
+  );
+  return Array.from(logs.difference(ofRealms), (log) => ({ log, feature: SHARDS }));
 }
 
 function decide(requests: Requests, request: Request, context: EventContext): void {

@@ -19,10 +19,11 @@ import { studioFeatures } from '../../world/core/stock-mark.ts';
 import type { WaitingEvent } from '../../world/zones/zone-state.ts';
 import { zoneStateIn } from '../../world/zones/zoned-rule-changes.ts';
 import { homeFound, routedIn } from '../../wire/economy/homes.ts';
+import { PROBE_EVENTS } from '../../world/rewinds/outcome-probes.ts';
 import { ORDERS } from '../../wire/economy/orders.ts';
 
-/** Primaries report visits again, shards name homes again, and `later-moves.ts` checks the letters of zones. */
-const UNCOUNTED = [visitsChanged.name, zoneVisitsChanged.name, letterPiece.name, homeFound.name];
+/** Visits, names of homes and probes come again, and `later-moves.ts` checks the letters of zones. */
+const UNCOUNTED = [visitsChanged.name, zoneVisitsChanged.name, letterPiece.name, homeFound.name, ...PROBE_EVENTS];
 
 /** Counts requests and events by name. */
 export type EventCounts = Readonly<Record<string, number>>;

@@ -47,6 +47,10 @@ export interface HomeHooks {
   readonly lostIds: number;
   /** Returns whether this log has exchanged letters with another shard of that number. */
   isShard(log: number): boolean;
+  /** Lists the shards with which this log has exchanged letters. */
+  peers(): readonly number[];
+  /** Lists the IDs of the jobs that this feature has for events of these logs. */
+  jobsFrom(origins: ReadonlySet<number>, feature: string): readonly number[];
   /** Returns whether the guard watches this feature's rules. */
   watches(feature: string): boolean;
   /** Decides the call inside a `shards.carry`. */

@@ -96,6 +96,15 @@ export class HomeLog implements HomeHooks {
     return this.shard.state.peers.has(log);
   }
 
+  peers(): readonly number[] {
+    return Array.from(this.shard.state.peers, ({ log }) => log);
+  }
+
+  jobsFrom(origins: ReadonlySet<number>, feature: string): readonly number[] {
+    const jobs = Iterator.from(this.shard.state.jobs);
+    return [...jobs.filter(({ work }) => work.feature === feature && origins.has(work.origin)).map(({ id }) => id)];
+  }
+
   begin(step: Step): void {
     this.guard.reset();
     this.shard.step = step;

@@ -93,51 +93,96 @@ function ordered(isFaulty = false) {
       log.tick();
       return log.rows<{ use: string }>('$replies.locks').some(({ use }) => use !== '');
     },
-    /** The economy takes the request, and then loses that entry. */
-    loseRequest(): void {
+    /** Lets ten minutes pass, and then gives a probe the time for all its laps. The log `away` does nothing meanwhile. */
+    probe(away?: TailedLog): void {
+      all.nowMs += 10 * MINUTE_MS;
+      for (let round = 0; round < 400; round++, all.nowMs += 200)
+        for (const log of [all.group, ...all.logs].filter((each) => each !== away)) {
+          log.commit();
+          for (const batch of log.pending.filter(({ to }) => to !== away?.number)) all.deliver(batch);
+          if (log.isDue) log.tick();
+        }
+    },
+    /** The economy takes all that waits for it, and then loses those entries. Returns their number. */
+    loseRequest(): number {
       const before = all.group.primary.machine.snapshot();
-      for (const batch of region.pending.filter(({ to }) => to === GROUP)) all.deliver(batch);
+      const batches = all.logs.flatMap(({ pending }) => pending).filter(({ to }) => to === GROUP);
+      for (const batch of batches) all.deliver(batch);
       all.group.commit();
       all.group.restore(before);
+      return batches.length;
     },
   };
 }
 
-test('a lock ends minutes after the loss of its outcome is accepted, and never before', () => {
-  const { region, use, isLockedAfter, loseRequest } = ordered();
+test('a lock ends once a probe has shown that an accepted loss took its outcome, and never by time alone', () => {
+  const { all, region, use, probe, isLockedAfter, loseRequest } = ordered();
   loseRequest();
+  probe();
   assert.ok(isLockedAfter(10 * DAY_MS));
   region.append('$replies.restored', null);
-  assert.deepEqual([isLockedAfter(9 * MINUTE_MS), isLockedAfter(MINUTE_MS), use()], [true, false, 'done']);
+  probe(all.group);
+  assert.ok(isLockedAfter(DAY_MS));
+  probe();
+  assert.deepEqual([use(), region.rows('$replies.pending'), all.faults], ['done', [], []]);
 });
 
-test('a loss ends no lock whose request still waits for the economy', () => {
-  const { region, settle, use, isLockedAfter } = ordered();
+test('a refusal takes the row back, although the economy is away for weeks after a loss', () => {
+  const { all, region, settle, isLockedAfter } = ordered();
+  // The economy decides the request, and goes down before its reply leaves.
+  for (const batch of region.pending.filter(({ to }) => to === GROUP)) all.deliver(batch);
+  all.group.commit();
   region.append('$replies.restored', null);
-  assert.ok(isLockedAfter(DAY_MS));
+  for (let day = 0; day < 20; day++) assert.ok(isLockedAfter(DAY_MS));
   settle();
-  assert.equal(use(), 'no-cart');
+  assert.deepEqual([region.rows('yard.carts'), isLockedAfter(0)], [[], false]);
 });
 
 test('a loss ends no lock whose reply is skipped, but dropping the reply takes the row back', () => {
-  const { region, settle, use, isLockedAfter } = ordered(true);
+  const { region, settle, use, probe, isLockedAfter } = ordered(true);
   settle();
   region.append('$replies.restored', null);
-  assert.ok(isLockedAfter(DAY_MS));
+  probe();
+  assert.ok(isLockedAfter(0));
   region.append(DROP_EVENTS, { event: 'shards.answered' });
   settle();
-  assert.deepEqual([use(), isLockedAfter(0), region.rows('$replies.pending')], ['no-cart', false, []]);
+  assert.deepEqual([use(), isLockedAfter(0)], ['no-cart', false]);
 });
 
-test("a zone's copy of a lock ends after a loss in the log that made it", () => {
-  const { region, east, settle, isLockedAfter, loseRequest } = ordered();
+test('a loss ends no lock while the refusal follows its row to a zone that is away', () => {
+  const { all, region, east, probe, isLockedAfter } = ordered();
+  region.append('$zones.seal', SEAL);
+  region.append('$replies.restored', null);
+  for (let probes = 0; probes < 2; probes++) probe(east);
+  assert.ok(isLockedAfter(0));
+  probe();
+  assert.deepEqual(
+    [east.rows('yard.carts'), isLockedAfter(0), isLockedAfter(0, east), all.faults],
+    [[], false, false, []],
+  );
+});
+
+test("a zone's copy of a lock ends after a loss in the log that made it, also if the copy is still on its way", () => {
+  const { region, east, probe, isLockedAfter, loseRequest } = ordered();
   loseRequest();
   region.append('$zones.seal', SEAL);
-  settle();
-  assert.ok(isLockedAfter(DAY_MS, east));
   region.append('$replies.restored', null);
-  settle();
-  assert.ok(!isLockedAfter(10 * MINUTE_MS, east));
+  probe(east);
+  assert.ok(isLockedAfter(0));
+  probe();
+  assert.deepEqual([east.rows('yard.carts').length, isLockedAfter(0), isLockedAfter(0, east)], [1, false, false]);
+});
+
+test('a lock still ends if a second loss takes the probe', () => {
+  const { all, region, use, probe, isLockedAfter, loseRequest } = ordered();
+  loseRequest();
+  region.append('$replies.restored', null);
+  probe(all.group);
+  assert.ok(loseRequest() > 0);
+  region.append('$replies.restored', null);
+  assert.ok(isLockedAfter(0));
+  probe();
+  assert.equal(use(), 'done');
 });
 
 test('the outcome ends a lock although its player is erased meanwhile', async () => {

@@ -96,8 +96,8 @@ test('each event that a stock log may skip names its player, and has no unknown 
     for (const [field, { kind }] of Object.entries(form.kind === 'object' ? form.fields : {}))
       if (kind === 'text') assert.ok(known.includes(field) || marks.includes(`"${field}":{`), `${name} ${field}`);
   }
-  // Taking a piece only stores it. If the whole event fails, the log keeps that under its own name.
-  assert.deepEqual(unnamed, ['shards.widePiece', 'shards.returnDue', 'wilds.left']);
+  // Taking a piece only stores it. If the whole event fails, the log keeps that under its own name. A probe has only numbers.
+  assert.deepEqual(unnamed, ['shards.widePiece', 'shards.returnDue', 'shards.probed', 'wilds.left']);
 });
 
 test("a skipped outcome of an order loses the erased player's texts, also if its rule is gone", () => {

@@ -37,6 +37,7 @@ import type { Table } from '../../../world/tables/table.ts';
 import { readItems } from '../../goods/item-holdings.ts';
 import { homeHooksOf } from '../../../world/division/home-hooks.ts';
 import { serialAfter } from '../../../world/core/serials.ts';
+import type { Probe } from '../../../world/rewinds/outcome-probes.ts';
 import type { FeatureState } from '../../core/feature-state.ts';
 
 /** News that nobody waits for is tried again after this time, while the region's outbox is full. */
@@ -179,6 +180,11 @@ export function noteReturn({ ledger: { guard }, owed, delayed, outcomes }: Conte
   const all = [...delayed.by('bag', bag).toSorted((one, other) => one.at - other.at), ...outcomes];
   for (const row of delayed.by('bag', bag)) delayed.delete(delayed.keyOf(row));
   for (const [id, row] of all.entries()) outcomes.put({ id, log: row.log, outcome: row.outcome });
+}
+
+/** Lists the outcomes that wait here for a probe's logs. They have no IDs, so the probe waits until none is left. */
+export function delayedFor({ delayed, outcomes }: Contents, { stops }: Probe): readonly number[] {
+  return [...delayed, ...outcomes].some((row) => stops.some(({ log }) => log === row.log)) ? [0] : [];
 }
 
 /** Returns `undefined` if this shard keeps the log's bags. */

@@ -53,7 +53,7 @@ import { Names } from '../../core/names.ts';
 import { reject } from '../../core/reject.ts';
 import { table } from '../../core/table.ts';
 import { takes } from '../../builder/takes.ts';
-import { type Contents, contentsIn, oweOutcome } from './contents-feature.ts';
+import { type Contents, contentsIn, delayedFor, oweOutcome } from './contents-feature.ts';
 import type { OrderedWork, Payment } from '../order-types.ts';
 import { type NotedRule, withNoteMarks } from '../personal-notes.ts';
 import type { OrderAlerts } from '../../../world/findings/order-alerts.ts';
@@ -64,6 +64,7 @@ import { carryOut, ownersIn } from '../order-work.ts';
 import { abandonedBags, noteHeir, withHeirs } from '../../bags/heirs.ts';
 import { encodeEvent, type EventShape } from '../../../wire/events/events.ts';
 import { homeHooksOf } from '../../../world/division/home-hooks.ts';
+import { probeTaker } from '../../../world/rewinds/outcome-probes.ts';
 import type { WithCarriedRows } from '../../homes/row-timers.ts';
 import { carrierOf, withCarriedRows } from './carried-rows.ts';
 
@@ -149,6 +150,7 @@ export function goodsFeature(
       naming(({ by }) => [by.player], settle, takeVerdict),
       naming(({ bag }) => [bag], reviewed, takeReview),
       naming(({ bag }) => [bag], bequeathed, takeBequest),
+      probeTaker<FeatureState>(GOODS, { held: (state, probe) => delayedFor(contentsIn(state), probe) }),
     ],
   };
 }

@@ -59,6 +59,7 @@ import {
   reportLocked,
   waitsUntilMs,
 } from './transfers.ts';
+import { probeTaker } from '../../rewinds/outcome-probes.ts';
 import { homeHooksOf } from '../../division/home-hooks.ts';
 import type { HomesAudit } from '../../../wire/economy/homes.ts';
 
@@ -122,6 +123,7 @@ export const shards: Feature<Shards> = vouched<Feature<Shards>>({
     taker(moveWanted, (state: Shards, { player }, { origin }) => {
       if (state.isResident(player)) state.leavesFor(player, origin);
     }),
+    probeTaker(SHARDS),
   ],
   create: (needed) => new Shards(ledgerOf(needed)),
   advance() {},
