@@ -12,8 +12,7 @@ test("the manual's season ranks two realms, and pays its ranks", async () => {
   await game.pass('15 s');
   const { endsAt, mine } = await ann.seasons.around({}).orThrow();
   assert.equal(mine?.rank, 2);
-  await game.pass(`${Math.ceil((endsAt - ann.session.now) / 1_000)} s`);
-  await game.pass('3 min');
+  await game.pass(`${Math.ceil((endsAt - ann.session.now) / 1_000) + 10} s`);
   const gold = [(await bao.holdings.mine().orThrow()).gold, (await ann.holdings.mine().orThrow()).gold];
   assert.deepEqual([gold, await bao.titles.wins().orThrow()], [[1_000, 500], 1]);
   game.check();

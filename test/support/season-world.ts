@@ -3,11 +3,10 @@ import assert from 'node:assert/strict';
 import { feature, holdings, reject, t, table, takes, tilemaps, world } from 'bluemarble';
 import { type SeasonOptions, seasons } from 'bluemarble/stock';
 import { type Player as PlayerOf, type SimulateOptions, simulate } from 'bluemarble/test';
-import { BACKUP_WAIT_MS } from '../../src/stock/seasons/closing.ts';
 
 export const DAY_MS = 86_400_000;
 /** A season is paid this long after its last report, also in a world with several shards. */
-export const PAID_MS = BACKUP_WAIT_MS + 10_000;
+export const PAID_MS = 10_000;
 const room = { rows: ['....', '....'], objects: [{ type: 'spawn', x: 0.5, y: 0.5 }] };
 const goods = holdings.with({ kinds: [{ kind: 'crown' }, { kind: 'rock' }], currencies: ['gems'], bag: 2 });
 const amount = { points: t.int };

@@ -84,7 +84,7 @@ const SENTENCES: Readonly<Record<Limit, string>> = {
   'open-effects': 'The effect has 10,000 open starts, so further ones are rejected. See `bluemarble feature sagas`',
   'effect-tries': "The effect was given up, and its rule got `uncertain`. Search the nodes' logs for effect-failed",
   'season-wait':
-    'It ended over 5 minutes ago, and pays no prizes until all points are in. If those logs are lost, call seasons.close. See docs/operate/seasons.md',
+    'It ended over 5 minutes ago, and pays no prizes until all logs have answered. If those logs are lost, call seasons.close. See docs/operate/seasons.md',
   'ended-sagas': 'A feature keeps its last 1,000 ended sagas, and now forgets older ones. Store results that you need',
   appointments: "A region keeps its last 8 changes of primary, and now forgets older ones. The nodes' logs have them",
   'staff-calls': 'The world keeps 300,000 staff calls, and now forgets older ones. The audit log has them',

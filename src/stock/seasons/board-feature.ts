@@ -11,22 +11,25 @@ import {
   type Board,
   createBoard,
   headOf,
+  isHub,
   mergeShares,
   nextSeason,
   NO_PROGRESS,
   type OwnSeason,
   wake,
 } from './board.ts';
-import { closeSeasons, mayOwePrizes, takeReport } from './closing.ts';
+import { closeSeasons, followEra, mayOwePrizes, takeReport } from './closing.ts';
 import { copySoon, sendCopies, teachAll } from './copies.ts';
 import { helperFeature } from './helper-feature.ts';
+import { nameRankings, takeRankings, takeRanks, takeWish } from './rankings.ts';
 import {
   BOARD,
   type Calendar,
   calendarSent,
+  rankingsKept,
+  ranksSent,
+  ranksWanted,
   reported,
-  type Result,
-  resultsSent,
   type Season,
   SEASONS_MAX,
   type Share,
@@ -52,13 +55,16 @@ export function boardFeature(schedule: Schedule, hasRegions: boolean): Feature {
     create: (needed) => createBoard(needed, schedule),
     events: [
       taker(sharesSent, takeShares),
-      taker(resultsSent, takeResults),
+      taker(ranksSent, takeRanks),
+      taker(ranksWanted, takeWish),
+      taker(rankingsKept, takeRankings),
       taker(calendarSent, takeCalendar),
       taker(reported, takeReport),
     ],
     dueMs: (board) => Math.min(headOf(board).dueMs, (board.logs.least('dueMs') as number | undefined) ?? Infinity),
     work(board, context) {
       const { nowMs } = context;
+      if (isHub(context)) followEra(board, context);
       if (headOf(board).dueMs <= nowMs) {
         const endsAt = extendCalendar(board, nowMs, nowMs);
         const ofHub = isHub(context) ? [closeSeasons({ board, hasRegions }, context), nowMs + LOOK_EVERY_MS] : [];
@@ -68,10 +74,6 @@ export function boardFeature(schedule: Schedule, hasRegions: boolean): Feature {
       sendCopies({ board, hasRegions }, context);
     },
   });
-}
-
-function isHub({ here }: EntryContext): boolean {
-  return (here.shard ?? 0) === 0;
 }
 
 /** Adds seasons until one includes `untilMs`, and returns the next end. A cut shard does that by itself. */
@@ -93,34 +95,34 @@ function takeShares(board: Board, shares: readonly Share[], context: EventContex
   copySoon(board, context);
 }
 
-function takeResults(board: Board, results: readonly Result[]): void {
-  for (const result of results) board.results.put({ ...result, change: 0 });
-}
-
 /** The hub's calendar replaces a shard's own guess. */
-function takeCalendar(board: Board, { seasons }: Calendar, context: EventContext): void {
+function takeCalendar(board: Board, { seasons, hubEra }: Calendar, context: EventContext): void {
   if (isHub(context)) return;
   for (const { beginsAt } of board.seasons.inOrder()) board.seasons.delete(beginsAt);
   for (const season of seasons) board.seasons.insert({ ...season, ...NO_PROGRESS });
+  if (hubEra > 0) nameRankings(board, hubEra, context);
   wake(board);
 }
 
 /** Returns `true` if it has dropped rows, so that more may follow. */
-function dropOld({ seasons, scores, results }: Board, context: EntryContext): boolean {
+function dropOld({ seasons, scores, results, rankings }: Board, context: EntryContext): boolean {
   const all = seasons.inOrder();
   const final = all.filter(({ state }) => state === 'final');
   const needsAll = (season: OwnSeason): boolean => isHub(context) && mayOwePrizes(season, context.nowMs);
   const [oldest, ...others] = all;
   if (others.length >= SEASONS_MAX && oldest?.state === 'final' && !needsAll(oldest)) seasons.delete(oldest.beginsAt);
   const before = (season: Season | undefined): Bounds => ({ below: compoundValue([season?.beginsAt ?? 0]) });
-  const beyondBest = ({ beginsAt }: Season): Bounds => ({
-    from: compoundValue([beginsAt, BEST_KEPT + 1]),
-    below: compoundValue([beginsAt + 1]),
-  });
-  const older = final.slice(0, -1).filter((season) => !needsAll(season));
+  for (const { beginsAt } of final.slice(0, -1).filter((season) => !needsAll(season)))
+    if ((rankings.get(beginsAt)?.size ?? 0) > BEST_KEPT) rankings.update(beginsAt, { size: BEST_KEPT });
+  const [first] = seasons.inOrder();
+  for (const { season } of rankings.inOrder()) if (season < (first?.beginsAt ?? 0)) rankings.delete(season);
+  const beyondKept = rankings.inOrder().map(({ season, size }): Bounds => ({
+    from: compoundValue([season, size + 1]),
+    below: compoundValue([season + 1]),
+  }));
   return (
     drop(scores, before(all.find(({ state }) => state !== 'final'))) ||
-    [before(seasons.inOrder()[0]), ...older.map(beyondBest)].some((bounds) => drop(results, bounds))
+    [before(first), ...beyondKept].some((bounds) => drop(results, bounds))
   );
 }
 

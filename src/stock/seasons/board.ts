@@ -14,6 +14,7 @@ import type { SanctionList } from '../../world/core/sanctions.ts';
 import { homeHooksOf } from '../../world/division/home-hooks.ts';
 import { PLAYER_MARK } from '../../world/hooks/personal-rules.ts';
 import { Ledger } from '../../world/ledger/ledger.ts';
+import { compoundValue } from '../../world/tables/compound-key.ts';
 import { createTable } from '../../world/tables/of-tables.ts';
 import type { RowOf } from '../../world/tables/plan.ts';
 import type { Table } from '../../world/tables/table.ts';
@@ -23,6 +24,8 @@ import {
   BOARD,
   count,
   POINTS_MAX,
+  rankingColumns,
+  type Result,
   resultColumns,
   type Season,
   seasonAt,
@@ -36,8 +39,10 @@ const dueMs = nullable(count);
 
 const headColumns = {
   id: count,
-  /** Numbers the changes of scores and results, so that the hub knows what each copy lacks. */
+  /** Numbers the changes of scores, so that the hub knows what each copy lacks. */
   change: count,
+  /** The hub has prepared for this era of its own. */
+  era: count,
   /** The hub has dealt with the accepted loss that has this mark. */
   loss: count,
   /** The hub has looked for lost shares in the scores up to this change. It's `null` once it has seen all. */
@@ -69,18 +74,30 @@ const logColumns = {
   /** A zone belongs to this region. Any other log has its own number here. */
   region: count,
   isShard: boolean(),
+  /** The log is the home of this realm's players, and isn't the hub. */
+  homeOf: nullable(text(0, 200)),
   /** The hub has all points that the log has counted before this time. */
   through: count,
   /** The log has sent all its totals in this era, so it has lost the others. */
   era: count,
-  /** A shard has all changes up to these. */
+  /** A shard has named its rankings in this era of the hub. */
+  namedInEra: count,
+  /** A shard has all changes up to this one. */
   scoresSent: count,
-  resultsSent: count,
   isTaught: boolean(),
   isAsked: boolean(),
   dueMs,
 };
 export type KnownLog = RowOf<typeof logColumns>;
+
+const keptRankingColumns = {
+  ...rankingColumns,
+  /** This shard has the first `held` ranks. */
+  held: count,
+  /** The hub knows that these shards have all. */
+  keptBy: list(count, Number.MAX_SAFE_INTEGER),
+};
+export type KeptRanking = RowOf<typeof keptRankingColumns>;
 
 /** Only the hub uses the further columns. */
 const ownSeasonColumns = {
@@ -90,13 +107,13 @@ const ownSeasonColumns = {
   /** It has looked at `passed` scores, and has given out `ranked` ranks. */
   passed: count,
   ranked: count,
-  /** It has given out all ranks, and keeps them to itself until this time. */
-  finalAt: nullable(count),
+  /** Staff have ended its wait for other logs. */
+  isClosed: boolean(),
   /** It had listed all prizes by then. */
   listedAt: nullable(count),
 };
 export type OwnSeason = RowOf<typeof ownSeasonColumns>;
-export const NO_PROGRESS = { askAt: 0, passed: 0, ranked: 0, finalAt: null, listedAt: null } as const;
+export const NO_PROGRESS = { askAt: 0, passed: 0, ranked: 0, isClosed: false, listedAt: null } as const;
 
 // oxlint-disable-next-line typescript/explicit-module-boundary-types -- the tables' types are inferred
 export function createBoard(needed: NeededStates, schedule: Schedule) {
@@ -121,13 +138,11 @@ export function createBoard(needed: NeededStates, schedule: Schedule) {
       undoLog,
     ),
     results: createTable(
-      {
-        ...ofPlayers,
-        name: `${BOARD}.results`,
-        columns: { ...resultColumns, change: count },
-        key: ['season', 'rank'],
-        ordered: ['change'],
-      },
+      { ...ofPlayers, name: `${BOARD}.results`, columns: resultColumns, key: ['season', 'rank'] },
+      undoLog,
+    ),
+    rankings: createTable(
+      { ...OWN, name: `${BOARD}.rankings`, columns: keptRankingColumns, key: 'season', isOrdered: true },
       undoLog,
     ),
   };
@@ -145,11 +160,15 @@ export interface Hub {
   readonly hasRegions: boolean;
 }
 
-export function headOf({ head }: Board): RowOf<typeof headColumns> {
-  return head.get(0) ?? { id: 0, change: 0, loss: 0, swept: null, dueMs: 0 };
+export function isHub({ here }: Moment): boolean {
+  return (here.shard ?? 0) === 0;
 }
 
-export function nextChange(board: Board): number {
+export function headOf({ head }: Board): RowOf<typeof headColumns> {
+  return head.get(0) ?? { id: 0, change: 0, era: 0, loss: 0, swept: null, dueMs: 0 };
+}
+
+function nextChange(board: Board): number {
   const head = headOf(board);
   return board.head.put({ ...head, change: head.change + 1 }).change;
 }
@@ -185,6 +204,18 @@ export function pointsOf({ lacking }: Score): number {
 
 export function scoreOf({ scores }: Board, season: number, player: number): Score | undefined {
   return scores.get(scores.keyOf({ season, player } as Score));
+}
+
+/** Returns the final ranks that follow `after`, up to `through`. */
+export function resultsBetween({ results }: Board, season: number, after: number, through: number): readonly Result[] {
+  if (through <= after) return [];
+  const [from, below] = [compoundValue([season, after + 1]), compoundValue([season, through + 1])];
+  return results.inOrder(undefined, { from, below });
+}
+
+/** A restored hub may be taking back the ranks of a season that it lists as open. */
+export function takesChanges({ rankings }: Board, { state, beginsAt }: Season): boolean {
+  return state === 'open' && rankings.get(beginsAt) === undefined;
 }
 
 /** Returns a player's score, or an empty one. */

@@ -2,7 +2,7 @@
 //
 // `board-feature.ts` calls it, and staff can end the wait. From the first rank on, the season's scores never change.
 // A restored hub may rank differently, because its own realm has lost points. Two rules keep the prizes right:
-// 1. No rank leaves the hub until the backup has them all. So a hub that ranks again has paid nothing.
+// 1. No prize leaves the hub until the other shards have all ranks. A restored hub takes those back (`rankings.ts`).
 // 2. A report counts only if its log knew the hub's era. An earlier one may follow totals that the hub has lost.
 import { noteLimit } from '../../base/reached-limits.ts';
 import { realmWithLog } from '../../wire/topology/realms.ts';
@@ -15,21 +15,21 @@ import {
   headOf,
   type Hub,
   isBarred,
-  nextChange,
+  type Moment,
+  NO_PROGRESS,
   type OwnSeason,
   pointsOf,
   putScore,
   wake,
 } from './board.ts';
 import { copyAllAgain, copySoon, knownLog, teachAll } from './copies.ts';
+import { isWhole, shardsWithout } from './rankings.ts';
 import { prizesDue, type Report, type Season } from './season-news.ts';
 import { DAY_MS } from './season-options.ts';
 
 // Logs replay by these figures, so they must stay.
 const RANKS_PER_STEP = 500;
 const STEP_MS = 200;
-/** This is longer than any `--max-loss`, which a log doesn't know. */
-export const BACKUP_WAIT_MS = 130_000;
 /** Logs report by themselves. The hub asks in case a restore has lost a report, and then tells `status` of the wait. */
 const ASK_EVERY_MS = 300_000;
 const NAMED_MAX = 5;
@@ -49,41 +49,105 @@ export function takeReport(board: Board, report: Report, { origin: log, here }: 
   for (const zone of zones) board.logs.put({ ...knownLog(board, zone), region: log });
   const known = knownLog(board, log);
   const latest = { through: Math.max(known.through, through), era: Math.max(known.era, era) };
-  board.logs.update(log, { ...named, ...latest, isTaught: false, dueMs: 0 });
+  const realm = log === here.number ? undefined : realmsIn(here).find(({ shard }) => shard === log);
+  board.logs.update(log, { ...named, ...latest, homeOf: realm?.name ?? null, isTaught: false, dueMs: 0 });
   if (era > known.era) board.head.put({ ...headOf(board), swept: 0 });
   wake(board);
 }
 
-/** Lists the logs that may still have points of a season. */
-export function awaitedLogs({ board, hasRegions }: Hub, { endsAt }: Season, here: Surroundings): readonly AwaitedLog[] {
+/** Lists the logs that an ended season waits for. */
+export function awaitedLogs(hub: Hub, season: OwnSeason, here: Surroundings): readonly AwaitedLog[] {
   const realms = realmsIn(here);
-  const all = new Set([
-    here.number,
-    ...realms.flatMap(({ shard, state }) => (shard === null || state === 'merged' ? [] : shard)),
-    ...(hasRegions ? here.otherRegions : []),
-    ...Array.from(board.logs).flatMap(({ log, isShard }) => (isShard || hasRegions ? log : [])),
-  ]);
-  return Array.from(all).flatMap((log) => {
-    const { name = '', through = 0, region = log } = board.logs.get(log) ?? {};
-    if (through >= endsAt) return [];
+  return awaitedNumbers(hub, season, here).map((log) => {
+    const { name = '', region = log } = hub.board.logs.get(log) ?? {};
     return { log, name: name || `log ${log}`, realm: realmWithLog(realms, region)?.name ?? null };
   });
 }
 
-/** Does the next step for the oldest season that isn't final. Returns when the step after it is due. */
+function awaitedNumbers(hub: Hub, season: OwnSeason, here: Surroundings): readonly number[] {
+  const ranking = hub.board.rankings.get(season.beginsAt);
+  // Those ranks may be paid, so staff can't end this wait.
+  if (ranking !== undefined && !isWhole(ranking)) return ranking.keptBy;
+  if (season.isClosed || season.state === 'final') return [];
+  if (season.state === 'open') return unreportedLogs(hub, season, here);
+  return ranking === undefined ? [] : shardsWithout(hub.board, ranking, here.number);
+}
+
+/** Lists the logs that may still have points of a season, or ranks that the hub has lost. */
+function unreportedLogs({ board, hasRegions }: Hub, { endsAt }: Season, here: Surroundings): readonly number[] {
+  const all = new Set([
+    here.number,
+    ...realmsIn(here).flatMap(({ shard, state }) => (shard === null || state === 'merged' ? [] : shard)),
+    ...(hasRegions ? here.otherRegions : []),
+    ...Array.from(board.logs).flatMap(({ log, isShard }) => (isShard || hasRegions ? log : [])),
+  ]);
+  return Array.from(all).filter((log) => {
+    const { through = 0, isShard = false, namedInEra = 0 } = board.logs.get(log) ?? {};
+    return through < endsAt || (isShard && log !== here.number && namedInEra !== eraOf(here));
+  });
+}
+
+/** Any log may have gone back. So the hub trusts no earlier answer, and closes each unpaid season from the start. */
+export function followEra(board: Board, { here }: Moment): void {
+  const [{ seasons, rankings, logs }, era] = [board, eraOf(here)];
+  if (era === headOf(board).era) return;
+  for (const { beginsAt, state } of seasons.inOrder()) {
+    if (state === 'final') continue;
+    seasons.update(beginsAt, { state: 'open', players: 0, ...NO_PROGRESS });
+    if (rankings.get(beginsAt) !== undefined) rankings.delete(beginsAt);
+  }
+  for (const { season } of rankings.inOrder()) rankings.update(season, { keptBy: [] });
+  for (const { log } of logs) logs.update(log, { through: 0 });
+  teachAll(board);
+  board.head.put({ ...headOf(board), era, dueMs: 0 });
+}
+
+/** Does the next step for each ended season. Returns when the step after it is due. */
 export function closeSeasons(hub: Hub, context: EntryContext): number {
-  const [{ board }, { here, nowMs }] = [hub, context];
+  const [{ board }, { nowMs }] = [hub, context];
   followLoss(board, context);
   if (dropLostShares(board, context)) return nowMs + STEP_MS;
-  const unfinished = board.seasons.inOrder().filter(({ state, endsAt }) => state !== 'final' && endsAt <= nowMs);
-  const ranking = unfinished.find(({ state }) => state === 'ranking');
-  let dueMs = ranking === undefined ? Infinity : continueRanking(board, ranking, context);
-  for (const season of unfinished.filter(({ state }) => state === 'open')) {
-    const awaited = awaitedLogs(hub, season, here);
-    if (awaited.length === 0) beginRanking(board, season);
-    dueMs = Math.min(dueMs, awaited.length === 0 ? nowMs + STEP_MS : ask(board, season, awaited, nowMs));
+  const ended = board.seasons.inOrder().filter(({ endsAt }) => endsAt <= nowMs);
+  const unranked = ended.find(({ state, beginsAt }) => state === 'ranking' && !board.rankings.get(beginsAt));
+  if (unranked !== undefined) rankSome(board, unranked, context);
+  return Math.min(...ended.map((season) => step(hub, season, context)));
+}
+
+/** Returns when the next step is due. */
+function step(hub: Hub, season: OwnSeason, context: EntryContext): number {
+  const [{ board }, { here, nowMs }, { beginsAt, state }] = [hub, context, season];
+  if (state === 'final') return offerAgain(board, season, context);
+  const awaited = awaitedLogs(hub, season, here);
+  if (awaited.length > 0) return ask(board, season, awaited, nowMs);
+  const ranking = board.rankings.get(beginsAt);
+  if (state === 'open') {
+    board.seasons.update(beginsAt, { state: 'ranking', players: board.ranks.count({ board: beginsAt }), askAt: 0 });
+    if (ranking !== undefined) teachAll(board);
+  } else if (ranking !== undefined && announcePrizes(season, context)) {
+    board.seasons.update(beginsAt, { state: 'final', players: ranking.players });
+    teachAll(board);
   }
-  return dueMs;
+  return nowMs + STEP_MS;
+}
+
+/** A full outbox may have ended a transfer, and a realm's prizes wait for it. Returns when to look again. */
+function offerAgain(board: Board, { beginsAt, askAt }: OwnSeason, { here, nowMs }: Moment): number {
+  const ranking = board.rankings.get(beginsAt);
+  const lacking = ranking === undefined ? [] : shardsWithout(board, ranking, here.number);
+  if (lacking.length === 0) return Infinity;
+  if (nowMs < askAt) return askAt;
+  for (const log of lacking) board.logs.update(log, { isTaught: false, dueMs: 0 });
+  return board.seasons.update(beginsAt, { askAt: nowMs + ASK_EVERY_MS }).askAt;
+}
+
+/** After `seasons.close` or a loss, a realm may lack ranks that are final. It must have them before their prizes. */
+export function mayHandOver(board: Board, realm: string, season: Season, { here }: Moment): boolean {
+  if (eraOf(here) !== headOf(board).era) {
+    wake(board);
+    return false;
+  }
+  const keptBy = board.rankings.get(season.beginsAt)?.keptBy;
+  return Array.from(board.logs).every(({ log, homeOf }) => homeOf !== realm || keptBy?.includes(log) !== false);
 }
 
 /** Empties some of the shares that their logs have lost. Returns `true` if more may follow. */
@@ -118,24 +182,8 @@ function ask(
   return board.seasons.update(beginsAt, { askAt: nowMs + ASK_EVERY_MS }).askAt;
 }
 
-export function beginRanking(board: Board, { beginsAt }: Season): void {
-  board.seasons.update(beginsAt, { state: 'ranking', players: board.ranks.count({ board: beginsAt }) });
-  wake(board);
-}
-
-/** Returns when the next step is due. */
-function continueRanking(board: Board, season: OwnSeason, context: EntryContext): number {
-  const { nowMs } = context;
-  const { beginsAt, ranked, finalAt } = season.finalAt === null ? rankSome(board, season, context) : season;
-  if (finalAt !== null && finalAt <= nowMs && announcePrizes(season, context)) {
-    board.seasons.update(beginsAt, { state: 'final', players: ranked });
-    teachAll(board);
-  }
-  return Math.max(finalAt ?? 0, nowMs + STEP_MS);
-}
-
-function rankSome(board: Board, season: OwnSeason, context: EntryContext): OwnSeason {
-  const { seasons, scores, results, ranks } = board;
+function rankSome(board: Board, season: OwnSeason, context: EntryContext): void {
+  const { seasons, scores, results, rankings, ranks } = board;
   const { beginsAt, passed } = season;
   const next = scores.inOrder(
     ranks.index,
@@ -146,15 +194,13 @@ function rankSome(board: Board, season: OwnSeason, context: EntryContext): OwnSe
     // A ban may have come after the scores stopped changing.
     if (isBarred(board, score.player, context.nowMs)) continue;
     const rank = ++ranked;
-    results.put({ season: beginsAt, rank, player: score.player, points: pointsOf(score), change: nextChange(board) });
+    results.put({ season: beginsAt, rank, player: score.player, points: pointsOf(score) });
   }
-  const finalAt = next.length === RANKS_PER_STEP ? null : context.nowMs + backupWaitMs(board, context);
-  return seasons.update(beginsAt, { passed: passed + next.length, ranked, finalAt });
-}
-
-/** A hub that is the only shard loses its prizes together with their ranks. */
-function backupWaitMs({ logs }: Board, { here }: EntryContext): number {
-  return Array.from(logs).some(({ log, isShard }) => isShard && log !== here.number) ? BACKUP_WAIT_MS : 0;
+  seasons.update(beginsAt, { passed: passed + next.length, ranked });
+  if (next.length === RANKS_PER_STEP) return;
+  const era = eraOf(context.here);
+  rankings.insert({ season: beginsAt, era, players: ranked, size: ranked, held: ranked, keptBy: [] });
+  teachAll(board);
 }
 
 function announcePrizes({ number }: Season, { emit, here }: EntryContext): boolean {

@@ -1,4 +1,4 @@
-// Keeps the other logs up to date from the hub: each gets the calendar, and each shard gets the scores and results.
+// Keeps the other logs up to date from the hub: each gets the calendar, and each shard gets the scores and rankings.
 //
 // `board-feature.ts` calls it. The hub remembers only how far each shard has come, so a cut or a new realm costs no
 // memory. A score that changes often travels once.
@@ -6,10 +6,10 @@ import { nextTickMs } from '../../base/ticks.ts';
 import type { EntryContext } from '../../world/core/feature.ts';
 import { eraOf } from '../../world/rewinds/lost-numbers.ts';
 import type { Board, Hub, KnownLog, Moment, Score } from './board.ts';
+import { offerRankings } from './rankings.ts';
 import {
   AWAY_WAIT_MS,
   calendarSent,
-  resultsSent,
   ROWS_PER_EVENT,
   SEASONS_MAX,
   sendRows,
@@ -25,8 +25,8 @@ const LOGS_PER_ENTRY = 4;
 
 /** Returns the hub's row for a log, and adds one if it has none. */
 export function knownLog({ logs }: Board, log: number): KnownLog {
-  const unsent = { scoresSent: 0, resultsSent: 0, isTaught: false, isAsked: false, dueMs: 0 };
-  return logs.get(log) ?? logs.insert({ log, name: '', region: log, isShard: false, through: 0, era: 0, ...unsent });
+  const unheard = { name: '', region: log, isShard: false, homeOf: null, through: 0, era: 0, namedInEra: 0 };
+  return logs.get(log) ?? logs.insert({ log, ...unheard, scoresSent: 0, isTaught: false, isAsked: false, dueMs: 0 });
 }
 
 /** Call it when scores have changed. */
@@ -35,14 +35,14 @@ export function copySoon({ logs }: Board, { here, nowMs }: Moment): void {
     if (isShard && dueMs === null && log !== here.number) logs.update(log, { dueMs: nextTickMs(nowMs, COPY_EVERY_MS) });
 }
 
-/** Call it when the calendar has changed. The results of a season that has become final follow it. */
+/** Call it when the calendar has changed. Each shard then hears of the rankings that it lacks too. */
 export function teachAll({ logs }: Board): void {
   for (const { log } of logs) logs.update(log, { isTaught: false, dueMs: 0 });
 }
 
 /** A restored shard may lack rows that it once had. */
 export function copyAllAgain({ logs }: Board): void {
-  for (const { log } of logs) logs.update(log, { scoresSent: 0, resultsSent: 0, isTaught: false, dueMs: 0 });
+  for (const { log } of logs) logs.update(log, { scoresSent: 0, isTaught: false, dueMs: 0 });
 }
 
 export function sendCopies({ board, hasRegions }: Hub, context: EntryContext): void {
@@ -58,8 +58,9 @@ export function sendCopies({ board, hasRegions }: Hub, context: EntryContext): v
   }
 }
 
-function sendTo({ seasons, scores, results }: Board, known: KnownLog, context: EntryContext): Partial<KnownLog> {
-  const { log: to } = known;
+function sendTo(board: Board, known: KnownLog, context: EntryContext): Partial<KnownLog> {
+  const [{ seasons, scores }, { log: to }] = [board, known];
+  const hasCopy = known.isShard && to !== context.here.number;
   if (!known.isTaught || known.isAsked) {
     const calendar = {
       seasons: seasons.inOrder().slice(-SEASONS_MAX),
@@ -67,22 +68,16 @@ function sendTo({ seasons, scores, results }: Board, known: KnownLog, context: E
       hubEra: eraOf(context.here),
     };
     context.emit(calendarSent, calendar, { to, keep: 'always' });
+    if (hasCopy) offerRankings(board, to, context);
   }
   const taught = { isTaught: true, isAsked: false };
-  if (!known.isShard || to === context.here.number) return { ...taught, dueMs: null };
+  if (!hasCopy) return { ...taught, dueMs: null };
   const changed = scores.inOrder('change', { from: known.scoresSent + 1, max: ROWS_PER_COPY });
-  const unsent = results.inOrder('change', { from: known.resultsSent + 1, max: ROWS_PER_COPY });
-  // A restored hub may still give out other ranks for such a season.
-  const heldFrom = unsent.findIndex(({ season }) => seasons.get(season)?.state === 'ranking');
-  const ranked = heldFrom < 0 ? unsent : unsent.slice(0, heldFrom);
   sendRows(context, sharesSent, changed.flatMap(sharesOf), to);
-  sendRows(context, resultsSent, ranked, to);
-  const hasMore = Math.max(changed.length, ranked.length) === ROWS_PER_COPY;
   return {
     ...taught,
     scoresSent: changed.at(-1)?.change ?? known.scoresSent,
-    resultsSent: ranked.at(-1)?.change ?? known.resultsSent,
-    dueMs: hasMore ? nextTickMs(context.nowMs, COPY_EVERY_MS) : null,
+    dueMs: changed.length === ROWS_PER_COPY ? nextTickMs(context.nowMs, COPY_EVERY_MS) : null,
   };
 }
 

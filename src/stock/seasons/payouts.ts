@@ -5,10 +5,11 @@
 // 2. The hub moves it into its player's own rows, with a receipt. A player who has that receipt gets nothing more.
 // 3. The player's home gives the goods once they fit, and needs no other log for that.
 import { InvalidInputError } from '../../base/errors.ts';
-import { compoundValue } from '../../world/tables/compound-key.ts';
+import { resultsBetween } from './board.ts';
+import { mayHandOver } from './closing.ts';
 import { SEASONS_MAX } from './season-news.ts';
 import { DAY_MS, type Kinds, type SeasonRules } from './season-options.ts';
-import type { SeasonState } from './season-tables.ts';
+import { momentOf, type SeasonState } from './season-tables.ts';
 import { numbered } from './standings.ts';
 
 // Logs replay by these figures, so they must stay.
@@ -17,6 +18,8 @@ const LIST_EVERY_MS = 200;
 /** The hub borrows these players at once. */
 const HANDED_PER_STEP = 32;
 const HAND_EVERY_MS = 100;
+/** A realm that lacks a season's ranks gets its prizes later. */
+const RANKS_WAIT_MS = 10_000;
 const AGAIN_MS_MIN = 60_000;
 const AGAIN_MS_MAX = DAY_MS / 4;
 /** A prize that has found no room by then is lost. */
@@ -36,17 +39,15 @@ export function listPrizes(state: SeasonState, list: Row<'lists'>, rules: Season
   const season = numbered(board.rows, list.season);
   if (season === undefined) return void lists.delete(list.season);
   const { beginsAt, number, players, listedAt } = season;
-  const bounds = { from: compoundValue([beginsAt, list.listed + 1]), below: compoundValue([beginsAt + 1]) };
-  const next = board.rows.results.inOrder(undefined, { ...bounds, max: LISTED_PER_STEP });
-  for (const { rank, player, points } of next) {
+  const listed = Math.min(players, list.listed + LISTED_PER_STEP);
+  for (const { rank, player, points } of resultsBetween(board.rows, beginsAt, list.listed, listed)) {
     const prize = rules.prizeOf(rank, players, kinds);
     if (prize === undefined || owed.get({ player, season: number })) continue;
     const realm = realms.of(player);
     owed.insert({ player, season: number, rank, points, ...prize, realm, isRepeat: rank <= list.earlier });
     openLine(state, realm);
   }
-  if (next.length === LISTED_PER_STEP)
-    return void lists.update(list.season, { listed: list.listed + next.length, at: now + LIST_EVERY_MS });
+  if (listed < players) return void lists.update(list.season, { listed, at: now + LIST_EVERY_MS });
   lists.delete(list.season);
   board.rows.seasons.update(beginsAt, { listedAt: listedAt ?? now });
 }
@@ -56,8 +57,12 @@ function openLine({ lines, now }: SeasonState, realm: string): void {
 }
 
 export function handOver(state: SeasonState, { realm }: Row<'lines'>): void {
-  const { owed, lines, realms, status, unpaid, send, now } = state;
+  const { board, owed, lines, realms, status, unpaid, send, now } = state;
   const next = owed.range('line', { where: { realm }, max: HANDED_PER_STEP });
+  const numbers = [...new Set(next.map(({ season }) => season))];
+  const seasons = numbers.flatMap((number) => numbered(board.rows, number) ?? []);
+  if (!seasons.every((season) => mayHandOver(board.rows, realm, season, momentOf(state))))
+    return void lines.update(realm, { at: now + RANKS_WAIT_MS });
   if (next.length < HANDED_PER_STEP) lines.delete(realm);
   else lines.update(realm, { at: now + HAND_EVERY_MS });
   for (const prize of next) {

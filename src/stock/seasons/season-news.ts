@@ -47,10 +47,28 @@ export const resultColumns = { season: count, rank: count, player: count, points
 const result = object(resultColumns);
 export type Result = Infer<typeof result>;
 
-export const resultsSent: EventShape<readonly Result[]> = {
-  name: `${BOARD}.results`,
-  args: list(result, ROWS_PER_EVENT),
-};
+/** The hub has ranked `players` in this `era`. The sender keeps the best `size` of them. */
+export const rankingColumns = { season: count, era: count, players: count, size: count };
+const rankingHead = object(rankingColumns);
+export type RankingHead = Infer<typeof rankingHead>;
+
+const ranks = object({ ...rankingColumns, after: count, through: count, rows: list(result, ROWS_PER_EVENT) });
+export type Ranks = Infer<typeof ranks>;
+
+/** A shard sends a range of final ranks. An empty range only offers the ranking. */
+export const ranksSent: EventShape<Ranks> = { name: `${BOARD}.ranks`, args: ranks };
+
+const wantedRanks = object({ season: count, era: count, held: nullable(count) });
+export type WantedRanks = Infer<typeof wantedRanks>;
+
+/** A shard asks for the ranks after its first `held` ones. With `null`, it confirms that it has all. */
+export const ranksWanted: EventShape<WantedRanks> = { name: `${BOARD}.wanted`, args: wantedRanks };
+
+const keptRankings = object({ hubEra: count, rankings: list(rankingHead, SEASONS_MAX) });
+export type KeptRankings = Infer<typeof keptRankings>;
+
+/** A shard answers the calendar of a hub that may have gone back. */
+export const rankingsKept: EventShape<KeptRankings> = { name: `${BOARD}.kept`, args: keptRankings };
 
 /** A zone names its `region`. Any other log names itself there. */
 const report = object({

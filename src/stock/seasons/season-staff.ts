@@ -2,28 +2,27 @@
 //
 // `seasons.ts` adds them to its feature. They run in the hub, and each is safe to repeat.
 import { call, reject, t } from '../../authoring/index.ts';
-import type { EntryContext } from '../../world/core/feature.ts';
-import { reach } from '../../world/findings/rule-reach.ts';
 import { extendCalendar } from './board-feature.ts';
 import {
   type Board,
   isOutOfRanking,
   mergeShares,
-  type Moment,
   putScore,
   type Score,
   scoreOf,
   scoreOrNone,
+  takesChanges,
+  wake,
 } from './board.ts';
-import { awaitedLogs, beginRanking } from './closing.ts';
+import { awaitedLogs, followEra } from './closing.ts';
 import { copySoon } from './copies.ts';
 import { awardColumns } from './points.ts';
 import { POINTS_MAX, seasonAt, SEASONS_MAX } from './season-news.ts';
 import { DAY_MS } from './season-options.ts';
-import type { SeasonState } from './season-tables.ts';
+import { momentOf, type SeasonState } from './season-tables.ts';
 import { begunSeasons, chosenSeason, placeOf, summaryColumns, summaryOf } from './standings.ts';
 
-/** A repeat of `award` within this time changes nothing. */
+/** The hub keeps a key of `award` for this time, and again while the key's season isn't final. */
 const KEY_KEPT_MS = 7 * DAY_MS;
 /** A player can repeat a convergent rule without end, and no share counts the hub's rows for that. */
 const PLAYER_KEYS_MAX = 1_000;
@@ -41,10 +40,6 @@ type Looking = Reading & {
   readonly owed: Pick<SeasonState['owed'], 'countBy'>;
 };
 
-function momentOf({ now }: Reading): Moment {
-  return { here: reach.log as EntryContext['here'], nowMs: now };
-}
-
 // oxlint-disable-next-line typescript/explicit-module-boundary-types -- staff take their types from the inferred one
 export function staffQueries(hasRegions: boolean) {
   return {
@@ -59,8 +54,7 @@ export function staffQueries(hasRegions: boolean) {
       (state: Looking) => {
         const [{ board, lines, owed, now }, { here }] = [state, momentOf(state)];
         const seasons = begunSeasons(board.rows, now).map((season) => {
-          const waits = season.state === 'open' && season.endsAt <= now;
-          const waitsFor = waits ? awaitedLogs({ board: board.rows, hasRegions }, season, here) : [];
+          const waitsFor = season.endsAt <= now ? awaitedLogs({ board: board.rows, hasRegions }, season, here) : [];
           return { ...summaryOf(board.rows, season, now), waitsFor: waitsFor.slice(0, LISTED_MAX) };
         });
         return { seasons, owed: lines.all().map(({ realm }) => ({ realm, prizes: owed.countBy('line', { realm }) })) };
@@ -91,7 +85,8 @@ function standing(isRemoved: boolean) {
     const { board, now } = state;
     extendCalendar(board.rows, now, now);
     const season = chosenSeason(board.rows, number, now);
-    if (season?.state !== 'open') return reject(season === undefined ? 'no-such-season' : 'season-closed');
+    if (season === undefined) return reject('no-such-season');
+    if (!takesChanges(board.rows, season)) return reject('season-closed');
     return review(state, { ...scoreOrNone(board.rows, season.beginsAt, player, now), isRemoved });
   });
 }
@@ -100,14 +95,18 @@ export const staffCommands = {
   /** Takes a player out of a season's ranking. Their points go on counting, in case staff reinstate them. */
   remove: standing(true),
   reinstate: standing(false),
-  /** Gives out the ranks of an ended season without the logs that haven't reported. Their missing points are lost. */
+  /** Gives out the ranks of an ended season without the logs that don't answer. Their missing points are lost. */
   close: call(
     { takes: { season: t.int }, refuses: ['no-such-season', 'season-runs'], role: 'lead', needsSecond: true },
-    ({ board, now }: SeasonState, { season: number }) => {
+    (state: SeasonState, { season: number }) => {
+      const { board, now } = state;
       const season = chosenSeason(board.rows, number, now);
       if (season === undefined) return reject('no-such-season');
       if (now < season.endsAt) return reject('season-runs');
-      if (season.state === 'open') beginRanking(board.rows, season);
+      if (season.state === 'final') return undefined;
+      followEra(board.rows, momentOf(state));
+      board.rows.seasons.update(season.beginsAt, { isClosed: true });
+      wake(board.rows);
       return undefined;
     },
   ),
@@ -121,7 +120,7 @@ export const serviceCommands = {
     extendCalendar(board.rows, now, now);
     const at = Math.min(now, args.earnedAt ?? now);
     const season = seasonAt(board.rows.seasons.inOrder(), at);
-    if (season?.state !== 'open') return reject('season-closed');
+    if (season === undefined || !takesChanges(board.rows, season)) return reject('season-closed');
     if (!keepKey(state, { player, key, earnedAt: at })) return reject('too-late');
     const from = season.beginsAt;
     const before = scoreOf(board.rows, from, player)?.shares.find(({ log }) => log === CALLS_LOG);
@@ -145,6 +144,13 @@ function keepKey({ awarded, now }: SeasonState, award: { player: number; key: st
   if (kept + 1 - oldest >= PLAYER_KEYS_MAX)
     for (const row of awarded.range('byAge', { where: { player }, max: oldest })) awarded.delete(row);
   return true;
+}
+
+/** A repeat could count until the key's season is final. */
+export function forgetKey({ board, awarded, now }: SeasonState, row: ReturnType<SeasonState['awarded']['put']>): void {
+  const { state = 'final' } = seasonAt(board.rows.seasons.inOrder(), row.earnedAt) ?? {};
+  if (state === 'final') awarded.delete(row);
+  else awarded.update(row, { forgottenAt: now + KEY_KEPT_MS });
 }
 
 /** Takes a banned, deleted or erased player out of the open seasons, and puts them back if they return. */

@@ -7,7 +7,9 @@ import { lackedBy } from '../../authoring/homes/repaired-events.ts';
 import { type ContextOf, event, feature, holdings, itemHoldings, push, t, table } from '../../authoring/index.ts';
 import { playerStatus } from '../../authoring/players/player-status.ts';
 import { playerRealms } from '../../authoring/travel/player-realms.ts';
-import type { Board } from './board.ts';
+import type { EntryContext } from '../../world/core/feature.ts';
+import { reach } from '../../world/findings/rule-reach.ts';
+import type { Board, Moment } from './board.ts';
 import { BOARD, SEASONS_MAX } from './season-news.ts';
 import { PRIZE_KINDS_MAX } from './season-options.ts';
 
@@ -60,3 +62,7 @@ export function seasonDefinition(hasCatalogue: boolean) {
 
 /** Timers and staff calls have no calling player. */
 export type SeasonState = Omit<ContextOf<ReturnType<typeof seasonDefinition>>, 'player'>;
+
+export function momentOf({ now }: Pick<SeasonState, 'now'>): Moment {
+  return { here: reach.log as EntryContext['here'], nowMs: now };
+}

@@ -3,7 +3,7 @@
 // A world file calls `seasons()`, and lists the result in `stock`. Points take this way:
 // 1. The log of the awarding rule counts them (`tally.ts`), and sends its totals to the hub.
 // 2. The hub adds them up (`board.ts`), and gives every shard a copy (`copies.ts`).
-// 3. After the end, the hub waits for every log (`closing.ts`), and then pays (`payouts.ts`).
+// 3. After the end, the hub waits for every log (`closing.ts`), shares the ranks (`rankings.ts`), and pays (`payouts.ts`).
 // Kept code runs today's version of these rules. So a correction must check the log's revision.
 import type { OfferedBy, Offers } from '../../authoring/builder/feature.ts';
 import type { MadeStock, StockSetting } from '../../authoring/core/names.ts';
@@ -17,7 +17,7 @@ import { beginList, handOver, listPrizes, pay } from './payouts.ts';
 import { type PointsPart, pointsPart } from './points.ts';
 import { prizesDue, SEASONS, SEASONS_MAX } from './season-news.ts';
 import { type Kinds, readSeasonOptions, type SeasonOptions, type SeasonRules, tryPrizes } from './season-options.ts';
-import { followStatus, serviceCommands, staffCommands, staffQueries } from './season-staff.ts';
+import { followStatus, forgetKey, serviceCommands, staffCommands, staffQueries } from './season-staff.ts';
 import { goodsColumns, seasonDefinition } from './season-tables.ts';
 import {
   aroundColumns,
@@ -172,5 +172,5 @@ function seasonFeature(rules: SeasonRules, kinds: Kinds, hasRegions: boolean) {
     .at('lists.at', (state, list) => listPrizes(state, list, rules, kinds))
     .at('lines.at', handOver)
     .at('unpaid.at', pay)
-    .at('awarded.forgottenAt', ({ awarded }, row) => void awarded.delete(row));
+    .at('awarded.forgottenAt', forgetKey);
 }

@@ -3,8 +3,7 @@
 // `seasons.ts` offers these answers as queries. They use no shared table, so a realm answers them during a cut.
 import { t } from '../../authoring/index.ts';
 import type { ObjectOf } from '../../wire/columns.ts';
-import { compoundValue } from '../../world/tables/compound-key.ts';
-import { type Board, nextSeason, type OwnSeason, pointsOf, scoreOf } from './board.ts';
+import { type Board, nextSeason, type OwnSeason, pointsOf, resultsBetween, scoreOf } from './board.ts';
 import { seasonAt, SEASONS_MAX } from './season-news.ts';
 
 export const PAGE_MAX = 100;
@@ -13,7 +12,7 @@ export const summaryColumns = {
   season: t.int,
   beginsAt: t.int,
   endsAt: t.int,
-  /** An ended season is `counting` until every realm has reported its points. */
+  /** An ended season is `counting` until every realm has reported its points, and has the ranks. */
   state: t.word('running', 'counting', 'final'),
   players: t.int,
 };
@@ -49,12 +48,9 @@ export function begunSeasons(board: Board, nowMs: number): readonly OwnSeason[] 
   return [...ended, chosenSeason(board, null, nowMs) as OwnSeason].slice(-SEASONS_MAX).toReversed();
 }
 
-export function placesOf(board: Board, { beginsAt, state }: OwnSeason, offset: number, max: number): readonly Place[] {
-  const { results, scores, ranks } = board;
-  if (state === 'final') {
-    const bounds = { from: compoundValue([beginsAt, offset + 1]), below: compoundValue([beginsAt, offset + max + 1]) };
-    return results.inOrder(undefined, bounds);
-  }
+export function placesOf(board: Board, season: OwnSeason, offset: number, max: number): readonly Place[] {
+  const [{ scores, ranks }, { beginsAt, state, players }] = [board, season];
+  if (state === 'final') return resultsBetween(board, beginsAt, offset, Math.min(players, offset + max));
   return scores
     .inOrder(ranks.index, ranks.bounds({ where: { board: beginsAt }, offset, max }))
     .map((score, at) => ({ rank: offset + at + 1, player: score.player, points: pointsOf(score) }));

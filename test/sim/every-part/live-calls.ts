@@ -1,8 +1,6 @@
 // The calls of a drawn world that need more than a player: a designer's changes, and payments at the store.
 import type { Outcome } from '../../../src/base/errors.ts';
-import { BACKUP_WAIT_MS } from '../../../src/stock/seasons/closing.ts';
 import { CALENDAR_REACH, type LogReach, PLAN_ENTRY } from '../../../src/wire/settings/calendar-calls.ts';
-import type { SeasonStatus } from '../../support/season-world.ts';
 import { isStanding, type Payment } from './app-store.ts';
 import { ask, type Hero } from './hero.ts';
 import type { Life } from './life.ts';
@@ -70,12 +68,4 @@ export async function reverse(life: Life, all: readonly Hero[]): Promise<Outcome
 async function bring({ setting }: Life, { receipt }: Payment, heroes: readonly Hero[]): Promise<void> {
   const hero = setting.random.pick(heroes);
   if (hero && setting.random.chance(5, 6)) await ask(hero, 'purchases.redeem', { store: 'app', receipt });
-}
-
-/** Moves the clocks on if a season's ranks only wait for the backup. Two idle minutes would cost much processor time. */
-export async function skipBackupWait(life: Life): Promise<boolean> {
-  const { seasons } = await life.desk.valueOf<SeasonStatus>('seasons.status', null);
-  const isWaiting = seasons.some(({ state, waitsFor }) => state === 'counting' && waitsFor.length === 0);
-  if (isWaiting) life.skip(BACKUP_WAIT_MS);
-  return isWaiting;
 }

@@ -21,7 +21,7 @@ import { CHECKS } from './checks.ts';
 import { FIRST_REALM, worldOf } from './drawn-world.ts';
 import { fateOf, type Known } from './fates.ts';
 import { codeOf, digestOf, drawSeasonLeadMs, Life } from './life.ts';
-import { type Feast, planFeasts, skipBackupWait } from './live-calls.ts';
+import { type Feast, planFeasts } from './live-calls.ts';
 import { doubtAnswers, loseSite, type LostSite, releaseHeld } from './lost-site.ts';
 import { type Change, CHANGES, CUT_MS_MAX, Operator, SHARD_CHANGES } from './operator.ts';
 import { type NotedCall, Players } from './players.ts';
@@ -319,8 +319,7 @@ export class SeedPlay implements Known {
   /** Events, goods and timers that are under way must end first. */
   async #checkAtRest(players: Players): Promise<void> {
     const { life } = this;
-    for (let waitMs = 1_500, hasSkipped = false; ; waitMs *= 2) {
-      if (life.setting.parts.includes('seasons')) hasSkipped ||= await skipBackupWait(life);
+    for (let waitMs = 1_500; ; waitMs *= 2) {
       await life.game.wait(waitMs);
       // The shards may find a half-done trade late.
       if (this.lost) await releaseHeld(life, players, this.lost);

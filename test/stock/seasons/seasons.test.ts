@@ -6,6 +6,7 @@ import { seasons } from 'bluemarble/stock';
 import { simulate } from 'bluemarble/test';
 import { STORE } from '../../../src/wire/calls/levels.ts';
 import { integer, object } from '../../../src/wire/schema.ts';
+import { LinkedHomes, type WatchedLog } from '../../support/linked-homes.ts';
 import {
   boardOf,
   DAY_MS,
@@ -50,7 +51,7 @@ for (const [shape, options] of Object.entries({ 'one log': {}, 'shards and a pin
     const { mine, rows } = await dan.seasons.around({ max: 3 }).orThrow();
     assert.deepEqual([mine?.rank, rows.map(({ rank }) => rank)], [4, [2, 3, 4]]);
 
-    await passToEnd(game, ann, 'shards' in options ? PAID_MS : 10_000);
+    await passToEnd(game, ann, PAID_MS);
     assert.deepEqual(await goldOfAll(ann, bob, cid, dan), [100, 1_000, 10, 0]);
     assert.deepEqual([await boardOf(cid), await boardOf(cid, 1), paid], [[], ranking, [1]]);
     assert.equal((await dan.seasons.around({ season: 1 }).orThrow()).mine?.rank, 4);
@@ -138,6 +139,20 @@ test("a publish can't remove the points of regions until the regions have sent t
   await game.pass('15 s');
   await game.publish(without);
   assert.equal((await ann.seasons.top({}).orThrow()).rows[0]?.points, 5);
+});
+
+test('a repeat of an award changes nothing while its season runs, also after a week', async () => {
+  const { game, ann } = await three({}, seasonWorld({ days: 9 }, false));
+  await passToEnd(game, ann, PAID_MS);
+  const award = { player: idOf(ann), points: 3, key: 'match 1' };
+  await game.call('seasons.award', award).orThrow();
+  await game.pass('8 d');
+  await game.call('seasons.award', award).orThrow();
+  assert.deepEqual(await boardOf(ann), [[idOf(ann), 3]]);
+  // The hub forgets the keys of a final season.
+  await game.pass('7 d');
+  await game.call('seasons.award', award).orThrow();
+  assert.deepEqual(await boardOf(ann), [[idOf(ann), 3]]);
 });
 
 test('one key gives points to each player of a match', async () => {
@@ -273,6 +288,28 @@ test('an old season keeps its best hundred, and the world remembers fifty season
   await game.pass('45 d');
   assert.partialDeepStrictEqual(await ann.seasons.top({ season: 1 }), { reason: 'no-such-season' });
   assert.equal((await statusOf(game)).seasons.length, 50);
+});
+
+test('a ranking of many portions waits for a silent shard, and reaches every shard whole', () => {
+  const season = seasons({ days: 1, pays: (rank) => (rank === 1_000 ? { gold: 1 } : undefined) });
+  const homes = new LinkedHomes(world({}, { stock: [season], newPlayers: { gold: 0 } }));
+  const { hub, shards } = homes;
+  for (let player = 1; player <= 1_000; player++) {
+    homes.enter(player);
+    assert.equal(hub.serve('seasons.award', { player, points: player, key: 'all', earnedAt: null }).kind, 'done');
+  }
+  const ended = () => hub.query(0, 'seasons.status').value.seasons.at(-1);
+  homes.wait(ended().endsAt - hub.timeMs - 1_000);
+  while (hub.stateOf('$season-board').seasons.inOrder()[0].state === 'open') homes.pass(100);
+  homes.stopped.add(shards[1]);
+  for (let steps = 0; steps < 50; steps++) homes.pass(200);
+  assert.partialDeepStrictEqual(ended(), { state: 'counting', waitsFor: [{ log: shards[1].number }] });
+  homes.stopped.clear();
+  for (let steps = 0; steps < 200; steps++) homes.pass(200);
+  const ranksIn = (shard: WatchedLog) => shard.stateOf('$season-board').results.inOrder();
+  assert.equal(ranksIn(hub).length, 1_000);
+  for (const shard of shards) assert.deepEqual(ranksIn(shard), ranksIn(hub));
+  assert.equal(homes.goodsOf(1).gold, 1);
 });
 
 test('a world without a catalogue or regions pays gold and items', async () => {
