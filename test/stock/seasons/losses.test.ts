@@ -14,6 +14,7 @@ import {
   PAID_MS,
   passToEnd,
   seasonWorld,
+  statusOf,
 } from '../../support/season-world.ts';
 
 const STAFF = { by: 'mia', reason: 'cheats' };
@@ -114,6 +115,20 @@ test('paid ranks stay if the hub loses the award and the ban that decided them',
   await loseSite();
   await assertPaid(15, 6);
   assert.partialDeepStrictEqual(await game.call('seasons.award', award), { reason: 'season-closed' });
+});
+
+test('a winner whose account the hub has lost keeps the rank, and delays no prize', { skip: untilNight }, async (t) => {
+  const { game, ann, bao, waitUntil, stallBackup, loseSite } = await beforeEnd(t, 'eu', 5);
+  stallBackup();
+  const dan = await enter(game, 'dan', 'eu');
+  await dan.field.earn({ points: 99 }).orThrow();
+  await waitUntil(PAID_MS);
+  const ranks = await boardOf(bao, 1);
+  await loseSite();
+  assert.deepEqual([await boardOf(ann, 1), await goldOfAll(bao, ann)], [ranks, [100, 10]]);
+  assert.partialDeepStrictEqual(await game.call('holdings.audit').orThrow(), { goldMinted: 110 });
+  assert.deepEqual((await statusOf(game)).owed, []);
+  game.check();
 });
 
 for (const sites of [['asia'], ['eu', 'eu'], ['eu', 'asia'], ['asia', 'eu']]) {
