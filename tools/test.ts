@@ -23,6 +23,7 @@ npm test -- --changed         the quick set, and the tests of the subjects with 
 npm test -- --long            the long set; test/sets.ts divides the files
 npm test -- --ci              what CI runs after the quick set, for the changes since test/base-commit.txt
 npm test -- --rest            the files of --changed that are in neither set
+npm test -- --others          all files that are in neither set
 npm test -- --nightly         the whole suite: all files, whole samples, and the tests marked untilNight
 npm test -- PATTERN           all files whose path has PATTERN in it, such as peers or raft/election
 npm test -- --checks          types, layers and tidiness of the tree
@@ -103,6 +104,7 @@ function readOptions(): Wanted | undefined {
         changed: flag,
         ci: flag,
         rest: flag,
+        others: flag,
         nightly: flag,
         list: flag,
         times: flag,
@@ -132,7 +134,10 @@ function readOptions(): Wanted | undefined {
   }
 }
 
-function choose(flags: Readonly<Record<'ci' | 'changed' | 'rest' | 'long', boolean>>, isQuick: boolean): Choice {
+function choose(
+  flags: Readonly<Record<'ci' | 'changed' | 'rest' | 'long' | 'others', boolean>>,
+  isQuick: boolean,
+): Choice {
   const base = process.env['TEST_BASE'];
   if (flags.ci) return chooseForCi(changeOf(base || recordedBase()));
   if (flags.changed || flags.rest) {
@@ -142,6 +147,7 @@ function choose(flags: Readonly<Record<'ci' | 'changed' | 'rest' | 'long', boole
     return chooseRest(change);
   }
   if (flags.long) return { title: 'the long set: ', files: filesOf('long') };
+  if (flags.others) return { title: 'the files of neither set: ', files: filesOf('subject') };
   return isQuick ? { title: 'the quick set: ', files: filesOf('quick') } : { title: '', files: TEST_FILES };
 }
 

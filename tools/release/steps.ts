@@ -16,7 +16,7 @@ export const SEEDS_IN_RANGE = 10_000;
 /** The night has this many steps for each step with seeds of a release. */
 const SEED_STEPS_AT_NIGHT = 30;
 const DRILL_TIMES_AT_NIGHT = 10;
-const PLANTED_IN_STEP = 70;
+const PLANTED_IN_STEP = 34;
 const NEMESES_IN_STEP = 8;
 const LOOT = '--world examples/loot.ts --shards 3';
 const QUEST = '--world examples/quest/world.ts';
@@ -43,9 +43,10 @@ export function stepsFrom(seed: number, isNightly: boolean): readonly Step[] {
     ...[...drills, upgrades, templates].map(light),
     ...seeded.slice(1),
     // Each part ends with idle cores, so a release has few.
-    ...inParts('tests', 6, '--processes'),
-    ...inParts('tests-pure', 2, '--unit'),
+    ...inParts('tests', 6, '--others'),
     ...oneOf(planted, seed / SEEDS_IN_RANGE),
+    // Without a base commit, CI runs the quick set and the long set. Every fix repeats it, so it comes last.
+    { name: 'ci', command: ['.ci/run'], env: { TEST_BASE: 'none' } },
   ];
 }
 

@@ -254,7 +254,7 @@ const wordsOf = (steps: readonly Step[]) => new Set(steps.flatMap((step) => comm
 
 test('the report counts steps that ran side by side once, and no pause', (t) => {
   const { results, text } = runOf(t, { a: '', b: '', c: '', d: '', e: '' });
-  const minutes = { a: [0, 10], b: [2, 3], c: [8, 4], d: [60, 1] };
+  const minutes = { a: [0, 10], b: [2, 3], c: [8, 4], d: [60, 1] } as const;
   for (const [name, [start, length]] of Object.entries(minutes))
     results.record(name, true, start * 60_000, length * 60);
   assert.match(text(), /4 of 5 steps passed at c0ffee, in 13 min/);
