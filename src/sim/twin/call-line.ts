@@ -36,6 +36,8 @@ interface Arrival {
   readonly line: string;
   readonly log: number;
   readonly timeMs: number;
+  /** Names that log's secret at that time. */
+  readonly secret: string;
   /** The command has drawn random numbers and needs a shard that is away, so it has left its line. */
   isLate?: true;
   /** Names a later command that was decided too early. */
@@ -54,6 +56,8 @@ export class CallLine {
   readonly #lines = new Map<string, Arrival[]>();
   /** Has each log's time. The clocks of logs differ, so a wait counts by the clock of the log where it began. */
   readonly #clocks = new Map<number, number>();
+  /** Counts each log's secrets. */
+  readonly #secrets = new Map<number, number>();
 
   asked(call: RecordedCall, open: OpenCall): void {
     this.#open.set(call, { ...open, possible: new Set() });
@@ -75,7 +79,7 @@ export class CallLine {
   arrived({ session, number }: CommandEnvelope, log: number): void {
     const id = `${session}.${number}`;
     if (this.#arrivals.has(id)) return;
-    const arrival = { line: `${session} ${log}`, log, timeMs: this.#timeOf(log) };
+    const arrival = { line: `${session} ${log}`, log, timeMs: this.#timeOf(log), secret: this.#secretIn(log) };
     this.#arrivals.set(id, arrival);
     const line = this.#lines.get(arrival.line) ?? [];
     line.push(arrival);
@@ -85,6 +89,15 @@ export class CallLine {
   /** The log has given the command up without an effect, so the client's repeat arrives anew. */
   undone({ session, number }: Pick<CommandEnvelope, 'session' | 'number'>): void {
     this.#arrivals.delete(`${session}.${number}`);
+  }
+
+  renewedSecret(log: number): void {
+    this.#secrets.set(log, (this.#secrets.get(log) ?? 0) + 1);
+  }
+
+  /** Names the secret from which a try in this log must draw. A command keeps its first, until a log gives it up. */
+  secretOf({ session, number }: Pick<CommandEnvelope, 'session' | 'number'>, log: number): string {
+    return this.#arrivals.get(`${session}.${number}`)?.secret ?? this.#secretIn(log);
   }
 
   /** Later commands may overtake this one at once. */
@@ -134,6 +147,10 @@ export class CallLine {
   /** A command that waits for a shard holds up its player's later ones only for a while. */
   #holdsUpLine({ isLate, log, timeMs }: Arrival): boolean {
     return isLate !== true && this.#timeOf(log) - timeMs < AWAY_MS;
+  }
+
+  #secretIn(log: number): string {
+    return `${log} ${this.#secrets.get(log) ?? 0}`;
   }
 
   #timeOf(log: number): number {

@@ -5,6 +5,7 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import { playerId } from '../../base/id.ts';
 import { decodeCommand, decodeReply } from '../../wire/calls/command.ts';
+import { NEW_SECRET } from '../../world/core/chance.ts';
 import { nestedContextOf } from '../../world/core/nested-context.ts';
 import { editsIn } from '../../world/personal/edit-rows.ts';
 import { readable } from '../../world/core/replies.ts';
@@ -78,7 +79,6 @@ class TwinJudge {
     if (this.#hasParted) return;
     const command = readable(entry.command, decodeCommand);
     if (command !== undefined && family.isEconomy && applied.isUndone !== true) this.#calls.arrived(command, entry.log);
-    for (const late of applied.late ?? []) if (late.isUndone) this.#calls.undone(late);
     for (const work of family.logs.get(entry.log)?.lateDraws ?? []) this.#calls.leftLine(work);
     if (tries.length > 0) family.timers.advance(entry.timeMs);
     const edits = command && editsIn(command);
@@ -86,6 +86,8 @@ class TwinJudge {
     for (const run of tries) if (!isLate(run)) this.#tried(run, family);
     if (edits !== undefined && decodeReply(applied.reply).kind === 'done') family.whole.edit(edits);
     for (const run of tries.filter(isLate)) this.#tried(run, family);
+    for (const late of applied.late ?? []) if (late.isUndone) this.#calls.undone(late);
+    if (command?.call === NEW_SECRET) this.#calls.renewedSecret(entry.log);
   }
 
   #tried(run: RuleRun, family: LogFamily): void {
@@ -159,7 +161,9 @@ class TwinJudge {
     if (run.kind === 'event') return this.#events.countOf(run, family.number) === 1 ? textOf(run.args) : undefined;
     if (run.kind !== 'command' && run.kind !== 'request') return undefined;
     const { session, number } = nestedContextOf(run.context);
-    return session === 0 ? undefined : `${session}.${number}`;
+    if (session === 0) return undefined;
+    const secret = family.isEconomy && run.kind === 'command' ? this.#calls.secretOf({ session, number }, run.log) : '';
+    return `${session}.${number} ${secret}`;
   }
 
   #asked(recorded: RecordedCall): void {

@@ -54,3 +54,23 @@ test('a call that its log sets aside without waiting for a shard or a slot still
   );
   assert.deepEqual(excuses, [false, true, true, false]);
 });
+
+/** Returns whether a command's repeat in this log must draw the numbers of its first try, which log 2 made. */
+function mustDrawAlike({ isUndone = false, isRenewed = false, log = 2 }): boolean {
+  const [line, command] = [new CallLine(), { session: 7, number: 1 }];
+  line.arrived(command as never, 2);
+  const first = line.secretOf(command, 2);
+  if (isRenewed) line.renewedSecret(2);
+  if (isUndone) line.undone(command);
+  line.arrived(command as never, log);
+  return line.secretOf(command, log) === first;
+}
+
+test('a repeated call may draw other numbers only if its log had given it up, and it meets another secret', () => {
+  const repeats = [{}, { isRenewed: true }, { log: 3 }];
+  assert.deepEqual(repeats.map(mustDrawAlike), [true, true, true]);
+  assert.deepEqual(
+    repeats.map((repeat) => mustDrawAlike({ ...repeat, isUndone: true })),
+    [true, false, false],
+  );
+});
