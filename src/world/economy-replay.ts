@@ -6,7 +6,7 @@ import type { AppliedEntry } from '../protocols/state-machine.ts';
 import { decodeCommandHead, decodeReply } from '../wire/calls/command.ts';
 import { awaitsReply, REPLIES, REQUESTS } from '../wire/events/requests.ts';
 import type { FeatureRegistry } from './core/feature-versions.ts';
-import type { Command, EventTaker, Feature, Surroundings } from './core/feature.ts';
+import type { Command, CommandContext, EventTaker, Feature, Surroundings } from './core/feature.ts';
 import { createVersionedMachine, type VersionedMachine } from './group-machine.ts';
 import { ItemLedger } from './ledger/item-ledger.ts';
 import { nestedContextOf } from './core/nested-context.ts';
@@ -14,6 +14,9 @@ import { catalogueOf } from './core/world-setup.ts';
 import { AuditTrail } from './checks/audit-trail.ts';
 import { RequestTrail } from './checks/request-trail.ts';
 import { homeHooksOf } from './division/home-hooks.ts';
+import { SlotWatch } from './homes/slot-watch.ts';
+import { Try } from './homes/tries.ts';
+import type { CommandId } from '../wire/events/events.ts';
 import { GOODS, ORDERS, type SentOrder } from '../wire/economy/orders.ts';
 import type { EconomyActivity } from './checks/economy-activity.ts';
 
@@ -43,6 +46,15 @@ interface ReplayedLog {
   index: number;
 }
 
+/** One run of a request's rule. */
+interface RuleRun {
+  readonly id: CommandId;
+  readonly place: string;
+  readonly isDone: boolean;
+  /** Only a log with homes has tries. */
+  readonly tried: Try | undefined;
+}
+
 /** `versions` has the features of each version of a world's code. Returns `undefined` if there is nothing to check. */
 export function economyScopeOf(versions: readonly (readonly Feature[])[]): EconomyScope | undefined {
   const hasCatalogue = versions.some((features) => catalogueOf(features) !== undefined);
@@ -55,6 +67,8 @@ export class EconomyReplay {
   readonly #audit = new AuditTrail();
   readonly #requests = new RequestTrail();
   readonly #logs = new Map<string, ReplayedLog>();
+  /** Holds the runs of the entry under way. The hub learns only after a run whether a pledge covers it. */
+  readonly #runs: RuleRun[] = [];
 
   constructor(scope: EconomyScope) {
     this.#scope = scope;
@@ -111,6 +125,8 @@ export class EconomyReplay {
 
   #apply(name: string, log: ReplayedLog, entry: AppliedEntry): void {
     const { reply, late = [] } = log.versioned.machine.apply(entry);
+    for (const run of this.#runs.splice(0))
+      if (run.tried?.isKept !== false) this.#requests.decided(run.id, run.place, run.isDone);
     const place = `${name} at ${entry.index}`;
     // A repeated command gets the stored reply, which names the first entry.
     if (awaitsReply(reply) && decodeReply(reply).order === entry.index)
@@ -148,14 +164,20 @@ export class EconomyReplay {
       ...command,
       apply: (state, args, context) => {
         const decision = command.apply(state, args, context);
-        if (homeHooksOf(context)?.isLacking === true) return decision;
-        this.#requests.decided(nestedContextOf(context), `${log} at ${context.order}`, decision.kind === 'done');
+        const { session, number } = nestedContextOf(context);
+        const [place, isDone] = [`${log} at ${context.order}`, decision.kind === 'done'];
+        this.#runs.push({ id: { session, number }, place, isDone, tried: tryUnderWay(context) });
         return decision;
       },
     });
     const value = Object.fromEntries(commands.map(([name, each]) => [name, each.isRequest ? watched(each) : each]));
     return Object.create(feature, { commands: { value } }) as Feature;
   }
+}
+
+function tryUnderWay(context: CommandContext): Try | undefined {
+  const guard = homeHooksOf(context)?.guard;
+  return guard instanceof SlotWatch && guard.needs instanceof Try ? guard.needs : undefined;
 }
 
 function ledgerIn({ versioned }: ReplayedLog): ItemLedger | undefined {

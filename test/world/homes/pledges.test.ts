@@ -8,6 +8,8 @@ import { OFFER_OPEN_MS } from '../../../src/system/trade.ts';
 import { TELL_VISITS } from '../../../src/wire/accounts/visit-calls.ts';
 import { GOLD_MAX } from '../../../src/wire/calls/calls.ts';
 import { decodeLetter, encodeLetter } from '../../../src/wire/economy/home-letters.ts';
+import { onlyThese } from '../../../src/world/core/feature-versions.ts';
+import { EconomyReplay } from '../../../src/world/economy-replay.ts';
 import { SEARCH_MS } from '../../../src/world/homes/letters.ts';
 import { NO_STAKE } from '../../../src/world/homes/slot-stakes.ts';
 import { reasonOf } from '../../support/asked-group.ts';
@@ -114,6 +116,30 @@ test('a rule that equips an item gets the whole slot', () => {
   assert.equal(reasonOf(homes.play(1, 'temple.arm')), 'done');
   heal(homes);
   assert.equal(home.stateOf('holdings').equipment.of(1).length, 1);
+});
+
+test('the check of requests counts only the try that a stake covers, and still finds a second decision', () => {
+  const bank = feature('linearizable', { goods, pot: table({ id: t.int.key, fees: t.counter }) }).requests({
+    pay: takes({ gold: t.int }, ({ goods: held, pot, player }, { gold }) => {
+      pot.add(1, { fees: 1 });
+      return held.spend(player, gold) ? reject('poor') : undefined;
+    }),
+  });
+  const gate = feature('regional', {}).commands({
+    pass: takes({ gold: t.int }, (it, { gold }) => it.ask(bank, 'pay', { gold })),
+  });
+  const homes = new LinkedHomes(world({ bank, gate }, { stock: [], newPlayers: { gold: 100 } }), 2);
+  const { hub, region, shards } = homes.spreadOverRealms().teachRoutes();
+  homes.enter(1, shards[1]);
+  for (const gold of [10, 30, 70]) homes.play(1, 'gate.pass', { gold }, region);
+  assert.equal(homes.goodsOf(1).gold, 60);
+  const replay = new EconomyReplay({ hasCatalogue: true, hasRequests: true });
+  for (const { here, features, entries } of homes.logs) replay.replay(here, onlyThese(features), entries);
+  const { requests, openRequests, activity } = replay.findings();
+  assert.deepEqual([...requests, ...openRequests], []);
+  assert.deepEqual([activity.requestsDone, activity.requestsRefused], [2, 1]);
+  replay.replay({ ...hub.here, name: 'double' }, onlyThese(hub.features), hub.entries);
+  assert.match(replay.findings().requests[0] ?? '', /was decided in economy at \d+ and in double at \d+$/);
 });
 
 const pot = table({ id: t.int.key, uses: t.counter });
