@@ -3,15 +3,21 @@
 // `logged-calls.ts` uses it for the events of a sender with `repairsEvents`. After an accepted loss, the hub and a player's
 // home may remember different events. A handler belongs to the home if it uses a player's slot, and else to the hub.
 import { t } from '../../wire/columns.ts';
-import type { EventContext } from '../../world/core/feature.ts';
+import type { EntryContext, EventContext } from '../../world/core/feature.ts';
 import { nestedContextOf } from '../../world/core/nested-context.ts';
 import { homeHooksOf } from '../../world/division/home-hooks.ts';
+import { reach } from '../../world/findings/rule-reach.ts';
 
 /** The hub keeps shared rows, and a player's home keeps their goods and owned rows. */
 export type Keeper = 'hub' | 'home';
 
 /** Only the handlers of this side get the event. It's `null` unless the event repairs a loss. */
 export const lackedBy = t.word('hub', 'home').optional;
+
+/** Call it after `send`. The handlers' changes then reach the home with the sender's record, so no loss parts the two. */
+export function keepForHandlers(player: number): void {
+  homeHooksOf({ here: reach.log as EntryContext['here'] })?.keepForEvents(player);
+}
 
 /** Runs a handler, and takes it back unless it belongs to `lacking`. A log without homes counts as a player's. */
 export function handleIfLacked<Result>(

@@ -8,7 +8,7 @@
 // 4. The player's grant changes in that step too. If the hub or their shard has gone back, the grant is right.
 //    The events then make up the difference to each side apart.
 // 5. A won dispute doesn't return goods whose debt staff have forgiven, because the player never gave them up.
-import type { Keeper } from '../../authoring/homes/repaired-events.ts';
+import { type Keeper, keepForHandlers } from '../../authoring/homes/repaired-events.ts';
 import { KEY_BYTES, keyedHash } from '../../base/keyed-hash.ts';
 import type { Move } from '../../wire/staff/audit-log.ts';
 import { type Amount, GOLD } from './purchase-options.ts';
@@ -62,6 +62,7 @@ function announce(desk: Desk, order: Order, player: number, granted: number): vo
   };
   tell(ofHome, ofHome === ofHub ? null : 'home');
   if (ofHome !== ofHub) tell(ofHub, 'hub');
+  if (ofHome !== 0) keepForHandlers(player);
   changeOrder(desk, order, { announced: order.given });
 }
 

@@ -4,6 +4,7 @@
 // 1. The hub lists it in `owed`, by the options that are published then.
 // 2. The hub moves it into its player's own rows, with a receipt. A player who has that receipt gets nothing more.
 // 3. The player's home gives the goods once they fit, and needs no other log for that.
+import { keepForHandlers } from '../../authoring/homes/repaired-events.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { resultsBetween } from './board.ts';
 import { mayHandOver } from './closing.ts';
@@ -77,6 +78,7 @@ export function handOver(state: SeasonState, { realm }: Row<'lines'>): void {
     if ((isRepeat && !isNew) || status.of(player, now) !== 'active') continue;
     if (isNew && own.gold + own.items.length + own.stacks.length > 0) unpaid.insert({ ...own, since: now, at: now });
     send('placed', { ...prize, lackedBy: isRepeat ? 'home' : isNew ? null : 'hub' });
+    keepForHandlers(player);
   }
 }
 

@@ -137,10 +137,11 @@ export class Outboxes {
       .filter(({ to, upTo }) => upTo > 0 || (to !== SKIPPED && this.lastMs(to) >= sinceMs));
   }
 
-  /** Returns whether an event that must arrive has waited for this log since this time. */
-  waitsSince(to: number, sinceMs: number): boolean {
+  /** Returns whether an event that must arrive has waited for this log since this time. It has taken all up to `upTo`. */
+  waitsSince(to: number, sinceMs: number, upTo: number = 0): boolean {
     const { always } = this.#boxes.get(to) ?? EMPTY;
-    return always.size > 0 && this.#timeOf((always.at(0) as Pending).number) <= sinceMs;
+    const at = countUpTo(always, upTo);
+    return at < always.size && this.#timeOf((always.at(at) as Pending).number) <= sinceMs;
   }
 
   /** Lists the events that must arrive, and that this log still lacks if it has taken all up to `upTo`. */

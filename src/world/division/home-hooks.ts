@@ -79,6 +79,8 @@ export interface HomeHooks {
   tryLater(): void;
   /** Gives a player another home. Only the hub can. */
   move(player: number, to: number): void;
+  /** Keeps a borrowed slot until the hub has taken the events that it has sent itself so far. */
+  keepForEvents(player: number): void;
 }
 
 export interface HomeHooksHolder {

@@ -28,7 +28,7 @@ import { dueOwners } from './slots.ts';
 import { JOBS_MAX, type Outcome, pursue, resume } from './jobs.ts';
 import { announceRules, AWAY_MS } from './letters.ts';
 import { isCall, newJob, OWNED_TIMERS } from './lines.ts';
-import { borrow, move, seek, settleLoans } from './loans.ts';
+import { borrow, keepForEvents, move, seek, settleLoans } from './loans.ts';
 import { readGuarded } from './queries.ts';
 import type { Shard } from './shard.ts';
 import type { SlotWatch } from './slot-watch.ts';
@@ -262,6 +262,10 @@ export class HomeLog implements HomeHooks {
 
   move(player: number, to: number): void {
     move(this.shard, player, to);
+  }
+
+  keepForEvents(player: number): void {
+    keepForEvents(this.shard, player);
   }
 
   /** Runs bookkeeping about a player if their slot is here. It never makes a rule need the slot. */

@@ -133,6 +133,7 @@ const loanColumns = {
   player: count,
   isHere: boolean(),
   sinceMs: count,
+  /** The hub last asked for the slot then. Once the slot is here, it waits for the hub's own events up to this time. */
   askedMs: count,
   keepMs: count,
   ticket: count,

@@ -1,7 +1,7 @@
 // Lends slots to the hub, returns them, and gives players other homes.
 //
 // 1. Only the hub borrows, so nothing can deadlock, and no slot is ever recalled.
-// 2. The hub keeps a slot while a job needs it.
+// 2. The hub keeps a slot while a job needs it, or while an event for which a rule has kept it is under way.
 // 3. A player gets another home only while the hub has their slot. So the hub's directory is always right.
 import { invariant } from '../../base/errors.ts';
 import type { Deal, LetterBody, Slot } from '../../wire/economy/home-letters.ts';
@@ -26,6 +26,8 @@ export const OVERDUE_MS: number = 2 * AWAY_MS;
 /** A home ignores the hub's request while the slot is unfit. So the hub asks again after this time. */
 const ASK_AGAIN_MS = 5_000;
 const UNFIT_AGAIN_MS = 5_000;
+/** The hub looks this often whether it has taken the events that keep a slot. */
+const EVENTS_LOOK_MS = 25;
 
 /** Has the hub get a slot, and keep it for `keepMs`. Returns `false` if the slot is overdue. */
 export function borrow(shard: Shard, player: number, keepMs: number = 0): boolean {
@@ -53,6 +55,15 @@ export function borrow(shard: Shard, player: number, keepMs: number = 0): boolea
   if (asks) post(shard, home, { kind: 'want', body: player });
   state.loans.put({ ...loan, askedMs: asks ? nowMs : loan.askedMs, keepMs: Math.max(keepMs, loan.keepMs) });
   return reached !== 'away' && nowMs - loan.sinceMs < OVERDUE_MS;
+}
+
+/** Keeps a borrowed slot until the hub has taken the events that it has sent itself so far. */
+export function keepForEvents({ state: { loans }, events, number }: Shard, player: number): void {
+  if (loans.get(player)?.isHere === true) loans.update(player, { askedMs: events.state.outboxes.lastMs(number) });
+}
+
+function awaitsEvents({ events: { state }, number }: Shard, { askedMs }: Loan): boolean {
+  return askedMs > 0 && state.outboxes.waitsSince(number, askedMs, state.cursors.get(number)?.upTo);
 }
 
 /** Notes the players of a rule in the loans among them. */
@@ -259,6 +270,7 @@ function giveBack(shard: Shard, player: number): void {
   if (jobs.count('needing', player) > 0) return void loans.update(player, { dueMs: null });
   const loan = loans.get(player);
   invariant(loan?.isHere === true, 'the hub returns only a slot that it has');
+  if (awaitsEvents(shard, loan)) return void loans.update(player, { dueMs: shard.nowMs + EVENTS_LOOK_MS });
   const [{ ticket, arrived, partners }, home] = [loan, shard.homeOf(player)];
   const isForNewHome = isMoving(shard, loan);
   const getsTicket = isForNewHome && isRevised(shard.here, 'lost-moves');

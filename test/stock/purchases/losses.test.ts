@@ -6,6 +6,7 @@ import type { Game } from 'bluemarble/test';
 import { MOMENT_EVERY_MS } from '../../../src/base/moment.ts';
 import { SiteLoss } from '../../../src/sim/realms/site-loss.ts';
 import { SimulatedGame } from '../../../src/sim/simulate/game.ts';
+import { firstChanged } from '../../support/home-answers.ts';
 import { shopParts } from '../../support/shop-world.ts';
 import { WITH_KEY } from '../../support/test-store.ts';
 
@@ -86,6 +87,27 @@ for (const realm of ['eu', 'asia']) {
     });
   }
 }
+
+test("a delivery and a refund reach the buyer's home with the rows of their handlers, so no loss parts them", async (t) => {
+  const { shop, game: rules, stores } = shopParts();
+  const land = feature('regional', { maps: tilemaps({ town }, { start: 'town', realms: true }) });
+  const file = world({ game: rules, land, ...counting(shop) }, { stock: [shop] });
+  const simulated = new SimulatedGame(file, { seed: 1, regions: true, realms: ['eu', 'asia'], effects: WITH_KEY });
+  t.after(() => simulated.end());
+  await simulated.start();
+  const bao = await (simulated as unknown as Game<typeof file>).player('bao', 'asia');
+  stores.web.now = () => bao.session.now;
+  const { tag } = await bao.purchases.begin({ product: 'gems', store: 'web' }).orThrow();
+  const [home, calls] = [{ realm: 'asia', player: bao.session.player }, ['holdings.mine', 'owned.orders']];
+  for (const state of ['paid', 'refunded'] as const) {
+    await simulated.wait(5_000);
+    const receipt = stores.web.receiptOf(tag) ?? '';
+    stores.web.change(receipt, { state });
+    const changed = firstChanged(simulated, home, calls);
+    await bao.purchases.redeem({ store: 'web', receipt }).orThrow();
+    assert.deepEqual(await changed, calls);
+  }
+});
 
 test("an app still has its receipt if the hub's site is lost just after the payment", async (t) => {
   const { shop, game: rules, stores } = shopParts();

@@ -4,6 +4,7 @@ import { test, type TestContext } from 'node:test';
 import { LOSS_MS_MAX } from '../../../src/services/topology/backup-plan.ts';
 import { SiteLoss } from '../../../src/sim/realms/site-loss.ts';
 import { SimulatedGame } from '../../../src/sim/simulate/game.ts';
+import { firstChanged } from '../../support/home-answers.ts';
 import { untilNight } from '../../support/nightly.ts';
 import {
   boardOf,
@@ -101,6 +102,13 @@ for (const [afterMs, annHas] of [
     await assertPaid(annHas, 7);
   });
 }
+
+test("a prize reaches its winner's home with the rows of its handlers, so no loss parts them", async (t) => {
+  const { game, bao, waitUntil } = await beforeEnd(t, 'asia', 1);
+  await waitUntil(0);
+  const [home, calls] = [{ realm: 'asia', player: idOf(bao) }, ['holdings.mine', 'titles.mine']];
+  assert.deepEqual(await firstChanged(game as unknown as SimulatedGame, home, calls), calls);
+});
 
 test('paid ranks stay if the hub loses the award and the ban that decided them', { skip: untilNight }, async (t) => {
   const { game, ann, waitUntil, stallBackup, loseSite, assertPaid } = await beforeEnd(t, 'eu', 2);
