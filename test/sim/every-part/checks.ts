@@ -59,7 +59,8 @@ function calls(census: Census, { calls, dropped, undone, erased, lost }: Known):
 }
 
 /** Each player and each bag holds exactly what the rules gave it, less what undo has taken. */
-function goods(census: Census, { erased, payments }: Known): void {
+function goods(census: Census, known: Known): void {
+  const { erased, payments } = known;
   const [marks, expected]: [readonly Mark[], Census['goods']] = [marksOf(census), {}];
   const add = addGoods.bind(undefined, expected);
   const owners = [
@@ -105,9 +106,29 @@ function goods(census: Census, { erased, payments }: Known): void {
       addGoods(all, FIRST_BAG + value, 'wood', -wood);
       addGoods(all, player, 'wood', wood);
     }
+  for (const { bag, gold } of doubtfulDeposits(census, known)) {
+    const name = `${bag} has gold`;
+    if (Math.sign((found[name] ?? 0) - (expected[name] ?? 0)) === gold) add(bag, 'gold', gold);
+  }
   assert.deepEqual(found, expected);
   const taken = losses.reduce((sum, { goldTaken }) => sum + goldTaken, 0);
   assert.ok(taken <= LOOT_GOLD * count(census, { step: 'looted' }), 'undo has taken more than the exploit made');
+}
+
+/**
+ * A vault is in the hub, and a deposit's mark is in its player's home. A lost site may take only one of them back,
+ * if the world holds that player. Returns the gold by which each such deposit may set its vault apart from the marks.
+ */
+function doubtfulDeposits(census: Census, { calls, lost }: Known): readonly { bag: number; gold: number }[] {
+  const vaults = rowsOf<{ player: number; bag: Bag }>(census, 'bank.vaults');
+  return calls.flatMap(({ action, note, player, outcome, mayBeLost }) => {
+    if (action.call !== 'bank.deposit' || !mayBeLost || outcome.kind !== 'uncertain' || !lost?.held.has(player))
+      return [];
+    const mark = marksOf(census).find((each) => each.note === note);
+    if (lost.hasHub) return mark ? { bag: FIRST_BAG + mark.value, gold: -1 } : [];
+    const vault = vaults.find((each) => each.player === player);
+    return vault && !mark ? { bag: bagNumber(vault.bag), gold: 1 } : [];
+  });
 }
 
 /** Timers and instances have ended, and the rows of different logs agree. */

@@ -7,6 +7,8 @@ import type { NotedCall } from './players.ts';
 
 /** A call this close to a restore's moment may lie on either side of it. */
 export const MARGIN_MS = 750;
+/** A node's clock differs this much from the true time. */
+export const SKEW_MS_MAX = 40;
 
 /** The test knows this without asking the world. */
 export interface Known {

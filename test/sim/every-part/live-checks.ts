@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { isStanding } from './app-store.ts';
 import { type Census, count, marksOf, rowsOf, type Standings } from './census.ts';
-import { fateOf, type Known, mayBeUndone } from './fates.ts';
+import { fateOf, type Known, mayBeUndone, SKEW_MS_MAX } from './fates.ts';
 import { JUNK_ROWS_MAX, pointsOf, tollOf } from './live-features.ts';
 import type { Mark } from './marks.ts';
 
@@ -32,8 +32,10 @@ function settings(census: Census, { calls, dropped, feasts }: Known): void {
     const isPlanned = heard === 0 || entries.includes(heard) || decrees.some((it) => it.note === heard && it.mayBeLost);
     assert.ok(isPlanned && paid === tollOf(heard), `call ${note} has seen edict ${heard}, and the toll ${paid}`);
     const atMs = feasted ?? fasted ?? 0;
-    const isFeast = feasts.some(({ fromMs, untilMs }) => fromMs <= atMs && atMs < untilMs);
-    assert.equal(feasted !== undefined, isFeast, `call ${note} is wrong about the feast at ${atMs}`);
+    const feast = feasts.find(({ fromMs, untilMs }) => fromMs <= atMs && atMs < untilMs);
+    // The hub retires an event by its own clock, so a log whose clock is behind may lose it early.
+    if (feast && calls.some((call) => call.note === note && call.endedMs >= feast.untilMs - SKEW_MS_MAX)) continue;
+    assert.equal(feasted !== undefined, feast !== undefined, `call ${note} is wrong about the feast at ${atMs}`);
   }
   for (const [player, edicts] of census.edicts)
     for (const edict of edicts) assert.deepEqual({ player, edict }, { player, edict: { edict: entries.at(-1) ?? 0 } });

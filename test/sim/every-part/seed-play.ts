@@ -19,7 +19,7 @@ import type { Payment } from './app-store.ts';
 import { type Census, takeCensus } from './census.ts';
 import { CHECKS } from './checks.ts';
 import { FIRST_REALM, worldOf } from './drawn-world.ts';
-import { fateOf, type Known } from './fates.ts';
+import { fateOf, type Known, SKEW_MS_MAX } from './fates.ts';
 import { codeOf, digestOf, drawSeasonLeadMs, Life } from './life.ts';
 import { type Feast, planFeasts } from './live-calls.ts';
 import { doubtAnswers, loseSite, type LostSite, releaseHeld } from './lost-site.ts';
@@ -40,7 +40,6 @@ const AIMED_MS_MAX = 100;
 const CALM_MS_MAX = 4_000;
 /** An operation waits this long for a season's end. It then begins before the end, or while the prizes go out. */
 const SEASON_WAIT_MS_MAX = 6_000;
-const SKEW_MS_MAX = 40;
 /** A lost reservation or a silent gateway takes up to a minute. A moved slot's copy keeps erased texts for three. */
 const REST_MS_MAX = 400_000;
 

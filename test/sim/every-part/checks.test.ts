@@ -1,0 +1,71 @@
+// Few seeds reach these exceptions of the checks, so each has a small census here.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { FIRST_BAG } from '../../../src/wire/economy/bags.ts';
+import { ACTIONS } from './actions.ts';
+import type { Census } from './census.ts';
+import { CHECKS } from './checks.ts';
+import { FIRST_GOLD } from './drawn-world.ts';
+import { type Known, SKEW_MS_MAX } from './fates.ts';
+import { tollOf } from './live-features.ts';
+import type { NotedCall } from './players.ts';
+
+const [PLAYER, NOTE] = [3, 1];
+const FEAST = { fromMs: 1_000, untilMs: 2_000 };
+
+function marked(steps: Readonly<Record<string, number>>): object[] {
+  return Object.entries(steps).map(([step, value]) => ({ player: PLAYER, note: NOTE, step, times: 1, value }));
+}
+
+function knowing(name: string, call: Partial<NotedCall>, more: Partial<Known>): Known {
+  const calls = [{ note: NOTE, player: PLAYER, action: ACTIONS.find((each) => each.call === name), ...call }];
+  return { calls, erased: new Set(), payments: [], ...more } as Known;
+}
+
+function checkFeast(seen: Readonly<Record<string, number>>, endedMs: number): void {
+  const census = { tables: { 'court.marks': marked({ heard: 0, paid: tollOf(0), ...seen }) }, edicts: new Map() };
+  CHECKS.settings(census as unknown as Census, knowing('court.kneel', { endedMs }, { feasts: [FEAST] }));
+}
+
+function checkDeposit({ inVault = 1, isMarked = false, hasHub = false, isHeld = true, isLate = true }): void {
+  const bag = FIRST_BAG + 1;
+  const census = {
+    tables: {
+      'bank.marks': marked(isMarked ? { banked: 1 } : {}),
+      'bank.vaults': [{ player: PLAYER, bag: `bag:${bag}:4` }],
+    },
+    goods: {
+      [`${PLAYER} has gold`]: FIRST_GOLD - Number(isMarked),
+      ...(inVault > 0 && { [`${bag} has gold`]: inVault }),
+    },
+  };
+  const lost = { realm: 'asia', hasHub, fromMs: 0, untilMs: 1, held: new Set(isHeld ? [PLAYER] : []) };
+  const call = { outcome: { kind: 'uncertain' }, ...(isLate && { mayBeLost: true }) } as const;
+  CHECKS.goods(census as unknown as Census, knowing('bank.deposit', call, { lost }));
+}
+
+test("a log whose clock is behind may miss an event only once it's over by the hub's clock", () => {
+  checkFeast({ fasted: 1_500 }, FEAST.untilMs - SKEW_MS_MAX);
+  assert.throws(() => checkFeast({ fasted: 1_500 }, FEAST.untilMs - SKEW_MS_MAX - 1), /wrong about the feast/);
+  assert.throws(() => checkFeast({ feasted: FEAST.untilMs }, FEAST.untilMs), /wrong about the feast/);
+});
+
+test("a deposit of a site's lost seconds may stay whole or half done, or vanish", () => {
+  for (const hasHub of [false, true]) {
+    checkDeposit({ hasHub, inVault: 1, isMarked: true });
+    checkDeposit({ hasHub, inVault: Number(!hasHub), isMarked: hasHub });
+    checkDeposit({ hasHub, inVault: 0 });
+  }
+});
+
+test('no other gold may appear in a vault, or vanish from it', () => {
+  for (const mistake of [
+    { isHeld: false },
+    { isLate: false },
+    { inVault: 2 },
+    { inVault: 2, isMarked: true },
+    { inVault: 0, isMarked: true },
+    { hasHub: true },
+  ])
+    assert.throws(() => checkDeposit(mistake), assert.AssertionError, JSON.stringify(mistake));
+});
