@@ -150,7 +150,15 @@ export const LATER_MISTAKES: readonly Mistake[] = [
 export const LIVE_MISTAKES: readonly Mistake[] = [
   ['settings', 'a confirmed entry is lost', ({ tables }) => delete tables['$calendar.past']],
   ['settings', 'a rule sees half of an entry', (census) => Object.assign(markOf(census, 'heard'), { value: 9_999 })],
-  ['settings', 'a log misses an event', (census) => Object.assign(markOf(census, 'feasted'), { step: 'fasted' })],
+  [
+    'settings',
+    'a log misses an event',
+    (census, { calls }) => {
+      const mark = Object.assign(markOf(census, 'feasted'), { step: 'fasted' });
+      // The call must end during the feast.
+      Object.assign(calls.find(({ note }) => note === mark.note) ?? assert.fail(), { endedMs: mark.value });
+    },
+  ],
   ['settings', 'a watch misses a change', ({ edicts }) => edicts.set(1, [{ edict: -1 }])],
   ['purchases', 'a payment is lost', ({ tables }) => delete tables['purchases.orders']],
   ['purchases', 'a stranger gets an order', (_, { payments }) => Object.assign(payments[0] ?? {}, { buyer: 99 })],
