@@ -13,6 +13,7 @@ import type {
   StoreOrder,
   StoreState,
 } from '../../wire/economy/stores.ts';
+import { isObject } from '../../wire/json-checks.ts';
 import { checkListing, nameFor, priceFor, STEAM_DIGITS, type SteamListing } from './steam-listing.ts';
 import {
   checkedAddress,
@@ -204,7 +205,7 @@ async function askSteam<Params>(
       : fetchFromStore(`${url}?${form.toString()}`, request))().catch(() => undefined);
   const body: unknown = await response?.json().catch(() => undefined);
   const { result, params = {}, error } = Object(Object(body).response) as Readonly<Record<string, unknown>>;
-  if (response?.ok === true && result === 'OK') return { params: params as Params };
+  if (response?.ok === true && result === 'OK' && isObject(params)) return { params: params as Params };
   const code = Number(Object(error).errorcode);
   if (result !== 'Failure' || !Number.isInteger(code)) throw failureOf('Steam', KEY, response?.status);
   if (code === INTERNAL_ERROR) throw steamError(code);

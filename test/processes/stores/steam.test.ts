@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { steamStore, type SteamStoreOptions } from 'bluemarble';
+import { NOWHERE, withFetch } from '../../fuzz/with-fetch.ts';
 import { using } from '../../support/stores/stand-in.ts';
 import { APP_ID, openSteam } from '../../support/stores/steam.ts';
 
@@ -67,6 +68,14 @@ test('every way in which Steam takes money back shows, and an unknown status pay
   assert.deepEqual(states, [...refunds.map(() => 'refunded'), 'disputed', 'failed']);
   steam.set('1', 'SomethingNew');
   await assert.rejects(shop.ask('1'), { code: 'STORE_UNREADABLE' });
+});
+
+test('an answer whose values are no object is an error, and never an unknown order', async (t) => {
+  const { shop } = await open(t, { address: NOWHERE });
+  for (const params of [0, null, '', false]) {
+    const answer = () => [200, JSON.stringify({ response: { result: 'OK', params } })] as const;
+    await withFetch(answer, () => assert.rejects(shop.ask('1'), { code: 'STORE_FAILED' }));
+  }
 });
 
 test("Steam refuses a player who isn't playing, and a number of somebody else", async (t) => {
