@@ -20,6 +20,7 @@ import { mutatedText } from '../mutated-text.ts';
 import { type Draw, judge, judgeLater, type Verdict } from '../target.ts';
 
 const BAKED_CM_MAX = 2_000;
+const BAKED_TRIANGLES_MAX = 2_000;
 const HEIGHTS = Uint16Array.from({ length: 16 }, (_, at) => 1_000 * at);
 const PNG = Buffer.from(encode({ width: 4, height: 4, depth: 16, channels: 1, data: HEIGHTS }));
 const { solids: PNG_SOLIDS } = await readUnbaked(terrainWith('a.png'), () => PNG);
@@ -69,7 +70,9 @@ function judgeLevel(bytes: Buffer, linked: Buffer | undefined, random: Random): 
   return judgeLater(
     async () => {
       const level = await readUnbaked(bytes, () => linked);
-      const isBaked = random.chance(1, 30) && level.solids.points.every((cm) => Math.abs(cm) <= BAKED_CM_MAX);
+      const { points, corners } = level.solids;
+      const isSmall = corners.length <= 3 * BAKED_TRIANGLES_MAX && points.every((cm) => Math.abs(cm) <= BAKED_CM_MAX);
+      const isBaked = random.chance(1, 30) && isSmall;
       return { ...level, floor: isBaked ? await level.bake() : level.solids };
     },
     ({ solids, floor, objects }) => {

@@ -155,7 +155,8 @@ async function appleShop(venue: Venue): Promise<Shop> {
   ];
   apple.refund(refunded);
   const changed = (random: Random): typeof sold => ({
-    ...JSON.parse(mutatedJson(sold, random)),
+    // The stand-in can't sign a list that is thousands of levels deep.
+    ...JSON.parse(mutatedJson(sold, random).replace(/\[{1000,}\]{1000,}/, '[[]]')),
     environment: 'Production',
   });
   return {
