@@ -17,7 +17,7 @@ export const SEEDS_IN_RANGE = 10_000;
 const SEED_STEPS_AT_NIGHT = 30;
 const DRILL_TIMES_AT_NIGHT = 10;
 const PLANTED_IN_STEP = 34;
-const NEMESES_IN_STEP = 8;
+const NEMESES_IN_STEP = 4;
 const LOOT = '--world examples/loot.ts --shards 3';
 const QUEST = '--world examples/quest/world.ts';
 
@@ -34,8 +34,8 @@ export function stepsFrom(seed: number, isNightly: boolean): readonly Step[] {
     return [checks, ...seeded, ...tests, ...planted, ...drills];
   }
   // Every user meets one of these two first, so a release also runs their night tests.
-  const upgrades = npm('upgrades', 'test -- --nightly upgrade/upgrade upgrade/former-engine');
-  const templates = npm('templates', 'test -- --nightly processes/templates/');
+  const upgrades = npm('upgrades', 'test -- --nightly upgrade/upgrade.test upgrade/former-engine');
+  const templates = npm('templates', 'test -- --nightly templates/templates templates/phaser-template');
   return [
     checks,
     // The first seeded step lasts as long as all drills, so no two of them meet.
