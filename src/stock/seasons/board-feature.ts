@@ -21,7 +21,7 @@ import {
 import { closeSeasons, followEra, mayOwePrizes, takeReport } from './closing.ts';
 import { copySoon, sendCopies, teachAll } from './copies.ts';
 import { helperFeature } from './helper-feature.ts';
-import { nameRankings, takeRankings, takeRanks, takeWish } from './rankings.ts';
+import { nameRankings, takeRankings, takeRanks, takeRequest } from './rankings.ts';
 import {
   BOARD,
   type Calendar,
@@ -56,7 +56,7 @@ export function boardFeature(schedule: Schedule, hasRegions: boolean): Feature {
     events: [
       taker(sharesSent, takeShares),
       taker(ranksSent, takeRanks),
-      taker(ranksWanted, takeWish),
+      taker(ranksWanted, takeRequest),
       taker(rankingsKept, takeRankings),
       taker(calendarSent, takeCalendar),
       taker(reported, takeReport),

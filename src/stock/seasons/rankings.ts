@@ -71,7 +71,11 @@ export function takeRanks(board: Board, { after, through, rows, ...head }: Ranks
   if (isWhole(ranking)) wake(board);
 }
 
-export function takeWish(board: Board, { season, era, held }: WantedRanks, { origin: to, emit }: EventContext): void {
+export function takeRequest(
+  board: Board,
+  { season, era, held }: WantedRanks,
+  { origin: to, emit }: EventContext,
+): void {
   const ranking = board.rankings.get(season);
   if (ranking?.era !== era || !isWhole(ranking)) return;
   if (held === null) {

@@ -40,7 +40,7 @@ function checkDeposit({ inVault = 1, isMarked = false, hasHub = false, isHeld = 
     },
   };
   const lost = { realm: 'asia', hasHub, fromMs: 0, untilMs: 1, held: new Set(isHeld ? [PLAYER] : []) };
-  const call = { outcome: { kind: 'uncertain' }, ...(isLate && { mayBeLost: true }) } as const;
+  const call = { outcome: { kind: 'uncertain' }, ...(isLate && { mayBeLost: true as const }) } as const;
   CHECKS.goods(census as unknown as Census, knowing('bank.deposit', call, { lost }));
 }
 
