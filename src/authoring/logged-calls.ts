@@ -5,7 +5,7 @@ import { type Decision, InvalidInputError, rejected } from '../base/errors.ts';
 import { withinBudget } from '../base/step-budget.ts';
 import { noteCall, noted } from '../base/rule-call.ts';
 import { shapeOfPart } from './core/argument-shapes.ts';
-import { handleIfLacked, type Keeper } from './homes/repaired-events.ts';
+import { handleIfLacked, type Repair } from './homes/repaired-events.ts';
 import {
   type Command,
   command,
@@ -213,11 +213,8 @@ export function takerOf(
     const isKept = decision.kind === 'rejected' && isOfStudio && isRevised(context.here, 'rows-taken-back');
     return isKept ? fateOf(decision, handled, state.call) : undefined;
   };
-  const takeIfLacked: typeof take = (state, value, context) => {
-    const { lackedBy: lacking } = value as { readonly lackedBy: Keeper | null };
-    if (lacking === null) return take(state, value, context);
-    return handleIfLacked(lacking, context, () => take(state, value, context));
-  };
+  const takeIfLacked: typeof take = (state, value, context) =>
+    handleIfLacked(value as Repair, context, () => take(state, value, context));
   const plain = taker(event, from?.['~plan'].repairsEvents === true ? takeIfLacked : take);
   return owner === undefined ? plain : { ...plain, ownerOf: (value) => ownerIn(value, owner) };
 }

@@ -11,22 +11,40 @@ import { reach } from '../../world/findings/rule-reach.ts';
 /** The hub keeps shared rows, and a player's home keeps their goods and owned rows. */
 export type Keeper = 'hub' | 'home';
 
-/** Only the handlers of this side get the event. It's `null` unless the event repairs a loss. */
-export const lackedBy = t.word('hub', 'home').optional;
+/** An event needs these columns, and `player`. */
+export const repairColumns = {
+  /** Only the handlers of this side get the event. It's `null` unless the event repairs a loss. */
+  lackedBy: t.word('hub', 'home').optional,
+  /** Names the copy of the player's slot that has the sender's record. */
+  slotTicket: t.int,
+};
 
-/** Call it after `send`. The handlers' changes then reach the home with the sender's record, so no loss parts the two. */
-export function keepForHandlers(player: number): void {
-  homeHooksOf({ here: reach.log as EntryContext['here'] })?.keepForEvents(player);
+export interface Repair {
+  readonly player: number;
+  readonly lackedBy: Keeper | null;
+  readonly slotTicket: number;
 }
 
-/** Runs a handler, and takes it back unless it belongs to `lacking`. A log without homes counts as a player's. */
+/** Calls `send`, and keeps the slot. The handlers' changes then reach the home with the sender's record. */
+export function sendRepaired(player: number, lackedBy: Keeper | null, send: (repair: Repair) => void): void {
+  const homes = homeHooksOf({ here: reach.log as EntryContext['here'] });
+  send({ player, lackedBy, slotTicket: homes?.ticketOf(player) ?? 0 });
+  if (lackedBy !== 'hub') homes?.keepForEvents(player);
+}
+
+/** Runs a handler, and takes it back unless its side lacks the event. A log without homes counts as a player's. */
 export function handleIfLacked<Result>(
-  lacking: Keeper,
+  { player, lackedBy, slotTicket }: Repair,
   context: EventContext,
   handle: () => Result,
 ): Result | undefined {
   const homes = homeHooksOf(context);
-  if (homes === undefined) return lacking === 'home' ? handle() : undefined;
+  if (homes === undefined) return lackedBy === 'hub' ? undefined : handle();
+  // A restored hub may still have the event, although the slot has taken its handlers' changes home.
+  const isAtHome = homes.isClaimedAfter(player, slotTicket);
+  if (isAtHome && lackedBy === 'home') return undefined;
+  const lacking = isAtHome ? 'hub' : lackedBy;
+  if (lacking === null) return handle();
   const takeBack = nestedContextOf(context).mark();
   const result = handle();
   if (homes.usesSlots === (lacking === 'home')) return result;

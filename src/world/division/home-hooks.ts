@@ -79,8 +79,12 @@ export interface HomeHooks {
   tryLater(): void;
   /** Gives a player another home. Only the hub can. */
   move(player: number, to: number): void;
-  /** Keeps a borrowed slot until the hub has taken the events that it has sent itself so far. */
+  /** Keeps a borrowed slot until the hub has handled the events that it has sent itself so far. */
   keepForEvents(player: number): void;
+  /** Names the hub's copy of a slot. */
+  ticketOf(player: number): number;
+  /** Returns whether a later copy has replaced that one, and has the changes of the event under way. */
+  isClaimedAfter(player: number, ticket: number): boolean;
 }
 
 export interface HomeHooksHolder {

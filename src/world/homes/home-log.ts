@@ -28,7 +28,8 @@ import { dueOwners } from './slots.ts';
 import { JOBS_MAX, type Outcome, pursue, resume } from './jobs.ts';
 import { announceRules, AWAY_MS } from './letters.ts';
 import { isCall, newJob, OWNED_TIMERS } from './lines.ts';
-import { borrow, keepForEvents, move, seek, settleLoans } from './loans.ts';
+import { borrow, move, seek, settleLoans } from './loans.ts';
+import { isClaimedAfter, keepForEvents, ticketOf } from './kept-slots.ts';
 import { readGuarded } from './queries.ts';
 import type { Shard } from './shard.ts';
 import type { SlotWatch } from './slot-watch.ts';
@@ -266,6 +267,15 @@ export class HomeLog implements HomeHooks {
 
   keepForEvents(player: number): void {
     keepForEvents(this.shard, player);
+  }
+
+  ticketOf(player: number): number {
+    return ticketOf(this.shard, player);
+  }
+
+  isClaimedAfter(player: number, ticket: number): boolean {
+    const { needs } = this.guard;
+    return needs instanceof Try && isClaimedAfter(this.shard, needs.job, { player, ticket });
   }
 
   /** Runs bookkeeping about a player if their slot is here. It never makes a rule need the slot. */

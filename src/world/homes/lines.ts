@@ -49,9 +49,13 @@ export function newJob({ step }: Shard, work: Work, row: string | null = null): 
 function lineOf({ kind, player, feature, origin }: Work): string {
   if (kind === 'timer' || kind === 'hook') return timerLine(feature, player);
   if (kind === 'handler') return `visitor ${player}`;
-  if (player > 0) return `player ${player}`;
+  if (player > 0) return playerLine(player);
   // Services wait for each answer, so their calls need no line.
   return kind === 'event' ? `log ${origin}` : '';
+}
+
+export function playerLine(player: number): string {
+  return `player ${player}`;
 }
 
 export function isCall({ kind }: Work): boolean {

@@ -19,6 +19,7 @@ import { doubt, noteRepair } from './doubts.ts';
 import { announceMove, noteResident } from './realm-moves.ts';
 import { isBagNumber, logOfBag } from '../../wire/economy/bags.ts';
 import { isRevised } from '../core/revision.ts';
+import { awaitsEvents } from './kept-slots.ts';
 import { noteArrival } from './online-marks.ts';
 
 /** A home that answers may still be unable to lend, because the slot visits a shard that is away. */
@@ -26,7 +27,7 @@ export const OVERDUE_MS: number = 2 * AWAY_MS;
 /** A home ignores the hub's request while the slot is unfit. So the hub asks again after this time. */
 const ASK_AGAIN_MS = 5_000;
 const UNFIT_AGAIN_MS = 5_000;
-/** The hub looks this often whether it has taken the events that keep a slot. */
+/** The hub looks this often whether it has handled the events that keep a slot. */
 const EVENTS_LOOK_MS = 25;
 
 /** Has the hub get a slot, and keep it for `keepMs`. Returns `false` if the slot is overdue. */
@@ -55,15 +56,6 @@ export function borrow(shard: Shard, player: number, keepMs: number = 0): boolea
   if (asks) post(shard, home, { kind: 'want', body: player });
   state.loans.put({ ...loan, askedMs: asks ? nowMs : loan.askedMs, keepMs: Math.max(keepMs, loan.keepMs) });
   return reached !== 'away' && nowMs - loan.sinceMs < OVERDUE_MS;
-}
-
-/** Keeps a borrowed slot until the hub has taken the events that it has sent itself so far. */
-export function keepForEvents({ state: { loans }, events, number }: Shard, player: number): void {
-  if (loans.get(player)?.isHere === true) loans.update(player, { askedMs: events.state.outboxes.lastMs(number) });
-}
-
-function awaitsEvents({ events: { state }, number }: Shard, { askedMs }: Loan): boolean {
-  return askedMs > 0 && state.outboxes.waitsSince(number, askedMs, state.cursors.get(number)?.upTo);
 }
 
 /** Notes the players of a rule in the loans among them. */
