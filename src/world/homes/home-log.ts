@@ -275,7 +275,7 @@ export class HomeLog implements HomeHooks {
 
   isClaimedAfter(player: number, ticket: number): boolean {
     const { needs } = this.guard;
-    return needs instanceof Try && isClaimedAfter(this.shard, needs.job, { player, ticket });
+    return needs instanceof Try && isClaimedAfter(this.shard, needs.job.work, { player, ticket });
   }
 
   /** Runs bookkeeping about a player if their slot is here. It never makes a rule need the slot. */

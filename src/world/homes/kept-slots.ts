@@ -2,13 +2,16 @@
 //
 // `repaired-events.ts` asks for it, and `loans.ts` waits.
 // 1. The slot leaves after those handlers have run, unless they wait for its home or for a shard that is away.
-// 2. So a home that claims a later copy has their changes, and a restored hub must not make them again.
+// 2. So a restored hub doesn't repeat their changes if the home claims a later copy.
+import type { Work } from '../../wire/economy/home-letters.ts';
 import { frontOf, type Job, type Loan } from './home-state.ts';
 import { playerLine } from './lines.ts';
 import type { Shard } from './shard.ts';
 
 /** The hub looks for a handler among this many waiting jobs of the player. */
 const JOBS_SEARCHED = 64;
+/** An event's work has this `number` if a slot may have waited for it before a loss. The mark travels with the work. */
+const AWAITED = 1;
 
 export function keepForEvents({ state: { loans }, events, number }: Shard, player: number): void {
   if (loans.get(player)?.isHere === true) loans.update(player, { askedMs: events.state.outboxes.lastMs(number) });
@@ -25,7 +28,7 @@ function hasHandlerInLine({ state, perRealm, number }: Shard, player: number): b
   const line = frontOf<Job>(state.jobs, playerLine(player), JOBS_SEARCHED);
   // Work with `perRealm` waits in the home for this very slot.
   if (line[0] === undefined || perRealm.has(line[0].work.rule)) return false;
-  return line.some(({ work }) => work.kind === 'event' && work.origin === number);
+  return line.some(({ work }) => isOwnEvent(work, number));
 }
 
 /** A player who lives in the hub has no loan. Only a new claim then shows a later copy. */
@@ -33,9 +36,19 @@ export function ticketOf({ state: { loans, claims } }: Shard, player: number): n
   return Math.max(loans.get(player)?.ticket ?? 0, claims.get(player)?.ticket ?? 0);
 }
 
-/** Returns whether a claimed copy of the slot has this job's changes already. */
-export function isClaimedAfter({ state, isHub }: Shard, job: Job, copy: Pick<Loan, 'player' | 'ticket'>): boolean {
-  // The slot hasn't waited for late work. And a home that has kept a job through the loss hasn't run it.
-  if (job.isLate || (!isHub && job.sinceMs < state.loss.get().atMs)) return false;
-  return (state.claims.get(copy.player)?.ticket ?? 0) > copy.ticket;
+/** The hub calls it as it drops a copy. Late work and retried events get no mark, because no slot has waited for them. */
+export function markAwaitedWork({ state: { loans, jobs }, number }: Shard, player: number): void {
+  const loan = loans.get(player);
+  if (loan?.isHere !== true || loan.askedMs === 0) return;
+  for (const { id, work, isLate } of Array.from(jobs))
+    if (isOwnEvent(work, number) && !isLate) jobs.update(id, { work: { ...work, number: AWAITED } });
+}
+
+/** Returns whether a claimed copy of the slot has this work's changes already. */
+export function isClaimedAfter({ state }: Shard, work: Work, copy: Pick<Loan, 'player' | 'ticket'>): boolean {
+  return work.number === AWAITED && (state.claims.get(copy.player)?.ticket ?? 0) > copy.ticket;
+}
+
+function isOwnEvent({ kind, origin }: Work, hub: number): boolean {
+  return kind === 'event' && origin === hub;
 }
