@@ -1,5 +1,6 @@
 // Lists the steps of `npm run release` and `npm run nightly`. A stopped run repeats its last step, so steps are short.
 import { NEMESES } from '../../src/chaos/schedule.ts';
+import { TEMPLATES } from '../../src/cli/project-files.ts';
 import { plantedFaults } from '../planted/all.ts';
 
 export interface Step {
@@ -33,14 +34,17 @@ export function stepsFrom(seed: number, isNightly: boolean): readonly Step[] {
     const tests = [...inParts('tests-pure', 6, '--nightly --unit'), ...inParts('tests', 12, '--nightly --processes')];
     return [checks, ...seeded, ...tests, ...planted, ...drills];
   }
-  // Every user meets one of these two first, so a release also runs their night tests.
-  const upgrades = npm('upgrades', 'test -- --nightly upgrade/upgrade.test upgrade/former-engine');
-  const templates = npm('templates', 'test -- --nightly templates/templates templates/phaser-template');
+  // Every user meets one of these two first, so a release also runs some of their night tests.
+  const upgrades = npm('upgrades', 'test -- --nightly upgrade/upgrade.test -t node.by.node');
+  const templates = TEMPLATES.map((name) => {
+    const words = name === 'phaser' ? 'templates/phaser-template' : `templates/templates -t template.${name}`;
+    return npm('templates', `test -- --nightly ${words}`);
+  });
   return [
     checks,
     // The first seeded step lasts as long as all drills, so no two of them meet.
     ...seeded.slice(0, 1),
-    ...[...drills, upgrades, templates].map(light),
+    ...[...drills, upgrades, ...oneOf(templates, seed / SEEDS_IN_RANGE)].map(light),
     ...seeded.slice(1),
     // Each part ends with idle cores, so a release has few.
     ...inParts('tests', 6, '--others'),
