@@ -5,7 +5,7 @@ import { type Decision, InvalidInputError, rejected } from '../base/errors.ts';
 import { withinBudget } from '../base/step-budget.ts';
 import { noteCall, noted } from '../base/rule-call.ts';
 import { shapeOfPart } from './core/argument-shapes.ts';
-import { handleIfLacked, type Repair } from './homes/repaired-events.ts';
+import { handleIfLacked, type RepairedEvent } from './homes/repaired-events.ts';
 import {
   type Command,
   command,
@@ -214,7 +214,8 @@ export function takerOf(
     return isKept ? fateOf(decision, handled, state.call) : undefined;
   };
   const takeIfLacked: typeof take = (state, value, context) =>
-    handleIfLacked(value as Repair, context, () => take(state, value, context));
-  const plain = taker(event, from?.['~plan'].repairsEvents === true ? takeIfLacked : take);
+    handleIfLacked(value as RepairedEvent, context, () => take(state, value, context));
+  const keptFor = (value: unknown): number => (value as RepairedEvent).player;
+  const plain = from?.['~plan'].repairsEvents ? { ...taker(event, takeIfLacked), keptFor } : taker(event, take);
   return owner === undefined ? plain : { ...plain, ownerOf: (value) => ownerIn(value, owner) };
 }

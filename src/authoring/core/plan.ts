@@ -192,7 +192,7 @@ export interface FeaturePlan {
   readonly storage?: Readonly<Record<string, Storage>>;
   /** Only `purchases` has it. The rule gets the gains of a player who has rows in the table, right after they arrive. */
   readonly debts?: { readonly table: string; run(context: object, gains: readonly Move[]): void };
-  /** Its events have the `repairColumns` of `homes/repaired-events.ts`. */
+  /** Its events are a `RepairedEvent` of `homes/repaired-events.ts`. */
   readonly repairsEvents?: true;
   /** Marks kept code that uses positions without declaring them. See `places/former-positions.ts`. */
   readonly needsPositions?: true;

@@ -2,6 +2,7 @@
 //
 // `logged-calls.ts` uses it for the events of a sender with `repairsEvents`. After an accepted loss, the hub and a player's
 // home may remember different events. A handler belongs to the home if it uses a player's slot, and else to the hub.
+import { InvalidInputError } from '../../base/errors.ts';
 import { t } from '../../wire/columns.ts';
 import type { EntryContext, EventContext } from '../../world/core/feature.ts';
 import { nestedContextOf } from '../../world/core/nested-context.ts';
@@ -11,43 +12,40 @@ import { reach } from '../../world/findings/rule-reach.ts';
 /** The hub keeps shared rows, and a player's home keeps their goods and owned rows. */
 export type Keeper = 'hub' | 'home';
 
-/** An event needs these columns, and `player`. */
-export const repairColumns = {
-  /** Only the handlers of this side get the event. It's `null` unless the event repairs a loss. */
-  lackedBy: t.word('hub', 'home').optional,
-  /** Names the copy of the player's slot that has the sender's record. */
-  slotTicket: t.int,
-};
+/** Only the handlers of this side get the event. It's `null` unless the event repairs a loss. */
+export const lackedBy = t.word('hub', 'home').optional;
 
-export interface Repair {
+export interface RepairedEvent {
   readonly player: number;
   readonly lackedBy: Keeper | null;
-  readonly slotTicket: number;
 }
 
-/** Calls `send`, and keeps the slot. The handlers' changes then reach the home with the sender's record. */
-export function sendRepaired(player: number, lackedBy: Keeper | null, send: (repair: Repair) => void): void {
-  const homes = homeHooksOf({ here: reach.log as EntryContext['here'] });
-  send({ player, lackedBy, slotTicket: homes?.ticketOf(player) ?? 0 });
-  if (lackedBy !== 'hub') homes?.keepForEvents(player);
+/** Call it after `send`. The handlers' changes then reach the home with the sender's record, so no loss parts the two. */
+export function keepForHandlers(player: number): void {
+  homeHooksOf({ here: reach.log as EntryContext['here'] })?.keepForEvents(player);
 }
 
 /** Runs a handler, and takes it back unless its side lacks the event. A log without homes counts as a player's. */
 export function handleIfLacked<Result>(
-  { player, lackedBy, slotTicket }: Repair,
+  news: RepairedEvent,
   context: EventContext,
   handle: () => Result,
 ): Result | undefined {
   const homes = homeHooksOf(context);
-  if (homes === undefined) return lackedBy === 'hub' ? undefined : handle();
+  if (homes === undefined) return news.lackedBy === 'hub' ? undefined : handle();
   // A restored hub may still have the event, although the slot has taken its handlers' changes home.
-  const isAtHome = homes.isClaimedAfter(player, slotTicket);
-  if (isAtHome && lackedBy === 'home') return undefined;
-  const lacking = isAtHome ? 'hub' : lackedBy;
+  if (homes.isEventAtHome && news.lackedBy === 'home') return undefined;
+  const lacking = homes.isEventAtHome ? 'hub' : news.lackedBy;
   if (lacking === null) return handle();
   const takeBack = nestedContextOf(context).mark();
-  const result = handle();
-  if (homes.usesSlots === (lacking === 'home')) return result;
+  const isLacked = (): boolean => homes.usesSlots === (lacking === 'home');
+  try {
+    const result = handle();
+    if (isLacked()) return result;
+  } catch (cause) {
+    // A handler that has had the event may insert its row a second time.
+    if (isLacked() || !(cause instanceof InvalidInputError)) throw cause;
+  }
   takeBack();
   return undefined;
 }

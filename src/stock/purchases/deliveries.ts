@@ -8,7 +8,7 @@
 // 4. The player's grant changes in that step too. If the hub or their shard has gone back, the grant is right.
 //    The events then make up the difference to each side apart.
 // 5. A won dispute doesn't return goods whose debt staff have forgiven, because the player never gave them up.
-import { type Keeper, sendRepaired } from '../../authoring/homes/repaired-events.ts';
+import { type Keeper, keepForHandlers } from '../../authoring/homes/repaired-events.ts';
 import { KEY_BYTES, keyedHash } from '../../base/keyed-hash.ts';
 import type { Move } from '../../wire/staff/audit-log.ts';
 import { type Amount, GOLD } from './purchase-options.ts';
@@ -53,16 +53,16 @@ export function settle(desk: InShop, known: Order): void {
 function announce(desk: Desk, order: Order, player: number, granted: number): void {
   const [ofHome, ofHub] = [order.given - granted, order.given - order.announced];
   const tell = (more: number, lackedBy: Keeper | null): void => {
-    const news = { ...order, quantity: Math.abs(more) };
-    if (more > 0) sendRepaired(player, lackedBy, (repair) => desk.send('paid', { ...news, ...repair }));
+    const news = { ...order, player, quantity: Math.abs(more), lackedBy };
+    if (more > 0) desk.send('paid', news);
     if (more >= 0) return;
     const digest = digestOf(order);
     const isOwed = order.goods.some(({ kind }) => (desk.shortfalls.get({ player, digest, kind })?.count ?? 0) > 0);
-    const isDispute = order.standing === 'disputed';
-    sendRepaired(player, lackedBy, (repair) => desk.send('refunded', { ...news, ...repair, isDispute, isOwed }));
+    desk.send('refunded', { ...news, isDispute: order.standing === 'disputed', isOwed });
   };
   tell(ofHome, ofHome === ofHub ? null : 'home');
   if (ofHome !== ofHub) tell(ofHub, 'hub');
+  if (ofHome !== 0) keepForHandlers(player);
   changeOrder(desk, order, { announced: order.given });
 }
 

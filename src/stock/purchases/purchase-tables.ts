@@ -3,7 +3,7 @@
 // No table depends on the options, so a publish that changes those converts nothing.
 // All shards share the orders, so a payment counts once. Debts live with their players, so collecting them needs no hub.
 // Grants live there too, so no restore of one shard can part them from their goods.
-import { repairColumns } from '../../authoring/homes/repaired-events.ts';
+import { lackedBy } from '../../authoring/homes/repaired-events.ts';
 import { type ContextOf, event, eventTo, feature, type ObjectOf, push, t, table } from '../../authoring/index.ts';
 import { KEY_BYTES } from '../../base/keyed-hash.ts';
 import { QUANTITY_MAX } from '../../wire/economy/stores.ts';
@@ -94,7 +94,7 @@ const news = {
   product,
   quantity,
   isSandbox: t.flag,
-  ...repairColumns,
+  lackedBy,
 };
 
 export const purchaseParts = {

@@ -4,7 +4,7 @@
 // 1. The hub lists it in `owed`, by the options that are published then.
 // 2. The hub moves it into its player's own rows, with a receipt. A player who has that receipt gets nothing more.
 // 3. The player's home gives the goods once they fit, and needs no other log for that.
-import { sendRepaired } from '../../authoring/homes/repaired-events.ts';
+import { keepForHandlers } from '../../authoring/homes/repaired-events.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { resultsBetween } from './board.ts';
 import { mayHandOver } from './closing.ts';
@@ -77,7 +77,8 @@ export function handOver(state: SeasonState, { realm }: Row<'lines'>): void {
     const [isNew, { realm: _line, isRepeat, ...own }] = [takeReceipt(state, player, season), prize];
     if ((isRepeat && !isNew) || status.of(player, now) !== 'active') continue;
     if (isNew && own.gold + own.items.length + own.stacks.length > 0) unpaid.insert({ ...own, since: now, at: now });
-    sendRepaired(player, isRepeat ? 'home' : isNew ? null : 'hub', (repair) => send('placed', { ...prize, ...repair }));
+    send('placed', { ...prize, lackedBy: isRepeat ? 'home' : isNew ? null : 'hub' });
+    keepForHandlers(player);
   }
 }
 

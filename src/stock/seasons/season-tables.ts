@@ -3,7 +3,7 @@
 // `payouts.ts`, `standings.ts` and `season-staff.ts` write their rules with them.
 import type { Capability } from '../../authoring/core/capability.ts';
 import type { ItemHoldings } from '../../authoring/goods/item-holdings.ts';
-import { repairColumns } from '../../authoring/homes/repaired-events.ts';
+import { lackedBy } from '../../authoring/homes/repaired-events.ts';
 import { type ContextOf, event, feature, holdings, itemHoldings, push, t, table } from '../../authoring/index.ts';
 import { playerStatus } from '../../authoring/players/player-status.ts';
 import { playerRealms } from '../../authoring/travel/player-realms.ts';
@@ -55,7 +55,7 @@ export function seasonDefinition(hasCatalogue: boolean) {
     awarded: table({ player: t.player.key, key: t.text(1, 100).kept.key, earnedAt: t.int, forgottenAt: t.time }).index({
       byAge: ['player', 'earnedAt'],
     }),
-    placed: event({ ...placeColumns, ...repairColumns }),
+    placed: event({ ...placeColumns, lackedBy }),
     paid: push({ season: t.int, rank: t.int, ...goodsColumns }),
   });
 }

@@ -346,7 +346,8 @@ export class EntryWork {
     return Object.create(rules, { find: { value: find } }) as FeatureRegistry;
   }
 
-  #guardedTaker({ event, take, spoiled, dropped, ownerOf, inRealm }: EventTaker, feature: Feature): EventTaker {
+  #guardedTaker(taker: EventTaker, feature: Feature): EventTaker {
+    const { event, take, spoiled, dropped, ownerOf, keptFor, inRealm } = taker;
     const name = isOwnFeature(feature) ? event.name : '';
     const handler = `${feature.name} on ${event.name}`;
     const failed = (...words: Parameters<typeof take>): TakerFailure | undefined => {
@@ -358,6 +359,7 @@ export class EntryWork {
       event,
       ...(dropped === undefined ? {} : { dropped }),
       ...(ownerOf === undefined ? {} : { ownerOf }),
+      ...(keptFor === undefined ? {} : { keptFor }),
       ...(inRealm === undefined ? {} : { inRealm }),
       take: (...words) => {
         this.#eventsTaken += 1;

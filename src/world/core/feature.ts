@@ -269,6 +269,8 @@ export interface EventTaker<State = unknown, Args = unknown> {
   dropped?(state: State, args: Args, context: EventContext): void;
   /** Returns the player in whose home the handler runs. BlueMarble fills it in for `{ owner }`. */
   ownerOf?(args: Args): number;
+  /** Returns the player whose slot waits in the hub for the handler. BlueMarble fills it in. */
+  keptFor?(args: Args): number;
   /** BlueMarble fills it in for the orders of regions. */
   readonly inRealm?: RealmTaking<State, Args>;
 }

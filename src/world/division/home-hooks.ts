@@ -81,10 +81,8 @@ export interface HomeHooks {
   move(player: number, to: number): void;
   /** Keeps a borrowed slot until the hub has handled the events that it has sent itself so far. */
   keepForEvents(player: number): void;
-  /** Names the hub's copy of a slot. */
-  ticketOf(player: number): number;
-  /** Returns whether a later copy has replaced that one, and has the changes of the event under way. */
-  isClaimedAfter(player: number, ticket: number): boolean;
+  /** A handler with `keptFor` asks whether its player's home has its changes already. */
+  readonly isEventAtHome: boolean;
 }
 
 export interface HomeHooksHolder {

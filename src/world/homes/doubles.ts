@@ -8,7 +8,7 @@ import type { Shard } from './shard.ts';
 import { takeSlot } from './slots.ts';
 import { noteRepair } from './doubts.ts';
 import { postClaim } from './claims.ts';
-import { markAwaitedWork } from './kept-slots.ts';
+import { noteEventsAtHome } from './kept-slots.ts';
 import { goodsText } from './deals.ts';
 import { isRevised } from '../core/revision.ts';
 import { isBagNumber, logOfBag } from '../../wire/economy/bags.ts';
@@ -33,7 +33,7 @@ function admitsHome(shard: Shard, { player, ticket }: Slot): boolean {
 
 /** Removes a slot that a later one replaces. The doubt tells staff of its goods. */
 export function dropOlderCopy(shard: Shard, player: number): void {
-  markAwaitedWork(shard, player);
+  noteEventsAtHome(shard, player);
   const slot = takeSlot(shard, player, 0);
   if (!isRevised(shard.here, 'lost-moves')) return;
   shard.state.pledged.delete(player);

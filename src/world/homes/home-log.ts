@@ -29,7 +29,7 @@ import { JOBS_MAX, type Outcome, pursue, resume } from './jobs.ts';
 import { announceRules, AWAY_MS } from './letters.ts';
 import { isCall, newJob, OWNED_TIMERS } from './lines.ts';
 import { borrow, move, seek, settleLoans } from './loans.ts';
-import { isClaimedAfter, keepForEvents, ticketOf } from './kept-slots.ts';
+import { isAtHome, keepForEvents } from './kept-slots.ts';
 import { readGuarded } from './queries.ts';
 import type { Shard } from './shard.ts';
 import type { SlotWatch } from './slot-watch.ts';
@@ -269,13 +269,9 @@ export class HomeLog implements HomeHooks {
     keepForEvents(this.shard, player);
   }
 
-  ticketOf(player: number): number {
-    return ticketOf(this.shard, player);
-  }
-
-  isClaimedAfter(player: number, ticket: number): boolean {
+  get isEventAtHome(): boolean {
     const { needs } = this.guard;
-    return needs instanceof Try && isClaimedAfter(this.shard, needs.job.work, { player, ticket });
+    return needs instanceof Try && isAtHome(needs.job.work);
   }
 
   /** Runs bookkeeping about a player if their slot is here. It never makes a rule need the slot. */
@@ -386,12 +382,12 @@ function featureOf(call: string): string {
   return call.slice(0, Math.max(0, call.indexOf('.')));
 }
 
-/** Returns the fields of a request, or the player of an event that has an owner. */
+/** Returns the fields of a request, or the players of an event that has an owner or keeps a slot. */
 function ownerOf(taker: TakenEvent['taker'], body: Uint8Array): Partial<Work> {
   const isRequest = taker.event.name === requested.name;
-  const read = isRequest || taker.ownerOf !== undefined ? readEvent(body, () => taker.event) : undefined;
+  const read = isRequest || taker.ownerOf || taker.keptFor ? readEvent(body, () => taker.event) : undefined;
   if (read?.kind !== 'read') return {};
-  if (!isRequest) return { player: taker.ownerOf?.(read.args) ?? 0 };
+  if (!isRequest) return { player: taker.ownerOf?.(read.args) ?? 0, number: taker.keptFor?.(read.args) ?? 0 };
   const { call: rule, player, session, number } = read.args as Request;
   return { kind: 'request', rule, player, session, number };
 }
