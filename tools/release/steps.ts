@@ -99,21 +99,23 @@ function drillSteps(seed: number, isNightly: boolean): readonly Step[] {
   const chaos = (name: string, seconds: number, words: string): Step =>
     npm(`chaos-${name}`, `run bluemarble -- fault chaos --seed ${seed} --for ${seconds * times}s ${words}`);
   const alone = inGroups(NEMESES, NEMESES_IN_STEP, (some) => chaos('each', 20, `--each --nemesis ${some.join()}`));
-  const drills = [
-    // Each fault alone needs a world of its own.
-    ...(isNightly ? alone : oneOf(alone, seed)),
-    chaos('all', 60, ''),
+  const others = [
     chaos('small', 40, '--topology small'),
-    chaos('one', 40, '--topology one'),
     chaos('fight', 60, '--fight'),
     chaos('quest', 40, QUEST),
     chaos('grow', 90, '--grow'),
-    ...(isNightly ? [chaos('loot', 40, LOOT), chaos('grow-quest', 90, `--grow ${QUEST}`)] : []),
+  ];
+  const drills = [
+    chaos('all', 60, ''),
+    chaos('one', 40, '--topology one'),
+    ...(isNightly ? others : oneOf(others, seed)),
+    // Each fault alone needs a world of its own.
+    ...(isNightly ? [...alone, chaos('loot', 40, LOOT), chaos('grow-quest', 90, `--grow ${QUEST}`)] : []),
   ];
   return [
     // All drills have the same seed, so they would overwrite each other's histories in one folder.
     ...drills.map((step): Step => ({ ...step, command: [...step.command, '--out', `bluemarble-chaos/${step.name}`] })),
-    npm('csharp-faults', `run bench -- csharp ${times} faults`),
+    ...(isNightly ? [npm('csharp-faults', `run bench -- csharp ${times} faults`)] : []),
     npm('failover', 'run bench -- failover 1 kill'),
   ];
 }

@@ -267,14 +267,20 @@ test('a release and the night each name their steps apart', () => {
   }
 });
 
+const tried = (kind: string, range: number, isNightly: boolean) =>
+  wordsOf(stepsFrom(range * SEEDS_IN_RANGE, isNightly).filter(({ name }) => name.startsWith(kind)));
+
+test('the night tries each fault of a drill alone', () => {
+  const night = tried('chaos-each', 1, true);
+  for (const name of NEMESES) assert.ok(night.has(name), name);
+});
+
 for (const [kind, names] of [
-  ['chaos-each', NEMESES],
+  ['chaos', ['small', '--fight', '--grow']],
   ['planted', plantedFaults.map(({ name }) => name)],
 ] as const) {
-  test(`the night tries each fault of ${kind}, and releases take turns`, () => {
-    const tried = (range: number, isNightly: boolean) =>
-      wordsOf(stepsFrom(range * SEEDS_IN_RANGE, isNightly).filter(({ name }) => name.startsWith(kind)));
-    const [night, releases] = [tried(1, true), NEMESES.map((_, at) => tried(at + 1, false))];
+  test(`the night tries each case of ${kind}, and releases take turns`, () => {
+    const [night, releases] = [tried(kind, 1, true), NEMESES.map((_, at) => tried(kind, at + 1, false))];
     for (const name of names) {
       assert.ok(night.has(name), name);
       assert.ok(releases.some((words) => words.has(name)) && !releases.every((words) => words.has(name)), name);
