@@ -7,6 +7,7 @@ import type { Census } from './census.ts';
 import { CHECKS } from './checks.ts';
 import { FIRST_GOLD } from './drawn-world.ts';
 import { type Known, SKEW_MS_MAX } from './fates.ts';
+import { LATER_CHECKS } from './later-checks.ts';
 import { tollOf } from './live-features.ts';
 import type { NotedCall } from './players.ts';
 
@@ -68,4 +69,19 @@ test('no other gold may appear in a vault, or vanish from it', () => {
     { hasHub: true },
   ])
     assert.throws(() => checkDeposit(mistake), assert.AssertionError, JSON.stringify(mistake));
+});
+
+test('a travel that repeats an overdue one needs no move, and may cost no second fare', () => {
+  const check = (isRepeat: boolean, fares: number): void => {
+    const trips = [false, ...Array.from({ length: fares }, () => true)].map((isFare, turn) => {
+      return { player: PLAYER, from: 'eu', to: 'asia', isFare, turn };
+    });
+    const census = { tables: { 'ferry.trips': trips }, realms: new Map([[PLAYER, 'asia']]), mergedRealms: [] };
+    const travel = { player: PLAYER, outcome: { kind: 'done' } };
+    const calls = [false, isRepeat].map((each) => ({ ...travel, way: { to: 'asia', isRepeat: each } }));
+    LATER_CHECKS.travels(census as unknown as Census, { calls } as unknown as Known);
+  };
+  check(true, 1);
+  assert.throws(() => check(false, 1), /after done,done to asia/);
+  assert.throws(() => check(true, 2), /and plays in asia/);
 });

@@ -12,7 +12,7 @@ export const LATER_CHECKS = { travels, channels, guesses, accounts };
 /** A player's moves form one way to their client's realm. Each has one fare and one call, unless a merge has made it. */
 function travels(census: Census, { calls, dropped }: Known): void {
   const trips = rowsOf<Trip>(census, 'ferry.trips').toSorted((a, b) => a.turn - b.turn);
-  const travels = calls.filter(({ way }) => way !== undefined);
+  const travels = calls.filter(({ way }) => way?.isRepeat === false);
   for (const player of new Set([...trips, ...travels].map((each) => each.player))) {
     const own = trips.filter((trip) => trip.player === player);
     const story = `player ${player} has ${own.map(({ from, to, isFare }) => `${isFare ? 'paid' : 'moved'} ${from}>${to}`)}`;

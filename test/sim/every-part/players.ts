@@ -39,8 +39,8 @@ export interface NotedCall {
   outcome: Outcome<unknown>;
   /** A site that was lost soon afterwards may have decided it. */
   mayBeLost?: true;
-  /** A travel leads to another realm than the client's own. */
-  way?: { readonly to: string };
+  /** A travel leads to another realm than the client's own. It's a repeat if the client is still on its way there. */
+  way?: { readonly to: string; readonly isRepeat: boolean };
   /** A sign-up or a reset uses this code. */
   mailed?: { readonly email: string; readonly code: string };
 }
@@ -202,7 +202,9 @@ export class Players {
     const { random } = this.#life.setting;
     const to = random.pick(this.#life.openRealms.filter(({ name }) => name !== session.realm))?.name;
     if (hero.isHeld || to === undefined) return { kind: 'unavailable', retryAfterMs: 0 };
-    [call.way, hero.isHeld] = [{ to }, true];
+    const last = this.#calls.findLast(({ player, way }) => player === call.player && way !== undefined);
+    const isRepeat = last?.way?.to === to && last.outcome.kind === 'done' && session.state === 'connecting';
+    [call.way, hero.isHeld] = [{ to, isRepeat }, true];
     return session.travel(to).finally(() => (hero.isHeld = false));
   }
 
