@@ -8,6 +8,7 @@ import { CHECKS } from './checks.ts';
 import { FIRST_GOLD } from './drawn-world.ts';
 import { type Known, SKEW_MS_MAX } from './fates.ts';
 import { LATER_CHECKS } from './later-checks.ts';
+import { GIFT_GOLD } from './later-features.ts';
 import { tollOf } from './live-features.ts';
 import type { NotedCall } from './players.ts';
 
@@ -84,4 +85,18 @@ test('a travel that repeats an overdue one needs no move, and may cost no second
   check(true, 1);
   assert.throws(() => check(false, 1), /after done,done to asia/);
   assert.throws(() => check(true, 2), /and plays in asia/);
+});
+
+test("a gift of a site's lost seconds may stay half done only between held players", () => {
+  const TAKER = PLAYER + 1;
+  const check = ({ gifts = 0, isMarked = true, held = [PLAYER, TAKER], isLate = true }): void => {
+    const goods = { [`${PLAYER} has gold`]: FIRST_GOLD, [`${TAKER} has gold`]: FIRST_GOLD + gifts * GIFT_GOLD };
+    const census = { tables: { 'smithy.marks': marked(isMarked ? { gifted: TAKER } : {}) }, goods };
+    const lost = { realm: 'eu', hasHub: true, fromMs: 0, untilMs: 1, held: new Set(held) };
+    const call = { outcome: { kind: 'uncertain' }, ...(isLate && { mayBeLost: true as const }) } as const;
+    CHECKS.goods(census as unknown as Census, knowing('smithy.supply', call, { lost }));
+  };
+  for (const gifts of [0, 1]) for (const isMarked of [false, true]) check({ gifts, isMarked });
+  for (const mistake of [{ held: [PLAYER] }, { held: [TAKER] }, { isLate: false }, { gifts: 2 }, { gifts: -1 }])
+    assert.throws(() => check(mistake), assert.AssertionError, JSON.stringify(mistake));
 });

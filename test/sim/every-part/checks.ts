@@ -106,9 +106,12 @@ function goods(census: Census, known: Known): void {
       addGoods(all, FIRST_BAG + value, 'wood', -wood);
       addGoods(all, player, 'wood', wood);
     }
-  for (const { bag, gold } of doubtfulDeposits(census, known)) {
-    const name = `${bag} has gold`;
-    if (Math.sign((found[name] ?? 0) - (expected[name] ?? 0)) === gold) add(bag, 'gold', gold);
+  const isOff = (owner: number, gold: number): boolean =>
+    Math.sign((found[`${owner} has gold`] ?? 0) - (expected[`${owner} has gold`] ?? 0)) === Math.sign(gold);
+  for (const { bag, gold } of doubtfulDeposits(census, known)) if (isOff(bag, gold)) add(bag, 'gold', gold);
+  for (const { among, gold } of doubtfulGifts(census, known)) {
+    const taker = among.find((player) => isOff(player, gold));
+    if (taker !== undefined) add(taker, 'gold', gold);
   }
   assert.deepEqual(found, expected);
   const taken = losses.reduce((sum, { goldTaken }) => sum + goldTaken, 0);
@@ -128,6 +131,17 @@ function doubtfulDeposits(census: Census, { calls, lost }: Known): readonly { ba
     if (lost.hasHub) return mark ? { bag: FIRST_BAG + mark.value, gold: -1 } : [];
     const vault = vaults.find((each) => each.player === player);
     return vault && !mark ? { bag: bagNumber(vault.bag), gold: 1 } : [];
+  });
+}
+
+/** A gift's mark is in its giver's realm. A lost site may take back only that or only the gold, if both players are held. */
+function doubtfulGifts(census: Census, { calls, lost }: Known): readonly { among: readonly number[]; gold: number }[] {
+  return calls.flatMap(({ action, note, player, outcome, mayBeLost }) => {
+    if (!action.call.startsWith('smithy.') || !mayBeLost || outcome.kind !== 'uncertain' || !lost?.held.has(player))
+      return [];
+    const mark = marksOf(census).find((each) => each.note === note && each.step === 'gifted');
+    const among = [...lost.held].filter((each) => each !== player && each === (mark?.value ?? each));
+    return { among, gold: mark ? -GIFT_GOLD : GIFT_GOLD };
   });
 }
 
