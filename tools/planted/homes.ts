@@ -59,7 +59,7 @@ export const inHomes: readonly PlantedFault[] = [
     changes: [
       {
         file: 'world/homes/lines.ts',
-        from: 'if (player > 0) return `player ${player}`;',
+        from: 'if (player > 0) return playerLine(player);',
         to: "if (player > 0) return '';",
       },
     ],
