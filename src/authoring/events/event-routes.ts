@@ -20,7 +20,7 @@ export interface Taker extends Handler {
 /** A world with `realms: true` passes `inRealms`, which then chooses the regions. */
 export function routeTo(
   takers: readonly Taker[],
-  { guarantee }: Pick<FeaturePlan, 'guarantee'>,
+  { guarantee, repairsEvents }: Pick<FeaturePlan, 'guarantee' | 'repairsEvents'>,
   inRealms?: (here: Surroundings, aim: unknown) => readonly number[],
 ): Pick<Route, 'to' | 'aimed' | 'emitIn'> {
   const inGroups = takers.filter((taker) => taker.guarantee !== 'regional');
@@ -45,6 +45,8 @@ export function routeTo(
     to: (here) => logs(here, allRegions(here)),
     aimed(here, aim) {
       if (reachesRegions) return logs(here, inRealms?.(here, aim) ?? regionsBy(aim, here, mapsRegion(here)));
+      // `purchases` doesn't know its handlers, so it always names the buyer.
+      if (repairsEvents) return logs(here, []);
       throw new InvalidInputError('no regional feature handles this event: leave out { player } or { region }');
     },
   };

@@ -54,11 +54,11 @@ function announce(desk: Desk, order: Order, player: number, granted: number): vo
   const [ofHome, ofHub] = [order.given - granted, order.given - order.announced];
   const tell = (more: number, lackedBy: Keeper | null): void => {
     const news = { ...order, player, quantity: Math.abs(more), lackedBy };
-    if (more > 0) desk.send('paid', news);
+    if (more > 0) desk.send('paid', news, { player });
     if (more >= 0) return;
     const digest = digestOf(order);
     const isOwed = order.goods.some(({ kind }) => (desk.shortfalls.get({ player, digest, kind })?.count ?? 0) > 0);
-    desk.send('refunded', { ...news, isDispute: order.standing === 'disputed', isOwed });
+    desk.send('refunded', { ...news, isDispute: order.standing === 'disputed', isOwed }, { player });
   };
   tell(ofHome, ofHome === ofHub ? null : 'home');
   if (ofHome !== ofHub) tell(ofHub, 'hub');
