@@ -67,7 +67,7 @@ export const inHomes: readonly PlantedFault[] = [
   {
     name: 'events-overtake',
     what: "a region's event overtakes an earlier one that waits for a slot",
-    changes: [{ file: 'world/homes/lines.ts', from: "? `log ${origin}` : ''", to: "? '' : ''" }],
+    changes: [{ file: 'world/homes/lines.ts', from: "? logLine(origin) : ''", to: "? '' : ''" }],
   },
   {
     name: 'calls-overtake-timers',

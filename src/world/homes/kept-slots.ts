@@ -6,10 +6,10 @@
 // 3. Such a handler's work names the player in `number`, until their slot has its changes. Then it has `AT_HOME`.
 import type { Work } from '../../wire/economy/home-letters.ts';
 import { frontOf, type Job, type Loan } from './home-state.ts';
-import { playerLine } from './lines.ts';
+import { logLine, playerLine } from './lines.ts';
 import type { Shard } from './shard.ts';
 
-/** The hub looks for a handler among this many waiting jobs of the player. */
+/** The hub looks for a handler among this many jobs of a line. */
 const JOBS_SEARCHED = 64;
 /** No player has this number. */
 const AT_HOME: number = Number.MAX_SAFE_INTEGER;
@@ -24,12 +24,14 @@ export function awaitsEvents(shard: Shard, { player, askedMs }: Loan): boolean {
   return outboxes.waitsSince(shard.number, askedMs, cursors.get(shard.number)?.upTo) || hasHandlerInLine(shard, player);
 }
 
-/** A job that waits in its owner's line hasn't named the slots that it needs. */
-function hasHandlerInLine({ state, perRealm }: Shard, player: number): boolean {
-  const line = frontOf<Job>(state.jobs, playerLine(player), JOBS_SEARCHED);
-  // Work with `perRealm` waits in the home for this very slot.
-  if (line[0] === undefined || perRealm.has(line[0].work.rule)) return false;
-  return line.some(({ work }) => work.kind === 'event' && work.number === player);
+/** A waiting job may not have named the slot: it hasn't had a try, or its try ended before the player's rows. */
+function hasHandlerInLine({ state, perRealm, number }: Shard, player: number): boolean {
+  return [playerLine(player), logLine(number)].some((name) => {
+    const line = frontOf<Job>(state.jobs, name, JOBS_SEARCHED);
+    // Work with `perRealm` waits in the home for this very slot.
+    if (line[0] === undefined || perRealm.has(line[0].work.rule)) return false;
+    return line.some(({ work }) => work.kind === 'event' && work.number === player);
+  });
 }
 
 /** The hub calls it as a later copy replaces its own. No slot has waited for late work, so that still has to run. */

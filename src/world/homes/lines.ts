@@ -51,7 +51,11 @@ function lineOf({ kind, player, feature, origin }: Work): string {
   if (kind === 'handler') return `visitor ${player}`;
   if (player > 0) return playerLine(player);
   // Services wait for each answer, so their calls need no line.
-  return kind === 'event' ? `log ${origin}` : '';
+  return kind === 'event' ? logLine(origin) : '';
+}
+
+export function logLine(origin: number): string {
+  return `log ${origin}`;
 }
 
 export function playerLine(player: number): string {

@@ -134,3 +134,30 @@ test("an event that waits for room still reaches its handler after the buyer's h
   await game.pass('1 min');
   assert.equal(await bao.late.orders().orThrow(), 1);
 });
+
+test("the slot waits for a handler without an owner, whose first try hasn't reached the buyer's row", async (t) => {
+  const { shop, game: rules, stores } = shopParts();
+  const referrals = feature('linearizable', { counts: table(columns).ownedBy('player') })
+    .commands({ join: ({ counts, player }) => void counts.put({ player, orders: 0 }) })
+    // Until the friend's slot has arrived, their rows look empty.
+    .on(shop, 'paid', ({ counts }, { player }) => void (counts.get(player + 1) && counts.put({ player, orders: 1 })))
+    .queries({ orders: ({ counts, player }) => counts.get(player)?.orders ?? 0 });
+  const land = feature('regional', { maps: tilemaps({ town }, { start: 'town', realms: true }) });
+  const file = world({ game: rules, land, referrals }, { stock: [shop] });
+  const plan = { network: { ...calmPlan(1, { hasRegions: true, hasStore: true }).network, oceanUs: 75_000 } };
+  const options = { seed: 1, regions: true, realms: ['eu', 'asia', 'us'], effects: WITH_KEY, plan };
+  const simulated = new SimulatedGame(file, options);
+  t.after(() => simulated.end());
+  const game = simulated as unknown as Game<typeof file>;
+  await simulated.start();
+  const [bao, cho] = [await game.player('bao', 'asia'), await game.player('cho', 'us')];
+  await cho.referrals.join().orThrow();
+  stores.web.now = () => bao.session.now;
+  const { tag } = await bao.purchases.begin({ product: 'gems', store: 'web' }).orThrow();
+  await game.pass('5 s');
+  const [receipt, calls] = [stores.web.receiptOf(tag) ?? '', ['holdings.mine', 'referrals.orders']];
+  stores.web.change(receipt, { state: 'paid' });
+  const changed = firstChanged(simulated, { realm: 'asia', player: bao.session.player }, calls);
+  await bao.purchases.redeem({ store: 'web', receipt }).orThrow();
+  assert.deepEqual(await changed, calls);
+});
