@@ -43,7 +43,7 @@ test('a feature counts the orders of each patron, and a refund takes that back',
       shop,
       'refunded',
       ({ counts }, { player, quantity }) =>
-        counts.put({ player, orders: (counts.get(player)?.orders ?? quantity) - quantity }),
+        counts.put({ player, orders: (counts.get(player)?.orders ?? 0) - quantity }),
       { owner: 'player' },
     );
   const goods = holdings.with({ kinds: [], currencies: ['gems'] });
