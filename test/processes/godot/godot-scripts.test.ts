@@ -72,7 +72,9 @@ test('gdlint and gdformat accept our GDScript', { skip: withoutToolkit }, async 
     promisify(execFile)(program, words, { cwd: GODOT_CLIENT }).catch(({ message, stdout }) =>
       assert.fail(message + stdout),
     );
-  await Promise.all([run('gdlint', '.'), run('gdformat', '--check', '.')]);
+  // Both make the same cache folder on a new machine, and one fails if they do so at once.
+  await run('gdlint', '.');
+  await run('gdformat', '--check', '.');
 });
 
 // A game's global name takes the place of a script's own constant or enum, wherever the script uses that as a type.
