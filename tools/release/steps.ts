@@ -1,6 +1,5 @@
 // Lists the steps of `npm run release` and `npm run nightly`. A stopped run repeats its last step, so steps are short.
 import { NEMESES } from '../../src/chaos/schedule.ts';
-import { TEMPLATES } from '../../src/cli/project-files.ts';
 import { plantedFaults } from '../planted/all.ts';
 
 export interface Step {
@@ -14,8 +13,10 @@ export interface Step {
 
 /** Each commit gets a range of this many seeds. */
 export const SEEDS_IN_RANGE = 10_000;
-/** The night has this many steps for each step with seeds of a release. */
+/** The night divides each campaign of seeds into this many steps. */
 const SEED_STEPS_AT_NIGHT = 30;
+/** A release plays every campaign, with this share of the seeds of one such step. */
+const SEED_SHARE_OF_RELEASE = 1 / 3;
 const DRILL_TIMES_AT_NIGHT = 10;
 const PLANTED_IN_STEP = 34;
 const NEMESES_IN_STEP = 4;
@@ -25,7 +26,7 @@ const QUEST = '--world examples/quest/world.ts';
 /** A release must fit into two hours on two cores, so the longer campaigns run only at night. */
 export function stepsFrom(seed: number, isNightly: boolean): readonly Step[] {
   const checks = npm('tests-checks', 'test -- --nightly --checks');
-  const seeded = seedSteps(seed, isNightly ? SEED_STEPS_AT_NIGHT : 1).map(light);
+  const seeded = seedSteps(seed, isNightly).map(light);
   const drills = drillSteps(seed / SEEDS_IN_RANGE, isNightly);
   const names = plantedFaults.map(({ name }) => name);
   const planted = inGroups(names, PLANTED_IN_STEP, (some) => npm('planted', `run sim -- --planted ${some.join(' ')}`));
@@ -34,21 +35,16 @@ export function stepsFrom(seed: number, isNightly: boolean): readonly Step[] {
     const tests = [...inParts('tests-pure', 6, '--nightly --unit'), ...inParts('tests', 12, '--nightly --processes')];
     return [checks, ...seeded, ...tests, ...planted, ...drills];
   }
-  // Every user meets one of these two first, so a release also runs some of their night tests.
+  // Every live world meets a release through an upgrade, so a release also runs that night test.
   const upgrades = npm('upgrades', 'test -- --nightly upgrade/upgrade.test -t node.by.node');
-  const templates = TEMPLATES.map((name) => {
-    const words = name === 'phaser' ? 'templates/phaser-template' : `templates/templates -t template.${name}`;
-    return npm('templates', `test -- --nightly ${words}`);
-  });
   return [
     checks,
     // The first seeded step lasts as long as all drills, so no two of them meet.
     ...seeded.slice(0, 1),
-    ...[...drills, upgrades, ...oneOf(templates, seed / SEEDS_IN_RANGE)].map(light),
+    ...[...drills, upgrades, ...oneOf(planted, seed / SEEDS_IN_RANGE)].map(light),
     ...seeded.slice(1),
     // Each part ends with idle cores, so a release has few.
     ...inParts('tests', 6, '--others'),
-    ...oneOf(planted, seed / SEEDS_IN_RANGE),
     // Without a base commit, CI runs the quick set and the long set. Every fix repeats it, so it comes last.
     { name: 'ci', command: ['.ci/run'], env: { TEST_BASE: 'none' } },
   ];
@@ -67,13 +63,17 @@ function oneOf(steps: readonly Step[], seed: number): readonly Step[] {
   return steps.filter((_, at) => at === seed % steps.length);
 }
 
-function seedSteps(seed: number, steps: number): readonly Step[] {
-  const played = (name: string, seeds: number, words: string): Step[] =>
-    numbered(steps, (at) => npm(name, `run bluemarble -- ${words} --seeds ${seeds} --from ${seed + at * seeds}`));
-  const tested = (name: string, variable: string, seeds: number): Step[] =>
-    numbered(steps, (at) => ({
+function seedSteps(seed: number, isNightly: boolean): readonly Step[] {
+  const campaign = (seedsAtNight: number, make: (first: number, seeds: number) => Step): Step[] => {
+    const seeds = isNightly ? seedsAtNight : Math.round(seedsAtNight * SEED_SHARE_OF_RELEASE);
+    return numbered(isNightly ? SEED_STEPS_AT_NIGHT : 1, (at) => make(seed + at * seeds, seeds));
+  };
+  const played = (name: string, seedsAtNight: number, words: string): Step[] =>
+    campaign(seedsAtNight, (first, seeds) => npm(name, `run bluemarble -- ${words} --seeds ${seeds} --from ${first}`));
+  const tested = (name: string, variable: string, seedsAtNight: number): Step[] =>
+    campaign(seedsAtNight, (first, seeds) => ({
       ...npm(name, `test -- ${name}/seeds`),
-      env: { [variable]: `${seed + at * seeds}-${seed + (at + 1) * seeds - 1}` },
+      env: { [variable]: `${first}-${first + seeds - 1}` },
     }));
   return [
     // From 24 seeds on, this test requires that each part has met each operation. It takes longest, so it comes first.

@@ -270,6 +270,17 @@ test('a release and the night each name their steps apart', () => {
 const tried = (kind: string, range: number, isNightly: boolean) =>
   wordsOf(stepsFrom(range * SEEDS_IN_RANGE, isNightly).filter(({ name }) => name.startsWith(kind)));
 
+test('a release plays each campaign of seeds that the night plays', () => {
+  const campaignsOf = (isNightly: boolean) =>
+    new Set(
+      stepsFrom(SEEDS_IN_RANGE, isNightly)
+        .filter((step) => /--seeds [1-9]|_SEEDS=/.test(commandLine(step)))
+        .map(({ name }) => name.replace(/-\d+$/, '')),
+    );
+  assert.ok(campaignsOf(true).has('every-part') && campaignsOf(true).has('sim-realms'));
+  assert.deepEqual(campaignsOf(false), campaignsOf(true));
+});
+
 test('the night tries each fault of a drill alone', () => {
   const night = tried('chaos-each', 1, true);
   for (const name of NEMESES) assert.ok(night.has(name), name);
