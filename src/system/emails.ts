@@ -10,6 +10,8 @@
 // 4. Mails are counted alike for known and unknown addresses.
 // 5. A former address can still reset the password (`former-proofs.ts`). Its codes have no owner, so a thief's new
 //    password doesn't end them.
+// 6. A code's row stays for its hour, also once the code has ended. A gateway's `issue` can arrive again after a
+//    failover, and must not bring the code back.
 // Source: `docs/internals/gateways.md`.
 import type { Capability } from '../authoring/core/capability.ts';
 import type { Call } from '../authoring/core/entry.ts';
@@ -32,6 +34,7 @@ import { EMAIL_ISSUER, EMAILS, MAILED_CODE_MS } from '../wire/accounts/email.ts'
 import { shape } from '../wire/calls/call-shape.ts';
 import { nothing } from '../wire/schema.ts';
 import { vouched } from '../world/core/idle-promise.ts';
+import { isRevised } from '../world/core/revision.ts';
 import { refusalUnlessAccount } from './account-characters.ts';
 import { accountBook } from './accounts.ts';
 import { mayDoubtAddress, noteDoubt, passDoubt } from './doubtful-addresses.ts';
@@ -70,6 +73,8 @@ export const MAILS_FROM_NETWORK: Pace = { everyMs: 30_000, burst: 100 };
 export const GUESSES_MAX = 5;
 /** This bounds the memory that a flood from many networks can take. */
 const CODES_MAX = 200_000;
+/** Stands in `usedBy` of a code that has ended in another way. No attempt has so short a name. */
+const ENDED = 'ended';
 
 const email = { email: t.text(3, 254) };
 const coded = { selector: digest, code: digest };
@@ -141,7 +146,7 @@ const desk = feature('linearizable', {
     code: digest,
     owner: t.int(0).index,
     guesses: t.int,
-    /** Names the attempt that has used the code. It's empty before that. */
+    /** Names the attempt that has used the code. It's empty while the code works. */
     usedBy: t.text(43),
     endsAtMs: t.time,
   }),
@@ -163,6 +168,7 @@ const calls = desk
       { takes: issued, refuses: issueCode.refusals, fromGateway: true },
       (state, { address, network, ...code }) => {
         const { codes, paces, now } = state;
+        if (isRevised(state.here, 'ended-codes') && codes.get(code.selector)?.code === code.code) return;
         const counted: (readonly [string, Pace])[] = [[address, MAILS_TO_ADDRESS]];
         if (network !== null) counted.push([network, MAILS_FROM_NETWORK]);
         const paidAtMs = (of: string): number => paces.get(of)?.paidAtMs ?? 0;
@@ -218,7 +224,7 @@ const calls = desk
         if (present === undefined) giveAddress(state, player, asked);
         else if (endsFormerProofs(state) && !hasOpenCodes(proofs, player)) return reject('wrong-code');
         for (const { selector } of state.codes.by('owner', player))
-          if (selector !== asked.selector) state.codes.delete(selector);
+          if (selector !== asked.selector) endCode(state, selector);
         state.codes.update(asked.selector, { owner: player, usedBy: asked.attempt });
         if (endsFormerProofs(state)) endCodes(proofs, player);
         endServices(proofs, player);
@@ -239,21 +245,28 @@ const calls = desk
   .at('paces.paidAtMs', ({ paces }, { of }) => void paces.delete(of));
 
 /** Lets a new reset code work. The codes that have ended since the last one must not work again. */
-function renewCodes({ codes, proofs, now }: Desk, player: number): void {
+function renewCodes(state: Desk, player: number): void {
+  const { codes, proofs, now } = state;
   if (!hasOpenCodes(proofs.desk(), player))
-    for (const { selector, usedBy } of codes.by('owner', player)) if (usedBy === '') codes.delete(selector);
+    for (const { selector, usedBy } of codes.by('owner', player)) if (usedBy === '') endCode(state, selector);
   openCodes(proofs.desk(), player, now + MAILED_CODE_MS);
 }
 
+function endCode({ codes, here }: Desk, selector: string): void {
+  if (isRevised(here, 'ended-codes')) codes.update(selector, { usedBy: ENDED });
+  else codes.delete(selector);
+}
+
 /** Returns the answer for a code that doesn't work, and counts a wrong guess. */
-function refusalOfCode({ codes, now }: Desk, { selector, code, attempt }: Used, owner: number) {
+function refusalOfCode(state: Desk, { selector, code, attempt }: Used, owner: number) {
+  const { codes, now } = state;
   const row = codes.get(selector);
   if (row === undefined || row.endsAtMs <= now || row.owner !== owner) return reject('wrong-code');
   if (row.code === code) {
     if (row.usedBy === '') return undefined;
     return row.usedBy === attempt ? reject('repeated') : reject('wrong-code');
   }
-  if (row.guesses + 1 >= GUESSES_MAX) codes.delete(selector);
+  if (row.guesses + 1 >= GUESSES_MAX) endCode(state, selector);
   else codes.update(selector, { guesses: row.guesses + 1 });
   return { session: null };
 }

@@ -252,6 +252,37 @@ test('a sign-up and a reset whose answers are lost still let the player in', asy
   assert.equal(await resultOf(once('resetPassword').resetPassword({ ...NEW, code: await w.code('reset') })), 1);
 });
 
+type Ending = (w: MailingWorld, code: string) => Promise<unknown>;
+const reset: Ending = (w, code) => resultOf(w.at().resetPassword({ ...NEW, code }));
+const changePassword = async (w: MailingWorld) => {
+  const me = await w.at().logIn(ANN);
+  await me.account.changePassword({ old: ANN.password, password: NEW.password }).orThrow();
+  me.session.close();
+};
+const guess: Ending = async (w, code) => {
+  for (let times = 0; times < GUESSES_MAX; times++) await reset(w, `${code.slice(0, 4)}-0000-0000-000${times}`);
+};
+const ENDINGS: Record<string, Ending> = {
+  'its use': reset,
+  'its use and five wrong guesses': (w, code) => reset(w, code).then(() => guess(w, code)),
+  'five wrong guesses': guess,
+  'the use of another code': async (w) => reset(w, await w.code('reset')),
+  'a new password': changePassword,
+  'a new password and a new code': (w) => changePassword(w).then(() => w.code('reset')),
+};
+
+for (const [ending, end] of Object.entries(ENDINGS))
+  test(`a code stays ended after ${ending}, also if the entry that stored it arrives again`, async () => {
+    const [w, entries] = [new MailingWorld(), [] as Uint8Array[]];
+    (await w.signUp()).session.close();
+    w.tiny.group('auth').conduct = (command) => (entries.push(command.slice()), 'apply');
+    const code = await w.code('reset');
+    const issued = entries.find((entry) => Buffer.from(entry).includes('emails.issue')) ?? assert.fail();
+    await end(w, code);
+    w.tiny.group('auth').propose(issued, () => {});
+    assert.equal(await resultOf(w.at().resetPassword({ email, password: 'of a thief', code })), 'wrong-code');
+  });
+
 test('no entry has a code or an address that somebody only asked for', async () => {
   const [w, entries] = [new MailingWorld(), [] as string[]];
   w.tiny.group('auth').conduct = (command) => (entries.push(Buffer.from(command).toString('latin1')), 'apply');

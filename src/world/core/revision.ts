@@ -95,6 +95,8 @@ export const FIRST_REVISIONS = {
   'earlier-sessions': 3,
   /** The refusal of a table that can't be zoned says "partition". */
   'named-partitions': 3,
+  /** A mailed code stays ended, also if the entry that stored it arrives again. */
+  'ended-codes': 3,
 } as const;
 
 export type RevisedBehaviour = keyof typeof FIRST_REVISIONS;
