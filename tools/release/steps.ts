@@ -11,12 +11,12 @@ export interface Step {
   readonly isLight?: boolean;
 }
 
+type SeedCounts = readonly [ofRelease: number, ofNightStep: number];
+
 /** Each commit gets a range of this many seeds. */
 export const SEEDS_IN_RANGE = 10_000;
 /** The night divides each campaign of seeds into this many steps. */
 const SEED_STEPS_AT_NIGHT = 30;
-/** A release plays every campaign, with this share of the seeds of one such step. */
-const SEED_SHARE_OF_RELEASE = 1 / 3;
 const DRILL_TIMES_AT_NIGHT = 10;
 const PLANTED_IN_STEP = 34;
 const NEMESES_IN_STEP = 4;
@@ -64,33 +64,34 @@ function oneOf(steps: readonly Step[], seed: number): readonly Step[] {
 }
 
 function seedSteps(seed: number, isNightly: boolean): readonly Step[] {
-  const campaign = (seedsAtNight: number, make: (first: number, seeds: number) => Step): Step[] => {
-    const seeds = isNightly ? seedsAtNight : Math.round(seedsAtNight * SEED_SHARE_OF_RELEASE);
+  const campaign = ([ofRelease, ofNightStep]: SeedCounts, make: (first: number, seeds: number) => Step): Step[] => {
+    const seeds = isNightly ? ofNightStep : ofRelease;
     return numbered(isNightly ? SEED_STEPS_AT_NIGHT : 1, (at) => make(seed + at * seeds, seeds));
   };
-  const played = (name: string, seedsAtNight: number, words: string): Step[] =>
-    campaign(seedsAtNight, (first, seeds) => npm(name, `run bluemarble -- ${words} --seeds ${seeds} --from ${first}`));
-  const tested = (name: string, variable: string, seedsAtNight: number): Step[] =>
-    campaign(seedsAtNight, (first, seeds) => ({
+  const played = (name: string, counts: SeedCounts, words: string): Step[] =>
+    campaign(counts, (first, seeds) => npm(name, `run bluemarble -- ${words} --seeds ${seeds} --from ${first}`));
+  const tested = (name: string, variable: string, counts: SeedCounts): Step[] =>
+    campaign(counts, (first, seeds) => ({
       ...npm(name, `test -- ${name}/seeds`),
       env: { [variable]: `${first}-${first + seeds - 1}` },
     }));
   return [
     // From 24 seeds on, this test requires that each part has met each operation. It takes longest, so it comes first.
-    ...tested('every-part', 'PART_SEEDS', 24),
+    ...tested('every-part', 'PART_SEEDS', [8, 24]),
     npm('fuzz', `run fuzz -- --from ${seed}`),
-    ...tested('backup', 'BACKUP_SEEDS', 30),
-    ...tested('zones', 'ZONE_SEEDS', 500),
-    ...played('sim', 60, 'fault sim'),
-    ...played('sim-small', 30, 'fault sim --topology small'),
-    ...played('sim-one', 30, 'fault sim --topology one'),
-    ...played('sim-realms', 40, 'fault sim --realms'),
-    ...played('sim-lost-sites', 30, 'fault sim --lose-sites'),
-    ...played('sim-loot', 10, `fault sim ${LOOT}`),
-    ...played('sim-quest', 10, `fault sim ${QUEST}`),
-    ...played('twin-loot', 10, 'test --twin --world examples/loot.ts'),
-    ...played('twin-quest', 10, 'test --twin --world examples/quest/world.ts'),
-    ...played('twin-homestead', 10, 'test --twin --world examples/homestead/world.ts'),
+    ...tested('backup', 'BACKUP_SEEDS', [10, 30]),
+    ...tested('zones', 'ZONE_SEEDS', [167, 500]),
+    ...played('sim', [20, 60], 'fault sim'),
+    ...played('sim-small', [10, 30], 'fault sim --topology small'),
+    ...played('sim-one', [10, 30], 'fault sim --topology one'),
+    ...played('sim-realms', [13, 40], 'fault sim --realms'),
+    ...played('sim-lost-sites', [10, 30], 'fault sim --lose-sites'),
+    // A run fails if no seed has called some feature of the game, and three seeds often miss one.
+    ...played('sim-loot', [10, 10], `fault sim ${LOOT}`),
+    ...played('sim-quest', [10, 10], `fault sim ${QUEST}`),
+    ...played('twin-loot', [3, 10], 'test --twin --world examples/loot.ts'),
+    ...played('twin-quest', [3, 10], 'test --twin --world examples/quest/world.ts'),
+    ...played('twin-homestead', [3, 10], 'test --twin --world examples/homestead/world.ts'),
   ];
 }
 
