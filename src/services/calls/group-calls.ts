@@ -258,7 +258,10 @@ export class GroupCalls {
     o.settle(outcomeOf(answer, o.value, unreadable), answer.epoch);
   }
 
-  /** Asks a call as one of our own services does, without a player or session. A repeat must change nothing. */
+  /**
+   * Asks a call as one of our own services does, without a player or session. A repeat must change nothing, also if it
+   * arrives after the answer and after later calls.
+   */
   serve<Args, Value>(
     name: string,
     shape: Shape<Args, Value>,

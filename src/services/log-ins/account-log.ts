@@ -1,16 +1,24 @@
 // The way to the log that has the accounts: asks it, and makes tokens for the sessions that it opens.
 //
 // `accounts.ts` and `own-account.ts` ask through it. The only services that know calls of a feature: those that no player may make.
-import { type Outcome, rejected } from '../../base/errors.ts';
+import { invariant, type Outcome, rejected } from '../../base/errors.ts';
 import type { Secrets } from '../../runtime/ports.ts';
 import { EMAILS } from '../../wire/accounts/email.ts';
 import type { LoggedIn, NewDevice, OpenedSession } from '../../wire/calls/calls.ts';
 import type { Shape } from '../../wire/calls/call-shape.ts';
-import { type GroupRefusal, isBoundSession } from '../../wire/calls/command.ts';
+import {
+  ACCOUNT_SESSIONS,
+  type GroupRefusal,
+  isBoundSession,
+  isSessionRefusal,
+  serviceCommand,
+} from '../../wire/calls/command.ts';
 import type { CommonRefusal } from '../../wire/clients/player.ts';
 import { NOTE_SESSION, noteSession } from '../../wire/economy/restriction-calls.ts';
 import { openSession } from '../../system/accounts.ts';
 import { openByPassword, openInSession } from '../../system/proofs.ts';
+import type { GroupCalls } from '../calls/group-calls.ts';
+import { ASK_DEADLINE_MS } from '../calls/route.ts';
 import type { KnownShards } from '../calls/shard-calls.ts';
 import { RewindGuard, type RewindGuardOptions } from './rewind-guard.ts';
 import { issueToken, readToken, readTokenSince, signingAfter, type TokenFacts } from './token.ts';
@@ -18,6 +26,7 @@ import { issueToken, readToken, readTokenSince, signingAfter, type TokenFacts } 
 const UNKNOWN: GroupRefusal & CommonRefusal = 'unknown-call';
 
 export interface AccountLogOptions extends RewindGuardOptions {
+  readonly calls: RewindGuardOptions['calls'] & Pick<GroupCalls, 'ask'>;
   readonly secrets: Secrets;
   /** Names the region of players without a position. A publish or a new realm may change it. */
   readonly region: () => string;
@@ -48,6 +57,7 @@ export type Opened = OpenedSession & { readonly isGuest?: boolean };
 export class AccountLog {
   readonly guard: RewindGuard;
   readonly #o: AccountLogOptions;
+  #lastNumber = 0;
 
   constructor(options: AccountLogOptions) {
     this.#o = options;
@@ -71,6 +81,33 @@ export class AccountLog {
 
   ask<Args, Value>(name: string, shape: Shape<Args, Value>, args: Args): Promise<Outcome<Value>> {
     return new Promise((settle) => this.guard.serve(name, shape, args, settle));
+  }
+
+  /**
+   * Asks a command that the log must run only once, because a late copy would undo the owner's next one.
+   * The time numbers these commands, so the owner's next gateway counts on from here.
+   */
+  async askOnce<Args, Value>(
+    owner: OpenedSession,
+    name: string,
+    shape: Shape<Args, Value>,
+    args: Args,
+  ): Promise<Outcome<Value>> {
+    const number = (this.#lastNumber = Math.max(this.#lastNumber + 1, Math.floor(this.#o.clock.wallMs())));
+    const head = {
+      session: ACCOUNT_SESSIONS + owner.session,
+      sessionExpiresAtMs: owner.expiresAtMs,
+      number,
+      answeredBelow: Math.max(0, number - ASK_DEADLINE_MS),
+    };
+    const [call, body] = [this.#o.calls.find(name), serviceCommand({ name, shape }, args, head)];
+    invariant(call !== undefined, `the world has the call ${name}`);
+    const outcome = await new Promise<Outcome<Value>>((resolve) =>
+      this.guard.whenSafe(name, (settle) => this.#o.calls.ask({ call, value: shape.value, body, settle }), resolve),
+    );
+    // The owner can act on the end of their session, but on no other refusal of the gateway's.
+    const hasEnded = outcome.kind === 'rejected' && outcome.reason === 'session-expired';
+    return isSessionRefusal(outcome) && !hasEnded ? { kind: 'uncertain' } : outcome;
   }
 
   /** Logs a player in whose password fits this hash. Rejects as `wrong-credentials` if the hash has changed since. */

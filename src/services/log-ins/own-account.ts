@@ -126,13 +126,14 @@ export class OwnAccount {
     if (early !== undefined) return early;
     return this.#o.tickets.use<unknown>(ticket, { ...caller, marks: ['link', player] }, async (identity) => {
       const { log } = this.#o;
-      const linked = await log.ask('proofs.link', linkIdentity, { player, session, ...identity });
+      const linked = await log.askOnce(owner, 'proofs.link', linkIdentity, { player, session, ...identity });
       return linked.kind === 'done' ? log.tellEconomy(await log.openInSession({ player, session }, null)) : linked;
     });
   }
 
-  #unlink(issuer: string, { player, session }: Owner): Promise<Outcome<unknown>> {
-    return this.#o.log.ask('proofs.unlink', unlinkIdentity, { player, session, issuer });
+  #unlink(issuer: string, owner: Owner): Promise<Outcome<unknown>> {
+    const { player, session } = owner;
+    return this.#o.log.askOnce(owner, 'proofs.unlink', unlinkIdentity, { player, session, issuer });
   }
 
   /** The address is the owner's way back in, so a stolen session alone must not remove it. */

@@ -28,6 +28,7 @@ export interface RewindGuardOptions {
 
 /** `refused`: the log has no room for another jump. */
 type Jumped = 'done' | 'refused' | 'unanswered';
+type Settle<Value> = (outcome: Outcome<Value>) => void;
 
 export class RewindGuard {
   readonly #o: RewindGuardOptions;
@@ -70,16 +71,16 @@ export class RewindGuard {
   }
 
   /** Makes a call of the log of accounts once that is safe. Calls `settle` exactly once. */
-  serve<Args, Value>(
-    name: string,
-    shape: Shape<Args, Value>,
-    args: Args,
-    settle: (outcome: Outcome<Value>) => void,
-  ): void {
+  serve<Args, Value>(name: string, shape: Shape<Args, Value>, args: Args, settle: Settle<Value>): void {
+    this.whenSafe(name, (answered) => this.#o.calls.serve(name, shape, args, answered), settle);
+  }
+
+  /** Does the same for a call that `send` makes. */
+  whenSafe<Value>(name: string, send: (answered: Settle<Value>) => void, settle: Settle<Value>): void {
     const id = this.rewind?.id;
     const ask = (): void => {
       this.#count(id, 1);
-      this.#o.calls.serve(name, shape, args, (outcome) => {
+      send((outcome) => {
         this.#count(id, -1);
         // The members that answered may be the lost ones.
         settle(id === this.rewind?.id ? outcome : { kind: 'uncertain' });

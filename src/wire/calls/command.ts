@@ -128,6 +128,8 @@ export const SERVICE_SESSIONS: number = 2 ** 50;
 export const SERVICE_OUTSTANDING_MAX = 16_384;
 /** They never end. */
 export const SERVICE_SESSION_END_MS: number = 2 ** 43;
+/** A gateway adds this to a player's session, for its own commands about their account. Both sessions end together. */
+export const ACCOUNT_SESSIONS: number = 7 * SERVICE_SESSIONS;
 
 export function encodeCommand(command: CommandEnvelope): Uint8Array {
   const { at, others } = command;
@@ -277,8 +279,8 @@ export interface ServiceCall<Args, Value> {
 }
 
 /** In bytes, as a group or region takes it. */
-export function serviceCommand<Args>(call: ServiceCall<Args, unknown>, args: Args): Uint8Array {
-  return encodeCommand({ ...OF_A_SERVICE, call: call.name, args: encodeWith(call.shape.args, args) });
+export function serviceCommand<Args>(call: ServiceCall<Args, unknown>, args: Args, head?: CommandHead): Uint8Array {
+  return encodeCommand({ ...OF_A_SERVICE, ...head, call: call.name, args: encodeWith(call.shape.args, args) });
 }
 
 /** In bytes, as a group or region takes it. */

@@ -1,0 +1,51 @@
+// A gateway repeats a command during a failover. Its first copy can reach the log after the player's next call.
+import assert from 'node:assert/strict';
+import test, { type TestContext } from 'node:test';
+import { ASK_DEADLINE_MS } from '../../src/services/calls/route.ts';
+import { MailingWorld, reasonOf } from '../support/mailing-world.ts';
+
+async function withAnn(t: TestContext) {
+  const [w, entries] = [new MailingWorld(), [] as Uint8Array[]];
+  const [ann, log] = [await w.signUp(), w.tiny.group('auth')];
+  t.after(() => ann.session.close());
+  log.conduct = (command) => (entries.push(command.slice()), 'apply');
+  return {
+    w,
+    account: ann.account,
+    /** Gives the log the first command with this name again. */
+    repeat: (call: string) =>
+      log.propose(entries.find((entry) => Buffer.from(entry).includes(call)) ?? assert.fail(call), () => {}),
+    async linked() {
+      const { identities } = await ann.account.proofs().orThrow();
+      return identities.filter(({ issuer }) => issuer === 'steam').map(({ subject }) => subject);
+    },
+  };
+}
+
+for (const laterMs of [0, 2 * ASK_DEADLINE_MS]) {
+  test(`a copy of a link doesn't undo the unlink that came ${laterMs} ms after it`, async (t) => {
+    const { w, account, repeat, linked } = await withAnn(t);
+    await account.link({ steam: 'first' }).orThrow();
+    await w.tiny.clock.live(laterMs);
+    await account.unlink({ issuer: 'steam' }).orThrow();
+    repeat('proofs.link');
+    assert.deepEqual(await linked(), []);
+  });
+
+  test(`a copy of an unlink doesn't undo the link that came ${laterMs} ms after it`, async (t) => {
+    const { w, account, repeat, linked } = await withAnn(t);
+    await account.link({ steam: 'first' }).orThrow();
+    await account.unlink({ issuer: 'steam' }).orThrow();
+    await w.tiny.clock.live(laterMs);
+    await account.link({ steam: 'second' }).orThrow();
+    repeat('proofs.unlink');
+    assert.deepEqual(await linked(), ['second']);
+  });
+}
+
+test('links of one millisecond each get their own answer', async (t) => {
+  const { account, linked } = await withAnn(t);
+  const calls = [account.unlink({ issuer: 'steam' }), account.link({ steam: 'a' }), account.link({ steam: 'b' })];
+  assert.deepEqual((await Promise.all(calls)).map(reasonOf), ['not-linked', 'done', 'done']);
+  assert.deepEqual((await linked()).toSorted(), ['a', 'b']);
+});
