@@ -16,6 +16,7 @@ import { summedRules, type TwinDifference, type TwinReport, type TwinRule } from
 
 /** A thread may take this long between two calls of simulated players. */
 const SILENCE_MS_MAX = 60_000;
+const ALIVE_EVERY_MS = 1_000;
 const MEMORY_MB = 2_048;
 
 export interface TwinSeeds extends Pick<TwinSeed, 'shards' | 'zones' | 'calls' | 'accept'> {
@@ -135,7 +136,13 @@ async function playInThread(task: TwinSeeds, say: (said: Message) => void): Prom
   try {
     const { features, nextAction } = await load(task);
     for (let seed = task.from; seed < task.from + task.seeds; seed += task.threads) {
-      const report = await playTwin({ ...task, features, nextAction, seed, alive });
+      // A world starts without calls, and slowly on a busy machine. A rule that never ends also stops this timer.
+      using starting = setInterval(alive, ALIVE_EVERY_MS);
+      const called = (): void => {
+        clearInterval(starting);
+        alive();
+      };
+      const report = await playTwin({ ...task, features, nextAction, seed, alive: called });
       say({ kind: 'played', report });
     }
     say({ kind: 'over' });
