@@ -8,6 +8,7 @@ import { type RoutedEvent, routedEvent } from '../../wire/economy/homes.ts';
 import { AWAITS_REPLY } from '../../wire/events/requests.ts';
 import type { EntryContext } from '../../world/core/feature.ts';
 import type { Ledger } from '../../world/ledger/ledger.ts';
+import { STAYS } from '../../world/maps/stays.ts';
 import type { Value } from '../../world/tables/slots.ts';
 import type { Table } from '../../world/tables/table.ts';
 import { intercept } from './intercept.ts';
@@ -168,7 +169,7 @@ export function firstDifference(
   const answer = (each: Effects): string => (each.decision ? each.answer : `${THROWS}: ${String(each.cause)}`);
   if (divided.answer !== whole.answer) return { kind: 'answer', ...contrasted(answer(divided), answer(whole)) };
   const lists = {
-    rows: ({ rows }: Effects) => rows.map(({ table, key, row }) => `${table} ${row ? textOf(row) : `${key} deleted`}`),
+    rows: ({ rows }: Effects) => rows.map(textOfRow),
     goods: ({ goods }: Effects) => goods,
     pushes: ({ pushes }: Effects) => pushes,
     events: ({ events }: Effects) => delivered(events).map(({ name, value, to }) => `${name}(${value}) to log ${to}`),
@@ -178,6 +179,12 @@ export function firstDifference(
     if (one !== other) return { kind, ...contrasted(one, other) };
   }
   return undefined;
+}
+
+/** A stay's `moves` is a stamp of its log. Each closing draws one too, and a zone closes only its own instances. */
+function textOfRow({ table, key, row }: WrittenRow): string {
+  if (row === undefined) return `${table} ${key} deleted`;
+  return `${table} ${textOf(table === STAYS ? { ...row, moves: undefined } : row)}`;
 }
 
 /** Shortens two texts, so that their first difference stays in sight. */
