@@ -18,7 +18,6 @@ import { NOTE_SESSION, noteSession } from '../../wire/economy/restriction-calls.
 import { openSession } from '../../system/accounts.ts';
 import { openByPassword, openInSession } from '../../system/proofs.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
-import { ASK_DEADLINE_MS } from '../calls/route.ts';
 import type { KnownShards } from '../calls/shard-calls.ts';
 import { RewindGuard, type RewindGuardOptions } from './rewind-guard.ts';
 import { issueToken, readToken, readTokenSince, signingAfter, type TokenFacts } from './token.ts';
@@ -85,7 +84,7 @@ export class AccountLog {
 
   /**
    * Asks a command that the log must run only once, because a late copy would undo the owner's next one.
-   * The time numbers these commands, so the owner's next gateway counts on from here.
+   * The time numbers these commands, and each one ends all earlier ones, also those of the owner's former gateway.
    */
   async askOnce<Args, Value>(
     owner: OpenedSession,
@@ -98,7 +97,7 @@ export class AccountLog {
       session: ACCOUNT_SESSIONS + owner.session,
       sessionExpiresAtMs: owner.expiresAtMs,
       number,
-      answeredBelow: Math.max(0, number - ASK_DEADLINE_MS),
+      answeredBelow: number,
     };
     const [call, body] = [this.#o.calls.find(name), serviceCommand({ name, shape }, args, head)];
     invariant(call !== undefined, `the world has the call ${name}`);
