@@ -22,6 +22,8 @@ const MARKS = {
   'doubtful-address': '%',
   /** A player without a password has linked a service. Its key is a `linkKey`. */
   'doubtful-link': '&',
+  /** A service has just left the player, or a gateway has confirmed a log-in (`late-log-ins.ts`). */
+  'late-log-in': '~',
 } as const;
 
 export type NoteKind = keyof typeof MARKS;
@@ -58,7 +60,11 @@ export function findNote({ barred, now }: SeenNotes, key: string): Note | undefi
 }
 
 export function notesOf({ barred }: Notes, player: number, kind: NoteKind): readonly Note[] {
-  return barred.by('player', player).filter(({ hash }) => hash.startsWith(MARKS[kind]));
+  return barred.by('player', player).filter((note) => isOfKind(note, kind));
+}
+
+export function isOfKind({ hash }: Pick<Note, 'hash'>, kind: NoteKind): boolean {
+  return hash.startsWith(MARKS[kind]);
 }
 
 export function isNote({ hash }: Pick<Note, 'hash'>): boolean {

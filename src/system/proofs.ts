@@ -14,6 +14,7 @@
 // 4. An ended session changes nothing here, even if its gateway doesn't know yet that it ended.
 // 5. An identity that leaves a banned player stays banned (`identity-bans.ts`).
 // 6. A new password ends the earlier ways in (`former-proofs.ts`). A code from staff also removes the address.
+// 7. A late try of a log-in undoes no sign-out and no unlink (`late-log-ins.ts`).
 import { isEqual } from '../base/bytes.ts';
 import { firstWithin, noteLimit } from '../base/reached-limits.ts';
 import {
@@ -54,6 +55,7 @@ import { type Account, accountBook } from './accounts.ts';
 import { SESSION_OPEN_MS } from '../wire/accounts/session-length.ts';
 import { staffName } from '../wire/staff/staff-calls.ts';
 import { bannedOwnerOf, barIfBanned, barParts, checkBar, type Identity, unbar } from './identity-bans.ts';
+import { confirmDoubt, isAsStored, noteUnlink, openDoubtOf, type TriedLogIn } from './late-log-ins.ts';
 import { sessionEnder } from './moderation.ts';
 import { vouched } from '../world/core/idle-promise.ts';
 import { isRevised } from '../world/core/revision.ts';
@@ -162,11 +164,17 @@ export type ProofTables = Pick<Desk, 'devices' | 'identities' | 'codes'>;
 type Session = ObjectOf<typeof session>;
 type NewDevice = ObjectOf<typeof newDevice>;
 
+/** The detail of this refusal is the `doubt` for `confirmLogIn`. Clients never get it. */
+export const MAY_BE_LATE = 'may-be-late';
+const doubt = { doubt: t.text(1, 64) };
+
 /** Gateways call with these shapes. */
+export const confirmLogIn = shape(schemaOf(doubt), nothing, []);
 export const identify = shape(schemaOf({ ...identity, ...withDevice }), schemaOf(session), [
   'world-full',
   'identity-banned',
   'link-ended',
+  MAY_BE_LATE,
 ]);
 export const linkIdentity = shape(schemaOf({ ...inSession, ...identity }), nothing, [
   'session-ended',
@@ -182,8 +190,11 @@ export const unlinkIdentity = shape(schemaOf({ ...inSession, issuer: identity.is
 ]);
 export const openWithDevice = shape(schemaOf({ ...player, ...withDevice }), schemaOf(session), ['no-such-account']);
 const byPassword = { ...player, credential, ...withDevice };
-export const openByPassword = shape(schemaOf(byPassword), schemaOf(session), ['wrong-credentials']);
-export const openInSession = shape(schemaOf({ ...inSession, ...withDevice }), schemaOf(session), ['session-ended']);
+export const openByPassword = shape(schemaOf(byPassword), schemaOf(session), ['wrong-credentials', MAY_BE_LATE]);
+export const openInSession = shape(schemaOf({ ...inSession, ...withDevice }), schemaOf(session), [
+  'session-ended',
+  MAY_BE_LATE,
+]);
 export const enterAsGuest = shape(schemaOf(newDevice), schemaOf(session), ['world-full', 'device-known']);
 const optionalSession = { session: t.object(session).optional };
 const keys = { device: digest, key: digest, keyNumber: t.int(1), next: digest };
@@ -229,6 +240,8 @@ const calls = desk
         if (known === undefined && bannedOwnerOf(state, { issuer, subject }) !== undefined)
           return reject('identity-banned');
         if (known === undefined && isEndedLink(state, { issuer, subject })) return reject('link-ended');
+        const late = refusalIfLate(state, { who: known ?? { issuer, subject }, device });
+        if (late !== undefined) return late;
         const player = known ?? accounts.open()?.player;
         if (player === undefined) return reject('world-full');
         if (known === undefined) unbar(state, { issuer, subject });
@@ -238,6 +251,8 @@ const calls = desk
         return made;
       },
     ),
+    /** The gateway's client still waits for a log-in that the log has refused as `may-be-late`. */
+    confirm: call({ takes: doubt, fromGateway: true }, (state, { doubt }) => confirmDoubt(state, doubt)),
     /** The gateway has verified both the session and the identity, so a rejection may name the other player. */
     link: call(
       { takes: { ...inSession, ...identity }, refuses: linkIdentity.refusals, fromGateway: true },
@@ -293,7 +308,8 @@ const calls = desk
         const isRight = account !== undefined && hasPassword(account) && isEqual(account.credential, asked.credential);
         if (!isRight) return reject('wrong-credentials');
         if (endsFormerProofs(state)) notePasswordUse(state, asked.player);
-        return opened(state, asked.player, asked.device);
+        const { player, device } = asked;
+        return refusalIfLate(state, { who: player, device }) ?? opened(state, player, device);
       },
     ),
     /** Opens the session that follows a link or a registration, unless theirs has ended since. */
@@ -302,6 +318,8 @@ const calls = desk
       (state, { player, session, device }) => {
         if (state.sessions.hasEnded(player, session) || refusalUnlessAccount(state, player) !== undefined)
           return reject('session-ended');
+        const late = refusalIfLate(state, { who: player, device });
+        if (late !== undefined) return late;
         const made = opened(state, player, device);
         passLinks(state, session, made);
         return made;
@@ -493,7 +511,13 @@ export function removeIdentities(state: Desk, player: number, gone: readonly Ide
     state.identities.delete({ issuer, subject });
     barIfBanned(state, player, { issuer, subject });
     forgetLink(state, player, { issuer, subject });
+    noteUnlink(state, player, { issuer, subject });
   }
+}
+
+function refusalIfLate(state: Desk, tried: TriedLogIn): Rejection<typeof MAY_BE_LATE> | undefined {
+  const open = openDoubtOf(state, tried);
+  return open === undefined ? undefined : reject(MAY_BE_LATE, open);
 }
 
 /**
@@ -590,9 +614,14 @@ export function hasName(account: Pick<Account, 'name'> | undefined): boolean {
 }
 
 /** Stores a device. A known device gets a new key, perhaps for another player. */
-function remember({ devices, now: seenAtMs }: Desk, session: Session, device: NewDevice): void {
+function remember({ devices, now: seenAtMs, here }: Desk, session: Session, device: NewDevice): void {
   const { player } = session;
   const [known] = devices.by('device', device.device);
+  if (known !== undefined && isAsStored(known, { who: player, device }) && isRevised(here, 'late-log-ins')) {
+    // The row keeps its number, because the player may be about to sign the device out by it.
+    const sessions = openedBy(known, session);
+    return void devices.update(known.number, { ...device, sessions, seenAtMs, endsAtMs: endOf(device, seenAtMs) });
+  }
   if (known !== undefined) devices.delete(known.number);
   const all = devices.by('player', player);
   if (all.length >= DEVICES_MAX) {

@@ -8,6 +8,7 @@ import type { Feature } from '../../src/world/core/feature.ts';
 import { onlyThese } from '../../src/world/core/feature-versions.ts';
 import { PREVIOUS_REVISION, REVISION } from '../../src/world/core/revision.ts';
 import { accounts, ACCOUNTS_MAX } from '../../src/system/accounts.ts';
+import { LATE_LOG_IN_MS } from '../../src/system/late-log-ins.ts';
 import { moderation } from '../../src/system/moderation.ts';
 import {
   RESET_RESTRICTION_MS,
@@ -451,6 +452,55 @@ test('a restore replaces the ways in of a player, and makes no account', () => {
   for (const each of [player, player + 1]) assert.equal(desk.reason('repeat', { player: each, ...ways }), 'done');
   assert.deepEqual(desk.proofsOf(player), { name: 'ada', hasPassword: true, identities: [], devices: [] });
   assert.equal(desk.reason('open', { player: player + 1, device: null }), 'no-such-account');
+});
+
+test('a log-in that would bring a device back needs a confirmation, which works once', () => {
+  const desk = new Desk();
+  const { player, session } = desk.session('setPassword', {
+    ...desk.session('identify', { ...steam, device: null }),
+    name: 'ada',
+    credential,
+    device: null,
+  });
+  for (const call of ['identify', 'openByPassword', 'openInSession']) {
+    const asked = { ...steam, player, session, credential, device: device(call) };
+    const endDevice = () => desk.session('endDevice', { player, number: desk.proofsOf(player).devices[0]?.number });
+    desk.session(call, asked);
+    endDevice();
+    const refused = desk.serve(`proofs.${call}`, asked);
+    assert.ok(refused.kind === 'rejected' && refused.reason === 'may-be-late', call);
+    desk.session('confirm', { doubt: refused.detail });
+    desk.restart();
+    desk.session(call, asked);
+    endDevice();
+    desk.session('confirm', { doubt: refused.detail });
+    assert.equal(desk.reason(call, asked), 'may-be-late', 'the confirmation was for the former row');
+  }
+});
+
+test('a service that staff have removed makes a new player by itself after ten minutes', () => {
+  const desk = new Desk();
+  const { player } = desk.session('identify', { ...steam, device: null });
+  desk.session('removeIdentity', { player, ...steam, by: 'mara' });
+  assert.equal(desk.reason('identify', { ...steam, device: null }), 'may-be-late');
+  desk.timeMs += LATE_LOG_IN_MS;
+  assert.equal(desk.session('identify', { ...steam, device: null }).player, player + 1);
+});
+
+test('the previous revision doubts no log-in, as its nodes decide', () => {
+  const desk = new Desk(
+    (features) =>
+      createVersionedMachine({ ...onlyThese(features), foundingRevision: PREVIOUS_REVISION }, NOWHERE).machine,
+  );
+  const asked = { ...steam, device: device('phone') };
+  const { player } = desk.session('identify', asked);
+  desk.session('identify', asked);
+  assert.deepEqual(
+    desk.proofsOf(player).devices.map(({ number }) => number),
+    [2],
+  );
+  desk.session('removeIdentity', { player, ...steam, by: 'mara' });
+  assert.equal(desk.session('identify', asked).player, player + 1);
 });
 
 test('each refusal that is declared was answered above, and no other', () => {

@@ -2,7 +2,8 @@
 //
 // `accounts.ts` and `own-account.ts` ask through it. The only services that know calls of a feature: those that no player may make.
 import { invariant, type Outcome, rejected } from '../../base/errors.ts';
-import type { Secrets } from '../../runtime/ports.ts';
+import type { Pace } from '../../base/pace.ts';
+import type { Cache, Secrets } from '../../runtime/ports.ts';
 import { EMAILS } from '../../wire/accounts/email.ts';
 import type { LoggedIn, NewDevice, OpenedSession } from '../../wire/calls/calls.ts';
 import type { Shape } from '../../wire/calls/call-shape.ts';
@@ -16,16 +17,21 @@ import {
 import type { CommonRefusal } from '../../wire/clients/player.ts';
 import { NOTE_SESSION, noteSession } from '../../wire/economy/restriction-calls.ts';
 import { openSession } from '../../system/accounts.ts';
-import { openByPassword, openInSession } from '../../system/proofs.ts';
+import { confirmLogIn, MAY_BE_LATE, openByPassword, openInSession } from '../../system/proofs.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
 import type { KnownShards } from '../calls/shard-calls.ts';
+import { earlyAt } from './networks.ts';
 import { RewindGuard, type RewindGuardOptions } from './rewind-guard.ts';
 import { issueToken, readToken, readTokenSince, signingAfter, type TokenFacts } from './token.ts';
 
 const UNKNOWN: GroupRefusal & CommonRefusal = 'unknown-call';
+/** A second refusal with the same doubt comes too early for this pace, and so shows that its client still asks. */
+const FIRST_DOUBTS: Pace = { everyMs: 60_000, burst: 1 };
+const ASK_AGAIN: Outcome<never> = { kind: 'unavailable', retryAfterMs: 50 };
 
 export interface AccountLogOptions extends RewindGuardOptions {
   readonly calls: RewindGuardOptions['calls'] & Pick<GroupCalls, 'ask'>;
+  readonly cache: Pick<Cache, 'charge'>;
   readonly secrets: Secrets;
   /** Names the region of players without a position. A publish or a new realm may change it. */
   readonly region: () => string;
@@ -83,6 +89,22 @@ export class AccountLog {
   }
 
   /**
+   * Asks for a session. If the log-in may be late, the client must ask again (`late-log-ins.ts`).
+   * A client that has got in at another gateway doesn't, although its link here may seem to stand.
+   */
+  async askToLogIn<Args>(name: string, shape: Shape<Args, Opened>, args: Args): Promise<Outcome<Opened>> {
+    const first = await this.ask(name, shape, args);
+    const doubt = doubtIn(first);
+    if (doubt === undefined) return first;
+    const isRepeat = (await earlyAt(this.#o.cache, `late/${doubt}`, FIRST_DOUBTS)) > 0;
+    if (!isRepeat) return ASK_AGAIN;
+    const confirmed = await this.ask('proofs.confirm', confirmLogIn, { doubt });
+    if (confirmed.kind !== 'done') return ASK_AGAIN;
+    const second = await this.ask(name, shape, args);
+    return doubtIn(second) === undefined ? second : ASK_AGAIN;
+  }
+
+  /**
    * Asks a command that the log must run only once, because a late copy would undo the owner's next one.
    * The time numbers these commands, and each one ends all earlier ones, also those of the owner's former gateway.
    */
@@ -112,7 +134,7 @@ export class AccountLog {
   /** Logs a player in whose password fits this hash. Rejects as `wrong-credentials` if the hash has changed since. */
   openByPassword({ player, credential }: Credential, device: NewDevice | null): Promise<Outcome<LoggedIn>> {
     return this.#open(player, device, () =>
-      this.ask('proofs.openByPassword', openByPassword, { player, credential, device: this.hashed(device) }),
+      this.askToLogIn('proofs.openByPassword', openByPassword, { player, credential, device: this.hashed(device) }),
     );
   }
 
@@ -122,7 +144,7 @@ export class AccountLog {
     device: NewDevice | null,
   ): Promise<Outcome<LoggedIn>> {
     return this.#open(player, device, () =>
-      this.ask('proofs.openInSession', openInSession, { player, session, device: this.hashed(device) }),
+      this.askToLogIn('proofs.openInSession', openInSession, { player, session, device: this.hashed(device) }),
     );
   }
 
@@ -206,4 +228,8 @@ export class AccountLog {
     const { secrets } = this.#o;
     return device && { ...device, device: secrets.digest(device.device), key: secrets.digest(device.key) };
   }
+}
+
+function doubtIn(outcome: Outcome<unknown>): string | undefined {
+  return outcome.kind === 'rejected' && outcome.reason === MAY_BE_LATE ? outcome.detail : undefined;
 }

@@ -300,7 +300,7 @@ export class Accounts {
         const refusal = known.value.length === 0 ? (ifNew ?? (await this.#refusalOfNew(address))) : undefined;
         if (refusal !== undefined) return refusal;
       }
-      const opened = await this.#log.ask('proofs.identify', identify, {
+      const opened = await this.#log.askToLogIn('proofs.identify', identify, {
         issuer,
         subject,
         device: this.#log.hashed(device),

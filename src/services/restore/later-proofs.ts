@@ -3,7 +3,7 @@
 // `later-access.ts` calls it. It compares each account at the cut with the newest state that has this account.
 // Erased players stay as they are, because their repeated erasure must still find their data.
 import { isEqual } from '../../base/bytes.ts';
-import { isNote } from '../../system/account-notes.ts';
+import { isNote, isOfKind } from '../../system/account-notes.ts';
 import { type Account, isKept } from '../../system/accounts.ts';
 import { BAR_CHECK_MS, hashOf } from '../../system/identity-bans.ts';
 import { type Desk, type LaterProofs, proofs, REPEATED_NOTES_MAX } from '../../system/proofs.ts';
@@ -36,7 +36,8 @@ class StoredProofs {
     const account = this.#identities && this.#accounts?.get(player);
     if (account === undefined) return undefined;
     // A former address ends after a week. So it never gives way to the notes that a thief can pile up.
-    const notes = this.#notes?.by('player', player).toSorted((a, b) => a.checkAtMs - b.checkAtMs) ?? [];
+    const lasting = this.#notes?.by('player', player).filter((note) => !isOfKind(note, 'late-log-in')) ?? [];
+    const notes = lasting.toSorted((a, b) => a.checkAtMs - b.checkAtMs);
     return {
       player,
       name: account.name,

@@ -97,6 +97,8 @@ export const FIRST_REVISIONS = {
   'named-partitions': 3,
   /** A mailed code stays ended, also if the entry that stored it arrives again. */
   'ended-codes': 3,
+  /** A late try of a log-in undoes no sign-out and no unlink. */
+  'late-log-ins': 3,
 } as const;
 
 export type RevisedBehaviour = keyof typeof FIRST_REVISIONS;
