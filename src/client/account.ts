@@ -119,9 +119,12 @@ export function askAccount(own: Own, call: string, given: unknown): Promise<Outc
       return client.askAccount(call, { nonce: random(16) });
     case DELETE_CHARACTER:
       return client.askAccount(call, { player: (given as { readonly player: number }).player });
+    // Games pass whole rows of `proofs` to these two.
     case 'account.unlink':
-    case 'account.unlinkEmail':
+      return client.askAccount(call, { issuer: (given as { readonly issuer: string } | undefined)?.issuer });
     case 'account.endDevice':
+      return client.askAccount(call, { number: (given as { readonly number: number } | undefined)?.number });
+    case 'account.unlinkEmail':
       return client.askAccount(call, given);
     default:
       return undefined;
