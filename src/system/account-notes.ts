@@ -24,7 +24,12 @@ const MARKS = {
   'doubtful-link': '&',
   /** A service has just left the player, or a gateway has confirmed a log-in (`late-log-ins.ts`). */
   'late-log-in': '~',
+  /** Sessions of the player have ended before their time (`last-sign-outs.ts`). */
+  'signed-out': '^',
 } as const;
+
+/** A note that never ends lasts this long. Its end then only says when it was written. */
+export const CENTURY_MS: number = 36_500 * 86_400_000;
 
 export type NoteKind = keyof typeof MARKS;
 export type Notes = Pick<Bars, 'barred' | 'now'>;

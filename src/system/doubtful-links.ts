@@ -4,13 +4,11 @@
 // 1. Such a link has a note for each session that stands for it: the one that made it, and those that log in with it.
 // 2. A later session inherits the note, if the device's present key opens it. An older key may be the victim's.
 // 3. A first password keeps only the links of its own session, and the service that has made the account.
-import { isSameSubject, linkKey, type Notes, notesOf } from './account-notes.ts';
+import { CENTURY_MS, isSameSubject, linkKey, type Notes, notesOf } from './account-notes.ts';
 import type { Identity } from './identity-bans.ts';
 
 /** A link keeps the notes of its latest sessions. */
 const LINK_SESSIONS_MAX = 4;
-/** A note lasts until the first password. Its end only gives the order. */
-const CENTURY_MS = 36_500 * 86_400_000;
 
 interface InSession {
   readonly player: number;
@@ -24,6 +22,7 @@ interface Links extends Notes {
 export function noteLink(state: Notes, { player, session }: InSession, service: Identity): void {
   const newestFirst = linkNotes(state, player, service).toSorted((a, b) => b.checkAtMs - a.checkAtMs);
   for (const { hash } of newestFirst.slice(LINK_SESSIONS_MAX - 1)) state.barred.delete(hash);
+  // A note lasts until the first password. Its end only gives the order.
   const checkAtMs = Math.max(state.now + CENTURY_MS, (newestFirst[0]?.checkAtMs ?? 0) + 1);
   state.barred.put({ hash: linkKey(service, session), player, checkAtMs });
 }

@@ -15,6 +15,7 @@
 // 5. An identity that leaves a banned player stays banned (`identity-bans.ts`).
 // 6. A new password ends the earlier ways in (`former-proofs.ts`). A code from staff also removes the address.
 // 7. A late try of a log-in undoes no sign-out and no unlink (`late-log-ins.ts`).
+// 8. A password from a client's memory undoes no sign-out, however old that is (`last-sign-outs.ts`).
 import { isEqual } from '../base/bytes.ts';
 import { firstWithin, noteLimit } from '../base/reached-limits.ts';
 import {
@@ -55,6 +56,7 @@ import { type Account, accountBook } from './accounts.ts';
 import { SESSION_OPEN_MS } from '../wire/accounts/session-length.ts';
 import { staffName } from '../wire/staff/staff-calls.ts';
 import { bannedOwnerOf, barIfBanned, barParts, checkBar, type Identity, unbar } from './identity-bans.ts';
+import { lastSignOutMs, noteSignOut } from './last-sign-outs.ts';
 import { confirmDoubt, isAsStored, noteUnlink, openDoubtOf, type TriedLogIn } from './late-log-ins.ts';
 import { sessionEnder } from './moderation.ts';
 import { vouched } from '../world/core/idle-promise.ts';
@@ -220,6 +222,7 @@ export const useCode = shape(schemaOf({ ...newPassword, code: digest }), schemaO
 ]);
 export const forgetIdentities = shape(schemaOf(player), nothing, []);
 export const readAccount = shape(schemaOf(player), schemaOf(found), ['no-such-account']);
+export const lastSignOut = shape(schemaOf(player), schemaOf({ atMs: t.int }), []);
 export const knowsDevice = shape(schemaOf({ device: digest }), schemaOf({ isKnown: t.flag }), []);
 export const proofsOf = shape(schemaOf(player), schemaOf(proofsShown), ['no-such-account']);
 
@@ -295,6 +298,10 @@ const calls = desk
     }),
     /** Only a restore calls it (`services/restore/later-proofs.ts`). */
     repeat: call({ takes: laterProofs }, (state, later) => repeatProofs(state, later)),
+    /** Only a restore calls it (`services/restore/later-sign-outs.ts`). */
+    repeatSignOut: call({ takes: { ...player, atMs: t.int } }, (state, { player, atMs }) =>
+      noteSignOut(state, player, atMs),
+    ),
     /** Opens a session without a check. */
     open: call(
       { takes: { ...player, ...withDevice }, returns: session, refuses: openWithDevice.refusals, fromGateway: true },
@@ -369,7 +376,7 @@ const calls = desk
         if (keyNumber > known.keyNumber || nowMs < known.seenAtMs + LATE_KEY_MS)
           return reject('other-key', String(known.keyNumber));
         devices.update(number, { isEnded: true });
-        state.sessions.signOut(player);
+        endSessions(state, player);
         return { session: null };
       },
     ),
@@ -392,6 +399,7 @@ const calls = desk
         if (!state.sessions.hasEnded(player, session)) state.sessions.endSession(player, session);
         // A renewal or a link leaves the former token working, and no row says which session that was.
         if (isRevised(state.here, 'earlier-sessions')) state.sessions.endBefore(player, session);
+        noteSignOut(state, player);
       },
     ),
     /** Signs all other devices out. A first password ends only the links of `doubtful-links.ts`. */
@@ -434,7 +442,7 @@ const calls = desk
       if (state.accounts.of(player) === undefined) return reject('no-such-account');
       if (!hasPassword(state.accounts.of(player))) state.accounts.keep(player);
       endDevices(state, player);
-      state.sessions.signOut(player, by);
+      endSessions(state, player, by);
     }),
     /** Also signs the player out: a thief who is still logged in would link the identity again. */
     removeIdentity: call(
@@ -444,7 +452,7 @@ const calls = desk
         removeIdentities(state, player, [gone]);
         if (!hasPassword(state.accounts.of(player))) state.accounts.keep(player);
         endDevices(state, player);
-        state.sessions.signOut(player, by);
+        endSessions(state, player, by);
       },
     ),
     /** Staff hand the code itself to the player. It replaces an earlier one. */
@@ -467,6 +475,9 @@ const calls = desk
   .queriesBy('service', {
     knowsDevice: call({ takes: { device: digest }, returns: { isKnown: t.flag } }, (state, { device }) => ({
       isKnown: knownDevice(state, device) !== undefined,
+    })),
+    lastSignOut: call({ takes: player, returns: { atMs: t.int } }, (state, { player }) => ({
+      atMs: lastSignOutMs(state, player),
     })),
     account: call(
       { takes: player, returns: found, refuses: readAccount.refusals },
@@ -650,11 +661,18 @@ function openedBy(
   return [session, ...(device?.sessions ?? [])].slice(0, SESSIONS_MAX);
 }
 
+function endSessions(state: Desk, player: number, by?: string): void {
+  state.sessions.signOut(player, by);
+  noteSignOut(state, player);
+}
+
 function signDeviceOut(
-  { devices, sessions }: Desk,
+  state: Desk,
   device: { readonly number: number; readonly player: number; readonly sessions: readonly number[] },
 ): void {
+  const { devices, sessions } = state;
   devices.update(device.number, { isEnded: true });
+  noteSignOut(state, device.player);
   // The device may have opened more sessions than it remembers.
   const oldest = device.sessions[SESSIONS_MAX - 1];
   if (oldest !== undefined) sessions.endBefore(device.player, oldest);
@@ -681,22 +699,22 @@ export function setPasswordAndSignOut(
   player: number,
   { name, credential, device }: NewPassword,
 ): Session | Rejection<'name-taken' | 'name-missing'> {
-  const { accounts, sessions } = state;
+  const { accounts } = state;
   const own = accounts.of(player)?.name ?? '';
   const isNamed = hasName({ name: own });
   const hasAddress = (): boolean => state.identities.by('player', player).some(({ issuer }) => issuer === EMAIL_ISSUER);
   if (!isNamed && name === null && !hasAddress()) return reject('name-missing');
   const chosen = isNamed || name === null ? own : name;
   if (chosen !== own && accounts.has(chosen)) return reject('name-taken');
-  accounts.change(player, { name: chosen, credential });
   endDevices(state, player);
-  sessions.signOut(player);
+  endSessions(state, player);
+  accounts.change(player, { name: chosen, credential });
   return opened(state, player, device);
 }
 
 /** A row of these tables means nothing without its player, so an erasure deletes it. */
 const DELETED = ['proofs.identities', 'proofs.devices', 'proofs.codes', 'proofs.cautions'];
-const SHOWN: readonly string[] = ['account', 'knowsDevice', 'of', 'find'];
+const SHOWN: readonly string[] = ['account', 'knowsDevice', 'lastSignOut', 'of', 'find'];
 /** Packs the rows, since every player has one and only log-ins read it. Only timers need them in order. */
 const stored = storedAs(calls, {
   devices: { isPacked: true, ordered: ['endsAtMs'] },

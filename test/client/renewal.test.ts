@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { memoryStore } from '../../src/client/device-store.ts';
 import { connect, type Player } from '../../src/client/index.ts';
+import { claimsIn, issueToken, toBase64Url } from '../../src/services/log-ins/token.ts';
 import { proofs } from '../../src/system/proofs.ts';
 import { sessions } from '../../src/system/sessions.ts';
 import { SESSION_OPEN_MS } from '../../src/wire/accounts/session-length.ts';
@@ -88,6 +89,51 @@ for (const [name, [feature, call, args]] of Object.entries(SIGN_OUTS)) {
   }
 }
 
+const LONG_AGO = {
+  'a sign-out': ({ decide }) => decide(proofs, 'signOut', { player: 1 }),
+  'a log-out': async ({ on }) => (await on().logIn(ANN)).session.logOut().orThrow(),
+  'the end of a device': async ({ on }) => {
+    const { account, session } = await on().logIn(ANN);
+    await account.endDevice((await account.proofs().orThrow()).devices[0] ?? assert.fail()).orThrow();
+    session.close();
+  },
+} satisfies Record<string, (played: ReturnType<typeof game>) => unknown>;
+
+/** Returns the token as a world sees it after a restore or a drain has ended it. */
+const unsigned = (token: string): string =>
+  issueToken({ sign: (facts) => facts, verify: () => false }, claimsIn(token) ?? assert.fail());
+
+for (const [name, signOut] of Object.entries(LONG_AGO)) {
+  for (const [when, afterMs, shown] of [
+    ['two days', 2 * SESSION_OPEN_MS, String],
+    ['three years', 1_100 * SESSION_OPEN_MS, String],
+    ['the early end of its token', 0, unsigned],
+  ] as const) {
+    test(`a password in memory doesn't undo ${name} after ${when}`, async (t) => {
+      const played = game(t);
+      const { world, on } = played;
+      const enter = async (options = {}): Promise<string> => {
+        const me = await on().enter(ANN, options);
+        const token = tokenOf(me);
+        me.session.close();
+        return shown(token);
+      };
+      const before = await enter({ remember: true });
+      await signOut(played);
+      const after = await enter();
+      world.clock.skip(afterMs);
+      const logIn = async (renews: string) => {
+        const link = world.link();
+        const id = link.send({ call: 'account.logIn', args: ANN, renews });
+        await world.clock.live(20);
+        return link.outcome(id);
+      };
+      assert.partialDeepStrictEqual(await logIn(before), { reason: 'session-expired', detail: 'signed-out' });
+      assert.partialDeepStrictEqual(await logIn(after), { kind: 'done', value: { player: 1 } });
+    });
+  }
+}
+
 test('a session from after a sign-out is renewed, early and late', async (t) => {
   const { on, decide, signUp, renew } = game(t);
   (await signUp()).session.close();
@@ -117,6 +163,6 @@ test("`renews` replaces no password, and counts only if it's a token of the same
     return link.outcome(id);
   };
   assert.partialDeepStrictEqual(await logIn(own, 'a wrong horse'), { reason: 'wrong-credentials' });
-  for (const renews of [foreign, 'no token', '', 7])
+  for (const renews of [foreign, 'no token', '', 7, toBase64Url(Uint8Array.of(2, 1, 1))])
     assert.partialDeepStrictEqual(await logIn(renews), { kind: 'done', value: { player: 1 } });
 });

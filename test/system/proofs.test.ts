@@ -21,7 +21,7 @@ import {
 } from '../../src/system/proofs.ts';
 import { type createGroupMachine, createVersionedMachine } from '../../src/world/group-machine.ts';
 import { answersOf } from '../support/asked-copies.ts';
-import { type Answer, AskedGroup, reasonOf } from '../support/asked-group.ts';
+import { type Answer, AskedGroup, reasonOf, START_MS } from '../support/asked-group.ts';
 import { entryContext, NOWHERE } from '../support/entry-context.ts';
 
 const groups: AskedGroup[] = [];
@@ -501,6 +501,25 @@ test('the previous revision doubts no log-in, as its nodes decide', () => {
   );
   desk.session('removeIdentity', { player, ...steam, by: 'mara' });
   assert.equal(desk.session('identify', asked).player, player + 1);
+});
+
+test('the log keeps the latest sign-out of a player with a password, unless nodes of the previous release may run', () => {
+  const times = [PREVIOUS_REVISION, REVISION].map((foundingRevision) => {
+    const desk = new Desk(
+      (features) => createVersionedMachine({ ...onlyThese(features), foundingRevision }, NOWHERE).machine,
+    );
+    desk.serve('accounts.register', { name: 'ada', credential, nonce: 'n' });
+    desk.session('enterAsGuest', device('phone'));
+    return [1, 2].map((player) => {
+      desk.session('signOut', { player, by: 'mara' });
+      desk.session('repeatSignOut', { player, atMs: START_MS - 1 });
+      return valueOf(desk.query(0, 'proofs.lastSignOut', { player }));
+    });
+  });
+  assert.deepEqual(times, [
+    [{ atMs: 0 }, { atMs: 0 }],
+    [{ atMs: START_MS }, { atMs: 0 }],
+  ]);
 });
 
 test('each refusal that is declared was answered above, and no other', () => {

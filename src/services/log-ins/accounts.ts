@@ -16,13 +16,12 @@ import {
   logInCalls,
   newDevice,
   type NewDevice,
-  type OpenedSession,
   type Ticket,
 } from '../../wire/calls/calls.ts';
 import type { Shape } from '../../wire/calls/call-shape.ts';
 import { playArgs } from '../../wire/accounts/character-calls.ts';
 import { emailCalls } from '../../wire/accounts/email.ts';
-import { type CommonRefusal, SIGNED_OUT } from '../../wire/clients/player.ts';
+import type { CommonRefusal } from '../../wire/clients/player.ts';
 import { type Infer, nullable } from '../../wire/schema.ts';
 import { readCredential, registerAccount } from '../../system/accounts.ts';
 import {
@@ -46,6 +45,7 @@ import { alwaysCounting, earlyAt } from './networks.ts';
 import { Newcomers, type Share } from './newcomers.ts';
 import { OwnAccount } from './own-account.ts';
 import { ProvenTickets } from './proven-tickets.ts';
+import { renew } from './renewals.ts';
 import type { RewindGuard } from './rewind-guard.ts';
 import { toBase64Url, withHome } from './token.ts';
 
@@ -238,21 +238,10 @@ export class Accounts {
         turn.credential = credential;
         this.#guesses.passed(`log-in/${who.name}`, caller.address);
       }
-      const former = renews === undefined ? undefined : this.#log.factsIn(renews);
-      if (former?.player === known.value.player) return this.#renew(former, known.value, device);
-      return this.#log.openByPassword(known.value, device);
+      return renews === undefined
+        ? this.#log.openByPassword(known.value, device)
+        : renew(this.#log, { account: known.value, token: renews, device, nowMs: this.#o.clock.wallMs() });
     });
-  }
-
-  /** A client without a link hears of no sign-out. So the entry that opens its next session checks the former one. */
-  async #renew(former: OpenedSession, account: Credential, device: NewDevice | null): Promise<Outcome<LoggedIn>> {
-    // The log notes each use of a password (`doubtful-addresses.ts`).
-    const proven = await this.#log.openByPassword(account, null);
-    if (proven.kind !== 'done') return proven;
-    const opened = await this.#log.openInSession(former, device);
-    return opened.kind === 'rejected' && opened.reason === 'session-ended'
-      ? rejected('session-expired', SIGNED_OUT)
-      : opened;
   }
 
   /** A repeat with the same key finds the same player, since the client has made it. */

@@ -92,10 +92,14 @@ function readWithSigner(
     const signer = signingFor(secrets, signedFor);
     const facts = readToken(signer, token);
     if (facts === undefined) continue;
-    const openedMs = Math.max(0, facts.expiresAtMs + (facts.shorterByMs ?? 0) - SESSION_OPEN_MS);
+    const openedMs = openedMsOf(facts);
     if (openedMs >= fromMs && openedMs <= toMs) return { facts, signer };
   }
   return undefined;
+}
+
+export function openedMsOf({ expiresAtMs, shorterByMs = 0 }: TokenFacts): number {
+  return Math.max(0, expiresAtMs + shorterByMs - SESSION_OPEN_MS);
 }
 
 /** Text that only this world can have made; the first byte of the facts says what it is. */
@@ -109,6 +113,16 @@ export function unseal(secrets: Signer, text: string, bytesMax: number = FACTS_B
     const reader = new ByteReader(fromBase64Url(text));
     const facts = reader.bytes(bytesMax);
     return secrets.verify(facts, reader.raw(reader.remaining)) ? facts : undefined;
+  } catch (cause) {
+    if (cause instanceof InvalidInputError) return undefined;
+    throw cause;
+  }
+}
+
+/** Returns what any text claims as a token. It checks no signature, so use it only to refuse. */
+export function claimsIn(token: string): TokenFacts | undefined {
+  try {
+    return readToken(UNCHECKED, token);
   } catch (cause) {
     if (cause instanceof InvalidInputError) return undefined;
     throw cause;

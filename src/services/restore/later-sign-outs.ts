@@ -3,6 +3,8 @@
 // `host/backup` reads them from the newest states of the accounts' log, and appends entries to its cut.
 // It does so even if passwords and bans go back (`later-access.ts`), because a sign-out locks no owner out.
 import type { Entry } from '../../protocols/state-machine.ts';
+import { isOfKind } from '../../system/account-notes.ts';
+import { signOutMsIn } from '../../system/last-sign-outs.ts';
 import { moderation } from '../../system/moderation.ts';
 import { proofs, proofsOf } from '../../system/proofs.ts';
 import { sessions } from '../../system/sessions.ts';
@@ -22,10 +24,18 @@ interface Device {
   readonly isEnded: boolean;
 }
 
+interface Note {
+  readonly hash: string;
+  readonly player: number;
+  readonly checkAtMs: number;
+}
+
 export class LaterSignOuts {
   /** The last time at which a session of each player was ended. */
   readonly #endedAtMs = new Map<number, number>();
   readonly #devices: Device[] = [];
+  /** Unlike ended sessions, these outlast a day. */
+  readonly #notes: Note[] = [];
 
   /** Call it with the newest state of each timeline. */
   note(newest: PastLog): void {
@@ -36,6 +46,8 @@ export class LaterSignOuts {
     }
     for (const device of rowsIn<Device>(newest, `${proofs.name}.devices`))
       if (device.isEnded) this.#devices.push(device);
+    for (const note of rowsIn<Note>(newest, `${proofs.name}.barred`))
+      if (isOfKind(note, 'signed-out')) this.#notes.push(note);
   }
 
   /** Signs out the players whose sessions have ended after `cutMs`, and those with a device that has ended since. */
@@ -51,6 +63,10 @@ export class LaterSignOuts {
       if (atMs <= cutMs || players.has(player)) continue;
       if (player === EVERYBODY) added.add(sessions as Feature, 'endAll', { by }, timeMs);
       else if (added.add(moderation as Feature, 'signOut', { player, by }, timeMs) === undefined) players.add(player);
+    }
+    for (const note of this.#notes) {
+      const atMs = signOutMsIn(note);
+      if (atMs > cutMs) added.add(proofs as Feature, 'repeatSignOut', { player: note.player, atMs }, timeMs);
     }
     return { entries: added.entries, players: [...players] };
   }

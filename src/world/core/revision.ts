@@ -99,6 +99,8 @@ export const FIRST_REVISIONS = {
   'ended-codes': 3,
   /** A late try of a log-in undoes no sign-out and no unlink. */
   'late-log-ins': 3,
+  /** The log keeps the time of each player's last sign-out. */
+  'last-sign-outs': 3,
 } as const;
 
 export type RevisedBehaviour = keyof typeof FIRST_REVISIONS;

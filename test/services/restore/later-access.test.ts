@@ -9,8 +9,9 @@ import { repeatAccess } from '../../../src/services/restore/later-access.ts';
 import { LaterSignOuts } from '../../../src/services/restore/later-sign-outs.ts';
 import { AddedEntries, openPastLog, rowsIn } from '../../../src/services/restore/past-log.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
-import { noteKey } from '../../../src/system/account-notes.ts';
+import { isOfKind, noteKey } from '../../../src/system/account-notes.ts';
 import { EMAIL_ISSUER } from '../../../src/wire/accounts/email.ts';
+import { SESSION_OPEN_MS } from '../../../src/wire/accounts/session-length.ts';
 import { commonDoorOf } from '../../../src/wire/staff/door-calls.ts';
 import { isInForce, type Sanction } from '../../../src/wire/staff/sanction-calls.ts';
 import { REVISE } from '../../../src/world/core/revision.ts';
@@ -46,18 +47,18 @@ class Timeline {
   }
 
   /** Returns the reason of a refusal. */
-  try(call: string, args: object): string | undefined {
+  try(call: string, args: object, afterMs = 0): string | undefined {
     const [feature, name = ''] = call.split('.');
     return this.#added.add(
       stockFeatures.find((each) => each.name === feature) ?? assert.fail(),
       name,
       args,
-      this.nowMs,
+      this.nowMs + afterMs,
     );
   }
 
-  do(call: string, args: object): void {
-    assert.equal(this.try(call, args), undefined, call);
+  do(call: string, args: object, afterMs = 0): void {
+    assert.equal(this.try(call, args, afterMs), undefined, call);
   }
 
   register(...names: string[]): void {
@@ -193,6 +194,18 @@ test("after a new password, the thief's password, device, service and reset code
   assert.deepEqual([world.byPassword(1, NEW), world.byDevice('a')], [undefined, undefined]);
 });
 
+test('the time of a sign-out outlasts a restore, even if passwords go back and its sessions are forgotten', () => {
+  const lost = new Timeline();
+  lost.register('ann', 'bao');
+  const atCut = lost.entries;
+  lost.do('proofs.signOut', { player: 1, by: 'mara' });
+  const notes = lost.rows('proofs.barred');
+  lost.do('proofs.open', { player: 2, device: null }, 2 * SESSION_OPEN_MS);
+  assert.deepEqual([notes.length, lost.rows('moderation.list')], [1, []]);
+  for (const reverts of [false, true])
+    assert.deepEqual(restore(atCut, [lost], { reverts }).world.rows('proofs.barred'), notes);
+});
+
 test("a removed address, a moved service and a guest's ended device stay so, and other devices go on", () => {
   const [lost, address] = [new Timeline(), { issuer: EMAIL_ISSUER, subject: 'ann@example.org' }];
   lost.register('ann', 'bao', 'cem');
@@ -209,7 +222,13 @@ test("a removed address, a moved service and a guest's ended device stay so, and
   const { world, repeated } = restore(atCut, [lost]);
   assert.deepEqual(repeated.otherProofs, [1, 2, 3, 4]);
   for (const table of ['accounts', 'proofs.identities', 'proofs.barred']) {
-    const rowsOf = (each: Timeline) => each.rows(table).map(({ nonce, ...row }) => [row, nonce === '+']);
+    // No log-in from before a restore can still arrive, so the notes against late ones stay behind.
+    const lasts = ({ hash = '' }) => !isOfKind({ hash }, 'late-log-in');
+    const rowsOf = (each: Timeline) =>
+      each
+        .rows(table)
+        .filter(lasts)
+        .map(({ nonce, ...row }) => [row, nonce === '+']);
     assert.deepEqual(new Set(rowsOf(world)), new Set(rowsOf(lost)), table);
   }
   assert.ok(world.rows('proofs.barred').some(({ hash }) => hash === noteKey('former-address', address)));
