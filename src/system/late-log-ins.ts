@@ -2,7 +2,7 @@
 //
 // `proofs.ts` calls it. A gateway or a client repeats a log-in during a failover, and the first try may arrive last.
 // 1. A log-in may be late if it changes a known device, or makes a player for a service that was just unlinked.
-// 2. The log refuses it, and names that doubt. A gateway confirms the doubt only if its client asks again.
+// 2. The log refuses it, and names that doubt. A gateway confirms the doubt only if the same link asks again.
 // 3. A confirmation works once, and only while the device or the unlink is still the same.
 import { invariant } from '../base/errors.ts';
 import { EMAIL_ISSUER } from '../wire/accounts/email.ts';
@@ -22,6 +22,7 @@ interface Device {
 interface KnownDevice extends Device {
   readonly number: number;
   readonly player: number;
+  readonly keyNumber: number;
   readonly isEnded: boolean;
 }
 
@@ -51,7 +52,7 @@ export function openDoubtOf(state: LogIns, tried: TriedLogIn): string | undefine
 
 /** Whether an earlier try of this log-in has stored the device, and nothing has changed it since. */
 export function isAsStored(known: KnownDevice | undefined, { who, device }: TriedLogIn): boolean {
-  return known?.player === who && known.key === device?.key && !known.isEnded;
+  return known?.player === who && known.key === device?.key && known.keyNumber === 1 && !known.isEnded;
 }
 
 export function confirmDoubt({ barred, now }: Notes, doubt: string): void {
@@ -60,13 +61,14 @@ export function confirmDoubt({ barred, now }: Notes, doubt: string): void {
   barred.put({ hash: confirmationKey(doubt), player, checkAtMs: now + LATE_LOG_IN_MS });
 }
 
-/** A doubt has the player, the time of the unlink and the number of the device's row. No later doubt is the same. */
+/** A doubt has the player, the time of the unlink and the state of the device's row. No later doubt is the same. */
 function doubtOf(state: LogIns, { who, device }: TriedLogIn): string | undefined {
   const unlink = typeof who === 'number' ? undefined : findNote(state, noteKey('late-log-in', who));
   const [known] = device === null ? [] : state.devices.by('device', device.device);
   const changed = isAsStored(known, { who, device }) ? undefined : known;
   const player = unlink?.player ?? changed?.player;
-  return player === undefined ? undefined : `${player} ${unlink?.checkAtMs ?? 0} ${changed?.number ?? 0}`;
+  const row = changed === undefined ? [] : [changed.number, changed.keyNumber, Number(changed.isEnded)];
+  return player === undefined ? undefined : [player, unlink?.checkAtMs ?? 0, ...row].join(' ');
 }
 
 /** No identity has an empty issuer, so this is never the key of an unlink. */

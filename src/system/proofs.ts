@@ -15,7 +15,7 @@
 // 5. An identity that leaves a banned player stays banned (`identity-bans.ts`).
 // 6. A new password ends the earlier ways in (`former-proofs.ts`). A code from staff also removes the address.
 // 7. A late try of a log-in undoes no sign-out and no unlink (`late-log-ins.ts`).
-// 8. A password from a client's memory undoes no sign-out, however old that is (`last-sign-outs.ts`).
+// 8. A password from a client's memory undoes no sign-out of its player, however old that is (`last-sign-outs.ts`).
 import { isEqual } from '../base/bytes.ts';
 import { firstWithin, noteLimit } from '../base/reached-limits.ts';
 import {

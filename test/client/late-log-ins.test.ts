@@ -36,11 +36,13 @@ function recorded(t: TestContext) {
     },
     /** Gives the log each command again. */
     repeatEntries: () => entries.forEach((entry) => log.propose(entry, () => {})),
-    /** Delivers the latest such frame again, on a link that seems to stand although its client has left. */
+    /** Delivers the latest such frame on two more links, which seem to stand although their client has left. */
     async repeatFrame(call: string) {
       const frame = frames.map((text) => JSON.parse(text)).findLast((each) => each.call === call) ?? assert.fail();
-      w.tiny.link().send(frame);
-      await w.tiny.clock.live(50);
+      for (const link of [w.tiny.link(), w.tiny.link()]) {
+        link.send(frame);
+        await w.tiny.clock.live(50);
+      }
     },
   };
 }

@@ -7,6 +7,8 @@ import { foundingVersions } from '../../src/system/frozen/released-features.ts';
 import type { Feature } from '../../src/world/core/feature.ts';
 import { accounts } from '../../src/system/accounts.ts';
 import { BAR_CHECK_MS } from '../../src/system/identity-bans.ts';
+import { isOfKind } from '../../src/system/account-notes.ts';
+import { LATE_LOG_IN_MS } from '../../src/system/late-log-ins.ts';
 import { moderation } from '../../src/system/moderation.ts';
 import { proofs } from '../../src/system/proofs.ts';
 import { type createGroupMachine } from '../../src/world/group-machine.ts';
@@ -63,7 +65,9 @@ class Desk extends AskedGroup {
   bars(): readonly object[] {
     const find = { name: FIND_PERSONAL, shape: findPersonal };
     const reply = this.machine.query(serviceQuery(find, { player, from: null }), this.index, this.timeMs);
-    return (serviceValue(find, reply) ?? assert.fail()).rows.filter(({ of }) => of === 'proofs.barred');
+    return (serviceValue(find, reply) ?? assert.fail()).rows.filter(
+      ({ of, key }) => of === 'proofs.barred' && !isOfKind({ hash: String(key) }, 'signed-out'),
+    );
   }
 
   ends(): readonly (readonly [string, number | null])[] {
@@ -98,7 +102,7 @@ for (const [who, remove] of Object.entries(WAYS_OUT)) {
     const desk = new Desk();
     desk.must('moderation.mute');
     remove(desk);
-    if (who === 'a reset code removes') desk.pass(ENDED_LINK_MS);
+    desk.pass(who === 'a reset code removes' ? ENDED_LINK_MS : LATE_LOG_IN_MS);
     assert.deepEqual(desk.bars(), []);
     assert.equal(desk.enter(steam), 2);
   });
@@ -123,6 +127,7 @@ test('a banned player may link their own identity again', () => {
   desk.must('moderation.banLonger');
   desk.must('proofs.unlink', steam);
   desk.must('proofs.link', steam);
+  desk.pass(LATE_LOG_IN_MS);
   assert.deepEqual([desk.enter(steam), desk.bars()], [player, []]);
 });
 
@@ -139,6 +144,7 @@ test("staff remove one identity, which ends the thief's sessions and keeps the o
   desk.must('proofs.removeIdentity', thief);
   assert.equal(reasonOf(desk.try('proofs.link', { ...thief, session })), 'session-ended');
   assert.equal(reasonOf(desk.try('proofs.logInByDevice', { ...key, keyNumber: 1, next: code })), 'signed-out');
+  desk.pass(LATE_LOG_IN_MS);
   assert.deepEqual([desk.enter(thief), desk.enter(steam), desk.enter(google)], [2, player, player]);
 });
 

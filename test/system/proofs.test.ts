@@ -478,6 +478,22 @@ test('a log-in that would bring a device back needs a confirmation, which works 
   }
 });
 
+test("a log-in with a device's present key numbers that key anew, and a sign-out voids its confirmation", () => {
+  const desk = new Desk();
+  const { player } = desk.session('identify', { ...steam, device: device('phone') });
+  desk.session('logInByDevice', keyOf('phone', 1));
+  const asked = { ...steam, device: { ...device('phone'), key: digest('phone 2') } };
+  const confirm = () => {
+    const refused = desk.serve('proofs.identify', asked);
+    desk.session('confirm', { doubt: refused.kind === 'rejected' ? refused.detail : assert.fail() });
+  };
+  confirm();
+  desk.session('endDevice', { player, number: desk.proofsOf(player).devices[0]?.number });
+  confirm();
+  desk.session('identify', asked);
+  assert.equal(desk.reason('logInByDevice', { ...keyOf('phone', 2), keyNumber: 1 }), 'done');
+});
+
 test('a service that staff have removed makes a new player by itself after ten minutes', () => {
   const desk = new Desk();
   const { player } = desk.session('identify', { ...steam, device: null });

@@ -12,8 +12,8 @@ const PURPOSES: Readonly<Record<string, Purpose>> = {
   accounts: { why: 'to log the player in', keptFor: WHILE_PLAYING },
   proofs: { why: 'to log the player in from their devices and by other services', keptFor: WHILE_PLAYING },
   'proofs.barred': {
-    why: 'so that a ban stays with the accounts at other services',
-    keptFor: 'as a hash, until a day after the ban ends',
+    why: 'so that bans, sign-outs and changes to the ways of logging in stay in force',
+    keptFor: 'as hashes: a ban until a day after its end, and all else at most until the player is erased',
   },
   $characters: { why: 'to know which characters belong to the account', keptFor: 'as numbers, as long as the world' },
   $replies: { why: "to answer the player's command", keptFor: 'until the other log replies' },

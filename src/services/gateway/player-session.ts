@@ -724,7 +724,7 @@ export class PlayerSession implements Viewer, Visitor, Owner {
         device,
         renews,
         address: this.#link.address,
-        caller: { address: this.#link.address, isThere: () => !this.#isEnded, slip },
+        caller: { link: this.#link, address: this.#link.address, isThere: () => !this.#isEnded, slip },
       });
     } catch (cause) {
       if (!(cause instanceof InvalidInputError)) throw cause;

@@ -2,8 +2,7 @@
 //
 // `accounts.ts` and `own-account.ts` ask through it. The only services that know calls of a feature: those that no player may make.
 import { invariant, type Outcome, rejected } from '../../base/errors.ts';
-import type { Pace } from '../../base/pace.ts';
-import type { Cache, Secrets } from '../../runtime/ports.ts';
+import type { Secrets } from '../../runtime/ports.ts';
 import { EMAILS } from '../../wire/accounts/email.ts';
 import type { LoggedIn, NewDevice, OpenedSession } from '../../wire/calls/calls.ts';
 import type { Shape } from '../../wire/calls/call-shape.ts';
@@ -20,18 +19,16 @@ import { openSession } from '../../system/accounts.ts';
 import { confirmLogIn, MAY_BE_LATE, openByPassword, openInSession } from '../../system/proofs.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
 import type { KnownShards } from '../calls/shard-calls.ts';
-import { earlyAt } from './networks.ts';
+import type { Caller } from './log-in-line.ts';
 import { RewindGuard, type RewindGuardOptions } from './rewind-guard.ts';
 import { issueToken, readToken, readTokenSince, signingAfter, type TokenFacts } from './token.ts';
 
 const UNKNOWN: GroupRefusal & CommonRefusal = 'unknown-call';
-/** A second refusal with the same doubt comes too early for this pace, and so shows that its client still asks. */
-const FIRST_DOUBTS: Pace = { everyMs: 60_000, burst: 1 };
-const ASK_AGAIN: Outcome<never> = { kind: 'unavailable', retryAfterMs: 50 };
+/** A client with a place stays on its link, and doesn't give up. */
+const ASK_AGAIN: Outcome<never> = { kind: 'unavailable', retryAfterMs: 50, place: 1 };
 
 export interface AccountLogOptions extends RewindGuardOptions {
   readonly calls: RewindGuardOptions['calls'] & Pick<GroupCalls, 'ask'>;
-  readonly cache: Pick<Cache, 'charge'>;
   readonly secrets: Secrets;
   /** Names the region of players without a position. A publish or a new realm may change it. */
   readonly region: () => string;
@@ -56,12 +53,20 @@ export interface Credential {
   readonly credential: Uint8Array;
 }
 
+/** Says who logs in, and which device the world shall know from then on. */
+export interface Opener {
+  readonly caller: Caller;
+  readonly device: NewDevice | null;
+}
+
 /** A session as the log opened it. Only `proofs` says whether the player is a guest. */
 export type Opened = OpenedSession & { readonly isGuest?: boolean };
 
 export class AccountLog {
   readonly guard: RewindGuard;
   readonly #o: AccountLogOptions;
+  /** Has the doubt for which each link was last told to ask again. */
+  readonly #doubts = new WeakMap<Caller['link'], string>();
   #lastNumber = 0;
 
   constructor(options: AccountLogOptions) {
@@ -89,19 +94,25 @@ export class AccountLog {
   }
 
   /**
-   * Asks for a session. If the log-in may be late, the client must ask again (`late-log-ins.ts`).
+   * Asks for a session. If the log-in may be late, the client must ask again on the same link (`late-log-ins.ts`).
    * A client that has got in at another gateway doesn't, although its link here may seem to stand.
    */
-  async askToLogIn<Args>(name: string, shape: Shape<Args, Opened>, args: Args): Promise<Outcome<Opened>> {
-    const first = await this.ask(name, shape, args);
-    const doubt = doubtIn(first);
-    if (doubt === undefined) return first;
-    const isRepeat = (await earlyAt(this.#o.cache, `late/${doubt}`, FIRST_DOUBTS)) > 0;
-    if (!isRepeat) return ASK_AGAIN;
-    const confirmed = await this.ask('proofs.confirm', confirmLogIn, { doubt });
-    if (confirmed.kind !== 'done') return ASK_AGAIN;
-    const second = await this.ask(name, shape, args);
-    return doubtIn(second) === undefined ? second : ASK_AGAIN;
+  async askToLogIn<Args>(
+    name: string,
+    shape: Shape<Args, Opened>,
+    args: Args,
+    { link }: Caller,
+  ): Promise<Outcome<Opened>> {
+    let outcome = await this.ask(name, shape, args);
+    const known = this.#doubts.get(link);
+    if (known !== undefined && known === doubtIn(outcome)) {
+      const confirmed = await this.ask('proofs.confirm', confirmLogIn, { doubt: known });
+      if (confirmed.kind === 'done') outcome = await this.ask(name, shape, args);
+    }
+    const doubt = doubtIn(outcome);
+    if (doubt === undefined) return outcome;
+    this.#doubts.set(link, doubt);
+    return ASK_AGAIN;
   }
 
   /**
@@ -132,19 +143,24 @@ export class AccountLog {
   }
 
   /** Logs a player in whose password fits this hash. Rejects as `wrong-credentials` if the hash has changed since. */
-  openByPassword({ player, credential }: Credential, device: NewDevice | null): Promise<Outcome<LoggedIn>> {
+  openByPassword({ player, credential }: Credential, { device, caller }: Opener): Promise<Outcome<LoggedIn>> {
     return this.#open(player, device, () =>
-      this.askToLogIn('proofs.openByPassword', openByPassword, { player, credential, device: this.hashed(device) }),
+      this.askToLogIn(
+        'proofs.openByPassword',
+        openByPassword,
+        { player, credential, device: this.hashed(device) },
+        caller,
+      ),
     );
   }
 
   /** Gives a player their next session. Rejects as `session-ended` if this one has ended. */
   openInSession(
     { player, session }: Pick<OpenedSession, 'player' | 'session'>,
-    device: NewDevice | null,
+    { device, caller }: Opener,
   ): Promise<Outcome<LoggedIn>> {
     return this.#open(player, device, () =>
-      this.askToLogIn('proofs.openInSession', openInSession, { player, session, device: this.hashed(device) }),
+      this.askToLogIn('proofs.openInSession', openInSession, { player, session, device: this.hashed(device) }, caller),
     );
   }
 

@@ -211,7 +211,7 @@ export class Accounts {
           : (turn.credential ??= await this.#o.secrets.hashPassword(password));
       const made = await this.#log.ask('accounts.register', registerAccount, { name, nonce, credential });
       if (made.kind !== 'done' || device === null || !this.#log.hasProofs) return this.#log.withToken(made);
-      const opened = await this.#log.openInSession(made.value, device);
+      const opened = await this.#log.openInSession(made.value, { device, caller });
       // A repeat of the registration gets the same answer after a new password.
       return opened.kind === 'rejected' && opened.reason === 'session-ended' ? rejected('name-taken') : opened;
     });
@@ -239,8 +239,8 @@ export class Accounts {
         this.#guesses.passed(`log-in/${who.name}`, caller.address);
       }
       return renews === undefined
-        ? this.#log.openByPassword(known.value, device)
-        : renew(this.#log, { account: known.value, token: renews, device, nowMs: this.#o.clock.wallMs() });
+        ? this.#log.openByPassword(known.value, { device, caller })
+        : renew(this.#log, { account: known.value, token: renews, device, caller, nowMs: this.#o.clock.wallMs() });
     });
   }
 
@@ -289,11 +289,16 @@ export class Accounts {
         const refusal = known.value.length === 0 ? (ifNew ?? (await this.#refusalOfNew(address))) : undefined;
         if (refusal !== undefined) return refusal;
       }
-      const opened = await this.#log.askToLogIn('proofs.identify', identify, {
-        issuer,
-        subject,
-        device: this.#log.hashed(device),
-      });
+      const opened = await this.#log.askToLogIn(
+        'proofs.identify',
+        identify,
+        {
+          issuer,
+          subject,
+          device: this.#log.hashed(device),
+        },
+        caller,
+      );
       return this.#log.withToken(opened, device !== null);
     });
   }
@@ -335,7 +340,9 @@ export class Accounts {
         const isLate =
           used.kind === 'rejected' && used.reason === 'wrong-code' && isEqual(turn.credential, known.value.credential);
         // The answer to the first attempt was lost, and the code is used up.
-        return isLate ? this.#log.openByPassword(known.value, device) : this.#log.withToken(used, device !== null);
+        return isLate
+          ? this.#log.openByPassword(known.value, { device, caller })
+          : this.#log.withToken(used, device !== null);
       },
     );
   }

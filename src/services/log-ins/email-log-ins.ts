@@ -30,7 +30,7 @@ import {
 } from '../../wire/accounts/email.ts';
 import type { Shape } from '../../wire/calls/call-shape.ts';
 import type { LoggedIn, LogIn, NewDevice, OpenedSession } from '../../wire/calls/calls.ts';
-import type { AccountLog, Credential, Opened } from './account-log.ts';
+import type { AccountLog, Credential, Opened, Opener } from './account-log.ts';
 import type { Caller, Turn } from './log-in-line.ts';
 import type { MailSender } from './mail-sender.ts';
 import { earlyAt, earlyIn, siteOf } from './networks.ts';
@@ -230,7 +230,8 @@ export class EmailLogIns {
       // Guesses count for the code, so a stranger's guesses don't make the address's owner wait.
       return passwords.inTurn({ name: coded.selector, password: code + password }, caller, async (turn) => {
         const used = await use(asked, turn);
-        if (used.kind === 'rejected' && used.reason === 'repeated') return this.#again({ email, password }, device);
+        if (used.kind === 'rejected' && used.reason === 'repeated')
+          return this.#again({ email, password }, { device, caller });
         if (used.kind !== 'done') return used.kind === 'rejected' ? rejected(used.reason) : used;
         const { session } = used.value;
         return session === null ? WRONG_CODE : log.withToken({ ...used, value: session }, device !== null);
@@ -239,11 +240,11 @@ export class EmailLogIns {
   }
 
   /** The answer to the first attempt was lost. The player gets in only while the password is still the account's. */
-  async #again({ email, password }: EmailLogIn, device: NewDevice | null): Entering {
+  async #again({ email, password }: EmailLogIn, opener: Opener): Entering {
     const known = await this.#find(email);
     if (known.kind !== 'done') return known.kind === 'rejected' ? WRONG_CODE : known;
     const isRight = await this.#o.secrets.verifyPassword(password, known.value.credential);
-    return isRight ? this.#o.log.openByPassword(known.value, device) : WRONG_CODE;
+    return isRight ? this.#o.log.openByPassword(known.value, opener) : WRONG_CODE;
   }
 
   async #withAddress<Value>(

@@ -33,6 +33,8 @@ const TURN_MS_AT_FIRST = 25;
 export const TURNS_OF_ADDRESS: Pace = { everyMs: 250, burst: 20 };
 
 export interface Caller {
+  /** It's the same for all calls on one connection. */
+  readonly link: object;
   /** As `PlayerLink` has it. */
   readonly address?: string | undefined;
   /** Whether an answer would still arrive. */
@@ -68,7 +70,7 @@ interface QueuedLogIn extends Turn {
   called: ((isTurn: boolean) => void) | undefined;
 }
 
-const NOBODY: Caller = { isThere: () => false, slip: undefined };
+const NOBODY: Caller = { link: {}, isThere: () => false, slip: undefined };
 
 export class LogInLine {
   readonly #turnsMax: number;

@@ -127,7 +127,9 @@ export class OwnAccount {
     return this.#o.tickets.use<unknown>(ticket, { ...caller, marks: ['link', player] }, async (identity) => {
       const { log } = this.#o;
       const linked = await log.askOnce(owner, 'proofs.link', linkIdentity, { player, session, ...identity });
-      return linked.kind === 'done' ? log.tellEconomy(await log.openInSession({ player, session }, null)) : linked;
+      return linked.kind === 'done'
+        ? log.tellEconomy(await log.openInSession({ player, session }, { device: null, caller }))
+        : linked;
     });
   }
 
@@ -172,7 +174,7 @@ export class OwnAccount {
       if (!isRight) {
         if (!(await secrets.verifyPassword(password, credential))) return rejected('wrong-credentials');
         // The answer to the first attempt was lost, unless a player who signed up by e-mail adds a name.
-        if (name === null || hasName(account)) return log.openByPassword(account, device);
+        if (name === null || hasName(account)) return log.openByPassword(account, { device, caller: owner.caller });
       }
       const refusal = credential.length === 0 ? await this.#refusalOfSignUp(name, owner) : undefined;
       if (refusal !== undefined) return refusal;

@@ -72,7 +72,7 @@ export class ProvenTickets {
       this.#proofs.delete(key);
       return proven;
     }
-    const outcome = await work(proven.value, { isThere: () => caller.isThere(), slip });
+    const outcome = await work(proven.value, { link: caller.link, isThere: () => caller.isThere(), slip });
     if (outcome.kind === 'done' || outcome.kind === 'rejected') this.#decide(proof, ticket);
     if (outcome.kind === 'done') {
       this.#proofs.delete(digest);

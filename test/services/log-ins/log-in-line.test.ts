@@ -66,6 +66,7 @@ class Door {
 
 function link(slip?: string): Caller & { isUp: boolean } {
   return {
+    link: {},
     isUp: true,
     slip,
     isThere() {

@@ -38,7 +38,7 @@ function openGateways(identity: Identity = ANN) {
     ) =>
       tickets.use(
         { service: 'steam', ticket, nonce },
-        { isThere: () => true, slip, marks: ['ann'] },
+        { link: {}, isThere: () => true, slip, marks: ['ann'] },
         async (found, caller) =>
           turn === 'waits'
             ? { kind: 'unavailable', retryAfterMs: 250, place: 9, slip: SLIP }
