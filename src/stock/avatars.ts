@@ -29,7 +29,7 @@ const calls = feature('regional', {
 })
   .commands({
     /** Sets the player's look. Omitted fields get their defaults. */
-    look: call({ takes: look, ack: 'one' }, ({ avatars, player }, looks) => {
+    look: call({ takes: look }, ({ avatars, player }, looks) => {
       avatars.put({ player, ...looks });
     }),
   })
