@@ -109,8 +109,6 @@ function callsBy({ recipes, gatherEveryMs, workshopsMax = 1_000_000 }: CraftingR
             takes: { material: kind },
             returns: material,
             refuses: ['unknown-material', 'too-soon', 'stock-full', 'region-full'],
-            // Rare items are worth a round trip to another replica. Wood isn't.
-            ack: 'one',
           },
           ({ workshops, player, now }, { material: found }) => {
             if (!gathered.includes(found)) return reject('unknown-material');

@@ -220,11 +220,12 @@ function storedPart(
 }
 
 function regionalPart(
-  { ack: declared = 'quorum' }: GroupCall,
+  { name, ack: declared = 'quorum' }: GroupCall,
   client: number,
   where: Where | undefined,
 ): ({ readonly group: number } & RegionalPart) | undefined {
   if (where === undefined) return undefined;
-  const { region, ack, msOld } = where;
+  // Players gather in a hurry, so that failovers find many commands that they may lose.
+  const { region, ack = name === 'crafting.gather' ? 'one' : undefined, msOld } = where;
   return { group: region.number, regionName: region.name, client, ack, level: ack ?? declared, msOld };
 }
