@@ -148,6 +148,13 @@ export class DeviceKeys {
     this.#mayWrite(this.#read().filter((each) => !isEnded(each)));
   }
 
+  /** The world may have had other addresses, and `enter` tries their keys too. A guest's key stays, because nothing replaces it. */
+  forgetAtAnyAddress(player: number): void {
+    const all = this.#read();
+    const kept = all.filter((each) => each.player !== player || each.isGuest);
+    if (kept.length < all.length) this.#mayWrite(kept);
+  }
+
   #mayBeOfHere(known: Remembered): boolean {
     return known.addresses.length === 0 || this.isOfHere(known);
   }

@@ -32,6 +32,7 @@ export async function logOut(
   const isGuest = client.player === 0 ? known?.isGuest === true : client.isGuest;
   if (isGuest && abandonGuest !== true) return rejected('last-proof');
   if (known !== undefined) keys.forget(known);
+  keys.forgetAtAnyAddress(player);
   const outcome = await client.askAccount('account.logOut', { device: device ?? null });
   client.close();
   return outcome;

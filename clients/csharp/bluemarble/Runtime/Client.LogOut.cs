@@ -77,6 +77,7 @@ namespace BlueMarble
                 bool isGuest = _session.LoggedIn?.IsGuest ?? known?.IsGuest ?? false;
                 if (isGuest && !abandonGuest) return _main.Run(LogOutCall, CancellationToken.None, RefuseGuest);
                 if (known != null) _keys.Forget(known);
+                _keys.ForgetAtAnyAddress(known?.Player ?? _session.LastPlayer);
                 long logIns = _session.LogIns;
                 Action end = () =>
                 {

@@ -36,6 +36,7 @@ func run(abandon_guest: bool, cancel: BlueMarbleCancel) -> BlueMarbleOutcome:
 	if known != null:
 		_keys.forget(known)
 		args["device"] = known.device
+	_keys.forget_at_any_address(_session.last_player if known == null else known.player)
 	var log_ins := _session.log_ins
 	# A log-in that is under way would store a key again, and a canceled call never begins.
 	if _session.is_entering or (cancel != null and cancel.is_canceled):

@@ -126,6 +126,10 @@ namespace BlueMarble
         public void Forget(Remembered known) =>
             Rewrite(all => all.RemoveAll(each => each.Device == known.Device || (each.Player == known.Player && IsOfHere(each))) > 0);
 
+        /// <summary>The world may have had other addresses, and `Enter` tries their keys too. A guest's key stays, because nothing replaces it.</summary>
+        public void ForgetAtAnyAddress(long player) =>
+            Rewrite(all => all.RemoveAll(each => each.Player == player && !each.IsGuest) > 0);
+
         // The next key becomes the present one.
         private static void Advance(Remembered known)
         {

@@ -164,6 +164,15 @@ func forget(known: _Remembered) -> void:
 		_stored.write()
 
 
+## The world may have had other addresses, and `enter` tries their keys too.
+## A guest's key stays, because nothing replaces it.
+func forget_at_any_address(player: int) -> void:
+	var before := _read().size()
+	_remove(func(each: _Remembered) -> bool: return each.player == player and not each.is_guest)
+	if _stored.all.size() < before:
+		_stored.write()
+
+
 # The next key becomes the present one.
 static func _advance(known: _Remembered) -> void:
 	known.older = (PackedStringArray([known.key]) + known.older).slice(0, OLDER_MAX)
