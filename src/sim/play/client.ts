@@ -258,10 +258,12 @@ export class Client {
     const number = this.#next++;
     this.#unanswered.add(number);
     const answeredBelow = Math.min(...this.#unanswered);
+    // Players gather in a hurry, so that failovers find many commands that they may lose.
+    const isHurried = plan.name === 'crafting.gather' && !isOwnFeature(plan.feature);
     return commandCall(this.#stage, this.#identity, {
       plan,
       args,
-      where,
+      where: where && isHurried ? { ...where, ack: where.ack ?? 'one' } : where,
       ack: this.#drawAck(plan),
       number,
       answeredBelow,

@@ -220,12 +220,11 @@ function storedPart(
 }
 
 function regionalPart(
-  { name, ack: declared = 'quorum' }: GroupCall,
+  { ack: declared = 'quorum' }: GroupCall,
   client: number,
   where: Where | undefined,
 ): ({ readonly group: number } & RegionalPart) | undefined {
   if (where === undefined) return undefined;
-  // Players gather in a hurry, so that failovers find many commands that they may lose.
-  const { region, ack = name === 'crafting.gather' ? 'one' : undefined, msOld } = where;
+  const { region, ack, msOld } = where;
   return { group: region.number, regionName: region.name, client, ack, level: ack ?? declared, msOld };
 }
