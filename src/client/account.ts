@@ -106,7 +106,7 @@ export function askAccount(own: Own, call: string, given: unknown): Promise<Outc
   const { client, keys } = own;
   switch (call) {
     case 'account.link':
-      return isLogIn(given) ? linkPassword(own, given) : link(client, ticketIn(given as ByService<unknown>));
+      return isLogIn(given) ? linkPassword(own, given) : link(own, ticketIn(given as ByService<unknown>));
     case LINK_EMAIL:
       return linkEmail(own, given as EmailCode);
     case 'account.changePassword':
@@ -141,9 +141,12 @@ export function linkEmail(own: Own, { email, code, password }: EmailCode): Promi
   return replaceProofs(own, { call: LINK_EMAIL, args: { email, code, password } }, again);
 }
 
-async function link(client: Client, ticket: Ticket): Promise<Outcome<unknown>> {
+async function link({ client, keys }: Own, ticket: Ticket): Promise<Outcome<unknown>> {
   const outcome = await client.askAccount('account.link', ticket);
   if (outcome.kind !== 'done') return outcome;
+  // The key is no longer a guest's, so a log-out at any address may forget it.
+  const device = keys.idFor(client.player);
+  if (device !== undefined) keys.confirm(outcome.value as LoggedIn, { device });
   client.renew(outcome.value);
   return { ...outcome, value: null };
 }

@@ -111,7 +111,7 @@ export class DeviceKeys {
   }
 
   /** The world has let the player in by `sent`. If the store has no room, the former key stays, and still works. */
-  confirm({ player, isGuest }: Session, sent: NewDevice | DeviceProof): void {
+  confirm({ player, isGuest }: Session, sent: Pick<NewDevice, 'device'> | DeviceProof): void {
     this.#change(sent.device, (known) => {
       // Another window may have logged in since.
       const isPresent = 'keyNumber' in sent && known.keyNumber === sent.keyNumber && known.key === sent.key;

@@ -92,6 +92,25 @@ test("logOut ends the token and every copy of the device's key, and no other dev
   assert.equal(await resultOf(entranceTo(world, phone).enter()), 1);
 });
 
+test('logOut at a new address forgets the key of a former guest who has linked a service', async () => {
+  const [world, device] = [new TinyWorld(undefined, [], { steam: ({ ticket }) => ticket }), memoryStore()];
+  const guest = await entranceTo(world, device).enter();
+  await guest.account.link({ steam: 'ann' }).orThrow();
+  guest.session.close();
+  const moved = () => connect<unknown>('ws://127.0.0.1:7409', { WebSocket: socketTo(world), device });
+  await (await moved().enter({ steam: 'ann' })).session.logOut().orThrow();
+  assert.equal(await resultOf(moved().enter()), 2);
+});
+
+test("logOut leaves the key of another world's guest who has the same number", async () => {
+  const [world, other, device] = [new TinyWorld(), new TinyWorld(), memoryStore()];
+  const elsewhere = () => connect<unknown>('ws://127.0.0.1:7409', { WebSocket: socketTo(other), device });
+  assert.equal(await resultOf(elsewhere().enter()), 1);
+  assert.equal(await resultOf(entranceTo(world).signUp(ANN)), 1);
+  await (await entranceTo(world, device).logIn(ANN)).session.logOut().orThrow();
+  assert.equal(await resultOf(elsewhere().enter()), 1);
+});
+
 test('logOut ends a session that no device remembers', async () => {
   const world = new TinyWorld();
   const me = await entranceTo(world).signUp(ANN);

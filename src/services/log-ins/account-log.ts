@@ -24,7 +24,7 @@ import { RewindGuard, type RewindGuardOptions } from './rewind-guard.ts';
 import { issueToken, readToken, readTokenSince, signingAfter, type TokenFacts } from './token.ts';
 
 const UNKNOWN: GroupRefusal & CommonRefusal = 'unknown-call';
-/** A client with a place stays on its link, and doesn't give up. */
+/** A client with a place stays on its link. */
 const ASK_AGAIN: Outcome<never> = { kind: 'unavailable', retryAfterMs: 50, place: 1 };
 
 export interface AccountLogOptions extends RewindGuardOptions {

@@ -132,7 +132,12 @@ namespace BlueMarble
 
         /// <summary>Links an identity of another service. If another player has it, nothing is merged.</summary>
         public Task<Outcome<Nothing, AccountRefusal>> LinkAsync(Ticket ticket, CancellationToken cancel = default(CancellationToken)) =>
-            Change("account.link", () => ticket.ToJson(), cancel, next => _session.Renew(next, null));
+            Change("account.link", () => ticket.ToJson(), cancel, next =>
+            {
+                // The key is no longer a guest's, so a log-out at any address may forget it.
+                _keys.Confirm(next, ThisDevice(), null);
+                _session.Renew(next, null);
+            });
 
         /// <summary>
         /// Adds an e-mail address with its code from <see cref="Client.SendCodeAsync"/>, in place of an earlier address. A player who

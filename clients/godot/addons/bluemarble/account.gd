@@ -34,7 +34,10 @@ func link(
 func link_ticket(
 	service: String, ticket: String, nonce := "", cancel: BlueMarbleCancel = null
 ) -> BlueMarbleAccountResult:
-	var renew := func(next: BlueMarbleLoggedIn) -> void: _session.renew(next, Callable())
+	var renew := func(next: BlueMarbleLoggedIn) -> void:
+		# The key is no longer a guest's, so a log-out at any address may forget it.
+		_keys.confirm(next, _keys.id_for(next.player))
+		_session.renew(next, Callable())
 	return await _change(_ask.bind("account.link", _ticket(service, ticket, nonce), renew), cancel)
 
 
