@@ -65,7 +65,7 @@ export class NotedPlayers {
     const listed = (...lists: List[]) =>
       rows.flatMap((row) => lists.flatMap((list) => row[list] ?? [])).toSorted((a, b) => a - b);
     assert.deepEqual(
-      { slay: listed('rewarded'), buy: listed('bought', 'refused'), paid: listed('bought'), tip: listed('tipped') },
+      { slay: listed('rewarded'), buy: listed('bought'), paid: listed('bought'), tip: listed('tipped') },
       { slay: listed('slay'), buy: listed('buy'), paid: listed('paid'), tip: listed('tip') },
     );
     for (const { held, earned = 0, tipped = [], tip = [], paid = [], build = [], chop = [] } of rows) {
@@ -75,7 +75,8 @@ export class NotedPlayers {
         { gold, swords: paid.length, wood: chop.length },
       );
     }
-    const notes = CALLS.flatMap((call) => listed(call.split('.')[1] as List));
+    // A refusal takes the rows of `buy` back.
+    const notes = listed('refused', ...CALLS.map((call) => call.split('.')[1] as List));
     assert.equal(new Set(notes).size, notes.length, 'a call has run twice');
     return new Set(notes);
   }
