@@ -60,6 +60,17 @@ test("a deposit of a site's lost seconds may stay whole or half done, or vanish"
   }
 });
 
+test("a mailed code may be refused only if the hub's loss comes during its call", () => {
+  const check = ({ hasHub = true, beganMs = 90, endedMs = 200 }): void => {
+    const lost = { realm: 'eu', hasHub, fromMs: 50, untilMs: 100, held: new Set<number>() };
+    const call = { beganMs, endedMs, outcome: { kind: 'rejected', reason: 'wrong-code' } } as const;
+    CHECKS.calls({ tables: {} } as unknown as Census, knowing('email.resetPassword', call, { lost }));
+  };
+  check({});
+  for (const mistake of [{ hasHub: false }, { beganMs: 101 }, { endedMs: 99 }])
+    assert.throws(() => check(mistake), /wrong-code/, JSON.stringify(mistake));
+});
+
 test('no other gold may appear in a vault, or vanish from it', () => {
   for (const mistake of [
     { isHeld: false },

@@ -34,6 +34,9 @@ function calls(census: Census, { calls, dropped, undone, erased, lost }: Known):
     const story = `call ${note}, ${action.call} of player ${player}, was ${JSON.stringify(outcome)} and left "${steps}"`;
     const isHeld = lost !== undefined && call.endedMs >= lost.fromMs && lost.held.size > 0;
     const excused = [action.isOfFair && 'unknown-call', action.part === 'shares' && USED_UP, isHeld && 'goods-held'];
+    // The loss of the accounts ends all mailed codes.
+    if (action.part === 'email' && lost?.hasHub && call.beganMs <= lost.untilMs && call.endedMs >= lost.untilMs)
+      excused.push('wrong-code');
     if (outcome.kind === 'rejected' && !excused.includes(outcome.reason))
       assert.ok(REFUSALS.test(outcome.reason) || PARTY_REFUSALS.test(outcome.reason), story);
     if (action.steps === undefined) continue;
