@@ -42,6 +42,8 @@ export interface Group {
   /** Calls `listener` whenever this copy's state moves on, in the middle of its work. It replaces the former listener. */
   onAdvance?(listener: (() => void) | undefined): void;
   status(): GroupStatus | CopyStatus | StoreStatus;
+  /** Returns the epoch of the last entry that a region's copy has applied. */
+  appliedEpoch?(): number;
   /** Returns a group's voters by this member's log, committed or not. It's empty while old and new ones vote together. */
   voters?(): readonly NodeId[];
 }

@@ -331,6 +331,10 @@ export class ReplicaSet implements Group, RuledLog {
     return this.#copy.blankCopies;
   }
 
+  appliedEpoch(): number {
+    return this.#state.term;
+  }
+
   inspect(): Inspection {
     return { ...this.#state.inspect(), epoch: this.#state.term };
   }

@@ -67,10 +67,7 @@ export class LateAnswers {
     answer: Answer,
   ): boolean {
     if (first.kind !== 'answered' || !awaitsReply(first.reply)) return false;
-    // The reply gets the primary's epoch, because gateways need it to let the player read their own writes.
-    this.#wait(keyOf(asked.group, decodeCommandHead(asked.body)), (late) =>
-      answer(late.kind === 'answered' ? { ...first, reply: late.reply } : late),
-    );
+    this.#wait(keyOf(asked.group, decodeCommandHead(asked.body)), answer);
     return true;
   }
 

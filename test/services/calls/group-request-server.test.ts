@@ -53,6 +53,7 @@ function open(readHere: readonly number[] = []): {
       asked.push(`query ${String(request)}${at === 'here' ? ' here' : ''}`);
       waiting.push(answer);
     },
+    appliedEpoch: () => place.term,
     inspect: () => assert.fail('nobody inspects'),
     read: () => assert.fail('nobody reads this copy alone'),
     status: () => ({ ...IDLE_GROUP, ...place }),
@@ -193,6 +194,19 @@ test('a request at the level "all" is answered only once all copies have its rep
   waiting[1]?.(REPLY);
   clock.advance(5);
   assert.deepEqual(heard.get(GATEWAY), [{ kind: 'answer', number: 1, answer: REPLY }]);
+});
+
+test('the reply to a request names the epoch of its own entry, also if the command ran in an earlier one', () => {
+  const { global, clock, heard, waiting, place } = open();
+  const id = { session: 5, number: 1 };
+  const head = { ...id, player: 3, sessionExpiresAtMs: 1, answeredBelow: 1 };
+  global.asked(GATEWAY, { ...ask(1), body: encodeCommand({ ...head, call: 'town.buy', args: new Uint8Array() }) });
+  const reply = encodeReply({ kind: 'rejected', order: 1, reason: LATER, detail: REPLIES });
+  waiting[0]?.({ kind: 'answered', reply, epoch: place.term });
+  place.term += 1;
+  global.notify([{ player: 0, push: LATE_PUSH, value: { ...id, group: 2, reply: Uint8Array.of(5), isUndone: false } }]);
+  clock.advance(5);
+  assert.deepEqual(heard.get(GATEWAY), [{ kind: 'answer', number: 1, answer: { ...REPLY, epoch: place.term } }]);
 });
 
 test('a command that was held back goes to the group as it is by then, though its log has moved meanwhile', () => {
