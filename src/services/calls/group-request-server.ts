@@ -103,7 +103,7 @@ export class GroupRequestServer {
     const replied = (reply: GroupAnswer): void => {
       if (reply.kind !== 'answered') return end(reply);
       // Players need the epoch to read their own writes. The reply's entry may lie in a later one than the command's.
-      if (message.level !== 'all') return end({ ...reply, epoch: group.appliedEpoch?.() });
+      if (message.level !== 'all') return end({ ...reply, epoch: group.appliedEpoch?.() ?? 0 });
       // Only a majority has the reply's entry yet. A repeat changes nothing, and is answered once all copies have both.
       group.propose(body, (repeat) => end(repeat.kind === 'answered' ? repeat : { kind: 'uncertain' }), 'all');
     };
