@@ -4,7 +4,6 @@
 // 1. A log-in may be late if it changes a known device, or makes a player for a service that was just unlinked.
 // 2. The log refuses it, and names that doubt. A gateway confirms the doubt only if the same link asks again.
 // 3. A confirmation works once, and only while the device or the unlink is still the same.
-import { invariant } from '../base/errors.ts';
 import { EMAIL_ISSUER } from '../wire/accounts/email.ts';
 import { isRevised } from '../world/core/revision.ts';
 import type { InLog } from './account-characters.ts';
@@ -56,8 +55,9 @@ export function isAsStored(known: KnownDevice | undefined, { who, device }: Trie
 }
 
 export function confirmDoubt({ barred, now }: Notes, doubt: string): void {
+  // Any other text is no doubt of this log's.
+  if (!/^[1-9]\d{0,9} /.test(doubt)) return;
   const player = Number.parseInt(doubt);
-  invariant(player > 0, 'a doubt begins with a player');
   barred.put({ hash: confirmationKey(doubt), player, checkAtMs: now + LATE_LOG_IN_MS });
 }
 

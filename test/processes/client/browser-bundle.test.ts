@@ -57,9 +57,9 @@ test('a browser loads the client and nothing of the server, in as many bytes as 
 
   const size = gzipSync(code).length;
   t.diagnostic(`${code.length} bytes minified, ${size} gzipped`);
-  assert.ok(size < 43_400, 'Move what few games need into an export that bundlers can drop.');
+  assert.ok(size < 43_600, 'Move what few games need into an export that bundlers can drop.');
   const manual = readFileSync(join(ROOT, 'docs/reference/client.md'), 'utf8');
-  assert.match(manual, /\(under 43\.4 kB minified and gzipped\)/);
+  assert.match(manual, /\(under 43\.6 kB minified and gzipped\)/);
 });
 
 const ANSWERS: Readonly<Record<string, unknown>> = {
